@@ -12,6 +12,7 @@
 //      notes.c         what a worker says when it is terminated
 //      koffi.c         faults of koffi in workers
 //      signals.c       whether a signal has come
+//      imports.h       replaces functions that another file imports
 //      system.h        what differs between systems: posix.c and windows.c
 //
 //  Nothing of ZeroMQ is linked: configure() is given the addresses of the functions, so this serves whichever library

@@ -3,9 +3,6 @@
 //
 //      endAtExit (context: bigint)                                  in any thread: when no JavaScript runs any more
 //      hasEnded (ending: number, milliseconds: number)              waits so long
-//      waitAtExit ()                                                what the end of the process does on other systems than Windows. When
-//                                                                   exit handlers of a library run there, all other threads are dead; so
-//                                                                   the main thread calls this in its last listener for 'exit'
 //
 //  `ending` is what endContext of kept.c has answered.
 
@@ -168,18 +165,8 @@ s_has_ended (napi_env env, napi_callback_info info)
     return answer;
 }
 
-static napi_value
-s_wait_at_exit (napi_env env, napi_callback_info info)
-{
-    (void) env;
-    (void) info;
-    s_at_exit ();
-    return NULL;
-}
-
 const export_t ending_exports [] = {
     { "endAtExit", s_end_at_exit },
     { "hasEnded", s_has_ended },
-    { "waitAtExit", s_wait_at_exit },
     { NULL, NULL }
 };

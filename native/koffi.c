@@ -1,7 +1,7 @@
 //  koffi in worker threads.
 //
-//      mendKoffi (own: string, glibc: string, musl: string)         in a worker, before koffi begins: the path of this file, and those
-//                                                                   of koffi's for each C library, or ""
+//      mendKoffi (own: string, usual: string, musl: string)         in a worker, before koffi begins: the path of this file, and those
+//                                                                   of koffi's for this system and for musl, or ""
 //
 //  koffi 3.3.4 has two faults there, so it gets other functions than those of Node and the system. Where its file is another one than
 //  expected, everything stays as it is. Node unloads koffi when the last worker ends that uses it, and would load one without these
@@ -13,18 +13,14 @@
 //  * It has a stack and a heap for each thread, which it never gives back: three mappings, of which a process has 65530. They are
 //    given back at the end of the worker.
 
-#define _GNU_SOURCE                     //  For dl_iterate_phdr
 #include "addon.h"
+#include "imports.h"
 
 //  What mendKoffi is given
-enum { OWN, GLIBC, MUSL, PATHS };
+enum { OWN, USUAL, MUSL, PATHS };
 enum { PATH_SIZE = 4096 };
 
-#if defined (__linux__) && defined (__LP64__)
-#include <elf.h>
-#include <link.h>
-#include <string.h>
-#include <sys/mman.h>
+#if defined (IMPORTS_CAN_BE_REPLACED)
 #include <uv.h>
 
 //  What it maps for asynchronous calls is smaller, and it gives that back itself.
@@ -100,31 +96,78 @@ s_close_escapable_handle_scope (napi_env env, napi_escapable_handle_scope scope)
     return env? napi_close_escapable_handle_scope (env, scope): napi_ok;
 }
 
+static void
+s_remember (void *address, size_t size)
+{
+    instance_t *instance = (instance_t *) uv_key_get (&s_key);
+    for (size_t index = 0; instance && size >= LEAST_SIZE && index < KOFFI_MAPPINGS; index++)
+        if (!instance->koffi [index].address) {
+            instance->koffi [index] = (mapping_t) { address, size };
+            break;
+        }
+}
+
+static void
+s_forget (void *address)
+{
+    instance_t *instance = (instance_t *) uv_key_get (&s_key);
+    for (size_t index = 0; instance && index < KOFFI_MAPPINGS; index++)
+        if (instance->koffi [index].address == address)
+            instance->koffi [index].address = NULL;
+}
+
+#if defined (_WIN32)
+
+static void * WINAPI
+s_virtual_alloc (void *wish, SIZE_T size, DWORD type, DWORD protection)
+{
+    void *address = VirtualAlloc (wish, size, type, protection);
+    if (address && (type & MEM_RESERVE))
+        s_remember (address, size);
+    return address;
+}
+
+static BOOL WINAPI
+s_virtual_free (void *address, SIZE_T size, DWORD type)
+{
+    s_forget (address);
+    return VirtualFree (address, size, type);
+}
+
+static void
+s_release (mapping_t mapping)
+{
+    VirtualFree (mapping.address, 0, MEM_RELEASE);
+}
+
+#else
+#include <sys/mman.h>
+
 static void *
 s_mmap (void *wish, size_t size, int protection, int flags, int file, off_t offset)
 {
     void *address = mmap (wish, size, protection, flags, file, offset);
-    instance_t *instance = (instance_t *) uv_key_get (&s_key);
-    if (instance && address != MAP_FAILED && size >= LEAST_SIZE)
-        for (size_t index = 0; index < KOFFI_MAPPINGS; index++)
-            if (!instance->koffi [index].address) {
-                instance->koffi [index] = (mapping_t) { address, size };
-                break;
-            }
+    if (address != MAP_FAILED)
+        s_remember (address, size);
     return address;
 }
 
 static int
 s_munmap (void *address, size_t size)
 {
-    instance_t *instance = (instance_t *) uv_key_get (&s_key);
-    for (size_t index = 0; instance && index < KOFFI_MAPPINGS; index++)
-        if (instance->koffi [index].address == address)
-            instance->koffi [index].address = NULL;
+    s_forget (address);
     return munmap (address, size);
 }
 
-static const struct { const char *name; uintptr_t function; } s_functions [] = {
+static void
+s_release (mapping_t mapping)
+{
+    munmap (mapping.address, mapping.size);
+}
+
+#endif
+
+static const replacement_t s_functions [] = {
     { "napi_throw", (uintptr_t) s_throw },
     { "napi_get_last_error_info", (uintptr_t) s_get_last_error_info },
     { "napi_is_exception_pending", (uintptr_t) s_is_exception_pending },
@@ -133,69 +176,16 @@ static const struct { const char *name; uintptr_t function; } s_functions [] = {
     { "napi_close_handle_scope", (uintptr_t) s_close_handle_scope },
     { "napi_open_escapable_handle_scope", (uintptr_t) s_open_escapable_handle_scope },
     { "napi_close_escapable_handle_scope", (uintptr_t) s_close_escapable_handle_scope },
+#if defined (_WIN32)
+    { "VirtualAlloc", (uintptr_t) s_virtual_alloc },
+    { "VirtualFree", (uintptr_t) s_virtual_free },
+#else
     { "mmap64", (uintptr_t) s_mmap },
     { "mmap", (uintptr_t) s_mmap },
     { "munmap", (uintptr_t) s_munmap },
+#endif
+    { NULL, 0 }
 };
-
-//  glibc has made addresses of what the file has, musl has not.
-static uintptr_t
-s_address (const struct dl_phdr_info *file, uintptr_t value)
-{
-    return value < file->dlpi_addr? file->dlpi_addr + value: value;
-}
-
-//  What the system makes read-only after it has loaded the file stays as it is.
-static bool
-s_is_writable (const struct dl_phdr_info *file, uintptr_t address)
-{
-    for (size_t index = 0; index < file->dlpi_phnum; index++) {
-        const ElfW (Phdr) *part = &file->dlpi_phdr [index];
-        uintptr_t start = file->dlpi_addr + part->p_vaddr;
-        if (part->p_type == PT_GNU_RELRO && address >= start && address < start + part->p_memsz)
-            return false;
-    }
-    return true;
-}
-
-static void
-s_replace (const struct dl_phdr_info *file, const ElfW (Dyn) *entry)
-{
-    const ElfW (Rela) *calls = NULL;
-    const ElfW (Sym) *symbols = NULL;
-    const char *names = NULL;
-    size_t size = 0;
-    for (; entry->d_tag != DT_NULL; entry++)
-        switch (entry->d_tag) {
-            case DT_JMPREL:   calls = (const ElfW (Rela) *) s_address (file, entry->d_un.d_ptr); break;
-            case DT_SYMTAB:   symbols = (const ElfW (Sym) *) s_address (file, entry->d_un.d_ptr); break;
-            case DT_STRTAB:   names = (const char *) s_address (file, entry->d_un.d_ptr); break;
-            case DT_PLTRELSZ: size = entry->d_un.d_val; break;
-        }
-    if (!calls || !symbols || !names)
-        return;
-    for (size_t index = 0; index < size / sizeof (*calls); index++) {
-        uintptr_t place = file->dlpi_addr + calls [index].r_offset;
-        const char *name = names + symbols [ELF64_R_SYM (calls [index].r_info)].st_name;
-        for (size_t each = 0; each < sizeof (s_functions) / sizeof (s_functions [0]); each++)
-            if (strcmp (name, s_functions [each].name) == 0 && s_is_writable (file, place))
-                __atomic_store_n ((uintptr_t *) place, s_functions [each].function, __ATOMIC_RELAXED);
-    }
-}
-
-static int
-s_look_at (struct dl_phdr_info *file, size_t size, void *none)
-{
-    (void) size;
-    (void) none;
-    const char *name = strrchr (file->dlpi_name, '/');
-    if (!name || strcmp (name, "/koffi.node") != 0)
-        return 0;
-    for (size_t index = 0; index < file->dlpi_phnum; index++)
-        if (file->dlpi_phdr [index].p_type == PT_DYNAMIC)
-            s_replace (file, (const ElfW (Dyn) *) (file->dlpi_addr + file->dlpi_phdr [index].p_vaddr));
-    return 0;
-}
 
 //  Loads the file if it is not there yet. It stays, because nobody closes this.
 static bool
@@ -211,8 +201,8 @@ s_open (const char *path)
 static void
 s_mend (instance_t *instance, char paths [PATHS] [PATH_SIZE])
 {
-#if defined (__GLIBC__)
-    const char *koffi = paths [GLIBC];
+#if defined (__GLIBC__) || defined (_WIN32)
+    const char *koffi = paths [USUAL];
 #else
     const char *koffi = paths [MUSL];
 #endif
@@ -221,7 +211,7 @@ s_mend (instance_t *instance, char paths [PATHS] [PATH_SIZE])
     if (*koffi)
         s_open (koffi);
     uv_key_set (&s_key, instance);
-    dl_iterate_phdr (s_look_at, NULL);
+    imports_replace ("koffi.node", s_functions);
 }
 
 bool
@@ -235,7 +225,7 @@ koffi_end_all (instance_t *instance)
 {
     for (size_t index = 0; index < KOFFI_MAPPINGS; index++)
         if (instance->koffi [index].address)
-            munmap (instance->koffi [index].address, instance->koffi [index].size);
+            s_release (instance->koffi [index]);
     if (uv_key_get (&s_key) == instance)
         uv_key_set (&s_key, NULL);
 }

@@ -27,8 +27,7 @@ bool
 bool
     system_has_own_handler (void);
 
-//  Calls the function when the process ends and no JavaScript runs any more; false when the system refuses. On Windows nothing can:
-//  there JavaScript calls it, see ending.c.
+//  Calls the function when the process ends and no JavaScript runs any more; false when the system refuses.
 bool
     system_at_exit (void (*function) (void));
 

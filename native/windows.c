@@ -1,6 +1,7 @@
 //  system.h for Windows.
 
 #if defined (_WIN32)
+#include "imports.h"
 #include "system.h"
 #include <process.h>
 #include <stdlib.h>
@@ -68,11 +69,43 @@ system_has_own_handler (void)
     return false;
 }
 
-//  Exit handlers of a library run when all other threads are dead, so nothing could be waited for.
+//  A library's own exit handlers run inside ExitProcess, after it has killed all other threads, so they cannot wait for libzmq. Node's 'exit'
+//  event is too early: workers still run then. So ours run when the program calls ExitProcess, which is the last step of exit ().
+
+typedef struct handler_s {
+    void (*function) (void);
+    struct handler_s *next;
+} handler_t;
+
+static SRWLOCK s_lock = SRWLOCK_INIT;   //  For the two below
+static handler_t *s_handlers;           //  The newest first
+static uintptr_t s_next_exit;           //  ExitProcess, or what another library has put in its place
+
+static void WINAPI
+s_exit_process (UINT code)
+{
+    AcquireSRWLockExclusive (&s_lock);
+    handler_t *each = s_handlers;
+    s_handlers = NULL;
+    ReleaseSRWLockExclusive (&s_lock);
+    for (; each; each = each->next)
+        each->function ();
+    ((void (WINAPI *) (UINT)) s_next_exit) (code);
+}
+
 bool
 system_at_exit (void (*function) (void))
 {
-    (void) function;
+    handler_t *handler = (handler_t *) malloc (sizeof (handler_t));
+    if (!handler)
+        return false;
+    AcquireSRWLockExclusive (&s_lock);
+    *handler = (handler_t) { function, s_handlers };
+    s_handlers = handler;
+    //  A program that does not import it can still use the addon. It exits without waiting
+    if (!s_next_exit)
+        s_next_exit = imports_replace_in_program ((replacement_t) { "ExitProcess", (uintptr_t) s_exit_process });
+    ReleaseSRWLockExclusive (&s_lock);
     return true;
 }
 

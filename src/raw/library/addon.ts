@@ -70,7 +70,7 @@ export interface Addon {
    * Keeps koffi from ending the process when this worker is terminated while it begins or binds a function, and from leaving its stack
    * behind. Of its files, one for each C library, that of this process is loaded if it is not there yet; it stays, and so does the addon's own.
    */
-  mendKoffi: (own: string, glibc: string, musl: string) => void
+  mendKoffi: (own: string, usual: string, musl: string) => void
   /** A socket that another thread has now, or the context of an actor, is left as it is. */
   forget: (address: bigint) => void
   /** This thread has the socket now, until it says otherwise or ends. */

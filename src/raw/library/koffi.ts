@@ -2,7 +2,6 @@ import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
 import { isMainThread } from 'node:worker_threads'
 import type koffiModule from 'koffi'
-import { platform } from '../../common/platform.ts'
 import { addonFile } from './addon-file.ts'
 import { missingPackage } from './missing-file.ts'
 import { ownRequire } from './own-file.ts'
@@ -29,11 +28,11 @@ function load(): Koffi {
 
 /** Without this, koffi ends the process when a worker is terminated while it binds a function, and each worker leaves memory. */
 function patch(path: string | null): void {
-  if (isMainThread || !platform.isLinux) return
+  if (isMainThread) return
   const file = (library: string) =>
     path === null ? '' : join(dirname(path), `${library}_${process.arch}`, 'koffi.node')
   const own = addonFile()
-  own?.addon.mendKoffi(own.path, file('linux'), file('musl'))
+  own?.addon.mendKoffi(own.path, file(process.platform), file('musl'))
 }
 
 /** The package with the native file, which chooses it; null when it is not where this version of koffi has it. */

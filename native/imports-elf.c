@@ -1,0 +1,83 @@
+//  imports.h for Linux: writes to the global offset table of a file.
+
+#define _GNU_SOURCE                     //  For dl_iterate_phdr
+#include "imports.h"
+
+#if defined (__linux__) && defined (IMPORTS_CAN_BE_REPLACED)
+#include <elf.h>
+#include <link.h>
+#include <stdbool.h>
+#include <string.h>
+
+typedef struct {
+    const char *file;
+    const replacement_t *replacements;
+} request_t;
+
+//  glibc has made addresses of what the file has, musl has not.
+static uintptr_t
+s_address (const struct dl_phdr_info *file, uintptr_t value)
+{
+    return value < file->dlpi_addr? file->dlpi_addr + value: value;
+}
+
+//  What the system makes read-only after it has loaded the file stays as it is.
+static bool
+s_is_writable (const struct dl_phdr_info *file, uintptr_t address)
+{
+    for (size_t index = 0; index < file->dlpi_phnum; index++) {
+        const ElfW (Phdr) *part = &file->dlpi_phdr [index];
+        uintptr_t start = file->dlpi_addr + part->p_vaddr;
+        if (part->p_type == PT_GNU_RELRO && address >= start && address < start + part->p_memsz)
+            return false;
+    }
+    return true;
+}
+
+static void
+s_replace (const struct dl_phdr_info *file, const ElfW (Dyn) *entry, const replacement_t *replacements)
+{
+    const ElfW (Rela) *calls = NULL;
+    const ElfW (Sym) *symbols = NULL;
+    const char *names = NULL;
+    size_t size = 0;
+    for (; entry->d_tag != DT_NULL; entry++)
+        switch (entry->d_tag) {
+            case DT_JMPREL:   calls = (const ElfW (Rela) *) s_address (file, entry->d_un.d_ptr); break;
+            case DT_SYMTAB:   symbols = (const ElfW (Sym) *) s_address (file, entry->d_un.d_ptr); break;
+            case DT_STRTAB:   names = (const char *) s_address (file, entry->d_un.d_ptr); break;
+            case DT_PLTRELSZ: size = entry->d_un.d_val; break;
+        }
+    if (!calls || !symbols || !names)
+        return;
+    for (size_t index = 0; index < size / sizeof (*calls); index++) {
+        uintptr_t place = file->dlpi_addr + calls [index].r_offset;
+        const char *name = names + symbols [ELF64_R_SYM (calls [index].r_info)].st_name;
+        for (const replacement_t *each = replacements; each->name; each++)
+            if (strcmp (name, each->name) == 0 && s_is_writable (file, place))
+                __atomic_store_n ((uintptr_t *) place, each->function, __ATOMIC_RELAXED);
+    }
+}
+
+static int
+s_look_at (struct dl_phdr_info *file, size_t size, void *argument)
+{
+    (void) size;
+    const request_t *request = (const request_t *) argument;
+    const char *name = strrchr (file->dlpi_name, '/');
+    if (!name || strcmp (name + 1, request->file) != 0)
+        return 0;
+    for (size_t index = 0; index < file->dlpi_phnum; index++)
+        if (file->dlpi_phdr [index].p_type == PT_DYNAMIC)
+            s_replace (file, (const ElfW (Dyn) *) (file->dlpi_addr + file->dlpi_phdr [index].p_vaddr), request->replacements);
+    return 0;
+}
+
+void
+imports_replace (const char *file, const replacement_t *replacements)
+{
+    request_t request = { file, replacements };
+    dl_iterate_phdr (s_look_at, &request);
+}
+
+#endif

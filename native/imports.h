@@ -1,0 +1,27 @@
+//  Makes a loaded file call our functions in place of functions that it imports: imports-elf.c and imports-pe.c.
+
+#ifndef IMPORTS_H_INCLUDED
+#define IMPORTS_H_INCLUDED
+
+#include <stdint.h>
+
+#if defined (_WIN32) || (defined (__linux__) && defined (__LP64__))
+#define IMPORTS_CAN_BE_REPLACED
+#endif
+
+typedef struct {
+    const char *name;                   //  NULL ends a list
+    uintptr_t function;
+} replacement_t;
+
+//  The name of the file has no folder. Does nothing if the file is not loaded, and skips functions that it does not import.
+void
+    imports_replace (const char *file, const replacement_t *replacements);
+
+#if defined (_WIN32)
+//  Likewise for the program that runs. Returns the function that it called before, or 0 if nothing was replaced.
+uintptr_t
+    imports_replace_in_program (replacement_t replacement);
+#endif
+
+#endif

@@ -49,7 +49,7 @@ const onGlibc = {
 const onWindows = {
   compiler: mingw,
   system: windows,
-  recipe: [`${systems}/windows.mjs`, 'packages/native/node-functions.c'],
+  recipe: [`${systems}/windows.mjs`, 'packages/native/node-functions.c', 'packages/native/windows-zsys.c'],
 }
 
 /** @type {Target[]} */

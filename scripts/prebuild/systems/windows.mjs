@@ -24,11 +24,21 @@ export const windows = {
     'sys/socket.h': ['winsock2.h'],
     'sys/un.h': ['winsock2.h', 'afunix.h'],
   },
-  zeromq: ['-DPOLLER=epoll', '-DZMQ_CV_IMPL=win32api'],
+  // With IPC, each socket and context needs a local socket in a folder that `tmpnam` names, and libzmq aborts the process if that fails:
+  // https://github.com/zeromq/libzmq/issues/4730. Wine has no such sockets, so its tests cannot show that.
+  zeromq: ['-DPOLLER=epoll', '-DZMQ_CV_IMPL=win32api', '-DZMQ_HAVE_IPC=OFF'],
   link(job, objects, { whole, others }) {
     const output = `${job.folder}/czmq.node`
     must(job, toolOf(job, 'c++'), [
       ...['-shared', '-static', '-s', '-o', output, ...objects, compileFunctionsOfNode(job, objects)],
+      ...[
+        '-O2',
+        '-isystem',
+        String(job.machine.nodeHeaders),
+        '-xc',
+        'packages/native/windows-zsys.c',
+        '-xnone',
+      ],
       ...[exportsOf(job, whole), '-Wl,--whole-archive', ...whole, '-Wl,--no-whole-archive', ...others],
       ...['-Wl,--gc-sections', '-Wl,--no-insert-timestamp'],
       ...systemLibraries.map((name) => `-l${name}`),
@@ -72,7 +82,7 @@ function compileFunctionsOfNode(job, objects) {
 function exportsOf(job, archives) {
   const symbols = must(job, toolOf(job, 'nm'), ['--extern-only', '--defined-only', ...archives])
   const found = [...symbols.matchAll(/^\w+ (\w) (z\w+)$/gm)].map(([, kind, name]) =>
-    kind === 'T' ? name : `${name} DATA`,
+    kind === 'T' ? name?.replace(/^zsys_init$/, '$& = windows_$&') : `${name} DATA`,
   )
   const entries = ['napi_register_module_v1', 'node_api_module_get_api_version_v1']
   const path = `${job.folder}/exports.def`

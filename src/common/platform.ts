@@ -1,6 +1,6 @@
 /** What differs between systems for those who call C. Other files ask here, and do not name systems themselves. */
 export interface Platform {
-  /** Linux alone has `/proc`, refuses priorities to threads, and calls a function when a thread ends. */
+  /** Linux alone has `/proc`, and refuses priorities to threads. */
   readonly isLinux: boolean
   /** Windows has none of POSIX: no `pipe`, `poll`, `pthread_create` or signals, no modes of files, and descriptors of sockets are not files. */
   readonly isWindows: boolean

@@ -1,3 +1,4 @@
+import { constants } from 'node:os'
 import { eventLoop, type Watcher } from '../event-loop/index.ts'
 import { DONTWAIT, POLLIN, SNDMORE } from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
@@ -15,8 +16,7 @@ const { zmq_unbind: unbind } = C
 const TURN = 256
 /** More frames than any request has; what comes behind them is dropped. */
 const MOST_FRAMES = 32
-const EAGAIN = 11
-const EAGAIN_DARWIN = 35
+const { EAGAIN } = constants.errno
 
 /** A request, and what goes before the frames of its answer. */
 export interface Received {
@@ -116,7 +116,7 @@ export class ZapSocket {
   }
 
   #judge(errno: number): void {
-    if (errno !== EAGAIN && errno !== EAGAIN_DARWIN) this.close()
+    if (errno !== EAGAIN) this.close()
   }
 }
 

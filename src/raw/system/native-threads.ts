@@ -2,6 +2,7 @@ import { platform } from '../../common/platform.ts'
 import type { Callable } from '../binding/bind.ts'
 import { library } from '../library/library.ts'
 import type { Pointer } from '../types.ts'
+import { windowsThreads } from './windows-threads.ts'
 
 /** Enough for a `pthread_attr_t` and a `pthread_t` on every platform (56 and 8 bytes on Linux x64, 64 on macOS). */
 const PTHREAD_MEMORY = 128
@@ -34,11 +35,14 @@ function bound(): Calls {
  * the event loop, nor libuv's thread pool, nor the end of the process. False where no thread could be made.
  */
 export function runDetached(name: string, argument: Pointer): boolean {
-  return start(name, argument, PTHREAD_CREATE_DETACHED) !== null
+  const thread = start(name, argument, PTHREAD_CREATE_DETACHED)
+  if (thread !== null && platform.isWindows) windowsThreads().detach(thread)
+  return thread !== null
 }
 
 /** Waits until the thread has ended, no longer than `milliseconds`; false when it has not. */
 export function joinWithin(thread: bigint, milliseconds: number): boolean {
+  if (platform.isWindows) return windowsThreads().join(thread, milliseconds)
   if (!platform.isLinux) {
     join(thread)
     return true
@@ -56,8 +60,8 @@ function boundJoin(): TimedJoin {
 
 /** Binds what this thread needs at its end: in a worker that is being terminated that fails, or ends the process. */
 export function bindThreads(): void {
-  if (platform.isWindows) return
-  bound()
+  if (platform.isWindows) windowsThreads()
+  else bound()
   if (platform.isLinux) boundJoin()
 }
 
@@ -101,11 +105,12 @@ export function runJoinable(name: string, argument: Pointer): bigint | null {
 
 /** Waits until the thread has ended. */
 export function join(thread: bigint): void {
-  bound().join(thread, null)
+  if (platform.isWindows) windowsThreads().join(thread)
+  else bound().join(thread, null)
 }
 
 function start(name: string, argument: Pointer, detachState: number): bigint | null {
-  if (platform.isWindows) return null
+  if (platform.isWindows) return windowsThreads().start(library().address(name), argument)
   const { initialise, setDetachState, destroy, create } = bound()
   const attributes = Buffer.alloc(PTHREAD_MEMORY)
   const thread = new BigUint64Array(PTHREAD_MEMORY / 8)

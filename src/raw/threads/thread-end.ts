@@ -1,10 +1,10 @@
 import { getEnvironmentData, isMainThread, setEnvironmentData } from 'node:worker_threads'
-import { platform } from '../../common/platform.ts'
 import type { Callable } from '../binding/bind.ts'
 import { allocate } from '../binding/memory.ts'
 import { addon } from '../library/addon.ts'
 import { koffi } from '../library/koffi.ts'
 import { library } from '../library/library.ts'
+import { threadKeys } from '../system/thread-keys.ts'
 import type { Pointer } from '../types.ts'
 
 /**
@@ -60,12 +60,10 @@ function bound(): Calls {
 /** The key of the process; 0 when there is none left. Two threads that make one at once agree on the first. */
 function sharedKey(): number {
   if (Atomics.load(shared, 0) === 0) {
-    const made = new Uint32Array(1)
-    const create = library().handle.func('int pthread_key_create(void *, void *)')
-    if (create(made, library().address('zhash_destroy')) !== 0) return 0
+    const made = threadKeys.create(library().address('zhash_destroy'))
+    if (made === null) return 0
     // Key 0 is never used, so that the number says whether there is one
-    if (Atomics.compareExchange(shared, 0, 0, (made[0] ?? 0) + 1) !== 0)
-      library().handle.func('int pthread_key_delete(unsigned int)')(made[0])
+    if (Atomics.compareExchange(shared, 0, 0, made + 1) !== 0) threadKeys.remove(made)
   }
   return Atomics.load(shared, 0)
 }
@@ -78,20 +76,19 @@ function ownTable(): Pointer | null {
   const made = bound().newTable() as Pointer
   const cell = allocate(8)
   koffi.encode(cell, 'void *', made)
-  const set = library().handle.func('int pthread_setspecific(unsigned int, void *)')
-  if (set(key - 1, cell) !== 0) return null
+  if (!threadKeys.set(key - 1, cell)) return null
   table = made
   return table
 }
 
 /** Binds what is needed for {@link closeDescriptorAtThreadEnd}: a worker that is terminated meanwhile ends the process. */
 export function bindThreadEnd(): void {
-  if (!isMainThread && platform.isLinux) ownTable()
+  if (!isMainThread) ownTable()
 }
 
 /** Has `name(value)`, a C function of one pointer, called at the end of this thread, if it is a worker. */
 function atThreadEnd(name: string, value: Pointer): void {
-  if (isMainThread || !platform.isLinux) return
+  if (isMainThread) return
   const own = ownTable()
   if (!own) return
   bound().insert(own, entry(name, value), value)
@@ -123,7 +120,7 @@ export function closeAtThreadEnd(socket: Pointer, poller?: Pointer): void {
     if (table) sockets.set(socket, { key: entry('zmq_close', socket), list: null })
     return
   }
-  if (isMainThread || !platform.isLinux) return
+  if (isMainThread) return
   const list = cellOf(inOrder(['zmq_poller_destroy', poller], ['zmq_close', socket]))
   atThreadEnd('zlist_destroy', list)
   if (table) sockets.set(socket, { key: entry('zlist_destroy', list), list })

@@ -1,4 +1,5 @@
 import { execFileSync } from 'node:child_process'
+import { resolve } from 'node:path'
 import { cProgram, nodeProgram, type Program, pythonProgram, withArguments } from './measure.ts'
 
 /** What runs the same work, by name. */
@@ -7,26 +8,58 @@ export type Contestants = Record<string, Program>
 /** What all others are compared with. */
 export const C_NAME = 'C, libzmq'
 
+/** Which contestants take part. */
+export interface Selection {
+  /** Another checkout of czmq, which is built; it takes part as "base". */
+  base?: string | undefined
+  /** Contestants whose names contain one of these are left out. */
+  without?: string[] | undefined
+}
+
+let selection: Selection = {}
+
+/** Applies to all later benchmarks. */
+export function select(wanted: Selection): void {
+  selection = wanted
+}
+
+/** The file that programs import of the other checkout. */
+export function baseEntry(): string | undefined {
+  return selection.base && resolve(selection.base, 'dist/index.js')
+}
+
+function selected(all: Contestants): Contestants {
+  const isWanted = (name: string) => !selection.without?.some((each) => name.includes(each))
+  return Object.fromEntries(Object.entries(all).filter(([name]) => isWanted(name)))
+}
+
 /** The asynchronous sockets of czmq, by both of its ways, and of zeromq.js. */
 export function sockets(): Contestants {
   const sockets = nodeProgram('sockets.ts')
   const czmq = withArguments(sockets, 'czmq')
-  return {
+  const base = baseEntry()
+  return selected({
     'czmq sockets, addon': { ...czmq, env: { CZMQ_EVENT_LOOP: 'addon' } },
     'czmq sockets, poll(2)': { ...czmq, env: { CZMQ_EVENT_LOOP: 'poll' } },
     'zeromq.js': withArguments(sockets, 'zeromq'),
-  }
+    ...(base && { base: withArguments(sockets, base) }),
+  })
+}
+
+/** The peer of all that send or receive a flow. */
+export function cFlow(): Program {
+  return withArguments(cProgram('throughput'), 'zmq')
 }
 
 /** All that can send and receive a flow of messages between two processes. */
 export function flows(): Contestants {
-  return {
-    [C_NAME]: withArguments(cProgram('throughput'), 'zmq'),
+  return selected({
+    [C_NAME]: cFlow(),
     'C, CZMQ': withArguments(cProgram('throughput'), 'zframe'),
     ...sockets(),
     'czmq namespaces': withArguments(nodeProgram('namespaces.ts'), 'zframe'),
     ...python('peer.py'),
-  }
+  })
 }
 
 /** Those that wait for answers: C by one of its programs, the sockets, and Python. */
@@ -34,10 +67,23 @@ export function waiters(cName: string): Contestants {
   return { [C_NAME]: cProgram(cName), ...sockets(), ...python('peer.py') }
 }
 
-/** Receiving large messages into memory that is used again and again. */
-export function reusingMemory(): Contestants {
+/** Receiving large messages without new memory: into one buffer, or, like the peer in C, without reading the frame. */
+export function largeReceivers(): Contestants {
   const czmq = withArguments(nodeProgram('sockets.ts'), 'czmq')
-  return { 'czmq sockets, `receiveInto`': { ...czmq, env: { RECEIVE_INTO: '1' } } }
+  const zframe = withArguments(nodeProgram('namespaces.ts'), 'zframe')
+  return selected({
+    'czmq sockets, `receiveInto`': { ...czmq, env: { RECEIVE_INTO: '1' } },
+    'czmq namespaces, without `zframe.data`': { ...zframe, env: { WITHOUT_DATA: '1' } },
+  })
+}
+
+/** Sending a new buffer each time, as a program with changing data must if its library does not copy. */
+export function largeSenders(): Contestants {
+  const fresh = (name: string) => ({
+    ...withArguments(nodeProgram('sockets.ts'), name),
+    env: { FRESH_BUFFERS: '1' },
+  })
+  return selected({ 'czmq sockets, new buffers': fresh('czmq'), 'zeromq.js, new buffers': fresh('zeromq') })
 }
 
 /** The first python3, and that of the system, which has the distribution's packages. */
@@ -47,10 +93,11 @@ let found: string | null | undefined
 /** pyzmq with `peers/<name>`, where it is installed. */
 export function python(name: string): Contestants {
   if (found === undefined) found = PYTHONS.find((each) => canRun(each, ['-c', 'import zmq'])) ?? null
-  return found ? { pyzmq: pythonProgram(found, name) } : {}
+  return found ? selected({ pyzmq: pythonProgram(found, name) }) : {}
 }
 
-function canRun(command: string, args: string[]): boolean {
+/** Whether a command succeeds. */
+export function canRun(command: string, args: string[]): boolean {
   try {
     execFileSync(command, args, { stdio: 'ignore' })
     return true

@@ -1,36 +1,68 @@
 import { execFileSync } from 'node:child_process'
-import { medians, table } from './measure.ts'
+import { cpSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { baseEntry } from './contestants.ts'
+import { BUILD, medians, table } from './measure.ts'
 
-/** Milliseconds that a whole process takes that runs this module text. */
-function processTime(code: string): number {
-  const start = performance.now()
-  execFileSync(process.execPath, ['--input-type=module', '--eval', code], { cwd: import.meta.dirname })
-  return performance.now() - start
+const PROJECT = join(import.meta.dirname, '..')
+const NATIVE = `native-${process.platform}-${process.arch}`
+const BARE = '`node` with an empty module'
+
+let programs = 0
+
+/** Returns what measures the milliseconds of a whole process. Its program is a file, because `--eval` loads modules of Node beforehand. */
+function processTime(code: string, folder = BUILD): () => number {
+  const file = join(folder, `start-${programs++}.mjs`)
+  mkdirSync(folder, { recursive: true })
+  writeFileSync(file, code)
+  // Node would read these certificates at its start, which only adds noise
+  const env = { ...process.env, NODE_EXTRA_CA_CERTS: undefined }
+  return () => {
+    const start = performance.now()
+    execFileSync(process.execPath, [file], { env })
+    return performance.now() - start
+  }
 }
+
+/** A project with czmq and its native package, as npm installs them; null before `npm run build:prebuilt`. */
+function installed(): string | null {
+  if (!existsSync(join(PROJECT, 'packages', NATIVE, 'czmq.node'))) return null
+  const folder = join(BUILD, 'installed')
+  const copy = (from: string, to: string) =>
+    cpSync(join(PROJECT, from), join(folder, 'node_modules', to), { recursive: true })
+  rmSync(folder, { recursive: true, force: true })
+  for (const name of ['dist', 'package.json']) copy(name, `czmq/${name}`)
+  copy(`packages/${NATIVE}`, `@czmq/${NATIVE}`)
+  writeFileSync(join(folder, 'package.json'), '{}')
+  return folder
+}
+
+const socket = (from: string) => `import { Push } from '${from}'; new Push()`
+const namespace = (from: string) =>
+  `import { zctx, zmq, zsocket } from '${from}'; zsocket.new(zctx.new(), zmq.PUSH)`
+/** A module that is imported earlier ends the process when all are compiled, before czmq runs. */
+const COMPILED = "import 'data:text/javascript,process.exit()'; import 'czmq'"
 
 /** What importing the package adds to the start of a program. */
 export async function importTime(runs: number): Promise<string> {
-  const times = await medians(runs * 5, {
-    bare: () => processTime(''),
-    koffi: () => processTime("import 'koffi'"),
-    czmq: () => processTime("import 'czmq'"),
-    namespace: () =>
-      processTime("import { zctx, zmq, zsocket } from 'czmq'; zsocket.new(zctx.new(), zmq.PUSH)"),
-    socket: () => processTime("import { Push } from 'czmq'; new Push()"),
-    zeromq: () => processTime("import 'zeromq'"),
-    zeromqSocket: () => processTime("import { Push } from 'zeromq'; new Push()"),
+  const [project, base] = [installed(), baseEntry()]
+  const times: Record<string, number> = await medians<string>(runs * 7, {
+    [BARE]: processTime(''),
+    'zeromq.js: import and a first `new Push()`': processTime(socket('zeromq')),
+    ...(project && { 'czmq: the same, with the native package': processTime(socket('czmq'), project) }),
+    "czmq: the same, with the system's library": processTime(socket('czmq')),
+    'czmq: import alone': processTime("import 'czmq'"),
+    'czmq: only finding, reading and compiling `index.js`': processTime(COMPILED),
+    'czmq: import and a first `zsocket.new`': processTime(namespace('czmq')),
+    ...(base && {
+      'base: import and a first `new Push()`': processTime(socket(base)),
+      'base: import and a first `zsocket.new`': processTime(namespace(base)),
+    }),
   })
-  const row = (name: string, time: number) => [name, time.toFixed(1), (time - times.bare).toFixed(1)]
-  return table(
-    ['a whole process', 'milliseconds', 'over bare Node'],
-    [
-      row('`node` with an empty module', times.bare),
-      row("`import 'koffi'`", times.koffi),
-      row("`import 'czmq'`", times.czmq),
-      row("`import 'czmq'` and a first `zsocket.new`", times.namespace),
-      row("`import 'czmq'` and a first `new Push()`", times.socket),
-      row("`import 'zeromq'`", times.zeromq),
-      row("`import 'zeromq'` and a first `new Push()`", times.zeromqSocket),
-    ],
-  )
+  const rows = Object.entries(times).map(([name, time]) => [
+    name,
+    time.toFixed(1),
+    (time - (times[BARE] ?? 0)).toFixed(1),
+  ])
+  return table(['a whole process', 'milliseconds', 'over bare Node'], rows)
 }

@@ -1,7 +1,7 @@
 /**
  * Runs the benchmarks and prints their tables: all of them, or those that are named.
  *
- *     npm run benchmark [-- NAME… --runs N]
+ *     npm run benchmark [-- NAME… --runs N --base CHECKOUT --without CONTESTANT]
  *     npm run benchmark -- --chart     draws docs/guide/benchmark.svg from the figures in README.md
  */
 import { cpus, loadavg } from 'node:os'
@@ -11,6 +11,8 @@ import { agents } from './agents.ts'
 import { calls } from './calls.ts'
 import { channels } from './channels.ts'
 import { writeChart } from './chart.ts'
+import { select } from './contestants.ts'
+import { costs } from './costs.ts'
 import { flood } from './flood.ts'
 import { importTime } from './import-time.ts'
 import { inproc } from './one-thread.ts'
@@ -36,10 +38,16 @@ const suites: Record<string, (runs: number) => Promise<string> | string> = {
   calls,
   channels,
   import: importTime,
+  costs,
 }
 
 const { values, positionals } = parseArgs({
-  options: { runs: { type: 'string', default: '5' }, chart: { type: 'boolean', default: false } },
+  options: {
+    runs: { type: 'string', default: '5' },
+    chart: { type: 'boolean', default: false },
+    base: { type: 'string' },
+    without: { type: 'string', multiple: true },
+  },
   allowPositionals: true,
 })
 if (values.chart) {
@@ -49,9 +57,12 @@ if (values.chart) {
 const names = positionals.length ? positionals : Object.keys(suites)
 const unknown = names.find((each) => !Object.hasOwn(suites, each))
 if (unknown !== undefined || !(Number(values.runs) > 0)) {
-  console.error(`usage: npm run benchmark [-- ${Object.keys(suites).join(' ')}] [--runs N]`)
+  console.error(
+    `usage: npm run benchmark [-- ${Object.keys(suites).join(' ')}] [--runs N] [--base CHECKOUT] [--without CONTESTANT]`,
+  )
   process.exit(2)
 }
+select(values)
 const version = (parts: { major: number; minor: number; patch: number }) =>
   `${parts.major}.${parts.minor}.${parts.patch}`
 console.log(

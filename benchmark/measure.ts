@@ -1,6 +1,7 @@
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { mkdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
+import { buildSync } from 'esbuild'
 
 /** What runs a peer: a compiled C program, or Node or Python with a script. */
 export interface Program {
@@ -10,7 +11,8 @@ export interface Program {
 }
 
 const PEERS = join(import.meta.dirname, 'peers')
-const BUILD = join(import.meta.dirname, '../build/benchmark')
+/** Where compiled peers are. */
+export const BUILD = join(import.meta.dirname, '../build/benchmark')
 
 /** Compiles `peers/<name>.c` where that was not yet done. */
 export function cProgram(name: string): Program {
@@ -29,9 +31,11 @@ function modified(path: string): number {
   return statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0
 }
 
-/** Node with `peers/<name>`. */
+/** Node with `peers/<name>`, compiled beforehand: tsx would add a thread and its memory to what is measured. */
 export function nodeProgram(name: string): Program {
-  return { command: process.execPath, args: ['--import', 'tsx', join(PEERS, name)] }
+  const outfile = join(BUILD, name.replace(/\.ts$/, '.js'))
+  buildSync({ entryPoints: [join(PEERS, name)], outfile })
+  return { command: process.execPath, args: [outfile] }
 }
 
 /** This Python with `peers/<name>`. */

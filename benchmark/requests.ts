@@ -42,19 +42,30 @@ export async function roundTrip(runs: number): Promise<string> {
 
 /** Many sockets in one process: each connects, sends, and gets its answer. */
 export async function manySockets(runs: number): Promise<string> {
+  const measure = async (program: Program) => {
+    const [seconds = Number.NaN, first = Number.NaN] = await againstEcho(program, 2, 'dealers', DEALERS)
+    const [, average = Number.NaN] = await againstEcho(program, 2, 'dealers', 4 * DEALERS)
+    return [seconds, first, (4 * average - first) / 3]
+  }
   const all = Object.entries(waiters('requests')).map(
-    ([name, program]) => [name, () => againstEcho(program, 2, 'dealers', DEALERS)] as const,
+    ([name, program]) => [name, () => measure(program)] as const,
   )
   const results = await medianLists(runs, Object.fromEntries(all))
   const [cTime] = results[C_NAME] ?? []
-  const rows = Object.entries(results).map(([name, [seconds = Number.NaN, bytes = Number.NaN]]) => [
+  const rows = Object.entries(results).map(([name, [seconds = Number.NaN, ...bytes]]) => [
     name,
     whole(seconds * 1000),
     ratio(seconds, cTime),
-    (bytes / 1024).toFixed(1),
+    ...bytes.map((each) => (each / 1024).toFixed(1)),
   ])
   return table(
-    [`${whole(DEALERS)} sockets, one round trip each`, 'milliseconds', '÷ C', 'KiB a socket'],
+    [
+      `${whole(DEALERS)} sockets, one round trip each`,
+      'milliseconds',
+      '÷ C',
+      'KiB a socket',
+      'KiB for each of 3,000 more',
+    ],
     rows,
   )
 }

@@ -1,4 +1,4 @@
-import { C_NAME, type Contestants, flows, reusingMemory } from './contestants.ts'
+import { C_NAME, type Contestants, cFlow, flows, largeReceivers, largeSenders } from './contestants.ts'
 import { type Flow, medians, ratio, table, throughput, whole } from './measure.ts'
 
 /** Messages for some contestants, and for those who need ten times as long. */
@@ -47,13 +47,14 @@ async function everySize(runs: number, direction: Direction): Promise<string> {
 
 /** Messages of three frames, both ways. */
 export async function multipart(runs: number): Promise<string> {
-  const flow = { size: 32, count: 200_000, parts: 3 }
+  const flow = { size: 32, count: 1_500_000, slow: 200_000, parts: 3 }
   const received = await compared('receives 3 × 32 B, tcp', runs, 'receives', flow)
   return `${received}\n\n${await compared('sends 3 × 32 B, tcp', runs, 'sends', flow)}`
 }
 
 async function compared(title: string, runs: number, direction: Direction, flow: Work): Promise<string> {
-  const all = direction === 'receives' && flow.size >= LARGE ? { ...flows(), ...reusingMemory() } : flows()
+  const more = direction === 'receives' ? largeReceivers : largeSenders
+  const all = flow.size >= LARGE ? { ...flows(), ...more() } : flows()
   const rates = await medians(runs, measurements(all, direction, flow))
   return rateTable(title, rates, (flow.size * (flow.parts ?? 1)) / 2 ** 20)
 }
@@ -63,8 +64,7 @@ function measurements(
   direction: Direction,
   { slow, ...flow }: Work,
 ): Record<string, () => Promise<number>> {
-  const c = all[C_NAME]
-  if (!c) throw new Error('C is missing')
+  const c = cFlow()
   return Object.fromEntries(
     Object.entries(all).map(([name, program]) => {
       const own = slow !== undefined && SLOW.includes(name) ? { ...flow, count: slow } : flow

@@ -7,6 +7,7 @@ import { C, zctx, zframe, zmq, zsocket, zstr } from 'czmq'
 
 const [storey = '', direction, countText, sizeText, partsText, endpoint = ''] = process.argv.slice(2)
 const [count, size, parts] = [Number(countText), Number(sizeText), Number(partsText)]
+const readsData = !process.env.WITHOUT_DATA
 const context = zctx.new()
 zctx.setLinger(context, -1)
 const socket = zsocket.new(context, direction === 'pull' ? zmq.PULL : zmq.PUSH)
@@ -32,7 +33,7 @@ function receiveFrames(): void {
   for (let more = true; more; ) {
     const frame = zframe.recv(socket)
     if (!frame) throw new Error('nothing was received')
-    zframe.data(frame)
+    if (readsData) zframe.data(frame)
     more = zframe.more(frame)
     zframe.destroy(frame)
   }

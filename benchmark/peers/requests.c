@@ -25,6 +25,9 @@ s_echo (void *context, const char *where)
     int unlimited = 0;
     zmq_setsockopt (router, ZMQ_SNDHWM, &unlimited, sizeof (unlimited));
     zmq_setsockopt (router, ZMQ_RCVHWM, &unlimited, sizeof (unlimited));
+    //  Connections beyond the backlog would wait a second for TCP to try again
+    int backlog = 4096;
+    zmq_setsockopt (router, ZMQ_BACKLOG, &backlog, sizeof (backlog));
     assert (zmq_bind (router, where) == 0);
     char endpoint [256];
     size_t length = sizeof (endpoint);

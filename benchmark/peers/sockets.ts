@@ -58,9 +58,11 @@ async function receiveInto(socket: InstanceType<typeof Pull>, count: number, roo
 async function push(count: number, size: number, parts: number, endpoint: string): Promise<void> {
   const socket = new Push()
   socket.connect(endpoint)
-  const data = Buffer.alloc(size)
+  // Filled, because memory that was never written is one page of zeros, which is always in the processor's cache
+  const data = Buffer.alloc(size, 'x')
   const message = parts === 1 ? data : Array.from({ length: parts }, () => data)
-  for (let sent = 0; sent < count; sent++) await socket.send(message)
+  const isFresh = Boolean(process.env.FRESH_BUFFERS)
+  for (let sent = 0; sent < count; sent++) await socket.send(isFresh ? Buffer.from(data) : message)
   await receiverIsDone()
   socket.close()
 }

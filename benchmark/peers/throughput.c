@@ -123,6 +123,7 @@ s_push_by_libzmq (work_t *work)
     void *push = zmq_socket (context, ZMQ_PUSH);
     assert (zmq_connect (push, work->endpoint) == 0);
     byte *data = (byte *) zmalloc (work->size + 1);
+    memset (data, 'x', work->size);
     for (long sent = 0; sent < work->count; sent++)
         for (int part = 1; part <= work->parts; part++)
             assert (zmq_send (push, data, work->size, part < work->parts? ZMQ_SNDMORE: 0) != -1);

@@ -8,7 +8,7 @@
 #include <uv.h>
 
 //  Changed together with what is exported, so that no other version of the package calls it. See src/raw/library/addon-file.ts.
-enum { INTERFACE = 8 };
+enum { INTERFACE = 10 };
 
 napi_value
 addon_throw (napi_env env, const char *message)
@@ -114,6 +114,7 @@ s_on_ending (napi_async_cleanup_hook_handle hook, void *data)
     actor_end_all (instance);
     notes_write_all (instance);
     koffi_end_all (instance);
+    lent_end_all ();
     if (instance->configured)
         instance->zmq.msg_close (&instance->message);
     instance->configured = false;
@@ -138,7 +139,7 @@ static uv_once_t s_once = UV_ONCE_INIT;
 static void
 s_begin (void)
 {
-    if (!send_begin () || !ending_begin () || !owners_begin () || !kept_begin () || !koffi_begin ())
+    if (!blocks_begin () || !lent_begin () || !ending_begin () || !owners_begin () || !kept_begin () || !koffi_begin ())
         abort ();
 }
 
@@ -157,7 +158,7 @@ NAPI_MODULE_INIT ()
     const export_t *const exported [] = {
         s_exports, watcher_exports, receive_exports, send_exports, room_exports,
         kept_exports, ending_exports, actor_exports, owners_exports, notes_exports, koffi_exports,
-        signals_exports,
+        signals_exports, lent_exports,
     };
     for (size_t index = 0; index < sizeof (exported) / sizeof (exported [0]); index++)
         for (const export_t *each = exported [index]; each->name; each++) {

@@ -3,7 +3,9 @@
 //      addon.c         the module, and the end of an environment
 //      watcher.c       tells the event loop when a ZeroMQ socket is ready
 //      receive.c       receives frames
+//      lent.c          large frames that are received without a copy
 //      send.c          sends frames
+//      blocks.c        memory for large frames that are sent
 //      room.c          whether the system has room for a context
 //      kept.c          the sockets and contexts of a worker, which are ended together with it
 //      ending.c        contexts that are being terminated, for which the end of the process waits
@@ -91,7 +93,7 @@ typedef struct {
     mapping_t koffi [KOFFI_MAPPINGS];   //  Of a worker; NULL where there is none
 } instance_t;
 
-enum { ZMQ_DONTWAIT = 1, ZMQ_SHARED = 3 };
+enum { ZMQ_DONTWAIT = 1, ZMQ_SNDMORE = 2, ZMQ_SHARED = 3 };
 //  A frame from this size on is received without a copy, and sent from memory that is used again.
 enum { SHARED_SIZE = 65536 };
 enum { OWN_LINGER = INT32_MIN };        //  The context has none, each socket its own
@@ -155,13 +157,15 @@ typedef struct {
 extern const export_t
     watcher_exports [], receive_exports [], send_exports [], room_exports [],
     kept_exports [], ending_exports [], actor_exports [], owners_exports [],
-    notes_exports [], koffi_exports [], signals_exports [];
+    notes_exports [], koffi_exports [], signals_exports [], lent_exports [];
 
 //  --------------------------------------------------------------------------
 //  Once a process, before anything else of these files; false when the system refuses
 
 bool
-    send_begin (void);
+    blocks_begin (void);
+bool
+    lent_begin (void);
 bool
     ending_begin (void);
 bool
@@ -190,6 +194,32 @@ void
     notes_write_all (instance_t *instance);
 void
     koffi_end_all (instance_t *instance);
+
+//  --------------------------------------------------------------------------
+//  lent.c
+
+//  Takes the frame that was received last, and makes a Buffer of its memory.
+napi_status
+    lent_buffer (instance_t *instance, napi_value *buffer);
+
+//  So many bytes were received. JavaScript must call freeCollected later.
+void
+    lent_make_room (size_t bytes);
+
+//  What freeCollected does.
+void
+    lent_end_all (void);
+
+//  --------------------------------------------------------------------------
+//  blocks.c
+
+//  Can block for a millisecond. NULL if there is no memory.
+void *
+    blocks_allocate (size_t size);
+
+//  Called by libzmq, in any thread.
+void
+    blocks_free (void *data, void *hint);
 
 //  --------------------------------------------------------------------------
 //  ending.c

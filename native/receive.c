@@ -8,7 +8,6 @@
 //                                                                   frame itself where it is too long for text
 
 #include "addon.h"
-#include <stdlib.h>
 #include <string.h>
 
 enum { FRAME_MORE = 1, FRAME_LARGE = 2 };
@@ -20,21 +19,6 @@ enum { TEXT_SIZE = 1 << 28 };
 enum { LARGE_BUDGET = 1 << 20 };
 //  Node 20 refuses more in one piece, and frees it nevertheless.
 static const uint64_t SHARED_MOST = UINT64_C (1) << 32;
-
-typedef struct {
-    functions_t zmq;
-    message_t message;
-} shared_t;
-
-static void
-s_free_shared (napi_env env, void *data, void *hint)
-{
-    (void) env;
-    (void) data;
-    shared_t *shared = (shared_t *) hint;
-    shared->zmq.msg_close (&shared->message);
-    free (shared);
-}
 
 //  A frame was copied: the memory of a large one is freed now, and not when the next one is received.
 static void
@@ -55,22 +39,8 @@ s_large_frame (instance_t *instance, napi_value *buffer)
     napi_env env = instance->env;
     size_t size = instance->zmq.msg_size (&instance->message);
     void *data = instance->zmq.msg_data (&instance->message);
-    if (size >= SHARED_SIZE && size < SHARED_MOST && instance->zmq.msg_get (&instance->message, ZMQ_SHARED) == 0) {
-        shared_t *shared = (shared_t *) malloc (sizeof (shared_t));
-        if (shared) {
-            shared->zmq = instance->zmq;
-            shared->zmq.msg_init (&shared->message);
-            shared->zmq.msg_move (&shared->message, &instance->message);
-            data = shared->zmq.msg_data (&shared->message);
-            napi_status status = napi_create_external_buffer (env, size, data, s_free_shared, shared, buffer);
-            if (status == napi_ok)
-                return status;
-            //  Where external memory is not allowed it is copied
-            status = napi_create_buffer_copy (env, size, data, NULL, buffer);
-            s_free_shared (env, data, shared);
-            return status;
-        }
-    }
+    if (size >= SHARED_SIZE && size < SHARED_MOST && instance->zmq.msg_get (&instance->message, ZMQ_SHARED) == 0)
+        return lent_buffer (instance, buffer);
     napi_status status = napi_create_buffer_copy (env, size, data, NULL, buffer);
     s_free_copied (instance, size);
     return status;
@@ -152,6 +122,8 @@ s_drain (napi_env env, napi_callback_info info)
         if (!more)
             messages++;
     }
+    if (large > 0)
+        lent_make_room (large_bytes);
     napi_value result;
     CHECK (napi_create_int32 (env, frames, &result));
     return result;

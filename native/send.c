@@ -2,83 +2,13 @@
 //
 //      sender (socket: bigint)                                      send (frame: Uint8Array | string, flags?: number):
 //                                                                   undefined, or errno; without flags ZMQ_DONTWAIT
+//      partsSender (socket: bigint)                                 sendParts (...frames): undefined, or errno; -errno if a
+//                                                                   frame in the middle was refused
 //      textSender (socket: bigint)                                  sendText (text: string): undefined, or errno
 
 #include "addon.h"
 #include <stdlib.h>
 #include <string.h>
-#include <uv.h>
-
-//  Memory for large frames, which libzmq's threads give back when they are sent. From malloc it would be fresh each time, and
-//  the system clears it page by page: that takes longer than to copy the frame.
-typedef struct block_s block_t;
-struct block_s {
-    block_t *next;
-    size_t capacity;
-    unsigned char data [];
-};
-
-//  Blocks are multiples of the first; of all that are free so many bytes are kept.
-enum { BLOCK_UNIT = 65536, FREE_MOST = 8 << 20 };
-
-static uv_mutex_t s_blocks_mutex;       //  For the list
-static block_t *s_blocks;               //  The last one that was given back first, as it may be in the cache still
-
-bool
-send_begin (void)
-{
-    return uv_mutex_init (&s_blocks_mutex) == 0;
-}
-
-static block_t *
-s_block_new (size_t size)
-{
-    size_t capacity = (size + BLOCK_UNIT - 1) / BLOCK_UNIT * BLOCK_UNIT;
-    uv_mutex_lock (&s_blocks_mutex);
-    block_t **link = &s_blocks;
-    while (*link && (*link)->capacity != capacity)
-        link = &(*link)->next;
-    block_t *self = *link;
-    if (self)
-        *link = self->next;
-    uv_mutex_unlock (&s_blocks_mutex);
-    if (!self) {
-        self = (block_t *) malloc (sizeof (block_t) + capacity);
-        if (self)
-            self->capacity = capacity;
-    }
-    return self;
-}
-
-//  Called by libzmq, in any thread. What has not been used for longest goes where there is too much.
-static void
-s_block_free (void *data, void *hint)
-{
-    (void) data;
-    block_t *self = (block_t *) hint, *surplus = NULL;
-    if (self->capacity > FREE_MOST) {
-        free (self);
-        return;
-    }
-    uv_mutex_lock (&s_blocks_mutex);
-    self->next = s_blocks;
-    s_blocks = self;
-    size_t kept = 0;
-    for (block_t **link = &s_blocks; *link; link = &(*link)->next) {
-        kept += (*link)->capacity;
-        if (kept > FREE_MOST) {
-            surplus = *link;
-            *link = NULL;
-            break;
-        }
-    }
-    uv_mutex_unlock (&s_blocks_mutex);
-    while (surplus) {
-        block_t *next = surplus->next;
-        free (surplus);
-        surplus = next;
-    }
-}
 
 static int
 s_send_copy (bound_t *self, const void *data, size_t size, int flags)
@@ -96,12 +26,12 @@ s_send_large (bound_t *self, const void *data, size_t size, int flags)
 {
     functions_t *zmq = &self->instance->zmq;
     message_t message;
-    block_t *block = s_block_new (size);
+    void *block = blocks_allocate (size);
     if (!block)
         return s_send_copy (self, data, size, flags);
-    memcpy (block->data, data, size);
-    if (zmq->msg_init_data (&message, block->data, size, s_block_free, block) != 0) {
-        s_block_free (block->data, block);
+    memcpy (block, data, size);
+    if (zmq->msg_init_data (&message, block, size, blocks_free, NULL) != 0) {
+        blocks_free (block, NULL);
         return s_send_copy (self, data, size, flags);
     }
     int result;
@@ -155,6 +85,14 @@ s_send_bytes (napi_env env, bound_t *self, napi_value frame, int flags, int *res
     return status;
 }
 
+//  Asking for the type first would take longer than trying.
+static inline napi_status
+s_send_frame (napi_env env, bound_t *self, napi_value frame, int flags, int *result)
+{
+    napi_status status = s_send_bytes (env, self, frame, flags, result);
+    return status == napi_invalid_arg? s_send_text (env, self, frame, flags, result): status;
+}
+
 static napi_value
 s_send (napi_env env, napi_callback_info info)
 {
@@ -166,11 +104,7 @@ s_send (napi_env env, napi_callback_info info)
     CHECK (napi_get_cb_info (env, info, &count, arguments, NULL, (void **) &self));
     if (count > 1)
         CHECK (napi_get_value_int32 (env, arguments [1], &flags));
-    //  To ask for the type first would take longer than to try
-    napi_status status = s_send_bytes (env, self, arguments [0], flags, &result);
-    if (status == napi_invalid_arg)
-        status = s_send_text (env, self, arguments [0], flags, &result);
-    CHECK (status);
+    CHECK (s_send_frame (env, self, arguments [0], flags, &result));
     if (result < 0)
         CHECK (napi_create_int32 (env, self->instance->zmq.error_number (), &answer));
     return answer;
@@ -180,6 +114,38 @@ static napi_value
 s_sender (napi_env env, napi_callback_info info)
 {
     return addon_bound_function (env, info, "send", s_send);
+}
+
+//  The same as in src/event-loop/watcher.ts.
+enum { MOST_PARTS = 8 };
+
+//  Frames are arguments, because reading an element of an array takes longer than a call.
+static napi_value
+s_send_parts (napi_env env, napi_callback_info info)
+{
+    size_t count = MOST_PARTS;
+    napi_value frames [MOST_PARTS], answer = NULL;
+    bound_t *self;
+    CHECK (napi_get_cb_info (env, info, &count, frames, NULL, (void **) &self));
+    if (count > MOST_PARTS)
+        return addon_throw (env, "sendParts was called with too many frames");
+    for (size_t index = 0; index < count; index++) {
+        bool more = index + 1 < count;
+        int result = 0;
+        CHECK (s_send_frame (env, self, frames [index], ZMQ_DONTWAIT | (more? ZMQ_SNDMORE: 0), &result));
+        if (result < 0) {
+            int reason = self->instance->zmq.error_number ();
+            CHECK (napi_create_int32 (env, index > 0 && more? -reason: reason, &answer));
+            break;
+        }
+    }
+    return answer;
+}
+
+static napi_value
+s_parts_sender (napi_env env, napi_callback_info info)
+{
+    return addon_bound_function (env, info, "sendParts", s_send_parts);
 }
 
 //  Only text, and without flags: a sixth less than s_send takes.
@@ -205,6 +171,7 @@ s_text_sender (napi_env env, napi_callback_info info)
 
 const export_t send_exports [] = {
     { "sender", s_sender },
+    { "partsSender", s_parts_sender },
     { "textSender", s_text_sender },
     { NULL, NULL }
 };

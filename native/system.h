@@ -7,6 +7,13 @@
 #include <stddef.h>
 #include <uv.h>
 
+//  Whether a thread can wait for one millisecond. On Windows it waits for the next tick of the clock, up to 16.
+#if defined (_WIN32)
+enum { SYSTEM_HAS_SHORT_WAITS = false };
+#else
+enum { SYSTEM_HAS_SHORT_WAITS = true };
+#endif
+
 //  Nobody waits for the thread. It gets no signals, because these are for Node.
 bool
     system_start_thread (void *(*function) (void *), void *argument);

@@ -1,3 +1,4 @@
+import { setTimeout } from 'node:timers'
 import { type Addon, addon } from '../raw/library/addon.ts'
 import type { EventLoop, Watcher } from './watcher.ts'
 
@@ -7,21 +8,59 @@ export function addonLoop(): EventLoop | null {
   return (
     found && {
       way: 'addon',
-      watch: (descriptor, onReady) => watcher(found, found.watch(descriptor, onReady)),
-      drain: (socket, into, most) =>
-        found.drain(socket, into.slab, into.offset, into.sizes, into.large, most),
+      watch: (descriptor, onReady) => new AddonWatcher(found, descriptor, onReady),
+      drain: (socket, into, most) => {
+        const count = found.drain(socket, into.slab, into.offset, into.sizes, into.large, most)
+        if (into.large.length > 0) freeLater(found)
+        return count
+      },
       into: found.into,
       sender: found.sender,
+      partsSender: found.partsSender,
     }
   )
 }
 
-function watcher(addon: Addon, self: object): Watcher {
-  return {
-    start: () => addon.start(self),
-    stop: () => addon.stop(self),
-    ref: () => addon.reference(self),
-    unref: () => addon.unreference(self),
-    close: () => addon.close(self),
+/** Milliseconds for which the memory of collected frames is kept for the next ones; `native/lent.c` says why. */
+const KEPT_FOR = 1000
+let isPlanned = false
+
+function freeLater(addon: Addon): void {
+  if (isPlanned) return
+  isPlanned = true
+  setTimeout(() => {
+    isPlanned = false
+    addon.freeCollected()
+  }, KEPT_FOR).unref()
+}
+
+/** A class, because five closures would take 400 bytes for each socket. */
+class AddonWatcher implements Watcher {
+  readonly #addon: Addon
+  readonly #self: object
+
+  constructor(addon: Addon, descriptor: number, onReady: () => void) {
+    this.#addon = addon
+    this.#self = addon.watch(descriptor, onReady)
+  }
+
+  start(): void {
+    this.#addon.start(this.#self)
+  }
+
+  stop(): void {
+    this.#addon.stop(this.#self)
+  }
+
+  ref(): void {
+    this.#addon.reference(this.#self)
+  }
+
+  unref(): void {
+    this.#addon.unreference(this.#self)
+  }
+
+  close(): void {
+    this.#addon.close(this.#self)
   }
 }

@@ -4,9 +4,11 @@ import { hasLibuv } from '../raw/library/addon-file.ts'
 import { addonLoop } from './addon.ts'
 import { pollLoop } from './poll.ts'
 import type { EventLoop } from './watcher.ts'
+// Workers inherit its shared memory, so it is loaded even if this thread never uses poll(2)
+import './thread-pool.ts'
 
-export type { EventLoop, Frames, Send, Watcher } from './watcher.ts'
-export { FRAME_LARGE, FRAME_MORE, SMALL_SIZE } from './watcher.ts'
+export type { EventLoop, Frames, Send, SendParts, Watcher } from './watcher.ts'
+export { FRAME_LARGE, FRAME_MORE, MOST_PARTS, SMALL_SIZE } from './watcher.ts'
 
 const NOT_BUILT = 'The addon is not there: npm run build:native'
 const NOT_NODE = 'The addon works in Node alone; here sockets use poll(2)'

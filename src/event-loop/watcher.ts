@@ -36,6 +36,12 @@ export const SMALL_SIZE = 4096
 /** Sends one frame on one socket, without flags by `ZMQ_DONTWAIT`: undefined, or errno. The frame is copied. */
 export type Send = (frame: Uint8Array | string, flags?: number) => number | undefined
 
+/** The maximum number of frames for {@link SendParts}. */
+export const MOST_PARTS = 8
+
+/** Sends all frames of a message without waiting: undefined, errno, or -errno if a frame in the middle was refused. */
+export type SendParts = (...frames: (Uint8Array | string)[]) => number | undefined
+
 /** One way to learn that sockets are ready. */
 export interface EventLoop {
   readonly way: 'addon' | 'poll'
@@ -52,4 +58,6 @@ export interface EventLoop {
   into: (socket: Pointer, room: Uint8Array, more: Int32Array) => number | Buffer
   /** How frames are sent on a socket; not to be used any more when the socket is closed. */
   sender: (socket: Pointer) => Send
+  /** The same for whole messages, if that is faster than sending frame by frame. */
+  partsSender?: ((socket: Pointer) => SendParts) | undefined
 }

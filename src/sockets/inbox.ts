@@ -28,6 +28,21 @@ const part: (memory: ArrayBufferLike | Buffer, offset: number, size: number) => 
   ? (memory, offset, size) => new FastBuffer(memory as ArrayBufferLike, offset, size)
   : (slab, offset, size) => (slab as Buffer).subarray(offset, offset + size)
 
+/** These two are read directly after the call that fills them, so all sockets of a thread share them. */
+const frameSizes = new Int32Array(PREFETCH * 2)
+const more = new Int32Array(1)
+
+/**
+ * All sockets of a thread receive their first bytes here, so that thousands of quiet ones need no slab each. Busy ones get their own:
+ * otherwise each frame that a program keeps of a quiet socket would keep a whole slab.
+ */
+const firstFrames = newFrames()
+const ALLOWANCE = 4096
+
+function newFrames(): Frames {
+  return { slab: Buffer.alloc(0), offset: 0, sizes: frameSizes, large: [] }
+}
+
 /** Takes the place of a message that was handed out, so that the socket does not keep it. */
 const HANDED_OUT: ReceivedMessage = []
 
@@ -42,13 +57,9 @@ export type ReceivedMessage = Buffer[]
 /** Messages that have come: drained from libzmq in one call, and taken one by one in their order. */
 export abstract class Inbox implements Direction {
   readonly #core: Core
-  readonly #frames: Frames = {
-    slab: Buffer.alloc(0),
-    offset: 0,
-    sizes: new Int32Array(PREFETCH * 2),
-    large: [],
-  }
-  readonly #more = new Int32Array(1)
+  #frames = firstFrames
+  /** How many more bytes of {@link firstFrames} this socket may use. */
+  #allowance = ALLOWANCE
   /** Messages that were drained and not yet handed out. */
   #inbox: ReceivedMessage[] = []
   #next = 0
@@ -118,7 +129,7 @@ export abstract class Inbox implements Direction {
   /** A message in memory of the caller: its size; the message itself where that is not possible; undefined for none. */
   takeInto(room: Uint8Array): number | ReceivedMessage | undefined {
     if (this.hasMessage || this.#partial) return this.take()
-    const result = this.#core.loop.into(this.#core.pointer, room, this.#more)
+    const result = this.#core.loop.into(this.#core.pointer, room, more)
     this.#core.touched(this)
     if (typeof result !== 'number') return this.#rest(result)
     if (result < 0) return this.#nothing(-result)
@@ -129,7 +140,7 @@ export abstract class Inbox implements Direction {
 
   /** The message that this frame begins. */
   #rest(frame: Buffer): ReceivedMessage | undefined {
-    if (this.#more[0] === 0) {
+    if (more[0] === 0) {
       if (channels.receive.hasSubscribers) this.#core.tell('receive', { message: [frame] })
       return [frame]
     }
@@ -178,6 +189,8 @@ export abstract class Inbox implements Direction {
   #drain(): boolean {
     const frames = this.#frames
     if (frames.slab.length - frames.offset < SMALL_SIZE) this.#newSlab()
+    // Left by a drain that threw, perhaps of another socket
+    if (frames.large.length > 0) frames.large = []
     const count = this.#core.loop.drain(this.#core.pointer, frames, this.#shared ? 1 : this.most)
     this.#core.touched(this)
     if (count < 0) return this.#nothing(-count) ?? false
@@ -237,9 +250,16 @@ export abstract class Inbox implements Direction {
       }
     }
     this.#partial = message
+    const used = offset - this.#frames.offset
     this.#frames.offset = offset
     const hadRoom = count < sizes.length && slab.length - offset >= SMALL_SIZE && nextLarge === 0
     this.#isDry = hadRoom && this.#inbox.length < (this.#shared ? 1 : this.most)
     if (nextLarge > 0) this.#chargeLarge()
+    if (this.#frames === firstFrames) this.#useAllowance(used)
+  }
+
+  #useAllowance(bytes: number): void {
+    this.#allowance -= bytes
+    if (this.#allowance < 0) this.#frames = newFrames()
   }
 }

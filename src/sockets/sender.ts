@@ -1,7 +1,7 @@
 import { types } from 'node:util'
 import { sizeOf } from '../common/arguments.ts'
 import { errnoName, invalidType } from '../common/errors.ts'
-import type { Send } from '../event-loop/index.ts'
+import { MOST_PARTS, type Send, type SendParts } from '../event-loop/index.ts'
 import { transferFailureOf } from '../guards/failure.ts'
 import { refuseParts } from '../guards/sockets.ts'
 import { DONTWAIT, POLLOUT, SNDMORE } from '../raw/generated/constants.ts'
@@ -28,6 +28,8 @@ export class Sender implements Direction {
   missing = 0
   readonly #core: Core
   readonly #send: Send
+  /** Made for the first message with several frames. */
+  #sendParts: SendParts | undefined
   readonly #pending = new Queue<Pending>()
   /** It was asked whether messages may have several frames, which takes longer than sending one. */
   #partsAllowed = false
@@ -63,7 +65,7 @@ export class Sender implements Direction {
   #passes(frame: MessageLike | MessageLike[]): boolean {
     if (typeof frame !== 'string' && !types.isUint8Array(frame)) return false
     if (this.#pending.size > 0 || told.hasSubscribers || this.#core.closed) return false
-    if ((typeof frame === 'string' ? frame.length : sizeOf(frame)) >= LARGE) return false
+    if (lengthOf(frame) >= LARGE) return false
     if (this.#send(frame) !== undefined) return false
     this.#core.touched(this)
     return true
@@ -84,9 +86,10 @@ export class Sender implements Direction {
   send(message: MessageLike | MessageLike[], options?: WaitOptions): Promise<void> {
     try {
       const timeout = checkWait(options, this.timeout)
-      if ((this.#core.spend() || timeout === 0) && this.trySend(message)) return SENT
+      const goesOn = this.#core.spend() || timeout === 0
+      // If the budget is used up, only the caller waits: a message that waited would be copied twice
+      if (this.trySend(message)) return goesOn ? SENT : this.#wait(SENT_ALREADY, -1, undefined)
       if (timeout === 0) return Promise.reject(timedOut())
-      this.onMessage?.(message)
       return this.#wait(copied(message), timeout, options?.signal)
     } catch (error) {
       return Promise.reject(error as Error)
@@ -107,7 +110,7 @@ export class Sender implements Direction {
     for (let next = this.#pending.peek(); next && this.#core.spend(); next = this.#pending.peek()) {
       try {
         if (!this.#sendAll(next.frames)) return
-        if (told.hasSubscribers) this.#core.tell('send', { message: next.frames })
+        this.#report(next.frames)
         next.waiter.resolve()
       } catch (error) {
         next.waiter.reject(error)
@@ -133,8 +136,12 @@ export class Sender implements Direction {
     } catch {
       this.#isFull = true
     }
-    if (told.hasSubscribers && !this.#isFull) this.#core.tell('send', { message: frames })
+    if (!this.#isFull) this.#report(frames)
     return !this.#isFull
+  }
+
+  #report(frames: Pending['frames']): void {
+    if (told.hasSubscribers && frames !== SENT_ALREADY) this.#core.tell('send', { message: frames })
   }
 
   #wait(frames: Pending['frames'], timeout: number, signal: AbortSignal | undefined): Promise<void> {
@@ -157,7 +164,7 @@ export class Sender implements Direction {
   }
 
   #attempt(frames: Uint8Array | string | (Uint8Array | string)[]): boolean {
-    return Array.isArray(frames) ? this.#sendAll(frames) : this.#sendFrame(frames, DONTWAIT)
+    return Array.isArray(frames) ? this.#sendAll(frames) : this.#sendFrame(frames)
   }
 
   /**
@@ -166,20 +173,31 @@ export class Sender implements Direction {
    * begins again.
    */
   #sendAll(frames: (Uint8Array | string)[]): boolean {
-    const last = frames.length - 1
-    if (last > 0 && (this.#core.isLent || !this.#partsAllowed)) this.#checkParts()
-    for (let index = 0; index <= last; index++) {
-      const flags = index < last ? DONTWAIT | SNDMORE : DONTWAIT
-      if (this.#sendFrame(frames[index] as Uint8Array | string, flags)) continue
-      if (index > 0 && index < last) endBrokenMessage(this.#core.pointer)
-      return false
-    }
+    if (frames.length > 1 && (this.#core.isLent || !this.#partsAllowed)) this.#checkParts()
+    const errno =
+      this.#sendParts && frames.length <= MOST_PARTS ? this.#sendParts(...frames) : this.#sendEach(frames)
+    if (errno !== undefined) return this.#refused(errno)
+    for (const frame of frames) this.#core.charge(lengthOf(frame))
     return true
+  }
+
+  /** Does what {@link SendParts} does, frame by frame. */
+  #sendEach(frames: (Uint8Array | string)[]): number | undefined {
+    const last = frames.length - 1
+    for (let index = 0; index <= last; index++) {
+      const errno = this.#send(
+        frames[index] as Uint8Array | string,
+        index < last ? DONTWAIT | SNDMORE : DONTWAIT,
+      )
+      if (errno !== undefined) return index > 0 && index < last ? -errno : errno
+    }
+    return undefined
   }
 
   #checkParts(): void {
     refuseParts(this.#core.pointer)
     this.#partsAllowed = true
+    this.#sendParts ??= this.#core.loop.partsSender?.(this.#core.pointer)
   }
 
   /** The option `conflate` was set. */
@@ -187,19 +205,31 @@ export class Sender implements Direction {
     this.#partsAllowed = false
   }
 
-  #sendFrame(frame: Uint8Array | string, flags: number): boolean {
-    const errno = flags === DONTWAIT ? this.#send(frame) : this.#send(frame, flags)
-    if (errno === undefined) {
-      this.#core.charge(typeof frame === 'string' ? frame.length : sizeOf(frame))
-      return true
-    }
-    if (errnoName(errno) === 'EAGAIN') return false
-    throw this.#core.failed(transferFailureOf(errno, 'zmq_send', this.#core.pointer))
+  #sendFrame(frame: Uint8Array | string): boolean {
+    const errno = this.#send(frame)
+    if (errno !== undefined) return this.#refused(errno)
+    this.#core.charge(lengthOf(frame))
+    return true
   }
+
+  /** Throws unless the message can be sent later. */
+  #refused(result: number): false {
+    const errno = Math.abs(result)
+    if (errnoName(errno) !== 'EAGAIN')
+      throw this.#core.failed(transferFailureOf(errno, 'zmq_send', this.#core.pointer))
+    if (result < 0) endBrokenMessage(this.#core.pointer)
+    return false
+  }
+}
+
+function lengthOf(frame: Uint8Array | string): number {
+  return typeof frame === 'string' ? frame.length : sizeOf(frame)
 }
 
 /** What sending answers where nobody had to wait. One for all, because making it takes 10 ns. */
 export const SENT = Promise.resolve()
+/** The frames of a call that only waits for the next event loop iteration. */
+const SENT_ALREADY: Pending['frames'] = []
 const NOTHING = new Uint8Array(0)
 
 function frameOf(value: MessageLike | undefined, index = -1): Uint8Array | string {

@@ -1,4 +1,4 @@
-import { dirname } from 'node:path'
+import { dirname, resolve } from 'node:path'
 import type { Addon } from './addon.ts'
 import { ownRequire } from './own-file.ts'
 import { selfContained } from './self-contained.ts'
@@ -17,7 +17,7 @@ export interface AddonFile extends AddonOrigin {
 }
 
 /** Changed together with what the addon exports: one that was built for other sources would be called wrongly. */
-const INTERFACE = 8
+const INTERFACE = 10
 
 let found: AddonFile | null | undefined
 
@@ -40,10 +40,11 @@ function find(): AddonFile | null {
   return (inPackage === null ? null : open(inPackage, 'package')) ?? built()
 }
 
+/** `CZMQ_PREBUILD` names another folder than that of this package, such as one with a build for sanitizers. */
 function built(): AddonFile | null {
   try {
-    const find = ownRequire('node-gyp-build') as { path: (folder: string) => string }
-    return open(find.path(dirname(ownRequire.resolve('czmq/package.json'))), 'build')
+    const folder = process.env.CZMQ_PREBUILD || dirname(ownRequire.resolve('czmq/package.json'))
+    return open(resolve(folder, 'build/Release/czmq.node'), 'build')
   } catch {
     return null
   }

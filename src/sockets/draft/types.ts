@@ -24,6 +24,7 @@ export function labelOf(type: number): Label | null {
 export function labelled(loop: EventLoop, label: Label | null): EventLoop {
   if (label === null) return loop
   const sender = (socket: Parameters<EventLoop['sender']>[0]) => labelledSender(socket, label)
-  if (label === 'address') return { ...loop, sender }
-  return { ...loop, sender, drain: (socket, into, most) => drainLabelled(socket, label, into, most) }
+  const sending = { ...loop, sender, partsSender: undefined }
+  if (label === 'address') return sending
+  return { ...sending, drain: (socket, into, most) => drainLabelled(socket, label, into, most) }
 }

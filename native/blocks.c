@@ -1,0 +1,128 @@
+//  Memory for copies of large frames, which libzmq's threads give back when the frames are sent.
+//
+//  Copying into memory that was just used is cheap. Fresh memory is not, because the system clears it page by page. So blocks are reused.
+//  A sender that is faster than its connection would still need a fresh block for each frame, up to the high-water mark. So a sender that
+//  is far enough ahead waits for blocks, about as long as fresh memory would have taken: at most once for each MiB that it sends, and
+//  hardly ever while blocks do not come back.
+
+#include "addon.h"
+#include "system.h"
+#include <stdlib.h>
+
+typedef struct block_s block_t;
+struct block_s {
+    block_t *next;
+    size_t capacity;
+    unsigned char data [];
+};
+
+enum {
+    BLOCK_UNIT = 65536,                 //  Capacities are multiples of this
+    FREE_MOST = 8 << 20,                //  Bytes of free blocks that are kept
+    AHEAD = 4 << 20,                    //  Bytes in use that keep libzmq's threads busy
+    BATCH = 1 << 20,                    //  Bytes that a sender waits for, and sends before it waits again
+    WAIT_NANOSECONDS = 1000000,
+    PATIENCE = 3                        //  After so many waits in vain, peers are slow or absent
+};
+
+static uv_mutex_t s_mutex;              //  For all that follows
+static uv_cond_t s_returned;
+static block_t *s_free;                 //  Newest first, because that may still be in the processor's cache
+static size_t s_used_bytes;
+static size_t s_returned_bytes;         //  Since the last wait began
+static size_t s_allocated_bytes;        //  Likewise
+static int s_waits_left = PATIENCE;
+
+bool
+blocks_begin (void)
+{
+    return uv_mutex_init (&s_mutex) == 0 && uv_cond_init (&s_returned) == 0;
+}
+
+static block_t *
+s_take (size_t capacity)
+{
+    block_t **link = &s_free;
+    while (*link && (*link)->capacity != capacity)
+        link = &(*link)->next;
+    block_t *self = *link;
+    if (self)
+        *link = self->next;
+    return self;
+}
+
+static block_t *
+s_wait_and_take (size_t capacity)
+{
+    if (s_used_bytes < AHEAD) {
+        s_waits_left = PATIENCE;
+        return NULL;
+    }
+    bool is_promising = s_waits_left > 0 || s_returned_bytes >= AHEAD;
+    if (!SYSTEM_HAS_SHORT_WAITS || !is_promising || s_allocated_bytes < BATCH || capacity > AHEAD)
+        return NULL;
+    s_returned_bytes = s_allocated_bytes = 0;
+    bool in_time = uv_cond_timedwait (&s_returned, &s_mutex, WAIT_NANOSECONDS) == 0;
+    if (in_time)
+        s_waits_left = PATIENCE;
+    else
+    if (s_waits_left > 0)
+        s_waits_left--;
+    return s_take (capacity);
+}
+
+void *
+blocks_allocate (size_t size)
+{
+    size_t capacity = (size + BLOCK_UNIT - 1) / BLOCK_UNIT * BLOCK_UNIT;
+    uv_mutex_lock (&s_mutex);
+    block_t *self = s_take (capacity);
+    if (!self)
+        self = s_wait_and_take (capacity);
+    if (!self)
+        self = (block_t *) malloc (sizeof (block_t) + capacity);
+    if (self) {
+        self->capacity = capacity;
+        s_used_bytes += capacity;
+        s_allocated_bytes += capacity;
+    }
+    uv_mutex_unlock (&s_mutex);
+    return self? self->data: NULL;
+}
+
+//  Returns the blocks that are too many now: those that were unused longest.
+static block_t *
+s_keep (block_t *self)
+{
+    self->next = NULL;
+    if (self->capacity > FREE_MOST)
+        return self;
+    self->next = s_free;
+    s_free = self;
+    block_t **link = &s_free;
+    for (size_t kept = 0; *link && kept + (*link)->capacity <= FREE_MOST; link = &(*link)->next)
+        kept += (*link)->capacity;
+    block_t *surplus = *link;
+    *link = NULL;
+    return surplus;
+}
+
+void
+blocks_free (void *data, void *hint)
+{
+    (void) hint;
+    block_t *self = (block_t *) data - 1;
+    uv_mutex_lock (&s_mutex);
+    s_used_bytes -= self->capacity;
+    s_returned_bytes += self->capacity;
+    bool wakes = s_returned_bytes >= BATCH;
+    block_t *surplus = s_keep (self);
+    uv_mutex_unlock (&s_mutex);
+    if (wakes)
+        uv_cond_broadcast (&s_returned);
+    while (surplus) {
+        block_t *next = surplus->next;
+        free (surplus);
+        surplus = next;
+    }
+}

@@ -1,0 +1,120 @@
+//  Large frames whose memory JavaScript uses without a copy.
+//
+//      freeCollected ()                                             frees the frames that wait here
+//
+//  The garbage collector releases such frames dozens at a time. If they were freed together, malloc would return their memory to the
+//  system, and libzmq would receive the next ones into fresh pages, which the system clears one by one. So while frames are being
+//  received, collected ones wait here, and each new frame frees as much as it has taken. JavaScript calls freeCollected soon after.
+
+#include "addon.h"
+#include <stdlib.h>
+#include <uv.h>
+
+typedef struct lent_s lent_t;
+struct lent_s {
+    message_t message;
+    int (*close) (message_t *);         //  The frame may outlive its environment
+    size_t size;
+    lent_t *next;
+};
+
+//  V8 collects at the latest when it has so much external memory more.
+enum { COLLECTED_MOST = 64 << 20 };
+
+static uv_mutex_t s_mutex;              //  For all that follows
+static lent_t *s_collected;
+static size_t s_collected_bytes;
+static bool s_is_receiving;
+
+bool
+lent_begin (void)
+{
+    return uv_mutex_init (&s_mutex) == 0;
+}
+
+static void
+s_destroy (lent_t *self)
+{
+    self->close (&self->message);
+    free (self);
+}
+
+static void
+s_free_collected (size_t bytes, bool is_receiving)
+{
+    uv_mutex_lock (&s_mutex);
+    s_is_receiving = is_receiving;
+    for (size_t freed = 0; s_collected && freed < bytes;) {
+        lent_t *self = s_collected;
+        s_collected = self->next;
+        s_collected_bytes -= self->size;
+        freed += self->size;
+        s_destroy (self);
+    }
+    uv_mutex_unlock (&s_mutex);
+}
+
+void
+lent_make_room (size_t bytes)
+{
+    s_free_collected (bytes, true);
+}
+
+void
+lent_end_all (void)
+{
+    s_free_collected (SIZE_MAX, false);
+}
+
+static void
+s_on_collected (napi_env env, void *data, void *hint)
+{
+    (void) env;
+    (void) data;
+    lent_t *self = (lent_t *) hint;
+    uv_mutex_lock (&s_mutex);
+    bool waits = s_is_receiving && s_collected_bytes + self->size <= COLLECTED_MOST;
+    if (waits) {
+        self->next = s_collected;
+        s_collected = self;
+        s_collected_bytes += self->size;
+    }
+    uv_mutex_unlock (&s_mutex);
+    if (!waits)
+        s_destroy (self);
+}
+
+napi_status
+lent_buffer (instance_t *instance, napi_value *buffer)
+{
+    functions_t *zmq = &instance->zmq;
+    lent_t *self = (lent_t *) malloc (sizeof (lent_t));
+    if (!self)
+        return napi_generic_failure;
+    self->close = zmq->msg_close;
+    self->size = zmq->msg_size (&instance->message);
+    zmq->msg_init (&self->message);
+    zmq->msg_move (&self->message, &instance->message);
+    void *data = zmq->msg_data (&self->message);
+    napi_status status = napi_create_external_buffer (instance->env, self->size, data, s_on_collected, self, buffer);
+    if (status == napi_ok)
+        return status;
+    //  If external memory is not allowed, as in Electron, the frame is copied
+    status = napi_create_buffer_copy (instance->env, self->size, data, NULL, buffer);
+    s_destroy (self);
+    return status;
+}
+
+static napi_value
+s_free_all (napi_env env, napi_callback_info info)
+{
+    (void) env;
+    (void) info;
+    lent_end_all ();
+    return NULL;
+}
+
+const export_t lent_exports [] = {
+    { "freeCollected", s_free_all },
+    { NULL, NULL }
+};

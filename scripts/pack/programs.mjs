@@ -231,7 +231,7 @@ export function tryBundle(world, folder, arch) {
         platform: 'node',
         format: 'esm',
       },
-      ...{ external: ['@czmq/*', 'koffi', 'node-gyp-build'], logLevel: 'error' },
+      ...{ external: ['@czmq/*', 'koffi'], logLevel: 'error' },
     })
     return expect(`bundled: ${name}`, world(target, [outfile]), printed)
   })

@@ -1,12 +1,12 @@
 // Bundles src/index.ts into the folder given: `node scripts/setup/bundle.mjs FOLDER`. Node takes about 0.4 ms for each
-// module that it loads, and the package has over a hundred; and 3 ms to compile 100 KB. So what every program needs is
-// in index.js, and the namespaces that few need are in later.cjs, which is loaded when one of them is first used.
+// module that it loads, and the package has over a hundred; and 3 ms to compile 100 KB. So index.js has what asynchronous
+// sockets need, and everything else is in later.cjs, which is loaded when it is first used.
 
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { build } from 'esbuild'
-import { withCallForBundlers } from './bundle/lazy.mjs'
-import { builtins, publicFace, sharedBy, sharedModules } from './bundle/modules.mjs'
+import { lazyLoading, withCallForBundlers } from './bundle/lazy.mjs'
+import { builtins, laterModules, numberShared, publicFace, sharedModules } from './bundle/modules.mjs'
 import { plainNamespaces } from './bundle/namespaces.mjs'
 import { divide, laterEntry, startEntry } from './bundle/parts.mjs'
 
@@ -25,24 +25,26 @@ const options = {
 }
 const folder = process.argv[2] ?? 'dist'
 
-/** later.cjs is a function, which index.js calls with one that gives what both use. */
-const PROLOGUE = '"use strict";module.exports=(shared)=>{const module={exports:{}};'
+/** later.cjs is a function, which index.js calls with one that gives what both use. In parentheses, V8 parses it once instead of twice. */
+const PROLOGUE = '"use strict";module.exports=(function(shared){const module={exports:{}};'
 /** Programs of worker threads that the package starts, each in a file of its own. */
 const PROGRAMS = {
   'zap-agent': 'src/zap-agent/main.ts',
   'agent-program': 'src/raw/agent/agent-program.ts',
 }
 
-/** @param {import('esbuild').BuildOptions} more */
-async function bundle(more) {
+/**
+ * @param {import('esbuild').BuildOptions} more
+ * @param {(text: string) => string} [change]
+ */
+async function bundle(more, change = (text) => text) {
   const { outputFiles = [] } = await build({ ...options, ...more })
   mkdirSync(folder, { recursive: true })
   for (const { path, text } of outputFiles) {
     const name = basename(path)
-    const content = name.endsWith('.map') ? text : finished(text)
+    const content = name.endsWith('.map') ? text : finished(change(text))
     writeFileSync(join(folder, name), content, { mode: name === 'cli.js' ? 0o755 : 0o644 })
   }
-  return outputFiles.map(({ text }) => text).join('')
 }
 
 /**
@@ -55,22 +57,26 @@ function finished(text) {
 }
 
 const parts = await divide(options)
-const later =
-  parts.later.length === 0
-    ? ''
-    : await bundle({
-        stdin: laterEntry(parts),
-        outfile: 'later.cjs',
-        format: 'cjs',
-        banner: { js: PROLOGUE },
-        footer: { js: 'return module.exports}' },
-        plugins: [builtins, sharedModules(parts)],
-      })
+/** @type {{ path: string, name: string }[]} */
+const shared = []
+if (parts.later.size > 0) {
+  await bundle(
+    {
+      stdin: laterEntry(parts),
+      outfile: 'later.cjs',
+      format: 'cjs',
+      banner: { js: PROLOGUE },
+      footer: { js: 'return module.exports})' },
+      plugins: [builtins, sharedModules(parts)],
+    },
+    (text) => numberShared(text, shared),
+  )
+}
 await bundle({
-  stdin: startEntry(parts, sharedBy(later)),
+  stdin: startEntry(parts, shared),
   outfile: 'index.js',
   format: 'esm',
-  plugins: [builtins],
+  plugins: [builtins, lazyLoading, laterModules(parts)],
 })
 // Beside the bundle of a program they may be taken for either kind of module
 await bundle({

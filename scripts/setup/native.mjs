@@ -1,4 +1,4 @@
-// Compiles the addon in native/ to build/Release/czmq.node, where node-gyp-build finds it. The compiler is called
+// Compiles the addon in native/ to build/Release/czmq.node, where the package finds it. The compiler is called
 // directly: a few files of C need no Python, and no download of headers that Node's own package has.
 
 import { createHash } from 'node:crypto'

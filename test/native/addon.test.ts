@@ -5,7 +5,7 @@ import { join } from 'node:path'
 
 type Addon = Record<string, (...values: unknown[]) => unknown>
 
-/** The one that node-gyp-build would find. */
+/** The one that setup builds. */
 const FOLDER = process.env.CZMQ_PREBUILD ?? join(import.meta.dirname, '../..')
 const FILE = join(FOLDER, 'build/Release/czmq.node')
 

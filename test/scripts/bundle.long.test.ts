@@ -44,6 +44,29 @@ describe('the bundle', () => {
     assert.deepEqual(evaluate(code), [0, 1, true, 'ERR_CZMQ_TAKEN', 1])
   })
 
+  it('binds, connects, sends, receives, fails and closes without loading the rest', () => {
+    const code = `import { Dealer, Router, Subscriber } from 'czmq'
+      import { createRequire } from 'node:module'
+      const [dealer, router] = [new Dealer({ linger: 0, routingId: 'ada' }), new Router()]
+      const address = await router.bind('tcp://127.0.0.1:*')
+      dealer.connect(address)
+      await dealer.send('hello')
+      const message = await router.receive()
+      const code = await dealer.bind(address).catch((error) => error.code)
+      new Subscriber().subscribe('sky')
+      dealer.close()
+      const files = Object.keys(createRequire(import.meta.url).cache)
+      console.log(JSON.stringify([String(message), code, files.filter((each) => /later/.test(each))]))`
+    assert.deepEqual(evaluate(code), ['ada,hello', 'EADDRINUSE', []])
+  })
+
+  it('prepares all memory that workers inherit when it is imported', () => {
+    const code = `import 'czmq'
+      import { getEnvironmentData } from 'node:worker_threads'
+      console.log(JSON.stringify(['czmq:thread-pool', 'czmq:thread-end', 'czmq:shared-context'].filter((key) => !getEnvironmentData(key))))`
+    assert.deepEqual(evaluate(code), [])
+  })
+
   it('has classes that are loaded when they are used, and are like others', () => {
     const code = `import { Certificate, Proxy as Between, Pull, Push } from 'czmq'
       const certificate = Certificate.generate()
@@ -118,7 +141,7 @@ describe('the bundle', () => {
         bundle: true,
         platform: 'node',
         format: 'esm',
-        external: ['koffi', 'node-gyp-build'],
+        external: ['koffi'],
         logLevel: 'error',
       })
       assert.deepEqual(JSON.parse(execFileSync(process.execPath, [outfile], { encoding: 'utf8' })), [
@@ -154,7 +177,7 @@ describe('a program that was bundled', () => {
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'czmq-program-'))
     mkdirSync(join(folder, 'node_modules'))
-    for (const name of ['koffi', 'node-gyp-build']) install(name, join(PROJECT, 'node_modules', name))
+    install('koffi', join(PROJECT, 'node_modules/koffi'))
     // As npm init writes it: what is beside the bundle is taken for CommonJS
     writeFileSync(join(folder, 'package.json'), '{ "type": "commonjs" }')
   })

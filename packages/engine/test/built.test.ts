@@ -28,7 +28,7 @@ describe('the package as it is built', () => {
       const bundled = buildSync({
         stdin: { contents: BUNDLED, resolveDir: import.meta.dirname },
         bundle: true,
-        external: ['koffi', 'node-gyp-build'],
+        external: ['koffi'],
         platform: 'node',
         format,
         write: false,

@@ -1,3 +1,5 @@
+import { readFileSync } from 'node:fs'
+
 /**
  * Goes into index.js, and stands for a call that bundlers of programs understand, so that later.cjs is in the bundle, too. As a call it
  * would be changed when index.js is made.
@@ -10,26 +12,37 @@ export function withCallForBundlers(text) {
 }
 
 /**
- * Goes into index.js: how it loads later.cjs, which is a function of what both use (`values`).
+ * A module of index.js: stand-ins that load later.cjs when they are used. later.cjs is a function of what both files use. In the bundle
+ * of a program it is in the bundle, beside it, or in the package.
  *
- * In the bundle of a program it is in the bundle, beside it, or in the package. `lazyClass` is a
- * class that is not loaded before it is used: what `new`, `extends`, `instanceof` and static methods ask is answered by the
- * class itself, which the bundle may have given another name. (One of them is named Proxy.)
+ * A namespace has getters until then, and plain properties afterwards. V8 keeps an object whose properties were redefined as a hash
+ * table, unless it is a prototype. For a class, what `new`, `extends`, `instanceof` and static methods ask is answered by the class
+ * itself, which the bundle may have given another name. (One of them is named Proxy.)
  */
-export const lazyLoading = `
-var loaded
-var standIns = new Map()
+const contents = `
+import { ownRequire } from './raw/library/own-file.ts'
+import { missingBeside } from './raw/library/missing-file.ts'
 
-function load() {
-  if (loaded) return loaded
-  const shared = values()
-  loaded = find()((id) => shared[id])
-  for (const [name, standIn] of standIns) {
-    const real = loaded[name]
-    Object.defineProperty(real, 'name', { value: name, configurable: true })
-    Object.defineProperty(real.prototype, 'constructor', { value: standIn, writable: true, configurable: true })
+let loaded, values
+const standIns = []
+// Faster than Object.defineProperty, and there are a thousand names
+const defineGetter = Object.prototype.__defineGetter__
+
+export function share(list) {
+  values = list
+}
+
+export function later(path) {
+  if (!loaded) {
+    const shared = values()
+    loaded = find()((index) => shared[index])
+    for (const [path, name, standIn] of standIns) {
+      const real = loaded[path][name]
+      Object.defineProperty(real, 'name', { value: name, configurable: true })
+      Object.defineProperty(real.prototype, 'constructor', { value: standIn, writable: true, configurable: true })
+    }
   }
-  return loaded
+  return loaded[path]
 }
 
 function find() {
@@ -49,8 +62,21 @@ function find() {
   throw missingBeside('later.cjs')
 }
 
-function lazyClass(name) {
-  const real = () => load()[name]
+export function lazyNamespace(path, list) {
+  const namespace = Object.create(null)
+  const names = list.split(' ')
+  const filled = () => {
+    const real = later(path)
+    for (const name of names) Reflect.defineProperty(namespace, name, { value: real[name], writable: true })
+    for (const _ in Object.create(namespace)) break
+    return real
+  }
+  for (const name of names) defineGetter.call(namespace, name, () => filled()[name])
+  return Object.setPrototypeOf(namespace, Object.prototype)
+}
+
+export function lazyClass(path, name) {
+  const real = () => later(path)[name]
   const target = { [name]: function () {} }[name]
   const standIn = new globalThis.Proxy(target, {
     construct: (_, args, newTarget) => Reflect.construct(real(), args, newTarget === standIn ? real() : newTarget),
@@ -59,7 +85,34 @@ function lazyClass(name) {
     has: (_, key) => Reflect.has(real(), key),
     set: (_, key, value) => Reflect.set(real(), key, value),
   })
-  standIns.set(name, standIn)
+  standIns.push([path, name, standIn])
   return standIn
 }
 `
+
+/** Provides that module, under the name of this plugin. @type {import('esbuild').Plugin} */
+export const lazyLoading = {
+  name: 'lazy-loading',
+  setup(build) {
+    build.onResolve({ filter: /^lazy-loading$/ }, ({ path }) => ({ path, namespace: 'bundle' }))
+    build.onLoad({ filter: /./, namespace: 'bundle' }, () => ({ contents, resolveDir: 'src' }))
+  },
+}
+
+/**
+ * What index.js has instead of a module of later.cjs: stand-ins for its classes and functions.
+ *
+ * @param {string} path
+ * @param {string[]} exported
+ */
+export function standInsFor(path, exported) {
+  const source = readFileSync(path, 'utf8')
+  const standIns = exported.map((name) => {
+    if (new RegExp(`^export class ${name}\\b`, 'm').test(source))
+      return `export const ${name} = /* @__PURE__ */ lazyClass('${path}', '${name}')`
+    if (new RegExp(`^export (async )?function\\*? ${name}\\b`, 'm').test(source))
+      return `export function ${name}(...args) { return (real ??= later('${path}')).${name}(...args) }`
+    return ''
+  })
+  return [`import { later, lazyClass } from '${lazyLoading.name}'`, 'let real', ...standIns].join('\n')
+}

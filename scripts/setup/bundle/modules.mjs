@@ -2,6 +2,7 @@
 
 import { createRequire } from 'node:module'
 import { relative } from 'node:path'
+import { standInsFor } from './lazy.mjs'
 
 /** @typedef {import('./parts.mjs').Parts} Parts */
 
@@ -45,32 +46,49 @@ export const publicFace = {
  * @returns {import('esbuild').Plugin}
  */
 export function sharedModules({ shared }) {
+  return replacing(shared, (file, names) => membersOf(names, (name) => `shared('${file}:${name}')`))
+}
+
+/**
+ * In index.js: what is in later.cjs.
+ *
+ * @param {Parts} parts
+ */
+export function laterModules({ later }) {
+  return replacing(later, standInsFor)
+}
+
+/**
+ * @param {Map<string, string[]>} modules and their exports
+ * @param {(file: string, names: string[]) => string} contentsOf
+ * @returns {import('esbuild').Plugin}
+ */
+function replacing(modules, contentsOf) {
   return {
-    name: 'shared-modules',
+    name: 'modules-of-the-other-file',
     setup(build) {
       build.onLoad({ filter: /\.ts$/ }, ({ path }) => {
         const file = relative(process.cwd(), path).replaceAll('\\', '/')
-        const names = shared.get(file)
-        return names && { contents: membersOf(names, (name) => `shared('${file}:${name}')`) }
+        const names = modules.get(file)
+        return names && { contents: contentsOf(file, names) }
       })
     },
   }
 }
 
-const SHARED = /\bshared\s*\(\s*"([^":]+):(\w+)"\s*\)/g
+const SHARED = /\bshared\("([^":]+):(\w+)"\)/g
 
 /**
- * What a bundle asks `shared` for.
+ * Gives numbers to what later.cjs asks `shared` for, so that index.js needs no table of names.
  *
- * @param {string} text
+ * @param {string} text of later.cjs
+ * @param {{ path: string, name: string }[]} found receives it, in the order of the numbers
  */
-export function sharedBy(text) {
-  // A string may go on in the next line
-  const whole = text.replaceAll('\\\n', '')
-  const found = [...whole.matchAll(SHARED)].map(([, path = '', name = '']) => ({ path, name }))
-  if (found.length !== whole.split(/\bshared\s*\(\s*"/).length - 1)
+export function numberShared(text, found) {
+  const numbered = text.replace(SHARED, (_, path, name) => `shared(${found.push({ path, name }) - 1})`)
+  if (/\bshared\s*\(\s*"/.test(numbered))
     throw new Error('not everything that later.cjs shares with index.js was found')
-  return found
+  return numbered
 }
 
 /**

@@ -1,33 +1,37 @@
 // What is in index.js and what in later.cjs.
 
 import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { build } from 'esbuild'
 import { lazyLoading } from './lazy.mjs'
 
 /**
  * @typedef {object} Parts
- * @property {Later[]} later the modules of later.cjs that src/index.ts exports
- * @property {Map<string, string[]>} shared modules of index.js that later.cjs uses, and all their exports
- */
-
-/**
- * @typedef {object} Later
- * @property {string} path
- * @property {string} [namespace] its name, when it is exported as an object
- * @property {string[]} exported
+ * @property {Map<string, string[]>} later modules of later.cjs that index.js imports, and all their exports
+ * @property {Map<string, string[]>} shared modules of index.js that later.cjs imports, and all their exports
  */
 
 /** @typedef {Record<string, { imports: { path: string }[] }>} Graph */
 
 const ENTRY = 'src/index.ts'
-/** The namespaces with which most programs begin. */
-const EARLY = ['zctx', 'zmq', 'zsocket', 'zstr']
-/** The files of classes and functions with which few do. */
-const LATE =
-  /^sockets\/(authenticator|beacon|certificate|certificate-store|curve|gossip|proxy|streams|web-streams)\.ts$/
+/**
+ * Modules that asynchronous sockets do not need to bind, connect, send, receive, fail and close. What only these import goes with them.
+ * Other modules may import their functions and classes; importing a constant fails the build. A module that prepares something for
+ * worker threads when it is imported must not be here.
+ */
+const LATE = [
+  /^src\/z\w+\/index\.ts$/,
+  /^src\/sockets\/(authenticator|beacon|certificate|certificate-store|curve|gossip|proxy)\.ts$/,
+  /^src\/sockets\/(from-handle|object-types|observer|poll|streams|web-streams|draft\/udp)\.ts$/,
+  /^src\/sockets\/events\/(decode|monitor)\.ts$/,
+  /^src\/raw\/binding\/(all-classes|parameters|variadic)\.ts$/,
+  /^src\/raw\/io\/(known-peers|labelled-frames|messages|thread-safe)\.ts$/,
+  /^src\/(raw\/system\/privileges|guards\/accept-filter|zmq\/curve)\.ts$/,
+  /^src\/raw\/compat\/(all-classes|zsocket-options)\.ts$/,
+  /^src\/event-loop\/poll\.ts$/,
+]
+/** Numbers alone: a copy in each file is smaller than a table of what they share. */
+const IN_BOTH = 'src/raw/generated/constants.ts'
 const NAMESPACE = /^export \* as (\w+) from '\.\/(.+)'$/gm
-const MEMBERS = /^export \{([^}]*)\} from '\.\/(.+)'$/gm
 
 /**
  * @param {import('esbuild').BuildOptions} options
@@ -42,68 +46,31 @@ export async function divide(options) {
     write: false,
   })
   const graph = metafile.inputs
-  const candidates = lateExports(readFileSync(ENTRY, 'utf8'))
-  const early = reachable(graph, new Set(candidates.map(({ path }) => path)))
-  const later = candidates.filter(({ path }) => !early.has(path))
-  const uses = Object.entries(graph)
-    .filter(([path]) => !early.has(path))
-    .flatMap(([, { imports }]) => imports.map(({ path }) => path))
-  const shared = [...early].filter((path) => uses.includes(path))
-  const exported = await exportsOf([...shared, ...later.map(({ path }) => path)])
+  const early = earlyModules(graph)
+  const late = Object.keys(graph).filter((path) => !early.includes(path))
   return {
-    later: later.map((each) =>
-      each.namespace ? { ...each, exported: exported.get(each.path) ?? [] } : each,
-    ),
-    shared: new Map(shared.map((path) => [path, exported.get(path) ?? []])),
+    later: await exportsOf(importedBy(graph, early, late)),
+    shared: await exportsOf(importedBy(graph, late, early).filter((path) => path !== IN_BOTH)),
   }
 }
 
-/**
- * @param {string} source
- * @returns {Later[]}
- */
-function lateExports(source) {
-  const namespaces = [...source.matchAll(NAMESPACE)]
-    .filter(([, name = '']) => !EARLY.includes(name))
-    .map(([, namespace = '', file = '']) => ({ path: pathOf(file), namespace, exported: [] }))
-  const members = [...source.matchAll(MEMBERS)]
-    .filter(([, , file = '']) => LATE.test(file))
-    .map(([, list = '', file = '']) => ({ path: pathOf(file), exported: valuesOf(list) }))
-  return [...namespaces, ...members]
-}
-
-/** @param {string} file */
-function pathOf(file) {
-  return join('src', file).replaceAll('\\', '/')
+/** @param {Graph} graph */
+function earlyModules(graph) {
+  const found = new Set([ENTRY])
+  for (const importer of found)
+    for (const { path } of graph[importer]?.imports ?? [])
+      if (path in graph && !LATE.some((each) => each.test(path))) found.add(path)
+  return [...found]
 }
 
 /**
- * The names in an export list that are not types.
- *
- * @param {string} list
- */
-function valuesOf(list) {
-  return list.split(',').flatMap((each) => each.trim().match(/^\w+$/) ?? [])
-}
-
-/**
- * The modules that the entry needs when it does not import some of them itself.
- *
  * @param {Graph} graph
- * @param {Set<string>} without
+ * @param {string[]} importers
+ * @param {string[]} candidates
  */
-function reachable(graph, without) {
-  /** @type {Set<string>} */
-  const found = new Set()
-  /** @param {string} path */
-  const visit = (path) => {
-    const module = graph[path]
-    if (!module || found.has(path)) return
-    found.add(path)
-    for (const each of module.imports) if (path !== ENTRY || !without.has(each.path)) visit(each.path)
-  }
-  visit(ENTRY)
-  return found
+function importedBy(graph, importers, candidates) {
+  const imported = new Set(importers.flatMap((each) => graph[each]?.imports ?? []).map(({ path }) => path))
+  return candidates.filter((path) => imported.has(path))
 }
 
 /** @param {string[]} paths */
@@ -123,52 +90,24 @@ async function exportsOf(paths) {
 }
 
 /**
- * src/index.ts with stand-ins for what is in later.cjs, which load it when they are used.
+ * src/index.ts with stand-ins for its namespaces, and with what loads later.cjs.
  *
  * @param {Parts} parts
- * @param {{ path: string, name: string }[]} shared what later.cjs needs
+ * @param {{ path: string, name: string }[]} shared what later.cjs needs, in the order of its numbers
  * @returns {import('esbuild').StdinOptions}
  */
 export function startEntry({ later }, shared) {
-  const found = new Map(later.map((each) => [each.path, each]))
-  /** @type {(line: string, head: string, file: string) => string} */
-  const standIn = (line, _head, file) => {
-    const module = found.get(pathOf(file))
-    if (!module) return line
-    return module.namespace ? lazyNamespace(module.namespace, module.exported) : lazyMembers(module.exported)
-  }
-  const source = readFileSync(ENTRY, 'utf8').replaceAll(NAMESPACE, standIn).replaceAll(MEMBERS, standIn)
+  const source = readFileSync(ENTRY, 'utf8').replaceAll(NAMESPACE, (line, name, file) => {
+    const names = later.get(`src/${file}`)
+    return names ? `export const ${name} = lazyNamespace('src/${file}', '${names.join(' ')}')` : line
+  })
   const lines = [
-    ...shared.map(
-      ({ path, name }, index) => `import { ${name} as $${index} } from './${path.slice('src/'.length)}'`,
-    ),
-    `import { ownRequire } from './raw/library/own-file.ts'`,
-    `import { missingBeside } from './raw/library/missing-file.ts'`,
-    `const values = () => ({ ${shared.map(({ path, name }, index) => `'${path}:${name}': $${index}`).join(', ')} })`,
-    lazyLoading,
+    `import { lazyNamespace, share } from '${lazyLoading.name}'`,
+    ...shared.map(({ path, name }, index) => `import { ${name} as $${index} } from '../${path}'`),
+    `share(() => [${shared.map((_, index) => `$${index}`).join(', ')}])`,
   ]
-  const contents = later.length > 0 ? `${lines.join('\n')}\n${source}` : source
-  return { contents, loader: 'ts', sourcefile: ENTRY, resolveDir: 'src' }
-}
-
-/**
- * @param {string} name
- * @param {string[]} exported
- */
-function lazyNamespace(name, exported) {
-  const getters = exported.map((each) => `get ${each}() { return $${name}().${each} }`)
-  return `let found_${name}\nconst $${name} = () => (found_${name} ??= load().${name})\nexport const ${name} = { ${getters.join(', ')} }`
-}
-
-/** @param {string[]} names classes in PascalCase, functions in camelCase */
-function lazyMembers(names) {
-  return names
-    .map((name) =>
-      /^[A-Z]/.test(name)
-        ? `export const ${name} = lazyClass('${name}')`
-        : `export function ${name}(...args) { return load().${name}(...args) }`,
-    )
-    .join('\n')
+  const contents = later.size > 0 ? `${source}\n${lines.join('\n')}` : source
+  return { contents, loader: 'ts', sourcefile: 'index.ts', resolveDir: 'src' }
 }
 
 /**
@@ -176,12 +115,6 @@ function lazyMembers(names) {
  * @returns {import('esbuild').StdinOptions}
  */
 export function laterEntry({ later }) {
-  const contents = later
-    .map(({ namespace, path, exported }) =>
-      namespace
-        ? `export * as ${namespace} from '../${path}'`
-        : `export { ${exported.join(', ')} } from '../${path}'`,
-    )
-    .join('\n')
-  return { contents, loader: 'ts', sourcefile: 'src/later.ts', resolveDir: 'src' }
+  const contents = [...later.keys()].map((path) => `export * as '${path}' from '../${path}'`).join('\n')
+  return { contents, loader: 'ts', sourcefile: 'later.ts', resolveDir: 'src' }
 }

@@ -1,6 +1,9 @@
 import { CzmqError } from '../../common/errors.ts'
-import { classes } from '../generated/index.ts'
+import * as zmq from '../generated/zmq.ts'
+import * as zsock from '../generated/zsock.ts'
+import * as zsys from '../generated/zsys.ts'
 import { library } from '../library/library.ts'
+import { allClasses, type GeneratedClass } from './all-classes.ts'
 import { uninterrupted } from './at-once.ts'
 import { callbacksOf, callsBack, rememberAddress, withCallbacks } from './callbacks.ts'
 import type { Declaration } from './parameters.ts'
@@ -10,12 +13,8 @@ import { type VariadicKind, variadic } from './variadic.ts'
 // biome-ignore lint/suspicious/noExplicitAny: what a function takes and returns, its prototype says
 export type Callable = (...args: any[]) => any
 
-interface GeneratedClass {
-  prototypes: Readonly<Record<string, string>>
-  variadics?: Readonly<Record<string, VariadicKind>>
-}
-
-const generated: GeneratedClass[] = Object.values(classes)
+/** The classes that asynchronous sockets call. */
+const common: GeneratedClass[] = [zmq, zsock, zsys]
 
 /** Whether a header declares the function. */
 export function isDeclared(name: string): boolean {
@@ -56,7 +55,8 @@ export function bind(name: string, prototype: string, kind?: VariadicKind): Call
 }
 
 function declaringClass(name: string): GeneratedClass | undefined {
-  return generated.find((each) => Object.hasOwn(each.prototypes, name))
+  const declares = (each: GeneratedClass) => Object.hasOwn(each.prototypes, name)
+  return common.find(declares) ?? allClasses().find(declares)
 }
 
 function missing(name: string): CzmqError {

@@ -1,16 +1,16 @@
 import { bind, type Callable, isExported } from '../binding/bind.ts'
+import { allCompositions } from './all-classes.ts'
 import type { Composition } from './composition.ts'
 import { type VaListFunctions, vaLists } from './va-lists.ts'
-import { type ZauthCompatFunctions, zauth } from './zauth.ts'
-import { type ZbeaconCompatFunctions, zbeacon } from './zbeacon.ts'
-import { type ZcertstoreCompatFunctions, zcertstore } from './zcertstore.ts'
+import type { ZauthCompatFunctions } from './zauth.ts'
+import type { ZbeaconCompatFunctions } from './zbeacon.ts'
+import type { ZcertstoreCompatFunctions } from './zcertstore.ts'
 import { type ZctxFunctions, zctx } from './zctx.ts'
-import { type ZmonitorCompatFunctions, zmonitor } from './zmonitor.ts'
-import { type ZproxyCompatFunctions, zproxy } from './zproxy.ts'
+import type { ZmonitorCompatFunctions } from './zmonitor.ts'
+import type { ZproxyCompatFunctions } from './zproxy.ts'
 import { type ZsocketFunctions, zsocket } from './zsocket.ts'
 import type { ZsocketOptionFunctions } from './zsocket-option-functions.ts'
-import { zsocketOptions } from './zsocket-options.ts'
-import { type ZsockoptFunctions, zsockopt } from './zsockopt.ts'
+import type { ZsockoptFunctions } from './zsockopt.ts'
 
 /**
  * Functions of CZMQ 2 and 3 that libczmq 4 does not export, made of those that it does. If the loaded library exports one, that is used.
@@ -29,36 +29,29 @@ export interface ComposedFunctions
     ZmonitorCompatFunctions,
     VaListFunctions {}
 
-const compositions: Record<string, Composition> = {
-  ...zctx,
-  ...zsocket,
-  ...zsocketOptions,
-  ...zsockopt,
-  ...zauth,
-  ...zbeacon,
-  ...zcertstore,
-  ...zproxy,
-  ...zmonitor,
-  ...vaLists,
-}
+/** Functions of libzmq, `zsock` and `zsys` are not composed, except those with a `va_list`. */
+const NATIVE = /^z(?:mq|sock|sys)_/
+/** Enough for asynchronous sockets. */
+const common: Record<string, Composition> = { ...zctx, ...zsocket, ...vaLists }
 
 /** Whether `C` composes this function where the library does not export it. */
 export function isComposed(name: string): boolean {
-  return Object.hasOwn(compositions, name)
+  return compositionOf(name) !== null
 }
 
 /** The functions that `C` composes. */
 export function composedNames(): string[] {
-  return Object.keys(compositions)
+  return Object.keys(allCompositions())
 }
 
 /** How `C` composes a function; null for others. */
 export function compositionOf(name: string): Composition | null {
-  return isComposed(name) ? (compositions[name] ?? null) : null
+  const compositions = Object.hasOwn(common, name) || NATIVE.test(name) ? common : allCompositions()
+  return Object.hasOwn(compositions, name) ? (compositions[name] ?? null) : null
 }
 
 /** The library's own function where it exports the name (CZMQ 2 and 3), else ours. */
 export function bindComposed(name: string): Callable {
-  const { prototype, variadic, isOurs, compose } = compositions[name] as Composition
+  const { prototype, variadic, isOurs, compose } = compositionOf(name) as Composition
   return !isOurs && isExported(name) ? bind(name, prototype, variadic) : compose
 }

@@ -4,15 +4,17 @@ import { isMainThread } from 'node:worker_threads'
 import type koffiModule from 'koffi'
 import { addonFile } from './addon-file.ts'
 import { missingPackage } from './missing-file.ts'
-import { ownRequire } from './own-file.ts'
+import { isMusl } from './musl.ts'
+import { ownPath, ownRequire } from './own-file.ts'
+import { inNodeModules } from './packages.ts'
 
 export type { LibraryHandle, TypeObject } from 'koffi'
 
 type Koffi = typeof koffiModule
 
 /**
- * koffi. What it does itself is in one native file of a package for each platform; loading that one directly saves 5 of
- * its 12 milliseconds, which go into modules that look for the file and into functions that it no longer recommends.
+ * koffi. What it does itself is in one native file of a package for each platform; loading that one directly saves most of
+ * its start, which goes into modules that look for the file and into functions that it no longer recommends.
  */
 export const koffi: Koffi = load()
 
@@ -29,21 +31,26 @@ function load(): Koffi {
 /** Without this, koffi ends the process when a worker is terminated while it binds a function, and each worker leaves memory. */
 function patch(path: string | null): void {
   if (isMainThread) return
-  const file = (library: string) =>
-    path === null ? '' : join(dirname(path), `${library}_${process.arch}`, 'koffi.node')
+  const file = (library: string) => (path === null ? '' : fileIn(path, library))
   const own = addonFile()
   own?.addon.mendKoffi(own.path, file(process.platform), file('musl'))
 }
 
-/** The package with the native file, which chooses it; null when it is not where this version of koffi has it. */
+/** The folder of the package with the native files; null when it is not where this version of koffi has it. */
 function pathOfNative(): string | null {
+  const name = `@koromix/koffi-${process.platform}-${process.arch}`
+  const main = inNodeModules('koffi/package.json', ownPath)
   try {
-    return createRequire(ownRequire.resolve('koffi')).resolve(
-      `@koromix/koffi-${process.platform}-${process.arch}`,
+    return (
+      (main && inNodeModules(name, main)) ?? dirname(createRequire(ownRequire.resolve('koffi')).resolve(name))
     )
   } catch {
     return null
   }
+}
+
+function fileIn(folder: string, system: string): string {
+  return join(folder, `${system}_${process.arch}`, 'koffi.node')
 }
 
 /** @throws {@link CzmqError} `ERR_CZMQ_BUNDLE`. */
@@ -60,7 +67,7 @@ function whole(): Koffi {
 function native(path: string | null): Koffi | null {
   if (path === null) return null
   try {
-    const found = ownRequire(path) as Koffi
+    const found = ownRequire(fileIn(path, isMusl ? 'musl' : process.platform)) as Koffi
     return typeof found.load === 'function' ? found : null
   } catch {
     return null

@@ -46,7 +46,7 @@ export function notFound(failures: readonly Failure[], chosen: string | undefine
 }
 
 function command(): string {
-  if (isMusl()) return 'apk add czmq   (Alpine Linux)'
+  if (isMusl) return 'apk add czmq   (Alpine Linux)'
   return INSTALL[process.platform] ?? "install your system's package of CZMQ 4"
 }
 

@@ -8,8 +8,11 @@ import { fileURLToPath, pathToFileURL } from 'node:url'
 /** The URL of the file with this code. */
 export const ownUrl: string = find(import.meta.url)
 
+/** Its path. */
+export const ownPath: string = fileURLToPath(ownUrl)
+
 /** Loads what is beside that file, or installed for it. */
-export const ownRequire: NodeJS.Require = createRequire(ownUrl)
+export const ownRequire: NodeJS.Require = createRequire(ownPath)
 
 /**
  * In a bundle for CommonJS `import.meta.url` is empty, or it is the file that the bundler has read, which another machine does

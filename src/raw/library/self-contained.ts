@@ -1,8 +1,9 @@
 import { isMusl } from './musl.ts'
-import { ownRequire } from './own-file.ts'
+import { ownPath, ownRequire } from './own-file.ts'
+import { inNodeModules } from './packages.ts'
 
 /** The package with libczmq and the addon in one file, where there is one for the platform. */
-export const packageName: string = `@czmq/native-${process.platform}-${process.arch}${isMusl() ? '-musl' : ''}`
+export const packageName: string = `@czmq/native-${process.platform}-${process.arch}${isMusl ? '-musl' : ''}`
 
 let found: string | null | undefined
 
@@ -14,7 +15,7 @@ export function selfContained(): string | null {
 
 function resolve(): string | null {
   try {
-    return ownRequire.resolve(packageName)
+    return inNodeModules(`${packageName}/czmq.node`, ownPath) ?? ownRequire.resolve(packageName)
   } catch {
     return null
   }

@@ -131,7 +131,8 @@ describe('the error without a library', () => {
   it('says what to run on musl, and has a package of its own there', async () => {
     const musl = `import fs from 'node:fs'
       import { syncBuiltinESMExports } from 'node:module'
-      const { readFileSync } = fs
+      const { existsSync, readFileSync } = fs
+      fs.existsSync = (path) => String(path).startsWith('/lib/ld-musl-') || existsSync(path)
       fs.realpathSync = Object.assign((path) => path, fs.realpathSync)
       fs.readFileSync = (path, ...rest) =>
         path === '/proc/self/maps' ? \`7f00 r-xp /lib/ld-musl-${MUSL}.so.1\\n\` : readFileSync(path, ...rest)

@@ -1,0 +1,15 @@
+// A file of its own, so that a program that only uses sockets does not load the prototypes of all classes.
+
+import { classes } from '../generated/index.ts'
+import type { VariadicKind } from './variadic.ts'
+
+/** What the header of a class declares. */
+export interface GeneratedClass {
+  prototypes: Readonly<Record<string, string>>
+  variadics?: Readonly<Record<string, VariadicKind>>
+}
+
+/** Returns all classes of libczmq, and libzmq. */
+export function allClasses(): GeneratedClass[] {
+  return Object.values(classes)
+}

@@ -1,0 +1,31 @@
+// A file of its own, so that a program that only uses sockets does not load the compositions of all classes.
+
+import type { Composition } from './composition.ts'
+import { vaLists } from './va-lists.ts'
+import { zauth } from './zauth.ts'
+import { zbeacon } from './zbeacon.ts'
+import { zcertstore } from './zcertstore.ts'
+import { zctx } from './zctx.ts'
+import { zmonitor } from './zmonitor.ts'
+import { zproxy } from './zproxy.ts'
+import { zsocket } from './zsocket.ts'
+import { zsocketOptions } from './zsocket-options.ts'
+import { zsockopt } from './zsockopt.ts'
+
+const compositions: Record<string, Composition> = {
+  ...zctx,
+  ...zsocket,
+  ...zsocketOptions,
+  ...zsockopt,
+  ...zauth,
+  ...zbeacon,
+  ...zcertstore,
+  ...zproxy,
+  ...zmonitor,
+  ...vaLists,
+}
+
+/** Returns all functions that `C` composes, by name. */
+export function allCompositions(): Readonly<Record<string, Composition>> {
+  return compositions
+}

@@ -21,8 +21,8 @@ enum { WARNING_AFTER = 500 };
 //  What connections get for being closed, besides the time to linger.
 enum { GRACE = 1000 };
 static const char s_warning [] =
-    "czmq: waiting for queued messages to be delivered: is the peer there, and does it let this side in? To drop them, set "
-    "linger, or blocky of the context to false.\n";
+    "czmq: waiting for queued messages to be delivered. Check that the peer is running and accepts this connection. "
+    "To discard the messages, set a finite linger, or the context's blocky to false.\n";
 
 //  For how many milliseconds more the end of the process waits, which has waited for `waited`; -1 for ever.
 static int64_t

@@ -108,7 +108,7 @@ export function loadOptions(value: unknown): LoadOptions {
   if (typeof value !== 'object' || value === null) throw invalidType('options', 'an object', value)
   for (const [name, each] of Object.entries(value)) {
     if (!OPTIONS.includes(name))
-      throw invalidValue('options', `has no such option; there are ${OPTIONS.join(', ')}`)
+      throw invalidValue('options', `has an unknown option; valid options: ${OPTIONS.join(', ')}`)
     if (each !== undefined) flag(`options.${name}`, each)
   }
   return value
@@ -194,7 +194,7 @@ export function fileFailure(cause: NodeJS.ErrnoException, path: string): CzmqErr
   const syscall = cause.syscall === undefined ? {} : { syscall: cause.syscall }
   // A key that was given in the place of a path is shown nowhere, not in the cause either
   if (mayHoldKey(path)) {
-    const hidden = `${code}: what looks like a key, and is not shown, cannot be used as the path of a certificate`
+    const hidden = `${code}: the path of the certificate cannot be used. It looks like a key, so it is not shown`
     return new CzmqError(code, hidden, { ...number, ...syscall })
   }
   const reason = REASONS[code] ?? ''

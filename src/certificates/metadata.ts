@@ -39,7 +39,7 @@ export function metadataValue(value: unknown): string {
   if (CONTROL.test(checked))
     throw invalidValue('value', 'must not contain line breaks or other control characters')
   if (Buffer.from(checked).toString() !== checked)
-    throw invalidValue('value', 'must not contain half a character')
+    throw invalidValue('value', 'must not contain half of a surrogate pair')
   if (quoted(checked) === null)
     throw invalidValue('value', 'must not contain both " and \' with # or spaces around')
   return checked

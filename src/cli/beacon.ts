@@ -49,7 +49,7 @@ async function listen(one: Beacon, options: BeaconCommandOptions): Promise<void>
   one.subscribe(subscribe)
   for (let heard = 0; heard < count; heard++) {
     const call = one.receive({ timeout, signal: interruption })
-    const { address, data } = await inTimeOf(call, 'nobody announced anything')
+    const { address, data } = await inTimeOf(call, 'no announcement was received')
     const start = Buffer.from(`${address}\t`)
     const text = hex ? Buffer.from(data.toString('hex')) : process.stdout.isTTY ? visible(data) : data
     const object = { address, data: jsonFrame(data) }

@@ -5,7 +5,7 @@ import { note } from './output.ts'
 import { Failure } from './problems.ts'
 
 const DISAGREED =
-  'a connection was made, but the peers did not agree; check --server-key, --certificate and the types of the sockets'
+  'a connection was made, but the handshake failed; check --server-key, --certificate and the types of the sockets'
 
 /** What is to be known of a socket to tell about its peers. */
 interface PeersOptions {

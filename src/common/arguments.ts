@@ -117,4 +117,4 @@ export function endpoint(name: string, value: unknown): string {
 
 /** Wrong interfaces, rates and sizes of packets end the process or hang it (`session_base.cpp:723`, `rate_control.c:45`). */
 const UNSAFE_TRANSPORT =
-  'uses a transport (norm, pgm) with which libzmq can end the process; use it through C'
+  'uses a transport (norm, pgm) with which libzmq can abort the process; use it through C'

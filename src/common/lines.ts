@@ -84,7 +84,7 @@ class Utf16 {
     try {
       return Buffer.from(decode())
     } catch {
-      throw encodingError('the input begins as UTF-16 and goes on as something else; give UTF-8')
+      throw encodingError('the input begins as UTF-16 but continues in another encoding; use UTF-8')
     }
   }
 }

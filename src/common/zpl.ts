@@ -70,7 +70,7 @@ function valueIn(rest: string, number: number): string {
   const [, spaces = '', given] = VALUE.exec(rest) ?? []
   if (given === undefined) {
     if (NOTHING.test(rest)) return ''
-    throw invalid(number, 'has something else than a value after its name')
+    throw invalid(number, 'has something other than a value after its name')
   }
   if (/^["']/.test(given)) return quotedIn(given, number)
   const value = decoded(unquoted(spaces, given), number)
@@ -88,7 +88,7 @@ function quotedIn(given: string, number: number): string {
   const [, double, single, after = ''] = QUOTED.exec(given) ?? []
   const value = double ?? single
   if (value === undefined) throw invalid(number, 'lacks a closing quote')
-  if (!NOTHING.test(after)) throw invalid(number, 'has something else after its value')
+  if (!NOTHING.test(after)) throw invalid(number, 'has extra text after its value')
   return decoded(value, number)
 }
 

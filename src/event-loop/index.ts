@@ -10,8 +10,9 @@ import './thread-pool.ts'
 export type { EventLoop, Frames, Send, SendParts, Watcher } from './watcher.ts'
 export { FRAME_LARGE, FRAME_MORE, MOST_PARTS, SMALL_SIZE } from './watcher.ts'
 
-const NOT_BUILT = 'The addon is not there: npm run build:native'
-const NOT_NODE = 'The addon works in Node alone; here sockets use poll(2)'
+const NOT_BUILT =
+  "CZMQ_EVENT_LOOP is 'addon', but the addon could not be loaded. Run npm run build:native, or unset the variable to use poll(2)."
+const NOT_NODE = 'The addon works only in Node.js; in this runtime, sockets use poll(2)'
 
 const ON_WINDOWS =
   'On Windows, asynchronous sockets need the addon. It is in the package @czmq/native-win32-x64, which npm installs with czmq.'

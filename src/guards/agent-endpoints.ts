@@ -14,7 +14,7 @@ export interface Attachment {
  */
 export function agentEndpoint(name: string, value: unknown): string {
   const checked = endpoint(name, value)
-  if (checked === ZAP_ENDPOINT) throw invalidValue(name, 'is the endpoint of authentication')
+  if (checked === ZAP_ENDPOINT) throw invalidValue(name, 'is reserved for authentication')
   if (/^(udp|wss?|vmci|tipc):/i.test(checked)) throw invalidValue(name, 'must be tcp://, ipc:// or inproc://')
   return checked
 }

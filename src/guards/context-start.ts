@@ -37,6 +37,6 @@ export function refuseLateSetting(context: object, option: number): void {
   if (name === undefined || !hasStarted(context)) return
   throw new CzmqError(
     'EBUSY',
-    `EBUSY: ${name} of a context can be set before its first socket is made, not after. Set it first, or make a new Context`,
+    `EBUSY: ${name} of a context can only be set before its first socket is created. Set it first, or create a new Context`,
   )
 }

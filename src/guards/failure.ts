@@ -79,7 +79,7 @@ function transferReason(errno: number, syscall: string, socket: Pointer): string
   const action = /recv|wait/.test(syscall) ? 'receive' : 'send'
   if (code === 'ENOTSUP') return `a ${type} socket cannot ${action}`
   const turn = TURNS[`${type} ${action}`]
-  return turn === undefined ? '' : `it is not this socket's turn, ${turn}`
+  return turn === undefined ? '' : `this socket must alternate between sending and receiving; ${turn}`
 }
 
 /**

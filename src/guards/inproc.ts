@@ -25,7 +25,7 @@ export function refuseDisconnectInside(socket: Pointer, address: string): void {
   if (!address.startsWith(INSIDE) || !knowsPeersById(socket)) return
   throw new CzmqError(
     'ENOTSUP',
-    'Inside the process ROUTER and REP sockets cannot disconnect, because libzmq may end it; close the socket',
+    'ROUTER and REP sockets cannot disconnect from inproc:// endpoints, because libzmq may abort the process; close the socket instead',
     { address },
   )
 }

@@ -52,7 +52,7 @@ export function bigintOption(socket: Pointer, name: OptionsOf<'uint64', 'r'>): b
 /** The value of an option that is text or, if its bytes are text, bytes. */
 export function textOption(socket: Pointer, name: OptionsOf<'text' | 'bytes' | 'key', 'r'>): string {
   const { type, unreadable }: SocketOption = socketOptions[name]
-  if (unreadable) throw new CzmqError('ENOTSUP', `libzmq does not tell the option ${name}`)
+  if (unreadable) throw new CzmqError('ENOTSUP', `libzmq does not allow reading the option ${name}`)
   const value = readBytes(socket, numberOf(name), type === 'key' ? [KEY_TEXT_SIZE] : undefined)
   if (value === null) throw refused('zmq_getsockopt', name)
   return decode(name, type !== 'bytes' && value.at(-1) === 0 ? value.subarray(0, -1) : value)
@@ -94,10 +94,14 @@ const routingIds = new WeakMap<object, Set<string>>()
 export function setRoutingId(handle: object, socket: Pointer, value: string | Uint8Array): void {
   const id = copyOf(bytesOrText('connectRid', value))
   if (id[0] === 0)
-    throw invalidValue('connectRid', 'must not begin with a zero byte, as the ids do that libzmq makes')
+    throw invalidValue(
+      'connectRid',
+      'must not begin with a zero byte, which is reserved for ids that libzmq generates',
+    )
   const used = routingIds.get(handle) ?? new Set()
   const key = Buffer.from(id).toString('latin1')
-  if (used.has(key)) throw new CzmqError('EADDRINUSE', 'This socket has had a peer of that routing id')
+  if (used.has(key))
+    throw new CzmqError('EADDRINUSE', 'This socket has already used that routing id for a peer')
   if (id.length > 0) refuseTakenId(socket, id)
   setOption(socket, 'connect_rid', id)
   expectPeer(socket, id)
@@ -135,7 +139,7 @@ function refused(syscall: string, name: OptionName): CzmqError {
   const { code, message, errno = 0 } = failure(syscall)
   const { optional }: SocketOption = socketOptions[name]
   const isUnmanaged = code === 'EINVAL' && (name === 'subscribe' || name === 'unsubscribe')
-  const reason = isUnmanaged ? ': an XPUB needs xpub_manual before' : ''
+  const reason = isUnmanaged ? ': set xpub_manual on the XPUB first' : ''
   if (code !== 'EINVAL' || !optional)
     return new CzmqError(code, `${message} of ${name}${reason}`, { errno, syscall })
   return new CzmqError('ENOTSUP', `The loaded libzmq does not have the option ${name}`, { errno, syscall })
@@ -156,7 +160,10 @@ export function refuseUnusableFd(socket: Pointer): void {
   if (listens.every((each) => each === 0))
     throw new CzmqError('EINVAL', `The useFd ${fd} is not a listening socket`)
   if (handedOver.has(fstatSync(fd).ino))
-    throw new CzmqError('EBUSY', `The useFd ${fd} was given to a socket before; libzmq would end the process`)
+    throw new CzmqError(
+      'EBUSY',
+      `The useFd ${fd} was given to a socket before; libzmq would abort the process`,
+    )
 }
 
 /** Listening sockets that libzmq owns, by their inodes. */

@@ -88,7 +88,7 @@ export function refuseDisconnect(socket: Pointer, address: string): void {
   if (readInteger(socket, RCVMORE) !== 1) return
   throw new CzmqError(
     'EBUSY',
-    'More frames of a message are to be received before the socket can disconnect',
+    'Receive the remaining frames of the current message before you disconnect the socket',
     { address },
   )
 }
@@ -104,7 +104,7 @@ export function refuseLateOption(socket: Pointer, option: number): void {
   if (option !== SNDHWM && option !== RCVHWM && option !== IMMEDIATE) return
   if (C.zsock_last_endpoint(socket) === '') return
   if (option !== IMMEDIATE)
-    throw late('High-water marks can be set before the socket is bound or connected, not after')
+    throw late('High-water marks can only be set before the socket is bound or connected')
   if (readInteger(socket, IMMEDIATE) !== 1 || [SUB, XSUB].includes(readInteger(socket, TYPE) ?? -1)) return
   throw late('immediate is set, and cannot be changed any more once the socket is bound or connected')
 }
@@ -163,9 +163,13 @@ function refuseUdpGroups(socket: Pointer, address: string): void {
   if (!address.startsWith('udp://')) return
   const type = readInteger(socket, TYPE)
   if (type !== RADIO && type !== DISH) return
-  throw new CzmqError('ENOTSUP', 'libzmq ends the process over datagrams that RADIO and DISH sockets get', {
-    address,
-  })
+  throw new CzmqError(
+    'ENOTSUP',
+    'libzmq can abort the process when RADIO and DISH sockets receive datagrams',
+    {
+      address,
+    },
+  )
 }
 
 /**
@@ -177,7 +181,7 @@ function refuseUdpGroups(socket: Pointer, address: string): void {
  */
 function refuseThreadSafeInside(socket: Pointer, address: string): void {
   if (!address.startsWith('inproc://') || (readInteger(socket, TYPE) ?? 0) <= STREAM) return
-  throw new CzmqError('ENOTSUP', 'libzmq can hang when draft sockets meet inside the process; use ipc://', {
+  throw new CzmqError('ENOTSUP', 'libzmq can hang when draft sockets connect over inproc://; use ipc://', {
     address,
   })
 }
@@ -207,7 +211,7 @@ export function socketType(name: string, value: unknown): number {
  */
 function refuseDatagrams(type: number): void {
   if (type !== DGRAM) return
-  throw new CzmqError('ENOTSUP', 'libzmq can end the process over DGRAM sockets; use Datagram')
+  throw new CzmqError('ENOTSUP', 'libzmq can abort the process with DGRAM sockets; use Datagram')
 }
 
 /**
@@ -219,7 +223,7 @@ function refuseMissingDraft(type: number): void {
   if (type <= STREAM || C.zmq_has('draft') === 1) return
   throw new CzmqError(
     'ERR_CZMQ_SYMBOL',
-    `The loaded libzmq has no draft sockets, of which type ${type} is one`,
+    `The loaded libzmq has no draft sockets, and type ${type} is a draft`,
   )
 }
 
@@ -234,7 +238,7 @@ function refuseSocksProxy(socket: Pointer, address: string): void {
   if (proxy === null || proxy.length <= 1) return
   throw new CzmqError(
     'ENOTSUP',
-    'This libzmq ends the process when a SOCKS proxy refuses; 4.3.5 or later is needed',
+    'This libzmq aborts the process when a SOCKS proxy refuses; 4.3.5 or later is needed',
     {
       address,
     },

@@ -54,6 +54,6 @@ export function refuseScheduling(context: object): void {
 
 function refused(errno: number, what: string): CzmqError {
   const code = errnoName(errno)
-  const advice = code === 'EPERM' ? 'They need the capability CAP_SYS_NICE' : 'The values do not fit together'
+  const advice = code === 'EPERM' ? 'They need the capability CAP_SYS_NICE' : 'The values are incompatible'
   return new CzmqError(code, `${code}: the system refuses ${what} of this context. ${advice}.`, { errno })
 }

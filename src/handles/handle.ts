@@ -123,7 +123,7 @@ export function borrowSocket<Name extends string>(kind: Kind<Name>, pointer: Poi
   if (isElsewhere(pointer))
     throw new CzmqError(
       'ERR_CZMQ_THREAD',
-      `This ${kind.name} belongs to another thread, which alone may use it`,
+      `This ${kind.name} belongs to another thread, and can only be used there`,
     )
   return borrow(kind, pointer)
 }
@@ -173,7 +173,7 @@ export function rememberHandleOf(object: object): void {
 /** What to give instead of an asynchronous socket. */
 function hint(value: unknown): string {
   const hasHandle = typeof value === 'object' && value !== null && withHandle.has(value)
-  return hasHandle ? ', which this object has as its property handle' : ''
+  return hasHandle ? '; pass the handle property of this object' : ''
 }
 
 /**
@@ -258,7 +258,8 @@ export function own(handle: AnyHandle): void {
  */
 export function renew(handle: AnyHandle, pointer: Pointer): Pointer {
   const state = stateOf(handle)
-  if (!state || state.pointer === null) throw invalidType('handle', 'a living handle', handle)
+  if (!state || state.pointer === null)
+    throw invalidType('handle', 'a handle that has not been destroyed', handle)
   const before = state.pointer
   state.pointer = pointer
   return before
@@ -273,7 +274,8 @@ export function forget(handle: AnyHandle): void {
 /** Runs `watcher` just before the object is destroyed. Returns how to stop that. */
 export function onDestroy(handle: AnyHandle, watcher: () => void): () => void {
   const state = stateOf(handle)
-  if (!state || state.pointer === null) throw invalidType('handle', 'a living handle', handle)
+  if (!state || state.pointer === null)
+    throw invalidType('handle', 'a handle that has not been destroyed', handle)
   state.watchers ??= new Set()
   const { watchers } = state
   watchers.add(watcher)

@@ -71,7 +71,7 @@ function stack(): string {
 /** Reports a handle that was collected although it was not destroyed. */
 export function leaked({ kind: { name: kind }, place }: Reportable): void {
   add(leaks, kind, place)
-  report(message(`a ${kind} was collected and had not been destroyed`, place))
+  report(message(`a ${kind} was garbage-collected without being destroyed`, place))
 }
 
 /** From now on the handle is among those that are open, and reported if it still is at exit. */

@@ -105,14 +105,14 @@ export function alive(state: State): Pointer {
   if (state.ownership !== 'taken') throw new CzmqError('ERR_CZMQ_DESTROYED', `This ${name} was destroyed`)
   throw new CzmqError(
     'ERR_CZMQ_TAKEN',
-    `This ${name} belongs to someone else: it was sent, appended or pushed`,
+    `This ${name} can no longer be used, because it was sent, appended or pushed. To keep a copy, call ${name}.dup first`,
   )
 }
 
 export function borrowed(state: State): CzmqError {
   return new CzmqError(
     'ERR_CZMQ_BORROWED',
-    `This ${state.kind.name} belongs to a ${state.owner?.kind.name}; it ends with it`,
+    `This ${state.kind.name} belongs to a ${state.owner?.kind.name}, and is destroyed with it`,
   )
 }
 

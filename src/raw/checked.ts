@@ -47,7 +47,7 @@ function checkOnAccess(_: object, name: string | symbol): unknown {
 /** C polls as many items as it is told. */
 function pollWithin(items: PollItem[] | PollItem, nitems: number, timeout: number): number {
   const count = Array.isArray(items) ? items.length : 1
-  if (nitems > count) throw outOfRange('nitems', `at most the ${count} that there are`, nitems)
+  if (nitems > count) throw outOfRange('nitems', `at most ${count}, the number of items`, nitems)
   return unchecked.zmq_poll(items as PollItem[], nitems, timeout)
 }
 
@@ -64,7 +64,7 @@ function decodeWithin(dest: Memory, string: string): Pointer<'uint8_t'> | null {
 
 function requireRoom(dest: Memory, bytes: number): void {
   if (typeof dest === 'object' && bytesIn(dest) < bytes)
-    throw outOfRange('dest', `memory of ${bytes} bytes at least`, dest)
+    throw outOfRange('dest', `memory of at least ${bytes} bytes`, dest)
 }
 
 /** Functions that are told, or have to know, how far they may go. */

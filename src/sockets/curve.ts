@@ -67,7 +67,7 @@ export function curveServer(socket: Socket, options: CurveServerOptions): Authen
   const { certificate, allow } = optionsOf(options, ['certificate', 'allow'])
   const secure = fresh(socket)
   if (secure.zapDomain === ALL_DOMAINS)
-    throw invalidValue('socket', `has the ZAP domain '${ALL_DOMAINS}', by which all domains are meant`)
+    throw invalidValue('socket', `has the ZAP domain '${ALL_DOMAINS}', which is reserved to mean all domains`)
   const { secretKey } = identityFrom('options.certificate', certificate)
   checkAllowed(allow)
   const authenticator = authenticatorOf(socket.context) ?? new Authenticator({ context: socket.context })
@@ -105,7 +105,7 @@ function optionsOf<Options extends object>(options: Options, names: readonly str
   if (typeof options !== 'object' || options === null) throw invalidType('options', 'an object', options)
   const other = Object.keys(options).find((each) => !names.includes(each))
   if (other !== undefined)
-    throw invalidValue(`options.${other}`, `is not an option; there are ${names.join(', ')}`)
+    throw invalidValue(`options.${other}`, `is not an option; valid options: ${names.join(', ')}`)
   return options
 }
 

@@ -221,7 +221,7 @@ export class Loop {
    */
   async run(options?: WaitOptions): Promise<void> {
     const timeout = checkWait(options, -1)
-    if (this.running) throw new CzmqError('EBUSY', 'EBUSY: the loop runs', { errno: 16 })
+    if (this.running) throw new CzmqError('EBUSY', 'EBUSY: the loop is already running', { errno: 16 })
     if (this.#entries.size === 0) return
     const run = new Waiter<void>()
     this.#run = run

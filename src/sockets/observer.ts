@@ -264,6 +264,6 @@ function handleOf(socket: unknown): Zsocket {
 
 function eventType(type: unknown): EventType {
   if (typeof type !== 'string') throw invalidType('type', 'a string', type)
-  if (!eventTypes.has(type)) throw invalidValue('type', 'is not a type of events')
+  if (!eventTypes.has(type)) throw invalidValue('type', 'is not an event type')
   return type as EventType
 }

@@ -72,7 +72,7 @@ function readableSockets<S extends ReadableSocket>(sockets: Iterable<S>): S[] {
   // One by one, because an iterable may have no end
   for (const each of sockets) {
     checkReadable(`sockets[${list.size}]`, each)
-    if (list.has(each)) throw invalidValue(`sockets[${list.size}]`, 'is there twice')
+    if (list.has(each)) throw invalidValue(`sockets[${list.size}]`, 'appears twice')
     list.add(each)
   }
   return [...list]

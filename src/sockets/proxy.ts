@@ -108,7 +108,8 @@ export class Proxy<F extends Socket = Socket, B extends Socket = Socket> {
    *   when it runs already, `ENOTSUP` when a socket conflates, `EHOSTUNREACH` when a router refuses a message, `ETERM`.
    */
   async run(): Promise<void> {
-    if (this.#run && !this.#run.ended) throw new CzmqError('EBUSY', 'EBUSY: the proxy runs', { errno: 16 })
+    if (this.#run && !this.#run.ended)
+      throw new CzmqError('EBUSY', 'EBUSY: the proxy is already running', { errno: 16 })
     const { front, back, capture } = this.#ends
     requireEndpoint('front-end', front)
     requireEndpoint('back-end', back)
@@ -148,7 +149,7 @@ export class Proxy<F extends Socket = Socket, B extends Socket = Socket> {
 
   #running(): Run {
     if (!this.#run || this.#run.ended)
-      throw new CzmqError('EBADF', 'EBADF: the proxy does not run', { errno: 9 })
+      throw new CzmqError('EBADF', 'EBADF: the proxy is not running', { errno: 9 })
     return this.#run
   }
 }
@@ -165,7 +166,8 @@ function captureOf(options: unknown, ...ends: Socket[]): Socket | null {
   const { capture } = options as ProxyOptions
   if (capture === undefined) return null
   internalsOf('options.capture', capture)
-  if (ends.includes(capture)) throw invalidValue('options.capture', 'is an end of the proxy')
+  if (ends.includes(capture))
+    throw invalidValue('options.capture', 'is already the front end or back end of the proxy')
   if (CAPTURES.includes(capture.type)) return capture
   throw invalidValue('options.capture', `must not be a ${typeNames[capture.type]}`)
 }

@@ -117,7 +117,8 @@ async function consume(
   const { core, receiver } = internals(this)
   if (typeof deliver !== 'function') throw invalidType('deliver', 'a function', deliver)
   checkWait(options, -1)
-  if ('timeout' in options) throw invalidValue('options.timeout', 'is not for calls that go on for ever')
+  if ('timeout' in options)
+    throw invalidValue('options.timeout', 'is not supported by calls that run indefinitely')
   core.checkOpen()
   return receiver.consume(deliver, options.signal)
 }

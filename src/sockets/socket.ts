@@ -90,7 +90,7 @@ export abstract class Socket {
   /** @internal */
   protected constructor(type: SocketType, options: CommonOptions | Zsocket = {}) {
     if (new.target === Socket)
-      throw illegalConstructor('Sockets are made as one of the classes, for example new Push()')
+      throw illegalConstructor('Socket is abstract; use one of its subclasses, for example new Push()')
     const borrowed = isHandle(zsocketKind, options) ? checkBorrowed(options, type) : null
     this.#type = type
     this.#context = borrowed ? contextOf(borrowed) : contextFrom((options as CommonOptions | null)?.context)

@@ -117,7 +117,7 @@ export function closedError(): CzmqError {
 
 /** A misspelt time must not mean for ever. */
 function unknownOption(name: string): TypeError {
-  return invalidValue(`options.${name}`, 'is not an option of this call; there are timeout, signal')
+  return invalidValue(`options.${name}`, 'is not an option of this call; valid options: timeout, signal')
 }
 
 const LONGEST_TIMEOUT = 2 ** 31 - 1

@@ -118,14 +118,14 @@ export function publicKey(name: string, value: unknown): string {
   if (typeof value !== 'string' || !isKey(value))
     throw invalidValue(name, `must have public keys of ${KEY_CHARACTERS} characters of Z85`)
   if (!mayBePublic(value))
-    throw invalidValue(name, 'must have public keys; one of them is none, perhaps a secret one')
+    throw invalidValue(name, 'must have public keys; one of them is invalid, perhaps a secret key')
   return value
 }
 
 /** Refuses what is a key, or was meant to be one, in the place of a path; otherwise errors would show it. */
 export function refuseKey(name: string, value: string, instead: string): void {
   if (mayHoldKey(value) && !existsSync(value))
-    throw invalidValue(name, `looks like a key and is not the path of anything; ${instead}`)
+    throw invalidValue(name, `looks like a key, and no such path exists; ${instead}`)
 }
 
 /** It is the same whatever the working directory becomes. */

@@ -31,7 +31,7 @@ export function encode(self: Zarmour, data: Uint8Array | string): string {
   const size = sizeOf(bytes)
   const length = encodedLength(armour, size)
   if (length > constants.MAX_STRING_LENGTH)
-    throw outOfRange('data', 'so small that a string can hold it', size)
+    throw outOfRange('data', 'small enough for the result to fit into a string', size)
   reserve(2 * length)
   const encoded = C.zarmour_encode(armour, size === 0 ? NOTHING : bytes, size)
   if (encoded === null) throw failure('zarmour_encode')

@@ -123,7 +123,7 @@ export function configurePlain(
 function passwordOptions(value: unknown): PasswordOptions {
   if (typeof value !== 'object' || value === null) throw invalidType('options', 'an object', value)
   if (Object.keys(value).some((each) => each !== 'refuseExposed'))
-    throw invalidValue('options', 'has no such option; there is refuseExposed')
+    throw invalidValue('options', 'has an unknown option; the only option is refuseExposed')
   const { refuseExposed = false } = value as PasswordOptions
   return { refuseExposed: flag('options.refuseExposed', refuseExposed) === 1 }
 }

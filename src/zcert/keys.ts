@@ -121,7 +121,7 @@ function setKey(socket: Pointer, option: number, key: Pointer): void {
 /** Refuses a certificate that has only the public key. */
 export function requireSecret(certificate: Pointer<'zcert_t'>): Pointer<'zcert_t'> {
   if (hasSecret(certificate)) return certificate
-  throw invalidValue('self', 'has no secret key: it is the public certificate of somebody')
+  throw invalidValue('self', 'has no secret key: it is a public certificate')
 }
 
 function hasSecret(certificate: Pointer<'zcert_t'>): boolean {

@@ -80,7 +80,7 @@ export function insert(self: Zcertstore, certificate: Zcert): void {
   source.pointer(self)
   const given = cast<'zcert_t'>(ownedPointerOf(zcertKind, certificate, 'certificate'))
   if (C.zcertstore_lookup(source.pointer(self), C.zcert_public_txt(given)))
-    throw invalidValue('certificate', 'has the public key of one that is in the store already')
+    throw invalidValue('certificate', 'has a public key that is already in the store')
   taken(certificate)
   source.put(self, given)
 }

@@ -134,7 +134,7 @@ function isObject(value: unknown): value is object {
 function ownValue(owner: Planned, value: unknown): string | null {
   const isPlain = ['string', 'number', 'bigint', 'boolean'].includes(typeof value)
   if (!isPlain && value !== null)
-    throw invalidType(owner.path, 'text, a number, a boolean, null or an object', value)
+    throw invalidType(owner.path, 'a string, a number, a boolean, null or an object', value)
   const checked = checkValue(owner.path, value === null ? null : String(value))
   if (owner.depth > 0) checkLine(owner.depth, owner.name, checked)
   return checked

@@ -63,7 +63,7 @@ function pointer(self: Zframe): Pointer<'zframe_t'> {
  */
 function create(data?: Uint8Array): Zframe {
   if (data === undefined) return newEmpty()
-  if (typeof data === 'string') throw invalidType('data', 'a Uint8Array; zframe.from takes text', data)
+  if (typeof data === 'string') throw invalidType('data', 'a Uint8Array; for a string, use zframe.from', data)
   return adopt(zframeKind, newFrame(bytes('data', data)))
 }
 

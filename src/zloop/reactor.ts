@@ -45,7 +45,7 @@ export class Reactor {
   }
 
   run(): Outcome {
-    if (this.#running) throw new CzmqError('ERR_CZMQ_BUSY', 'This zloop runs already')
+    if (this.#running) throw new CzmqError('ERR_CZMQ_BUSY', 'This zloop is already running')
     this.#running = true
     try {
       this.#restart()

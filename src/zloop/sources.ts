@@ -36,7 +36,7 @@ export class Sources {
   add(source: Source): void {
     const most = openFilesLimit()
     if (this.#sources.length >= most)
-      throw outOfRange('sources', `at most ${most}, as many as files may be open`, most + 1)
+      throw outOfRange('sources', `at most ${most}, the limit of open files`, most + 1)
     const { socket } = source
     if (socket !== null) this.#watch(socket)
     const place = this.#sources.findIndex((each) => !each.isReader)

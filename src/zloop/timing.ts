@@ -69,7 +69,7 @@ export function ticket(self: Zloop, handler: TimerHandler): number {
   const reactor = reactorOf(self)
   const call = checked(handler)
   if (reactor.ticketDelay === 0)
-    throw invalidValue('self', 'has no delay for tickets; call zloop.setTicketDelay before')
+    throw invalidValue('self', 'has no delay for tickets; call zloop.setTicketDelay first')
   return add(self, reactor, { delay: reactor.ticketDelay, left: 1, isTicket: true }, call)
 }
 
@@ -83,7 +83,7 @@ export function ticket(self: Zloop, handler: TimerHandler): number {
 export function ticketReset(self: Zloop, ticket: number): void {
   const reactor = reactorOf(self)
   const found = findTicket(reactor, ticket)
-  if (!found) throw new CzmqError('ERR_CZMQ_DESTROYED', 'This ticket is over')
+  if (!found) throw new CzmqError('ERR_CZMQ_DESTROYED', 'This ticket has expired or was deleted')
   reactor.schedule.put(found, performance.now() + reactor.ticketDelay)
 }
 

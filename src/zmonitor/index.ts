@@ -101,7 +101,7 @@ export function destroy(self: Zmonitor): void {
 export function listen(self: Zmonitor, ...events: (ZmonitorEventName | 'ALL')[]): void {
   const mine = progressOf(self)
   const masks = events.map((each, index) => maskOf(`events[${index}]`, each))
-  if (mine.started) throw already('The monitor was started: what it tells cannot be changed any more')
+  if (mine.started) throw already('The monitor has started, so its events can no longer be changed')
   mine.mask = masks.reduce((sum, each) => sum | each, mine.mask)
 }
 
@@ -121,7 +121,7 @@ export function start(self: Zmonitor): void {
   const socket = socketOf(mine.socket, 'socket')
   if (mine.started) throw already('The monitor was started already')
   if (mine.mask === 0) throw new CzmqError('EINVAL', 'The monitor listens to no events')
-  if (monitorOf(mine.socket)) throw new CzmqError('EBUSY', 'Another monitor tells of this socket')
+  if (monitorOf(mine.socket)) throw new CzmqError('EBUSY', 'This socket already has a monitor')
   connect(self, socket, mine.mask)
   mine.started = true
   monitors.set(mine.socket, new WeakRef(self))

@@ -66,7 +66,7 @@ export function setsockopt(socket: AnySocket, option: number, value: Uint8Array)
   const checked = integer('option', option)
   const data = copyOf(bytes('value', value))
   if (DANGEROUS.includes(checked))
-    throw invalidValue('option', 'can end the process; set it through C.zmq_setsockopt')
+    throw invalidValue('option', 'can abort the process; set it through C.zmq_setsockopt')
   refuseOtherTypes(pointer, checked)
   refuseUselessNumber(checked, data)
   if (checked === SUBSCRIBE || checked === UNSUBSCRIBE) refuseLongSubscription('value', data)
@@ -91,5 +91,5 @@ function refuseOtherTypes(socket: Pointer, option: number): void {
   const known = optionOf(option)
   const type = C.zsocket_type_str(socket)
   if (!known?.sockets || known.sockets.includes(type)) return
-  throw new CzmqError('ERR_CZMQ_SOCKET_TYPE', `The option ${option} does not fit a ${type} socket`)
+  throw new CzmqError('ERR_CZMQ_SOCKET_TYPE', `The option ${option} does not apply to a ${type} socket`)
 }

@@ -90,7 +90,7 @@ export function poll(items: Pollable[], timeout: number): number {
   if (given.length === 0 && limit === -1) throw invalidValue('timeout', 'must not be -1 without items')
   const most = openFilesLimit()
   if (given.length > most)
-    throw outOfRange('items.length', `at most ${most}, as many as files may be open`, given.length)
+    throw outOfRange('items.length', `at most ${most}, the limit of open files`, given.length)
   const polled = given.map(([, item], index) => native(item, `items[${index}]`))
   const wait = (slice: number) => pollItems(polled, slice)
   const ready = waitPatiently(limit, wait, (count) => count === 0)

@@ -39,7 +39,7 @@ function packShortText(name: string, value: unknown): Buffer {
   if (packed.length > 255) {
     throw invalidValue(
       name,
-      `must have up to 255 bytes of UTF-8; it has ${packed.length}, for which 'S' is there`,
+      `must have up to 255 bytes of UTF-8; it has ${packed.length}; use 'S' for longer strings`,
     )
   }
   return Buffer.concat([Buffer.of(packed.length), packed])

@@ -148,8 +148,7 @@ export function pairs(
   values: unknown[],
 ): [letter: string, value: unknown, name: string][] {
   const wanted = letters.filter((letter) => letter !== 'z').length
-  if (values.length !== wanted)
-    throw invalidValue('picture', `wants ${wanted} values; there are ${values.length}`)
+  if (values.length !== wanted) throw invalidValue('picture', `needs ${wanted} values, not ${values.length}`)
   let next = 0
   return letters.map((letter) => {
     if (letter === 'z') return [letter, undefined, '']

@@ -52,7 +52,7 @@ export class Reader {
 
   /** The next `size` bytes, copied. */
   take(size: number): Buffer {
-    if (size > this.left) misfit(`${size} bytes are wanted where ${this.left} are left`)
+    if (size > this.left) misfit(`${size} bytes are needed, but only ${this.left} are left`)
     const start = this.#next
     this.#next += size
     return Buffer.from(this.#bytes.subarray(start, this.#next))

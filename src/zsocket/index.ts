@@ -231,7 +231,7 @@ function create(context: Zctx, type: number): Zsocket {
 export function destroy(context: Zctx, socket: Zsocket): void {
   if (!isHandle(zctxKind, context)) throw invalidType('context', 'a zctx', context)
   if (isHandle(zsocketKind, socket) && socket.owner !== null && socket.owner !== context) {
-    throw invalidValue('context', 'is not the one that the socket was made in')
+    throw invalidValue('context', 'is not the context of this socket')
   }
   destroyHandle(zsocketKind, socket, 'socket')
 }

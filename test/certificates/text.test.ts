@@ -35,8 +35,8 @@ describe('the text of a certificate', () => {
 
   const refused: [string, RegExp][] = [
     ['    name = "Joe', /^line 2 lacks a closing quote$/],
-    ['    name = "Joe" x', /^line 2 has something else after its value$/],
-    ['    name Joe', /^line 2 has something else than a value after its name$/],
+    ['    name = "Joe" x', /^line 2 has extra text after its value$/],
+    ['    name Joe', /^line 2 has something other than a value after its name$/],
     ['  name = Joe', /^line 2 is not indented by four spaces a level$/],
     ['\tname = Joe', /^line 2 is indented with a tab; ZPL has four spaces a level$/],
     ['        name = Joe', /^line 2 is indented too far$/],

@@ -231,7 +231,7 @@ describe('sockets in the shell', () => {
     assert.equal(wrong.code, 1)
     assert.match(
       wrong.stderr,
-      /^czmq: timed out: a connection was made, but the peers did not agree; .*; the message may be lost\n$/,
+      /^czmq: timed out: a connection was made, but the handshake failed; .*; the message may be lost\n$/,
     )
     const ada = ['--certificate', path('ada'), '--server-key', stdout.trim()]
     assert.equal((await outcome('push', address, ...ada, '-m', 'a secret')).code, 0)

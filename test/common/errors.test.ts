@@ -135,7 +135,7 @@ describe('messages of errors', () => {
       await connectBoth(reply, request, 'inproc')
       const not = (next: string) => ({
         code: 'EFSM',
-        message: new RegExp(`: it is not this socket's turn, ${next}$`),
+        message: new RegExp(`: this socket must alternate between sending and receiving; ${next}$`),
       })
       await assert.rejects(request.receive({ timeout: 0 }), not('send a request first'))
       await assert.rejects(reply.send('x'), not('receive a request first'))
@@ -162,7 +162,7 @@ describe('messages of errors', () => {
   it('of constructors say what is wanted', () => {
     assert.throws(() => zframe.new('x' as never), {
       code: 'ERR_INVALID_ARG_TYPE',
-      message: /a Uint8Array; zframe.from takes text/,
+      message: /a Uint8Array; for a string, use zframe.from/,
     })
     using context = zctx.new()
     assert.throws(() => zsocket.new(context, undefined as never), {

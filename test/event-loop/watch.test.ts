@@ -154,7 +154,7 @@ describe('watching descriptors', () => {
        console.log(told)`,
       { env: { CZMQ_EVENT_LOOP: 'poll' } },
     )
-    assert.equal(outcome.stdout, 'no pipe can be made: too many open files\n', outcome.stderr)
+    assert.equal(outcome.stdout, 'cannot create a pipe: too many open files\n', outcome.stderr)
   })
 
   it('is not possible by an addon that is not there', async () => {

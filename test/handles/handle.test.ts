@@ -416,7 +416,7 @@ describe('CZMQ_DEBUG=handles', () => {
       ],
     })
     const blocks =
-      stderr.match(/^czmq: a \w+ was collected and had not been destroyed\. It was made at \w+/gm) ?? []
+      stderr.match(/^czmq: a \w+ was garbage-collected without being destroyed\. It was made at \w+/gm) ?? []
     assert.equal(blocks.length, 6)
     assert.equal(blocks.filter((each) => each.endsWith('dropMessage')).length, 2)
     assert.doesNotMatch(stderr, /still open at exit/)

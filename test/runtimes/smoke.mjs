@@ -132,7 +132,7 @@ if ('bun' in process.versions || 'deno' in process.versions) {
   checks['refuses the addon, which needs Node'] = async () => {
     const { code, stderr } = await runEnding('by itself when sockets are idle', { CZMQ_EVENT_LOOP: 'addon' })
     assert.equal(code, 1)
-    assert.match(stderr, /works in Node alone/)
+    assert.match(stderr, /works only in Node/)
   }
 }
 

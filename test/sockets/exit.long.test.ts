@@ -173,7 +173,7 @@ for (const way of ['addon', 'poll']) {
         },
       })
       assert.equal(outcome.signal, 'SIGKILL')
-      assert.match(warned, /^czmq: waiting for queued messages to be delivered: .*\n$/)
+      assert.match(warned, /^czmq: waiting for queued messages to be delivered\. .*\n$/)
     })
 
     for (const [end, signal] of [

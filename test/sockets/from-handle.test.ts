@@ -62,7 +62,7 @@ describe('Socket.from', () => {
 
   it('is not taken for its handle, which the error names', () => {
     using push = new Push()
-    const message = /which this object has as its property handle\. Received an instance of Push/
+    const message = /pass the handle property of this object\. Received an instance of Push/
     assert.throws(() => zstr.send(push as never, 'text'), { code: 'ERR_INVALID_ARG_TYPE', message })
     assert.throws(() => zsocket.bind(push as never, 'inproc://a'), { code: 'ERR_INVALID_ARG_TYPE', message })
   })

@@ -19,7 +19,7 @@ const misspelt = { timout: 100 } as object
 const refusal = {
   name: 'TypeError',
   code: 'ERR_INVALID_ARG_VALUE',
-  message: 'The "options.timout" argument is not an option of this call; there are timeout, signal',
+  message: 'The "options.timout" argument is not an option of this call; valid options: timeout, signal',
 }
 
 describe('options of a call', () => {

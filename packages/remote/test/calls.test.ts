@@ -471,7 +471,7 @@ describe('plain objects', () => {
   it('refuse what exposes nothing, bad names, and the same name twice', async () => {
     const daemon = await start()
     assert.throws(() => daemon.provide('com.foo.nothing', { value: 1 }), /no functions to expose/)
-    assert.throws(() => daemon.provide('com foo', { run: () => 1 }), /not the name of an interface/)
+    assert.throws(() => daemon.provide('com foo', { run: () => 1 }), /not a valid interface name/)
     assert.throws(
       () => daemon.provide('com.foo.x', Object.fromEntries([['then', () => 1]])),
       /cannot be exposed/,
@@ -548,7 +548,7 @@ describe('the context of a call', () => {
       { mark: 'fail', bytes: Buffer.from('fail') },
     ])
     assert.deepEqual([await outer.visits(), await outer.visits()], [1, 2])
-    assert.throws(() => current(), /for code that a remote call runs/)
+    assert.throws(() => current(), /only be used during a remote call/)
   })
 
   it('cancels nested calls', async () => {
@@ -1074,7 +1074,7 @@ describe('streams that fail', () => {
       data: 'Symbol(cannot travel)',
     })
     await assert.rejects(read(streams.strange()), (error: Error) =>
-      /^RemoteError: A symbol cannot travel\n +at async read /.test(error.stack ?? ''),
+      /^RemoteError: A symbol cannot be sent\n +at async read /.test(error.stack ?? ''),
     )
     const stream = await streams.forever()
     assert.equal((await stream.next()).value, 1)

@@ -77,7 +77,7 @@ describe('arguments and results with schemas', () => {
   it('are used as the schema makes them, or refused with all that is wrong', async () => {
     const { order } = await shop()
     assert.deepEqual(await order('  book '), ['book', 1])
-    await assert.rejects(async () => order('book', 13), { code: 1, message: /has answered what it must not/ })
+    await assert.rejects(async () => order('book', 13), { code: 1, message: /returned an invalid result/ })
   })
 
   it('leave the default of an argument to the method, unless they have one', async () => {
@@ -127,7 +127,7 @@ describe('versions of interfaces', () => {
     for (const wants of ['2', '1.5', '1.4.1', '0', 'x', ''])
       await assert.rejects(call(old, { wants }).who(), {
         code: 4,
-        message: `The interface com.foo.old is of version 1.4 here, and ${wants} is wanted`,
+        message: `The interface com.foo.old has version 1.4 here, but ${wants} is required`,
       })
     const none = com.connect<Old>(daemon.address, 'com.foo.none', { wants: '1' })
     await assert.rejects(none.who(), { message: /has no version here/ })

@@ -158,7 +158,7 @@ describe('the README of @czmq/remote', () => {
       'The token could not be validated',
       'paid 3',
       "Method 'pay' does not take these arguments: 0: must be positive",
-      'The interface com.foo.till is of version 1.4 here, and 2 is wanted',
+      'The interface com.foo.till has version 1.4 here, but 2 is required',
       '3',
       '1 2 3',
       '{"code":2,"type":"MethodNotFound","error":"Method \'ad\' not found in interface com.foo.adder; did you mean \'add\'?"}',

@@ -52,7 +52,7 @@ describe('security', () => {
 
   it('wants to know where clients reach what listens everywhere', async () => {
     const options = { address: 'tcp://0.0.0.0:*', insecure: true, nameserver: 'tcp://127.0.0.1:1' }
-    await assert.rejects(Daemon.start(options), /say in advertise where they reach it/)
+    await assert.rejects(Daemon.start(options), /Set advertise to an address that they can reach/)
   })
 
   it('knows which addresses are local', () => {
@@ -176,7 +176,7 @@ describe('security', () => {
       }
     }
     // On a busy machine the time may be over before anybody has turned it away
-    while (!/somebody is there: is the right public key/.test(await reason()));
+    while (!/connection was accepted\. Check the public key/.test(await reason()));
     await assert.rejects(async () => context().connect<Who>(daemon.address, 'com.foo.who').who(), {
       name: 'ServiceNotAvailable',
       message: /has a certificate, so its key is needed/,

@@ -96,7 +96,7 @@ function end(self: Pointer): void {
 
 function tell(actor: Actor, ...frames: (string | Uint8Array)[]): void {
   if (!command(actor, ...frames))
-    throw new CzmqError('EAGAIN', 'EAGAIN: the beacon takes no commands any more')
+    throw new CzmqError('EAGAIN', 'EAGAIN: the beacon no longer accepts commands')
 }
 
 /** From the listener, once there is to be no echo: it drops what it sends itself. */

@@ -212,7 +212,7 @@ export function endAtExit(self: Pointer<'zctx_t'>): boolean {
 /** When to say that the process waits, and to let a signal end it. */
 const WARNING_AFTER = 500
 const WARNING =
-  'czmq: waiting for queued messages to be delivered: is the peer there, and does it let this side in? To drop them, set linger, or blocky of the context to false.\n'
+  "czmq: waiting for queued messages to be delivered. Check that the peer is running and accepts this connection. To discard the messages, set a finite linger, or the context's blocky to false.\n"
 
 /** Terminates a 0MQ context whose sockets are closed, as long as their own linger lets it take. */
 export function waitForSockets(underlying: Pointer<'void'>): true {
@@ -312,7 +312,7 @@ function selfTest(): number {
   const shared = contextOf(shadow[0] as Pointer)
   expect(
     shared.underlying === context.underlying && context.underlying !== null,
-    'a shadow shares the 0MQ context',
+    'a shadow shares the ZeroMQ context',
   )
   expect(shared.linger === 5 && shared.shadow, 'a shadow copies the settings')
   for (const each of [shadow, ref, ref]) zctx.zctx_destroy.compose(each)

@@ -58,7 +58,7 @@ function bind(): DescriptorCalls {
   return {
     pipe: () => {
       const ends = new Int32Array(2)
-      if (pipe(ends) !== 0) throw new Error('no pipe can be made: too many open files')
+      if (pipe(ends) !== 0) throw new Error('cannot create a pipe: too many open files')
       for (const end of ends) fcntl(end, F_SETFL, O_NONBLOCK)
       return [ends[0] ?? -1, ends[1] ?? -1]
     },

@@ -78,7 +78,7 @@ export const ERRNO = 1
 const PATIENCE = 20_000
 /** Milliseconds after which it is looked whether the thread still exists. */
 const SLICE = 20
-const TIMED_OUT = 'ETIMEDOUT: the authentication thread does not answer'
+const TIMED_OUT = 'ETIMEDOUT: the authentication thread does not respond'
 const ENDED = 'EPIPE: the authentication thread has ended; destroy this authentication and make another one'
 
 const EPIPE = 32

@@ -19,5 +19,5 @@ export function curveSource(name: string, value: unknown): KeySource {
 /** What is in memory of this thread the other one does not see. */
 function directoryOf(name: string, store: CertificateStore): string {
   if (store.directory !== null) return store.directory
-  throw invalidValue(name, 'is a store in memory; give the certificates in it: await store.list()')
+  throw invalidValue(name, 'is a store in memory; pass its certificates instead: await store.list()')
 }

@@ -78,7 +78,7 @@ export function checkNames(name: string, value: unknown, names: readonly string[
   if (typeof value !== 'object' || value === null) throw invalidType(name, 'an object', value)
   const other = Object.keys(value).find((each) => !names.includes(each))
   if (other !== undefined)
-    throw invalidValue(`${name}.${other}`, `is not an option; there are ${names.join(', ')}`)
+    throw invalidValue(`${name}.${other}`, `is not an option; valid options: ${names.join(', ')}`)
 }
 
 /** A ZAP domain. */
@@ -100,6 +100,6 @@ export function several(name: string, value: unknown): Iterable<string> {
 export function someOf(name: string, value: unknown): string[] {
   const found = [...several(name, value)]
   if (value !== undefined && found.length === 0)
-    throw invalidValue(name, 'is empty, which would let every address in; leave it out for that')
+    throw invalidValue(name, 'is empty, which would allow every address; if you want that, omit the option')
   return found
 }

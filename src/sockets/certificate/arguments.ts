@@ -15,7 +15,7 @@ export function keyFrom(name: string, value: unknown): string {
     throw invalidValue(name, `must have ${KEY_BYTES} bytes; it has ${sizeOf(value)}`)
   const key = typeof value === 'string' ? value : keyText(value)
   if (!isKey(key)) throw invalidValue(name, 'must have 40 characters of Z85')
-  if (key === NO_KEY) throw invalidValue(name, 'is all zeros, which is no key')
+  if (key === NO_KEY) throw invalidValue(name, 'is all zeros, which is not a valid key')
   return key
 }
 
@@ -44,6 +44,6 @@ export function boolean(name: string, value: unknown): boolean {
 export function optionsOf<Options extends object>(value: Options, names: readonly string[]): Options {
   if (typeof value !== 'object' || value === null) throw invalidType('options', 'an object', value)
   const unknown = Object.keys(value).find((name) => !names.includes(name))
-  if (unknown !== undefined) throw invalidValue('options', `has only ${names.join(', ')}`)
+  if (unknown !== undefined) throw invalidValue('options', `may only have ${names.join(', ')}`)
   return value
 }

@@ -92,7 +92,7 @@ function changeSubscriptions(
   for (const [index, each] of checked.entries()) refuseLongSubscription(`prefixes[${index}]`, each)
   const pointer = open(socket)
   if (socket instanceof XPublisher && !socket.manual && !socket.manualLastValue)
-    throw new CzmqError('EINVAL', 'An XPublisher makes subscriptions itself; set manual to true before')
+    throw new CzmqError('EINVAL', 'An XPublisher manages subscriptions itself; set manual to true first')
   for (const each of checked) {
     if (writeBytes(pointer, option, each, each.length) === -1) throw failure('zmq_setsockopt')
   }

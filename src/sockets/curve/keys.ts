@@ -34,7 +34,7 @@ export type ServerKey = string | Uint8Array | PublicKey
 export function identityFrom(name: string, value: unknown): { publicKey: string; secretKey: string } {
   const { publicKey, secretKey } = keyPairFrom(name, value)
   if (secretKey === null || secretKey === undefined)
-    throw invalidValue(name, 'has no secret key: it is the certificate of somebody else')
+    throw invalidValue(name, 'has no secret key: it is a public certificate')
   const pair = {
     publicKey: keyOf(`${name}.publicKey`, publicKey),
     secretKey: keyOf(`${name}.secretKey`, secretKey),
@@ -62,7 +62,11 @@ export function serverKeyFrom(name: string, value: unknown): string {
   if (typeof value === 'string')
     return isKey(value) && !existsSync(value) ? publicOf(name, value) : keyInFile(name, value)
   if (typeof value !== 'object' || value === null)
-    throw invalidType(name, "the server's public key, its public certificate or the path of that", value)
+    throw invalidType(
+      name,
+      "the server's public key, its public certificate, or the path of that certificate",
+      value,
+    )
   const { publicKey, secretKey } = value as Partial<KeyPair>
   if (typeof secretKey === 'string') throw invalidValue(name, HAS_SECRET)
   return publicOf(`${name}.publicKey`, publicKey)
@@ -97,13 +101,14 @@ function bytesToKey(name: string, value: Uint8Array): string {
 
 function publicOf(name: string, value: unknown): string {
   const key = keyOf(name, value)
-  if (!mayBePublic(key)) throw invalidValue(name, 'is no public key of CURVE; is it the secret one?')
+  if (!mayBePublic(key))
+    throw invalidValue(name, 'is not a CURVE public key; check that it is not the secret key')
   return key
 }
 
 function keyOf(name: string, value: unknown): string {
   if (typeof value !== 'string') throw invalidType(name, 'a string', value)
   if (!isKey(value)) throw invalidValue(name, 'must have 40 characters of Z85')
-  if (value === NO_KEY) throw invalidValue(name, 'is all zeros, which is no key')
+  if (value === NO_KEY) throw invalidValue(name, 'is all zeros, which is not a valid key')
   return value
 }

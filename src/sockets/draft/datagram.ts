@@ -52,7 +52,7 @@ export class Datagram extends Socket {
     if (internals(this).endpoints > 0)
       throw new CzmqError('EBUSY', 'The Datagram is bound already', { address })
     if (readInteger(pointer, IPV6) !== 0)
-      throw new CzmqError('ENOTSUP', 'libzmq ends the process when it receives IPv6 datagrams', { address })
+      throw new CzmqError('ENOTSUP', 'libzmq aborts the process when it receives IPv6 datagrams', { address })
     const real = udpEndpoint(checked)
     bindUdp(real, () => super.bindSync(real))
     return real
@@ -65,7 +65,9 @@ export class Datagram extends Socket {
    */
   override connect(address: string): void {
     endpoint('address', address)
-    throw new CzmqError('ENOTSUP', 'A Datagram is bound, and each message has an address', { address })
+    throw new CzmqError('ENOTSUP', 'A Datagram cannot connect. Bind it, and give each message an address', {
+      address,
+    })
   }
 
   /**

@@ -87,7 +87,10 @@ export class Peer extends Socket {
     const pointer = open(this)
     refuseConnect(pointer, checked)
     if (this.immediate)
-      throw new CzmqError('ENOTSUP', 'A Peer with `immediate` has no number when it connects')
+      throw new CzmqError(
+        'ENOTSUP',
+        'A Peer with `immediate` cannot connect, because it would get no routing id',
+      )
     const routingId = withWireLimit(pointer, () => C.zmq_connect_peer(pointer, checked))
     const parts = internals(this)
     if (routingId === 0) throw parts.core.failed(failure('zmq_connect_peer', { address: checked }))

@@ -35,7 +35,7 @@ function propertyOf(option: SocketOption): Property {
 function find(option: unknown, type: Kind): Named {
   const number = integer('option', option, 0)
   if (number === socketOptions.connect_rid.number)
-    throw invalidValue('option', 'is given to connect, as { routingId }')
+    throw invalidValue('option', 'must be passed to connect, as { routingId }')
   return known.get(number) ?? [`option ${number}`, { option: { number, type, access: 'rw' }, atOnce: true }]
 }
 

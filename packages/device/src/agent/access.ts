@@ -19,7 +19,7 @@ export function checkAccess({
 }: DaemonOptions): void {
   const open = [address].flat().find((each) => !PRIVATE.test(each))
   if (open === undefined || insecure === true) return
-  const advice = 'With insecure: true everybody who can connect may use the devices'
+  const advice = 'With insecure: true, anyone who can connect may use the devices'
   if (certificate === undefined)
     throw new ConfigurationError(
       `At ${open} anybody could connect and use the devices. A certificate and the certificates of clients are required. ${advice}`,

@@ -44,7 +44,8 @@ export function devices(context: Context): Devices {
   const made = new Map<string, Device>()
   return {
     get: (name) => {
-      if (typeof name !== 'string' || name === '') throw new TypeError('The name of a device is a string')
+      if (typeof name !== 'string' || name === '')
+        throw new TypeError('The name of a device must be a string')
       const device = made.get(name) ?? remoteDevice(context, name)
       made.set(name, device)
       return device

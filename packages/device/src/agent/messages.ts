@@ -67,7 +67,7 @@ export function optionsFrom(sent: SentOptions | undefined, signal: AbortSignal):
   const slow = answers?.find(({ question }) => slowPart(question) !== null)
   if (slow !== undefined)
     throw new TypeError(
-      `${slow.question} has nested quantifiers, which can take forever. Repeat only what has no repetition in it`,
+      `${slow.question} has nested quantifiers, which can take forever. Do not repeat a group that contains a repetition`,
     )
   return {
     signal,

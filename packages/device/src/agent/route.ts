@@ -69,7 +69,7 @@ export class Route {
 
   #nobody(cause: unknown): Unreachable {
     return new Unreachable(
-      `No agent drives ${this.#name}. Check that agents run, and that they reach the nameserver.`,
+      `No agent drives ${this.#name}. Check that agents are running, and that they can reach the nameserver.`,
       {
         device: this.#name,
         cause,

@@ -18,7 +18,7 @@ export function withDevices(command: Command): Command {
     .option('--enable-env <name>', 'take it from this environment variable', variable)
     .option('-d, --driver <name>', 'the kind of device, for devices without one; common by default')
     .option('--driver-file <file>', 'a file with drivers, as for check (can be repeated)', several)
-    .option('-J, --jump <url>', 'a host on the way, the nearest first (can be repeated)', several)
+    .option('-J, --jump <url>', 'a jump host, the nearest first (can be repeated)', several)
     .option('-F, --ssh-config <file>', 'a configuration to use instead of ~/.ssh/config', existingFile)
     .option('--legacy', 'also accept old key exchanges and ciphers of ssh')
     .option('-t, --timeout <time>', 'the longest silence of a command; 30s by default', duration)

@@ -62,7 +62,7 @@ function pollCommand(): Command {
   return withOutput(withDevices(new Command('poll')))
     .description('Run a command again and again, in sessions that stay open, until Ctrl-C.')
     .argument('<command...>', 'the command; its words are joined by spaces')
-    .requiredOption('-e, --every <time>', 'the time between two turns of a device: 500ms, 30s, 5m', duration)
+    .requiredOption('-e, --every <time>', 'the interval between runs on a device: 500ms, 30s, 5m', duration)
     .action(async (words: string[], flags: OutputFlags & { every: number }) => {
       const { poll } = await import('./poll.ts')
       await poll(words, flags)
@@ -80,13 +80,13 @@ function configureCommand(): Command {
       ).conflicts(['onError', 'confirm', 'save']),
     )
     .addOption(
-      new Option('--on-error <what>', 'what a refused line does; stop by default').choices([
+      new Option('--on-error <what>', 'what to do if a line is refused; stop by default').choices([
         'stop',
         'continue',
         'discard',
       ]),
     )
-    .option('--confirm <minutes>', 'let the device take the lines back after so long', positive)
+    .option('--confirm <minutes>', 'let the device roll the lines back after this time', positive)
     .option('--save', 'also keep the configuration for the next start')
     .action(async (file: string, flags: ConfigureFlags) => {
       const { configure } = await import('./configure.ts')
@@ -142,11 +142,15 @@ function agentCommand(): Command {
     .option('--service <name>', 'the name of the agent; by default /agent/MACHINE/PROCESS')
     .option(
       '--lease <time>',
-      'after this time without a sign of this agent, others take over its devices; 15s by default',
+      'after this time without a heartbeat from this agent, others take over its devices; 15s by default',
       duration,
     )
-    .option('--grace <time>', 'how long commands may go on after Ctrl-C; 5s by default', duration)
-    .option('--fact <name=command>', 'tell programs what this command prints (can be repeated)', pairs)
+    .option('--grace <time>', 'how long commands may continue after Ctrl-C; 5s by default', duration)
+    .option(
+      '--fact <name=command>',
+      'publish the output of this command to programs (can be repeated)',
+      pairs,
+    )
     .option('--every <time>', 'how often; 5m by default', duration)
     .action(async (flags: AgentFlags) => {
       const { agent } = await import('./agent.ts').catch(explainMissing)

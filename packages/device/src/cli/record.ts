@@ -20,7 +20,7 @@ export async function record(file: string, flags: DeviceFlags & AnswerFlags): Pr
   const [entry, ...others] = inventory
   if (entry === undefined || others.length > 0)
     throw new UsageError(
-      `${others.length + 1} devices are meant, but only one can be recorded. Use --filter name=…`,
+      `${others.length + 1} devices match, but only one can be recorded. Use --filter name=…`,
     )
   const device = inventory.get(entry.name)
   device.record(file)

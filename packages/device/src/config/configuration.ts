@@ -39,7 +39,7 @@ export function diff(
 ): string[] {
   if (wanted.split('\n').every((line) => line.trim() === '' || line.trim().startsWith(comment)))
     throw new InvalidTemplate(
-      'The wanted configuration is empty, so everything would be removed. Give all of it',
+      'The desired configuration is empty, so everything would be removed. Pass the complete configuration',
     )
   return grammar === 'set'
     ? diffSetLines(running, wanted)

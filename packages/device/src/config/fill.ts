@@ -49,7 +49,7 @@ function textsOf(value: unknown, name: string): string[] {
   return [value].flat().map((each) => {
     if (!['string', 'number', 'boolean'].includes(typeof each) || Number.isNaN(each))
       throw new Error(
-        `${name} is ${Number.isNaN(each) ? 'NaN' : typeof each}, not a text, a number, a boolean or a list of texts`,
+        `${name} is ${Number.isNaN(each) ? 'NaN' : typeof each}, not a string, a number, a boolean or a list of strings`,
       )
     return checked(String(each), name)
   })

@@ -63,7 +63,7 @@ async function checkPending(connection: Connection, pending: string): Promise<vo
   const reply = await connection.run(pending, {})
   if (reply.ok && reply.text.trim() === '') return
   const error = connection.refusal(reply)
-  error.message = `${connection.name} has changes that somebody has not committed, so no line was sent. Commit or discard them first`
+  error.message = `${connection.name} has uncommitted changes, so no line was sent. Commit or discard them first`
   throw error
 }
 

@@ -24,7 +24,7 @@ import { OwnRules } from './own-rules.ts'
 import { CommandFailed, type Platform, Reply } from './reply.ts'
 import { transportOf } from './transport-of.ts'
 
-const INCOMPLETE = 'The command is not complete: a quote, a bracket or a block in it has no end'
+const INCOMPLETE = 'The command is not complete: a quote, a bracket or a block in it is not closed'
 
 /** A device and its session, which is opened when it is needed. */
 export class Connection {

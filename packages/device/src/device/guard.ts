@@ -29,7 +29,7 @@ export function hangUp(device: object): Promise<void> {
 
 function connectionOf(device: object): Guarded {
   const connection = connections.get(device)
-  if (connection === undefined) throw new TypeError('This is not a device of device()')
+  if (connection === undefined) throw new TypeError('This object was not created by device()')
   return connection
 }
 

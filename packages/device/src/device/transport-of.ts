@@ -48,7 +48,7 @@ export function transportOf({ hops, target }: Route, traveller: Traveller): Tran
     else if (stop.to !== target && leadsOn(stop.to)) jump = jumpHost(stop, { jump, secrets }, traveller)
     else last = { stop, transport: direct(stop, { jump, secrets }, traveller) }
   }
-  if (last === null) throw new InvalidUrl('The way has no end')
+  if (last === null) throw new InvalidUrl('The list of targets does not end with a device')
   return last.transport
 }
 

@@ -41,5 +41,6 @@ export function* mistakesOfConfiguration(configuration: Configuration): Iterable
 function* mistakesOfFields(name: string, object: unknown, fields: readonly string[]): Iterable<Mistake> {
   if (typeof object !== 'object' || object === null) return yield [name, 'is not an object']
   const unknown = Object.keys(object).find((field) => !fields.includes(field))
-  if (unknown !== undefined) yield [`${name}.${unknown}`, `is not a field. There are ${fields.join(', ')}`]
+  if (unknown !== undefined)
+    yield [`${name}.${unknown}`, `is not a field. Valid fields: ${fields.join(', ')}`]
 }

@@ -14,25 +14,25 @@ export function* mistakesOfModes(modes: Readonly<Record<string, Mode>>, start?: 
     if (typeof mode !== 'object' || mode === null) return yield [field, 'is not a mode']
     const unknown = Object.keys(mode).find((each) => !FIELDS.includes(each))
     if (unknown !== undefined)
-      yield [`${field}.${unknown}`, `is not a field of a mode. There are ${FIELDS.join(', ')}`]
+      yield [`${field}.${unknown}`, `is not a field of a mode. Valid fields: ${FIELDS.join(', ')}`]
     yield* mistakesOfPrompt(`${field}.prompt`, mode.prompt)
     for (const [to, step] of Object.entries(mode.to ?? {})) {
       if (!names.includes(to))
-        yield [`${field}.to.${to}`, `leads to a mode that does not exist. There are ${names.join(', ')}`]
+        yield [`${field}.to.${to}`, `leads to a mode that does not exist. Valid modes: ${names.join(', ')}`]
       yield* mistakesOfStep(`${field}.to.${to}`, step)
     }
   }
   yield* samePrompts(modes)
   yield* deadEnds(modes)
   if (start !== undefined && !names.includes(start))
-    yield ['start', `is not a mode. There are ${names.join(', ')}`]
+    yield ['start', `is not a mode. Valid modes: ${names.join(', ')}`]
 }
 
 function* mistakesOfPrompt(field: string, prompt: unknown): Iterable<Mistake> {
   if (typeof prompt !== 'string') return yield* mistakesOfPattern(field, prompt)
   yield* mistakesOfLine(field, prompt)
   if (prompt.replace('%h', '').trim() === '')
-    yield [field, 'has nothing but the name, so it cannot be told from output']
+    yield [field, 'matches only the name, so it cannot be distinguished from output']
 }
 
 function* mistakesOfStep(field: string, step: string | Step): Iterable<Mistake> {

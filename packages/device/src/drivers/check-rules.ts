@@ -16,7 +16,7 @@ export function* mistakesOfPattern(field: string, pattern: unknown): Iterable<Mi
   if (slow !== null)
     yield [
       field,
-      `has nested quantifiers in ${slow}, which can take forever. Repeat only what has no repetition in it`,
+      `has nested quantifiers in ${slow}, which can take forever. Do not repeat a group that contains a repetition`,
     ]
 }
 
@@ -29,7 +29,7 @@ export function* mistakesOfRule(field: string, rule: Rule): Iterable<Mistake> {
   if (typeof rule !== 'object' || rule === null) return yield [field, 'is not a rule']
   const unknown = Object.keys(rule).find((each) => !FIELDS.includes(each))
   if (unknown !== undefined)
-    yield [`${field}.${unknown}`, `is not a field of a rule. There are ${FIELDS.join(', ')}`]
+    yield [`${field}.${unknown}`, `is not a field of a rule. Valid fields: ${FIELDS.join(', ')}`]
   yield* mistakesOfWhen(field, rule)
   yield* mistakesOfSend(field, rule)
   if (rule.fail !== undefined && !FAILURES.includes(rule.fail))

@@ -36,9 +36,9 @@ export function check(data: DriverData, inherited: Inherited): void {
 
 function* mistakesOf(data: DriverData, inherited: Inherited): Iterable<Mistake> {
   if (typeof data.name !== 'string' || !NAME.test(data.name))
-    yield ['name', 'has to be of letters, digits and "-"']
+    yield ['name', 'must consist of letters, digits and "-"']
   const unknown = Object.keys(data).find((field) => !FIELDS.includes(field))
-  if (unknown !== undefined) yield [unknown, `is not a field. There are ${FIELDS.join(', ')}`]
+  if (unknown !== undefined) yield [unknown, `is not a field. Valid fields: ${FIELDS.join(', ')}`]
   for (const [index, alias] of (data.aliases ?? []).entries())
     if (typeof alias !== 'string' || !NAME.test(alias)) yield [`aliases[${index}]`, 'is not a name']
   for (const field of ['refusals', 'relearn', 'logs'] as const)

@@ -71,7 +71,7 @@ export class Groups {
   #ranks(source: Source): Map<string, number> {
     const ranks = new Map<string, number>([['all', -1]])
     const visit = (name: string, path: readonly string[]) => {
-      if (path.includes(name)) throw mistake(source, 1, `the group ${name} is a part of itself`)
+      if (path.includes(name)) throw mistake(source, 1, `the group ${name} contains itself`)
       if ((ranks.get(name) ?? -1) >= path.length) return
       if (name !== 'all') ranks.set(name, path.length)
       for (const child of this.#groups.get(name)?.children ?? []) visit(child, [...path, name])

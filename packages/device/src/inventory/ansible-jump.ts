@@ -4,7 +4,7 @@ import { wordsOf } from './words.ts'
 /** The options of ssh that have a value. */
 const WITH_VALUE = 'BDEFIJLOPQRSWbceilmopw'
 const WAY_OUT =
-  'Name the host on the way in ansible_ssh_common_args as "-J user@host", or set this in ~/.ssh/config'
+  'Name the jump host in ansible_ssh_common_args as "-J user@host", or set this in ~/.ssh/config'
 
 /**
  * The hosts on the way that arguments of ssh name, as Ansible's inventories have them: `-J ada@gate`, `-o ProxyJump=ada@gate`, or the older
@@ -44,7 +44,7 @@ function forwarderOf(command: string): string {
 
 function wordsIn(text: string): string[] {
   const words = wordsOf(text)
-  if (words === null) throw new InvalidInventory('a quote in the arguments of ssh has no end')
+  if (words === null) throw new InvalidInventory('a quote in the arguments of ssh is not closed')
   return words
 }
 

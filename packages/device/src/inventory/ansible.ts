@@ -32,7 +32,7 @@ export function readAnsible(source: Source): Row[] {
 
 function addHost(groups: Groups, group: string, content: string, fail: (cause: string) => Error): string[] {
   const words = wordsOf(content)
-  if (words === null) throw fail('a quote has no end')
+  if (words === null) throw fail('a quote is not closed')
   const [host = '', ...values] = words
   if (values.some((each) => !/^[^=]+=/.test(each)))
     throw fail('what follows the name of a host must be written as name=value, with quotes around spaces')

@@ -18,8 +18,7 @@ export function fileText(file: string): string {
     throw invalid(`it has ${found.size} bytes. At most ${LARGEST_FILE} are allowed; split it`)
   const text = decoded(file, invalid)
   const zero = text.indexOf('\0')
-  if (zero >= 0)
-    throw mistake({ file }, lineOf(text, zero), 'this is not text in UTF-8; save the file as UTF-8')
+  if (zero >= 0) throw mistake({ file }, lineOf(text, zero), 'this is not UTF-8 text; save the file as UTF-8')
   return text.normalize('NFC')
 }
 
@@ -32,7 +31,7 @@ function decoded(file: string, invalid: (cause: string) => Error): string {
     throw mistake(
       { file },
       lineOf(text, text.indexOf('\ufffd')),
-      'this is not text in UTF-8; save the file as UTF-8',
+      'this is not UTF-8 text; save the file as UTF-8',
     )
   }
 }

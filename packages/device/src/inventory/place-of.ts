@@ -97,7 +97,7 @@ export function checkDefaults(defaults: PlaceDefaults): void {
   const known = [...LOGIN, ...SSH_OPTIONS]
   const unknown = Object.keys(defaults).find((name) => !known.includes(name))
   if (unknown !== undefined)
-    throw new TypeError(`defaults has no field ${unknown}. There are ${known.join(', ')}`)
+    throw new TypeError(`defaults has no field ${unknown}. Valid fields: ${known.join(', ')}`)
   const open = Object.entries({ password: defaults.password, ...defaults.secrets }).find(
     ([, value]) => typeof value === 'string',
   )
@@ -132,7 +132,7 @@ function secretsOf(value: unknown = {}): Record<string, Secret> {
 
 function textOf(value: unknown, field: Field): string | undefined {
   if (value === undefined) return undefined
-  if (typeof value === 'object') throw new InvalidInventory(`${field} is not text`)
+  if (typeof value === 'object') throw new InvalidInventory(`${field} is not a string`)
   const text = String(value)
   if (text.startsWith('$ANSIBLE_VAULT'))
     throw new InvalidInventory(

@@ -30,7 +30,7 @@ export async function readEntries(file: string, defaults: PlaceDefaults): Promis
   const reader = READERS.find(([name]) => name.test(basename(file)))?.[1]
   if (reader === undefined)
     throw new InvalidInventory(
-      `${file} has none of the names of an inventory: .csv, .json, .yaml, .yml, .ini or ssh_config`,
+      `${file} is not a known type of inventory. Use .csv, .json, .yaml, .yml, .ini or ssh_config`,
     )
   const source = { file, text: textOf(file) }
   const { rows, ...options } = await reader(source)

@@ -41,7 +41,7 @@ export async function readYaml(source: Source): Promise<Row[]> {
       if (!isScalar(key) || typeof key.value === 'symbol') continue
       const name = textOf(key)
       key.value = name
-      if (names.has(name)) throw mistake(source, lineOf(key), `${JSON.stringify(name)} is there twice`)
+      if (names.has(name)) throw mistake(source, lineOf(key), `${JSON.stringify(name)} appears twice`)
       names.add(name)
       if (!lines.has(name)) lines.set(name, lineOf(key))
       if (!isScalar(value)) continue

@@ -56,5 +56,5 @@ export async function learnPrompt(
     if (prompt !== null) return prompt
     first = second
   }
-  throw new PromptNotFound('The device shows another prompt each time')
+  throw new PromptNotFound('The device shows a different prompt each time')
 }

@@ -64,9 +64,10 @@ export function routeOf(targets: Target | readonly Target[]): Route {
   const target = hops.pop()
   if (target === undefined) throw new InvalidUrl('The list of targets is empty')
   const far = [...hops, target].findIndex(({ address }, index) => index > 0 && isHere(address))
-  if (far > 0) throw new InvalidUrl(`Target ${far + 1} is on this machine, so no other one can lead to it`)
+  if (far > 0)
+    throw new InvalidUrl(`Target ${far + 1} is on this machine, so it cannot be behind a jump host`)
   if (hops.some(({ transport }) => transport === 'ssh2'))
-    throw new InvalidUrl("transport 'ssh2' leads to no other host. Use 'openssh' for hosts on the way.")
+    throw new InvalidUrl("transport 'ssh2' cannot forward connections. Use 'openssh' for jump hosts.")
   return { hops, target }
 }
 

@@ -14,6 +14,6 @@ export function readText(file: string): string {
   try {
     return new TextDecoder(encoding, { fatal: true }).decode(bytes)
   } catch {
-    throw new Error('it is not text in UTF-8; save it as UTF-8')
+    throw new Error('it is not UTF-8 text; save it as UTF-8')
   }
 }

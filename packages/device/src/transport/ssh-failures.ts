@@ -26,7 +26,7 @@ const FAILURES: readonly [RegExp, Kind][] = [
   ],
   [
     /^.*Could not resolve hostname.*$/m,
-    (line, about) => new HostNotFound(`The host has no address: ${line}`, about),
+    (line, about) => new HostNotFound(`The host name could not be resolved: ${line}`, about),
   ],
   [
     /^.*: Connection refused$/m,
@@ -38,7 +38,7 @@ const FAILURES: readonly [RegExp, Kind][] = [
   ],
   [
     /^.*timed out during banner exchange.*$/m,
-    (line, about) => new Timeout(`The host accepted the connection and said nothing: ${line}`, about),
+    (line, about) => new Timeout(`The host accepted the connection but sent nothing: ${line}`, about),
   ],
   [
     /^.*(No route to host|[Nn]etwork is unreachable|[Nn]etwork is down|timed out|Host is down)$/m,
@@ -46,7 +46,7 @@ const FAILURES: readonly [RegExp, Kind][] = [
   ],
   [
     /^.*open failed: .*(not known|name resolution|No address associated).*$/m,
-    (line, about) => new HostNotFound(`${about.hop} has no address: ${line}`, about),
+    (line, about) => new HostNotFound(`${about.hop} could not be resolved: ${line}`, about),
   ],
   [/^.*(Unable to negotiate|no matching|Invalid key length).*$/m, negotiationFailed],
   [
@@ -108,7 +108,7 @@ function hostKeyRefused(_: string, about: Circumstances, log: string): DeviceErr
   const changed = /IDENTIFICATION HAS CHANGED/.test(log)
   const key = /SHA256:[\w+/=]+/.exec(log)?.[0]
   const message = changed
-    ? `The host key of ${about.hop} has changed${key ? ` to ${key}` : ''}. Somebody may be in between. If the host was installed anew, remove its old key from known_hosts with ssh-keygen -R.`
+    ? `The host key of ${about.hop} has changed${key ? ` to ${key}` : ''}. This may be a man-in-the-middle attack. If the host was reinstalled, remove its old key from known_hosts with ssh-keygen -R.`
     : `The host key of ${about.hop} is not known. Add it to known_hosts, or set hostKey to 'new' or its fingerprint.`
   return new HostKeyRefused(message, { ...about, changed })
 }

@@ -63,5 +63,7 @@ function secretFor(question: string, hop: string): string {
     )
   if (/pass(word|code)|response/i.test(question)) return 'password'
   if (/\bPIN\b/.test(question)) return 'pin'
-  throw new SecretMissing(`The host asks ${JSON.stringify(question)}, and nobody knows which secret that is`)
+  throw new SecretMissing(
+    `The host asks ${JSON.stringify(question)}, which is not a known prompt for a secret`,
+  )
 }

@@ -79,6 +79,6 @@ function notConnected(cause: unknown, about: Circumstances): DeviceError {
       all,
     )
   if (code === 'ENOTFOUND' || code === 'EAI_AGAIN')
-    return new HostNotFound(`${about.hop} has no address`, all)
+    return new HostNotFound(`${about.hop} could not be resolved`, all)
   return new Unreachable(`${about.hop} cannot be reached: ${String(code ?? cause)}`, all)
 }

@@ -38,5 +38,5 @@ export function typedFailureOf(said: string, hop: string, about: Circumstances):
     const found = lines.find((each) => pattern.test(each))
     return found === undefined ? [] : [[make, found] as const]
   })[0] ?? [(text: string) => new ConnectionLost(text, about), lines.at(-1)]
-  return kind(`${about.hop} cannot be reached from ${hop}: ${line ?? 'nothing was said'}`, about)
+  return kind(`${about.hop} cannot be reached from ${hop}: ${line ?? 'no output'}`, about)
 }

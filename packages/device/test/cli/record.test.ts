@@ -45,7 +45,7 @@ describe('czmq-device record', () => {
     const line = `telnet://127.0.0.1:${box.port}\n`
     writeFileSync(hosts, `name,url\na,${line}b,${line}`)
     const { err, code } = await czmqDevice(['record', join(folder.path, 'none'), '-i', hosts])
-    match(err, /2 devices are meant, but only one can be recorded/)
+    match(err, /2 devices match, but only one can be recorded/)
     equal(code, 2)
   })
 })

@@ -58,7 +58,7 @@ describe('the configuration of a composed Junos', () => {
     mx.candidate.push('system services ftp')
     await rejects(router.configure('set system services netconf'), {
       name: 'CommandFailed',
-      message: /somebody has not committed/,
+      message: /has uncommitted changes/,
     })
     equal(mx.candidate.at(-1), 'system services ftp')
     mx.candidate.pop()

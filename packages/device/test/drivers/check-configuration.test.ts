@@ -5,7 +5,7 @@ describe('the configuration of a driver', () => {
   const mistakes: [object | string, RegExp][] = [
     ['show run', /configuration is not an object/],
     [{}, /configuration\.show is missing/],
-    [{ show: 'a', write: 'b' }, /configuration\.write is not a field\. There are show, save/],
+    [{ show: 'a', write: 'b' }, /configuration\.write is not a field\. Valid fields: show, save/],
     [{ show: 'a\nb' }, /configuration\.show is not one line/],
     [{ show: 'a', commit: 'b', confirm: 'c' }, /configuration\.confirm has no %m/],
     [{ show: 'a', discard: 'b' }, /configuration\.commit is missing/],

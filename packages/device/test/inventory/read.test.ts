@@ -144,7 +144,7 @@ describe('Inventory.read', () => {
     ['a.yaml', 'sw1:\n  password: @hidden', /a\.yaml:2: .* must be in quotes/],
     ['a.yaml', 'sw1:\n  password: *hidden', /a\.yaml:2: .*begins with \* must be in quotes/],
     ['a.yaml', 'sw1:\n  password: !hidden', /a\.yaml:2: .*begins with ! must be in quotes/],
-    ['a.yaml', 'sw1: {}\nsw2: {}\nsw1: {}', /a\.yaml:3: "sw1" is there twice/],
+    ['a.yaml', 'sw1: {}\nsw2: {}\nsw1: {}', /a\.yaml:3: "sw1" appears twice/],
     ['a.yaml', '- sw1\n- 7', /a\.yaml:2: the item is neither an object nor a URL/],
     [
       'a.yaml',
@@ -153,10 +153,10 @@ describe('Inventory.read', () => {
     ],
     ['a.ini', 'sw1 ansible_password="{{ hidden }}"', /a\.ini:1: password is a template/],
     ['a.ini', '[core]\nsw1 10.0.0.1', /a\.ini:2: .*name=value/],
-    ['a.ini', '[a:children]\nb\n[b:children]\na\n[a]\nsw1', /the group a is a part of itself/],
+    ['a.ini', '[a:children]\nb\n[b:children]\na\n[a]\nsw1', /the group a contains itself/],
     ['a.ini', 'sw[1:9999][1:9999]', /a\.ini:1: a range in a name is empty or too large/],
     ['a.yaml', 'all: {hosts: {"sw[1:9999][1:9999]": }}', /a\.yaml:1: a range in a name/],
-    ['a.xlsx', 'PK', /a\.xlsx has none of the names of an inventory: \.csv/],
+    ['a.xlsx', 'PK', /a\.xlsx is not a known type of inventory\. Use \.csv/],
   ]
   for (const [name, content, message] of wrong)
     it(`refuses ${name} for its mistake: ${message.source}`, async () => {

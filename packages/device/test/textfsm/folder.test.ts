@@ -59,10 +59,7 @@ describe('rowsOf', () => {
 
   it('says what is missing', () => {
     writeFileSync(join(folder, 'templates/latin'), VLANS.replace('(p', '(\xfc'), 'latin1')
-    throws(
-      () => rowsOf('', origin, 'latin'),
-      /InvalidTemplate: .*latin cannot be read: it is not text in UTF-8/,
-    )
+    throws(() => rowsOf('', origin, 'latin'), /InvalidTemplate: .*latin cannot be read: it is not UTF-8 text/)
     const command = 'show clock'
     throws(
       () => rowsOf('', { ...origin, command }),

@@ -46,15 +46,15 @@ function withHostFlags(all: Command): void {
     .option('--insecure', 'allow everyone who can connect to use engines')
     .option('--service <name>', 'the name of the host; by default /engines/MACHINE/PROCESS')
     .option('--tag <tag>', 'a tag by which programs choose hosts (can be repeated)', several)
-    .option('--count <number>', 'engines for each program; by default one for each processor', count)
+    .option('--count <number>', 'engines for each program; by default one for each CPU core', count)
     .option(
       '--linger <milliseconds>',
       'how long engines wait for a program that has disappeared; 30000 by default',
       time,
     )
-    .option('--grace <milliseconds>', 'how long tasks may go on after SIGTERM; 5000 by default', time)
+    .option('--grace <milliseconds>', 'how long tasks may continue after SIGTERM; 5000 by default', time)
     .option('-v, --verbose', 'print when programs connect and disconnect')
-    .option('--stdio', 'serve one program on stdin and stdout; Engines.ssh starts it so')
+    .option('--stdio', 'serve one program on stdin and stdout; used by Engines.ssh')
     .action(async (flags: HostFlags & { stdio?: true }) => {
       if (flags.stdio) {
         if (process.stdin.isTTY) all.error('error: --stdio is for programs, not for a terminal')

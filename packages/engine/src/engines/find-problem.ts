@@ -23,5 +23,5 @@ export function nothingFound(
   const none = nameserver ?? 'it knows no hosts. To start one: czmq-engine --nameserver ADDRESS'
   const reasons =
     problems.length > 0 ? problems : [`nameserver ${[options.nameserver].flat().join(', ')}: ${none}`]
-  return new Error(`No host has let this program use engines within ${time} ms\n  ${reasons.join('\n  ')}`)
+  return new Error(`No host provided engines to this program within ${time} ms\n  ${reasons.join('\n  ')}`)
 }

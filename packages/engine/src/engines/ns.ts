@@ -21,7 +21,7 @@ export function namespaceOf(
         return member([...path, key])
       },
       apply: (_, _self, args) => {
-        if (path.length === 0) throw new TypeError('ns is no function. Call one of its members: ns.f(…)')
+        if (path.length === 0) throw new TypeError('ns is not a function. Call one of its members: ns.f(…)')
         return apply(path, args)
       },
       set: (_, key) => {

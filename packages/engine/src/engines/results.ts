@@ -71,7 +71,8 @@ export class Results<T, S = Settled<T>> implements AsyncIterable<T> {
   }
 
   #begin(isSettling: boolean): void {
-    if (this.#isRead) throw new Error('The results of a map can be read once. Keep them by toArray()')
+    if (this.#isRead)
+      throw new Error('The results of a map can be read only once. To keep them, call toArray()')
     this.#isRead = true
     this.#run.begin(isSettling)
   }

@@ -26,7 +26,7 @@ export function checkAccess(addresses: readonly string[], { certificate, clients
   const open = addresses.find((address) => !PRIVATE.test(address))
   if (open === undefined || insecure === true) return
   const advice =
-    'Make keys with "czmq-remote keygen", or use --insecure if everybody who can connect may do what you may'
+    'Create keys with "czmq-remote keygen", or use --insecure to let anyone who can connect run code as your user'
   if (certificate === undefined)
     throw new ConfigurationError(
       `At ${open} anybody could connect and run code. A certificate (--certificate FILE) and the certificates of programs that may use engines (--clients FOLDER) are required. ${advice}`,

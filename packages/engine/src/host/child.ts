@@ -144,7 +144,7 @@ export class Child {
     try {
       messages = this.#reader.read(piece)
     } catch (error) {
-      this.#break(`Its answers cannot be read. ${(error as Error).message}`)
+      this.#break(`Its replies cannot be read. ${(error as Error).message}`)
       return
     }
     for (const message of messages) this.#heard(message)

@@ -32,7 +32,7 @@ export function runtime(name: string): string {
   const path = here === undefined ? name : fileURLToPath(new URL(`../runtime/${name}`, here))
   if (here !== undefined && existsSync(path)) return path
   throw new Error(
-    `The program of engines, ${path}, is missing. If your program is bundled, leave this package out of the bundle: esbuild does with --external:@czmq/engine`,
+    `The program of engines, ${path}, is missing. If your program is bundled, leave this package out of the bundle. With esbuild, use --external:@czmq/engine`,
   )
 }
 

@@ -14,7 +14,7 @@ export async function listeningAt(address: string): Promise<string> {
   const [, name = '', port] = TCP.exec(address) ?? []
   if (name === '' || name === '*' || isIP(name) || name in networkInterfaces()) return address
   const found = await lookup(name).catch(() => null)
-  if (found === null) throw new ConfigurationError(`${address}: there is no machine ${name}`)
+  if (found === null) throw new ConfigurationError(`${address}: the host name ${name} could not be resolved`)
   const isOwn = /^(?:127\.|::1$)/.test(found.address)
   if (isOwn && name !== 'localhost')
     throw new ConfigurationError(

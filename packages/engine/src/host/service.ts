@@ -93,7 +93,7 @@ export class EngineService implements AsyncDisposable {
         program.leave()
         answers.end()
         if (session === '') this.#groups.delete(group)
-        this.#log(`${name} is gone`)
+        this.#log(`${name} has disconnected`)
       },
     }
     this.#uses.set(id, use)

@@ -15,7 +15,7 @@ export class Names {
   constructor(queue: string) {
     if (typeof queue !== 'string' || !QUEUE_NAME.test(queue))
       throw new TypeError(
-        `The name of a queue has 1 to 100 letters, digits, - and _, not ${JSON.stringify(queue)}`,
+        `The name of a queue must have 1 to 100 letters, digits, - and _, not ${JSON.stringify(queue)}`,
       )
     this.tasks = `czmq-${queue}-tasks`
     this.results = `czmq-${queue}-results`
@@ -51,7 +51,7 @@ export class Names {
  */
 export function tokenOf(id: unknown): string {
   if (typeof id !== 'string' || id === '')
-    throw new TypeError("A batch needs an id, by which it continues after a crash: { id: 'night-17' }")
+    throw new TypeError("A batch needs an id, so that it can resume after a crash: { id: 'night-17' }")
   const token = encoded(id)
   if (token.length > LONGEST_ID)
     throw new TypeError(`The id of a batch may have ${LONGEST_ID} bytes when encoded, not ${token.length}`)

@@ -84,7 +84,7 @@ class Encoder {
     const fields: Record<string, unknown> = {}
     for (const key of Object.keys(value)) {
       if (key === '__proto__')
-        throw new TravelError(`${place} has a key __proto__, which cannot travel to or from an engine`)
+        throw new TravelError(`${place} has a key __proto__, which cannot be sent to or from an engine`)
       const each = value[key]
       fields[key] = isPlain(each) ? each : this.encode(each, inside(place, key), depth + 1)
     }
@@ -122,7 +122,7 @@ function isPlainPrototype(prototype: object): boolean {
 
 function refusal(value: unknown, place: string): TravelError {
   return new TravelError(
-    `${place} is ${describe(value)}, which cannot travel to or from an engine. ${alternative(value)}`,
+    `${place} is ${describe(value)}, which cannot be sent to or from an engine. ${alternative(value)}`,
   )
 }
 

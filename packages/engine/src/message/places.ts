@@ -27,17 +27,17 @@ const ADVICE: Readonly<Record<string, string>> = {
   Promise: 'Await it first',
   Generator: 'Make an array of its values first',
   AsyncGenerator: 'Make an array of its values first',
-  ArrayBuffer: 'A Uint8Array of it can',
-  SharedArrayBuffer: 'A Uint8Array of it can',
-  DataView: 'A Uint8Array of it can',
-  Error: 'Its message and its stack can',
+  ArrayBuffer: 'Send a Uint8Array of it instead',
+  SharedArrayBuffer: 'Send a Uint8Array of it instead',
+  DataView: 'Send a Uint8Array of it instead',
+  Error: 'Send its message and its stack instead',
 }
 
 /** What can travel in its place. */
 export function alternative(value: unknown): string {
   return (
     ADVICE[tagOf(value)] ??
-    'Numbers, strings, booleans, null, undefined, bigint, dates, typed arrays, and plain objects, arrays, maps and sets of these can'
+    'You can send numbers, strings, booleans, null, undefined, bigint, dates, typed arrays, and plain objects, arrays, maps and sets of these'
   )
 }
 

@@ -159,7 +159,7 @@ export class Engine {
     const [what, ...rest] = decodeBody(frames) as [never, ...unknown[]]
     if (kind === KIND.CALL) return this.#call(what, rest)
     const known = this.#functions.get(what)
-    if (known === undefined) throw new Error('The engine was not told of this function')
+    if (known === undefined) throw new Error('The engine has not received this function')
     const made = known.ready ?? known.make()
     const args = rest[0] as unknown[]
     const run = (work: AnyFunction) =>

@@ -24,7 +24,7 @@ interface Sent {
 const MOST = 512
 
 /** Why an engine has died that the program has ended. */
-const CLOSED = 'It was closed while that was not finished: await results before close()'
+const CLOSED = 'It was closed before the task finished: await results before close()'
 
 /** What a timer of Node.js can wait. */
 const LONGEST_TIMER = 2 ** 31 - 1
@@ -221,7 +221,7 @@ export class Lane {
       return
     }
     if (!isExposed && message.kind === KIND.ERROR && this.#isStray(message)) {
-      const problem = 'An interrupt for the task before it came too late, and ended this one'
+      const problem = 'An interrupt for the previous task arrived too late, and ended this task'
       job.died({ signal: 'SIGINT', exitCode: null, output: '', final: false, problem }, this)
       return
     }

@@ -72,7 +72,7 @@ function checkNumber(name: 'timeout' | 'retries' | 'window' | 'ahead', value: un
   if (typeof value !== 'number' || Number.isNaN(value)) throw new TypeError(`${name} must be a number`)
   if (value < least || (isCount && value !== Number.POSITIVE_INFINITY && !Number.isInteger(value)))
     throw new RangeError(
-      `${name} must be ${isCount ? 'a whole number' : 'a number'} from ${least} on, not ${value}`,
+      `${name} must be ${isCount ? 'a whole number' : 'a number'} of at least ${least}, not ${value}`,
     )
 }
 

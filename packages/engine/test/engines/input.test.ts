@@ -55,7 +55,7 @@ const CALLS: Record<string, [(engine: Engine) => Promise<unknown>, RegExp]> = {
     (engine) => engine.install('/no/such/file.js'),
     /ENOENT.*\/no\/such\/file\.js/,
   ],
-  'ns is no function': [async (engine) => engine.ns(1), /ns is no function/],
+  'ns is not a function': [async (engine) => engine.ns(1), /ns is not a function/],
   'ns is not assigned to': [
     async (engine) => Object.assign(engine.ns, { a: 1 }),
     /await engine\.set\({ a: … }\)/,
@@ -67,7 +67,7 @@ const CALLS: Record<string, [(engine: Engine) => Promise<unknown>, RegExp]> = {
 }
 
 const OPTIONS: [unknown, RegExp][] = [
-  [{ timeout: 0 }, /^RangeError: timeout must be a number from 1 on, not 0/],
+  [{ timeout: 0 }, /^RangeError: timeout must be a number of at least 1, not 0/],
   [{ timeout: '5' }, /^TypeError: timeout must be a number/],
   [{ retries: 0.5 }, /^RangeError: retries must be a whole number/],
   [{ signal: {} }, /^TypeError: signal must be an AbortSignal/],
@@ -146,9 +146,9 @@ describeEngines('input of engines', { count: 2 }, (engines) => {
     deepEqual(await results.toArray(), [1])
     await rejects(
       results.toArray(),
-      /^Error: The results of a map can be read once\. Keep them by toArray\(\)/,
+      /^Error: The results of a map can be read only once\. To keep them, call toArray\(\)/,
     )
-    throws(() => results.settled(), /can be read once/)
+    throws(() => results.settled(), /can be read only once/)
   })
 
   it('selects engines, which end with the container that has started them', async () => {

@@ -56,7 +56,7 @@ describeBoth('the death of an engine', (language, tasks) => {
   it('is reported when its answers are damaged', async () => {
     await rejects(engines.run(tasks.disturb), (error) => {
       ok(error instanceof EngineDied)
-      match(error.message, /Its answers cannot be read/)
+      match(error.message, /Its replies cannot be read/)
       return true
     })
     equal(await engines.run(tasks.echo, 5), 5)

@@ -94,7 +94,7 @@ describeBoth('engines that are closed', (language, tasks) => {
   it('say so to callers that have not awaited their results', async () => {
     const engines = await Engines.start({ language, count: 1 })
     const forgotten = rejects(engines.run(tasks.wait), (error: Error) => {
-      match(error.message, /It was closed while that was not finished: await results before close\(\)/)
+      match(error.message, /It was closed before the task finished: await results before close\(\)/)
       match(error.stack ?? '', /^EngineDied: .*\n +at .*starting\.test\.ts/)
       return error instanceof EngineDied
     })

@@ -49,7 +49,7 @@ describe('A host of engines', () => {
       fails({ certificate: eve }, /\/host\/\d+: it does not know this program.*--clients/),
       fails({}, /\/host\/\d+: it does not know this program/),
       fails({ nameserver: names.address }, /nameserver tcp:.* its key is needed/),
-      fails({ nameserver: `${names.address}#${eve.publicKey}` }, /is the right public key behind "#"/),
+      fails({ nameserver: `${names.address}#${eve.publicKey}` }, /Check the public key after "#"/),
     ])
   })
 })

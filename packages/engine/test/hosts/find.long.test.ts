@@ -113,7 +113,10 @@ describe('Engines.find', () => {
     const unfit = /\/host\/\d+: it does not have the tag gpu\n.*\/other: it does not say which engines it has/
     await rejects(find({ ...soon, tags: ['gpu'] }), unfit)
     await rejects(find({ ...soon, command: '/no/such/node' }), /There is no interpreter \/no\/such\/node/)
-    await rejects(find({ nameserver: `ipc://${folder()}/nobody`, connectTimeout: 400 }), /Nobody answers/)
+    await rejects(
+      find({ nameserver: `ipc://${folder()}/nobody`, connectTimeout: 400 }),
+      /No service responds/,
+    )
     await rejects(find({ nameserver: '' }), /nameserver must be the address/)
   })
 })

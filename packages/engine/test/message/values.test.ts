@@ -92,8 +92,8 @@ describe('values in messages', () => {
     'an object of a class': [new (class Point {})(), /is an object of the class Point, /],
     'a promise': [Promise.resolve(), /Promise, .*Await it first/],
     'a generator': [(function* () {})(), /Generator, .*Make an array of its values first/],
-    'an ArrayBuffer': [new ArrayBuffer(1), /ArrayBuffer, .*A Uint8Array of it can/],
-    'an error': [new RangeError(), /RangeError, .*Its message and its stack can/],
+    'an ArrayBuffer': [new ArrayBuffer(1), /ArrayBuffer, .*Send a Uint8Array of it instead/],
+    'an error': [new RangeError(), /RangeError, .*Send its message and its stack instead/],
     'a symbol': [Symbol.iterator, /is a symbol, /],
     'a proxy': [new Proxy(new Map(), {}), /is a proxy, /],
   }

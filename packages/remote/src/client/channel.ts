@@ -211,7 +211,7 @@ export class Channel {
     const { code } = (cause ?? {}) as { code?: unknown }
     if (!FULL.has(code)) return cause
     fullUntil = performance.now() + FULL_FOR
-    const text = `There can be no connection to ${this.endpoint}: this process has as many open files or sockets as it may have (${code})`
+    const text = `Cannot connect to ${this.endpoint}: this process has reached its limit of open files or sockets (${code})`
     return new ServiceNotAvailable(text, { cause })
   }
 
@@ -278,15 +278,15 @@ export class Channel {
   #hurry(): void {
     if (this.#usable) return
     this.#failing = true
-    this.#link.calls.giveUpHurried(new ServiceNotAvailable(`Nobody answers at ${this.endpoint}`))
+    this.#link.calls.giveUpHurried(new ServiceNotAvailable(`No service responds at ${this.endpoint}`))
   }
 
   #unreachable(): void {
     this.#failing = true
     const hint = this.#connection?.turnedAway
-      ? ', though somebody is there: is the right public key behind "#" in its address?'
+      ? ', although the connection was accepted. Check the public key after "#" in its address'
       : ''
-    this.#link.calls.giveUpUnsent(new ServiceNotAvailable(`Nobody answers at ${this.endpoint}${hint}`))
+    this.#link.calls.giveUpUnsent(new ServiceNotAvailable(`No service responds at ${this.endpoint}${hint}`))
     if (this.#boot === null && this.#link.pending === 0) this.#disconnect()
   }
 
@@ -334,7 +334,7 @@ export class Channel {
     this.#begun = false
     const old = this.#link
     this.#link = this.#newLink()
-    old.end(unsent ?? new ServiceNotAvailable(`Nobody answers at ${this.endpoint}`), sent)
+    old.end(unsent ?? new ServiceNotAvailable(`No service responds at ${this.endpoint}`), sent)
   }
 
   /** What a daemon sends that no honest one would is passed over. */
@@ -437,7 +437,7 @@ export class Channel {
     if (typeof latest === 'number') this.#link.calls.notDoneAfter(latest)
     this.#link.calls.giveUp()
     for (const each of [...this.#link.table.inflows.values()])
-      each.fail(new ConnectionLost('The service has ended'))
+      each.fail(new ConnectionLost('The service has shut down'))
     if (this.#link.pending > 0) {
       this.#lost()
       return

@@ -118,7 +118,7 @@ export class Context {
     const { endpoint, key } = splitKey(address)
     if (!ADDRESS.test(endpoint))
       throw new ConfigurationError(
-        `'${address}' is not an address: that is tcp://host:port, ipc://path or inproc://name, with #key where there is CURVE`,
+        `'${address}' is not an address: use tcp://host:port, ipc://path or inproc://name, followed by #key for CURVE`,
       )
     const { timeout = 5000 } = this.#options
     if (options.version === '1.0')

@@ -42,7 +42,9 @@ export class Introductions {
     if (hidden !== undefined) throw outOfReach(hidden)
     const keyless = addressesOf(uri).find((each) => !isLocal(each) && splitKey(each).key === undefined)
     if (this.#isSecured && keyless !== undefined)
-      throw new AccessDenied(`${uri} has no key: who has a certificate connects to nobody else`)
+      throw new AccessDenied(
+        `${uri} has no key. A context with a certificate connects only to addresses that end with #<key>`,
+      )
     const made = this.#clientFor(where).proxy(uri)
     return typeof wants === 'string' ? call(made, { wants }) : made
   }

@@ -85,7 +85,8 @@ export class Locator {
   }
 
   async #notFound(name: string, byOthers: boolean): Promise<ServiceNotFound> {
-    if (byOthers) return new ServiceNotFound(`${name} is provided, but by no service that was asked for`)
+    if (byOthers)
+      return new ServiceNotFound(`${name} is provided, but not by a service that matches the options`)
     // PyCOM's nameserver, and some of earlier versions, have no such method
     const near = await this.nameservers.ask((nameserver) => nameserver.nearest(name)).catch(() => null)
     const hint = near === null || near === name ? '' : `; did you mean ${near}?`
@@ -117,7 +118,7 @@ function only(records: readonly NameRecord[], uri: string): string {
       `The nameserver knows no interface of ${uri}: name the one that you want, as com.foo.stock@${uri}`,
     )
   if (others.length === 0) return first
-  throw new ConfigurationError(`${uri} provides ${[...names].join(', ')}: say which, as ${first}@${uri}`)
+  throw new ConfigurationError(`${uri} provides ${[...names].join(', ')}: choose one, as in ${first}@${uri}`)
 }
 
 function matches(record: NameRecord, { service, tags = [] }: LocateOptions): boolean {

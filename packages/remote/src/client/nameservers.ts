@@ -42,7 +42,7 @@ export class Nameservers {
     if (first === undefined) throw new ConfigurationError('The context has no nameserver')
     const place = LAN.test(first) ? this.#places.get(first) : first
     if (place === undefined)
-      throw new ConfigurationError('The nameserver was not found yet: ask for a name first')
+      throw new ConfigurationError('The nameserver has not been discovered yet. Look up a name first')
     return place
   }
 
@@ -99,7 +99,7 @@ export class Nameservers {
       }
     }
     throw problem instanceof ServiceNotAvailable
-      ? new ServiceNotAvailable(`No nameserver answers: ${problem.message}`, { cause: problem })
+      ? new ServiceNotAvailable(`No nameserver responds: ${problem.message}`, { cause: problem })
       : problem
   }
 

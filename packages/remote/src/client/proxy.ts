@@ -50,7 +50,7 @@ export function makeProxy(route: Route, options: CallOptions, own: boolean = fal
       return made
     },
     set() {
-      throw new TypeError('Attributes are set by assign(proxy, name, value), which can be awaited')
+      throw new TypeError('To set an attribute, use assign(proxy, name, value), which can be awaited')
     },
   })
   bound.set(proxy, { route, options })
@@ -90,7 +90,7 @@ function memberOf(route: Route, options: CallOptions, name: string): unknown {
 
 function boundOf(proxy: unknown): Bound {
   const found = bound.get(proxy as object)
-  if (!found) throw new TypeError('This is no remote proxy')
+  if (!found) throw new TypeError('This is not a remote proxy')
   return found
 }
 
@@ -130,7 +130,7 @@ export function call<T extends object>(proxy: T, options: CallOptions): T {
 export function uriOf(proxy: object): string {
   const { uri } = boundOf(proxy).route
   if (uri === undefined)
-    throw new TypeError('Only proxies of interfaces have URIs, and not those of ZeroJSON 1.0')
+    throw new TypeError('Only proxies of interfaces have URIs, and only with ZeroJSON 2.0')
   return uri
 }
 
@@ -304,10 +304,11 @@ async function send(
 }
 
 function indexesIn(list: unknown, indexes: ReadonlyMap<unknown, number>): number[] {
-  if (!Array.isArray(list)) throw new TypeError('A batch returns a list of its calls')
+  if (!Array.isArray(list)) throw new TypeError('The function of a batch must return an array of its calls')
   return Array.from(list, (each) => {
     const index = indexes.get(each)
-    if (index === undefined) throw new TypeError('The list of a batch has something that is no call of it')
+    if (index === undefined)
+      throw new TypeError('The array of a batch contains a value that is not one of its calls')
     return index
   })
 }

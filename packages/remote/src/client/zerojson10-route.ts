@@ -125,7 +125,7 @@ export class ZeroJson10Route implements Route {
       if ((error as { code?: unknown }).code !== 'EAGAIN' && !signal?.aborted) throw error
       this.#disconnect()
       if (signal?.aborted) throw new Cancelled('The call was cancelled', { cause: signal.reason })
-      throw new ServiceNotAvailable(`There was no answer within ${timeout} ms`, { cause: error })
+      throw new ServiceNotAvailable(`There was no reply within ${timeout} ms`, { cause: error })
     }
   }
 

@@ -71,7 +71,7 @@ export class Bodies {
   #problem(size: number): HttpFailure | undefined {
     if (size > this.#options.largest) return tooLarge(this.#options.largest)
     return this.#held > this.#options.all
-      ? new HttpFailure(503, 'Other clients are sending too much already')
+      ? new HttpFailure(503, 'The gateway is receiving too much data from other clients. Try again later')
       : undefined
   }
 }

@@ -68,7 +68,7 @@ function checkSafe({ name, methods, attributes }: Introspection, method: string)
     throw new MethodNotFound(`Method '${method}' not found in interface ${name}${hint}`)
   }
   if (methods[method]?.idempotent === true) return
-  const text = `GET is for what changes nothing: use POST, or have the service say that '${method}' is idempotent`
+  const text = `GET is only for methods that change nothing: use POST, or declare '${method}' idempotent in the service`
   throw new HttpFailure(405, text, { allow: 'POST, OPTIONS' })
 }
 

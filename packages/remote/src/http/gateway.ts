@@ -106,9 +106,11 @@ export class HttpGateway {
     const options = checkOptions('A gateway', given, OPTIONS)
     const { port = 0, host = '127.0.0.1' } = options
     if (!Number.isInteger(port) || port < 0 || port > 65_535)
-      throw new ConfigurationError(`${port} is not the number of a port`)
+      throw new ConfigurationError(`${port} is not a port number`)
     if (options.context.nameservers.length === 0)
-      throw new ConfigurationError('A gateway finds services by a nameserver, and its context has none')
+      throw new ConfigurationError(
+        'A gateway needs a nameserver to find services. Set the option nameserver of its context',
+      )
     const gateway = new HttpGateway(options)
     gateway.#server.listen(port, host.replace(/^\[(.*)\]$/, '$1'))
     await once(gateway.#server, 'listening')
@@ -125,7 +127,7 @@ export class HttpGateway {
   async #handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
     this.#requests.begin(response)
     const left = new AbortController()
-    response.once('close', () => left.abort(new Error('The client has gone')))
+    response.once('close', () => left.abort(new Error('The client has disconnected')))
     for (const [name, value] of Object.entries(COMMON)) response.setHeader(name, value)
     try {
       await this.#routes.answer(request, response, left.signal)

@@ -27,12 +27,12 @@ export class Guard {
    */
   constructor({ host = '127.0.0.1', key, cors = [] }: GuardOptions) {
     if (key !== undefined && key.length < SHORTEST_KEY)
-      throw new ConfigurationError(`The key of a gateway has at least ${SHORTEST_KEY} characters`)
+      throw new ConfigurationError(`The key of a gateway must have at least ${SHORTEST_KEY} characters`)
     if (key === undefined && isLoopback(host.replace(/^[^[]*:.*$/, '[$&]')) !== true)
       throw new ConfigurationError(`${host} can be reached from other machines: give the gateway a key`)
     if (key === undefined && cors.includes('*'))
       throw new ConfigurationError(
-        'All web pages may call only with a key: give the gateway one, or name the pages',
+        'A gateway that allows all origins needs a key. Set key, or list the origins in cors',
       )
     this.#key = key === undefined ? null : sha256(key)
     this.#cors = cors.map(checkedOrigin)
@@ -49,7 +49,7 @@ export class Guard {
     if (!this.#key && host !== undefined) checkHost(host)
     const { origin } = headers
     if (origin !== undefined ? !this.#allows(origin, host) : this.#isForeign(headers['sec-fetch-site']))
-      throw new HttpFailure(403, 'Pages from elsewhere may not use this gateway')
+      throw new HttpFailure(403, 'Pages from this origin may not use this gateway')
   }
 
   #allows(origin: string, host: string | undefined): boolean {
@@ -87,7 +87,7 @@ export class Guard {
 function checkHost(host: string): void {
   const isOwn = isLoopback(host)
   if (isOwn === null) throw new HttpFailure(400, 'The Host header is not a host')
-  if (!isOwn) throw new HttpFailure(421, 'This gateway does not answer to that name')
+  if (!isOwn) throw new HttpFailure(421, 'This gateway does not accept that name in the Host header')
 }
 
 function checkedOrigin(text: string): string {

@@ -17,7 +17,7 @@ export function answerMalformed(error: NodeJS.ErrnoException, socket: Duplex): v
     socket.destroy()
     return
   }
-  const [status, message] = FAILURES[error.code ?? ''] ?? ['400 Bad Request', 'This is not a request of HTTP']
+  const [status, message] = FAILURES[error.code ?? ''] ?? ['400 Bad Request', 'This is not an HTTP request']
   const text = failureText(new HttpFailure(Number.parseInt(status, 10), message))
   const headers = `content-type: application/json; charset=utf-8\r\ncontent-length: ${Buffer.byteLength(text)}\r\nconnection: close`
   socket.end(`HTTP/1.1 ${status}\r\n${headers}\r\n\r\n${text}`)

@@ -28,7 +28,7 @@ function replaced(value: unknown, plain: unknown): unknown {
   if (value instanceof Sealed) return replaced(plain, ownJson(plain))
   if (typeof value === 'bigint') return value.toString()
   if (typeof value === 'function' || isProxy(value) || isStream(value))
-    throw new NotPlain('The result is an object by reference, which JSON cannot have')
+    throw new NotPlain('The result is an object passed by reference, which JSON cannot represent')
   if (types.isUint8Array(value)) return base64(value.buffer, value.byteOffset, value.length)
   if (types.isDataView(value)) return base64(value.buffer, value.byteOffset, value.byteLength)
   if (ArrayBuffer.isView(value)) return [...(value as Uint16Array)]

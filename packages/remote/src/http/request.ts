@@ -28,7 +28,10 @@ export function argumentsIn(body: Buffer, header: string = 'application/json'): 
 export function valuesOf(given: Given, schema: ValueDescription | null | undefined): Arguments {
   const args = given instanceof URLSearchParams ? namedValues(given, schema) : given
   if (!canTravel(args))
-    throw new HttpFailure(400, 'The arguments have a name like "constructor", or too many levels')
+    throw new HttpFailure(
+      400,
+      'The arguments contain a reserved name such as "constructor", or are nested too deeply',
+    )
   return args
 }
 
@@ -53,6 +56,6 @@ function fromJson(text: string): Arguments {
     throw new HttpFailure(400, `The body is not JSON: ${(error as Error).message}`)
   }
   if (typeof value !== 'object' || value === null)
-    throw new HttpFailure(400, 'The body is to be an array of arguments, or an object that has them by name')
+    throw new HttpFailure(400, 'The body must be an array of arguments, or an object with named arguments')
   return value as Arguments
 }

@@ -35,7 +35,8 @@ export class Requests {
 
   /** @throws {@link HttpFailure} as {@link serve}. */
   checkRoom(): void {
-    if (this.#served.size >= this.#most) throw new HttpFailure(503, 'Too many requests are served already')
+    if (this.#served.size >= this.#most)
+      throw new HttpFailure(503, 'Too many requests are in progress. Try again later')
   }
 
   /** Whether a response is being written to a connection. */

@@ -171,7 +171,7 @@ export class CallContext {
   }
 
   #limit(): void {
-    const late = (): void => this.abort(new Timeout('The time for the call is over'))
+    const late = (): void => this.abort(new Timeout('The call timed out'))
     this.#timer = after(Math.max(0, this.#deadline - Date.now()), late).unref()
   }
 
@@ -268,7 +268,7 @@ const storage = new AsyncLocalStorage<CallContext>()
  */
 export function current(): CallContext {
   const context = storage.getStore()
-  if (!context) throw new Error('current() is for code that a remote call runs')
+  if (!context) throw new Error('current() can only be used during a remote call')
   return context
 }
 

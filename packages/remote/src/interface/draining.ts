@@ -17,7 +17,7 @@ export class Draining {
 
   /** Aborts it as soon as the daemon is about to end, unless {@link forget} is called before. */
   tell(controller: AbortController): void {
-    if (this.#begun) controller.abort(new Moved('The daemon is about to end'))
+    if (this.#begun) controller.abort(new Moved('The daemon is shutting down'))
     else this.#told.add(controller)
   }
 

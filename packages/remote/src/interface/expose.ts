@@ -38,7 +38,7 @@ function checkName(name: string | symbol): string {
 function checkStandard(context: unknown): void {
   if (typeof context !== 'object' || context === null)
     throw new ConfigurationError(
-      'These are decorators of the standard: take experimentalDecorators out of tsconfig.json, or provide a plain object',
+      'These are standard decorators: remove experimentalDecorators from tsconfig.json, or provide a plain object',
     )
 }
 
@@ -123,7 +123,7 @@ export function behavior(
  */
 export function interfaceName(name: unknown): string {
   if (typeof name !== 'string' || !/^[\w-]+(\.[\w-]+)*$/.test(name))
-    throw new ConfigurationError(`${JSON.stringify(name)} is not the name of an interface`)
+    throw new ConfigurationError(`${JSON.stringify(name)} is not a valid interface name`)
   return name
 }
 

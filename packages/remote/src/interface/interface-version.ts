@@ -10,8 +10,8 @@ export function checkVersion(
   wanted: string,
 ): void {
   if (version !== null && isCompatible(numbersOf(version), numbersOf(wanted))) return
-  const has = version === null ? 'has no version' : `is of version ${version}`
-  throw new BadRequest(`The interface ${name} ${has} here, and ${wanted.slice(0, 20)} is wanted`)
+  const has = version === null ? 'has no version' : `has version ${version}`
+  throw new BadRequest(`The interface ${name} ${has} here, but ${wanted.slice(0, 20)} is required`)
 }
 
 function numbersOf(version: string): number[] {

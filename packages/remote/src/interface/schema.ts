@@ -78,7 +78,7 @@ export async function checkResult(
   const result = await schema['~standard'].validate(value)
   if (!result.issues) return result.value
   const issues = result.issues.map((each) => issueOf(keysOf(each), each))
-  throw new RemoteError(`Method '${method}' has answered what it must not: ${textOf(issues)}`, {
+  throw new RemoteError(`Method '${method}' returned an invalid result: ${textOf(issues)}`, {
     data: { issues },
   })
 }

@@ -32,7 +32,7 @@ const DEEPEST_DATA = 32
 export function nameData(value: unknown): NameData {
   const isObject = typeof value === 'object' && value !== null && !Array.isArray(value)
   if (!isObject || !isJson(value) || JSON.stringify(value).length > LARGEST_DATA)
-    throw new BadRequest(`data must be an object of JSON with at most ${LARGEST_DATA} characters`)
+    throw new BadRequest(`data must be a JSON object with at most ${LARGEST_DATA} characters`)
   return value as NameData
 }
 

@@ -229,7 +229,10 @@ export class NamesService implements Answering {
   }
 
   #demandOwn(record: NameRecord, asker: Asker): void {
-    if (!this.#isOwn(record, asker)) throw new AccessDenied(`The service ${record.service} is another's`)
+    if (!this.#isOwn(record, asker))
+      throw new AccessDenied(
+        `The service ${record.service} was registered with another key. Use that key, or allow 'manage' in the nameserver's rules`,
+      )
   }
 
   @method({ args: ['name'], idempotent: true })
@@ -290,7 +293,7 @@ export class NamesService implements Answering {
       changes,
       changes.end,
       (items) => {
-        if (!items) throw new BadRequest('The watcher has not read for too long')
+        if (!items) throw new BadRequest('The watcher has fallen too far behind')
         return pick.changes(items)
       },
       first,
@@ -351,7 +354,7 @@ function refusal(service: string, options: Registering, old: NameRecord | null):
 function placesIn(addresses: unknown): string[] {
   const list = nameTexts('address', addresses)
   const wrong = list.find((each) => !/^(tcp|ipc|inproc):\/\/./.test(each))
-  if (wrong !== undefined) throw new BadRequest(`'${wrong}' is not an address, as tcp://10.0.0.2:2013 is`)
+  if (wrong !== undefined) throw new BadRequest(`'${wrong}' is not an address such as tcp://10.0.0.2:2013`)
   return list
 }
 

@@ -87,7 +87,7 @@ export class Nameserver {
       checkDenied(options.rules, options.certificate)
       if (options.rules?.some(({ users, roles }) => users ?? roles) && !knowsClients(options))
         throw new ConfigurationError(
-          'A nameserver knows users by the certificates of its clients alone: name these in clients',
+          'Rules with users or roles need the option clients: a nameserver identifies users only by their certificates',
         )
       daemon = await Daemon.start({ service: '/org/pycom/nameserver', ...others })
       const keys = new Set(peers.map((each) => splitKey(each).key))
@@ -142,6 +142,6 @@ async function announced(addresses: readonly string[], options: NameserverOption
   const port = /\d+$/.exec(addresses[0] ?? '')?.[0] ?? ''
   const list = typeof advertise === 'string' ? [advertise] : advertise
   const address = list.find((each) => each.startsWith('tcp://'))?.replace(/:\*$/, `:${port}`)
-  if (address === undefined) throw new ConfigurationError('Only an address of tcp can be announced')
+  if (address === undefined) throw new ConfigurationError('Only a TCP address can be announced')
   return announce(address, await publicKeyOf(certificate), how === true ? {} : how)
 }

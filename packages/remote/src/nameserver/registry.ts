@@ -108,7 +108,7 @@ export class Registry {
         this.news.append(service)
         return record
       }
-      throw new Busy(`Too many change ${service} at once`)
+      throw new Busy(`Too many concurrent changes to ${service}. Try again`)
     })
   }
 
@@ -130,7 +130,7 @@ export class Registry {
         this.#markDeleted(service, { version, until: old.expires })
         return true
       }
-      throw new Busy(`Too many change ${service} at once`)
+      throw new Busy(`Too many concurrent changes to ${service}. Try again`)
     })
   }
 

@@ -79,7 +79,9 @@ export class Peers {
   constructor(registry: Registry, { peers, certificate, context, heartbeat }: PeersOptions) {
     const open = peers.find((each) => splitKey(each).key === undefined)
     if (certificate !== undefined && open !== undefined)
-      throw new ConfigurationError(`The peer ${open} has no key: with CURVE nobody is believed without one`)
+      throw new ConfigurationError(
+        `The peer ${open} has no key. With CURVE it needs one: write ${open}#<key>`,
+      )
     this.#context = new Context({
       connectTimeout: CONNECT_TIMEOUT,
       linger: LINGER,

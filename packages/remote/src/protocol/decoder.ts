@@ -115,7 +115,7 @@ export class Decoder {
 const NOTHING_ELSEWHERE: References = {
   send: () => undefined,
   receive: () => {
-    throw new BadRequest('A sealed value has nothing by reference')
+    throw new BadRequest('A sealed value cannot contain references')
   },
 }
 

@@ -41,7 +41,7 @@ export class Encoder {
       case 'bigint':
         return tagged('bigint', String(value))
       case 'symbol':
-        throw new TypeError('A symbol cannot travel')
+        throw new TypeError('A symbol cannot be sent')
       case 'object':
       case 'function':
         return value === null ? null : this.#object(value, depth + 1)
@@ -50,7 +50,7 @@ export class Encoder {
 
   #object(value: object, depth: number): Json {
     if (depth > DEEPEST)
-      throw new TypeError(`A value of more than ${DEEPEST} levels, or a circle, cannot travel`)
+      throw new TypeError(`A value that is circular, or has more than ${DEEPEST} levels, cannot be sent`)
     if (Array.isArray(value)) return this.#array(value, depth)
     const prototype = Object.getPrototypeOf(value) as object | null
     if (isPlainPrototype(prototype)) return this.#plain(value, depth)
@@ -132,7 +132,7 @@ export class Encoder {
     if (reference !== undefined) return tagged('ref', reference)
     const name = (value.constructor as { name?: string } | undefined)?.name ?? 'an unknown class'
     throw new TypeError(
-      `An instance of ${name} cannot travel: registerType() sends it by value, @provides by reference`,
+      `An instance of ${name} cannot be sent: registerType() sends it by value, @provides by reference`,
     )
   }
 }

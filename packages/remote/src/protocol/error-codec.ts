@@ -59,7 +59,7 @@ export interface ErrorJson {
 /** What is told in the place of an error that cannot be sent, as when it is too long: who waits is answered in any case. */
 export const UNTOLD: ErrorJson = {
   code: CODES.UNKNOWN,
-  error: 'It has failed with an error that cannot travel',
+  error: 'The call failed with an error that cannot be sent',
 }
 
 /** Errors that others have sent, and those of them that are of calls which were made inside of the call. */
@@ -101,7 +101,7 @@ export function textOf(value: unknown): string {
   try {
     return String(value)
   } catch {
-    return '(a value without a text)'
+    return '(a value that cannot be converted to a string)'
   }
 }
 
@@ -141,7 +141,7 @@ const LONGEST_TEXT = 200
 
 function textOfFields(fields: Fields): string {
   const text = inspect(fields, { breakLength: Number.POSITIVE_INFINITY, depth: 1 })
-  return `An object was thrown, and no error: ${text.length > LONGEST_TEXT ? `${text.slice(0, LONGEST_TEXT)}…` : text}`
+  return `An object that is not an Error was thrown: ${text.length > LONGEST_TEXT ? `${text.slice(0, LONGEST_TEXT)}…` : text}`
 }
 
 function partsOf(
@@ -196,7 +196,7 @@ export function errorFromJson(
   const { code, error, type, data, fields: others, stack, cause, retry, inner: isInner } = fields
   const number = typeof code === 'number' ? code : CODES.UNKNOWN
   const Class = classes[number] ?? RemoteError
-  const made = new Class(typeof error === 'string' ? error : 'The other side has sent no message', {
+  const made = new Class(typeof error === 'string' ? error : 'The peer sent an error without a message', {
     code: number,
     type: typeof type === 'string' ? type : undefined,
     data: data === undefined ? undefined : decode(data),

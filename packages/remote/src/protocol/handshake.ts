@@ -30,7 +30,7 @@ export type ServerHandshake = (data: unknown) => unknown
 export const NONE: References = {
   send: () => undefined,
   receive: () => {
-    throw new BadRequest('A handshake has no references')
+    throw new BadRequest('A handshake cannot contain references')
   },
 }
 

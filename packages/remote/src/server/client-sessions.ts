@@ -57,7 +57,10 @@ export class Session {
   /** It will not come back. */
   end(): void {
     this.park()
-    this.link.end(new ConnectionLost('The client has gone'), new ConnectionLost('The client has gone'))
+    this.link.end(
+      new ConnectionLost('The client has disconnected'),
+      new ConnectionLost('The client has disconnected'),
+    )
     for (const each of this.instances.values()) void disposeOf(each).catch(() => undefined)
     this.instances.clear()
   }

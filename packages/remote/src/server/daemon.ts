@@ -243,7 +243,8 @@ export class Daemon {
    */
   uriOf(target: string | object): string {
     const name = this.#provider.nameOf(target)
-    if (name === undefined) throw new ConfigurationError('That is not provided here')
+    if (name === undefined)
+      throw new ConfigurationError('This daemon does not provide that interface or object')
     const [first = this.addresses.find((each) => !isWide(each))] = [this.#options.advertise ?? []].flat()
     if (first === undefined) throw nowhere(this.address)
     return uriAt(name, withPortOf(this.address, first), this.#key ?? undefined)
@@ -323,7 +324,9 @@ async function variablesFor(stacks: unknown): Promise<() => void> {
 const isWide = (address: string): boolean => /^tcp:\/\/(\*|0\.0\.0\.0|\[::\]):/.test(address)
 
 function nowhere(wide: string): ConfigurationError {
-  return new ConfigurationError(`${wide} is no address for clients: say in advertise where they reach it`)
+  return new ConfigurationError(
+    `Clients cannot connect to ${wide}, which means all interfaces. Set advertise to an address that they can reach`,
+  )
 }
 
 function checkAdvertised(addresses: readonly string[], { nameserver, advertise }: DaemonOptions): void {

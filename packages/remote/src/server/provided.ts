@@ -124,7 +124,7 @@ function checkMade(made: object, { name, prototype }: AnyClass): void {
   const lost = own.find((each) => each !== 'constructor' && each in (chain[shared] ?? {}))
   if (lost !== undefined)
     throw new ConfigurationError(
-      `${name} overrides '${lost}', but the option create that it inherits made no ${name}: have it make an instance of the class that it is given, as (Class) => new Class()`,
+      `${name} overrides '${lost}', but its inherited option create did not return a ${name}. Instantiate the class that create receives: (Class) => new Class()`,
     )
 }
 
@@ -133,14 +133,14 @@ function nothingOf(target: AnyClass): ConfigurationError {
   return new ConfigurationError(
     /^class\b/.test(Function.prototype.toString.call(target))
       ? `${name} exposes nothing: decorate its methods with @method, or name them in the option methods`
-      : `A function has no name for callers: provide an object that has it, as { ${/^\w+$/.test(name) ? name : 'run'} }`,
+      : `A function cannot be provided by itself. Put it in an object: { ${/^\w+$/.test(name) ? name : 'run'} }`,
   )
 }
 
 function ofObject(name: unknown, target: object, options: ProvideOptions): Provided {
   if (options.instance !== undefined && options.instance !== 'single')
     throw new ConfigurationError(
-      'An object serves all; give a class for an instance for each session or call',
+      'An object is shared by all callers. For an instance per session or call, provide a class',
     )
   return {
     ...describedBy(name, optionsFor(Object.getPrototypeOf(target) as object | null, options)),

@@ -54,7 +54,9 @@ export class Provider {
     if (this.#interfaces.has(provided.name))
       throw new ConfigurationError(`The interface ${provided.name} is provided already`)
     if (provided.authentication === 'required' && !authenticates)
-      throw new ConfigurationError(`${provided.name} requires authentication: give the daemon that option`)
+      throw new ConfigurationError(
+        `${provided.name} requires authentication: set the option authentication of the daemon`,
+      )
     this.#interfaces.set(provided.name, provided)
     this.#withdrawn.delete(provided.name)
     return provided

@@ -186,7 +186,7 @@ export class Reception {
       return
     }
     if (this.#draining.begun) {
-      this.#refuse(address, body, new Moved('The daemon is about to end'))
+      this.#refuse(address, body, new Moved('The daemon is shutting down'))
       return
     }
     this.#answer10(address, body, key)
@@ -194,7 +194,9 @@ export class Reception {
 
   #answer10(address: Buffer[], body: Buffer[], key: string | null): void {
     if (this.#admission) {
-      const { code, message } = new AccessDenied('This daemon wants a handshake, which ZeroJSON 1.0 has not')
+      const { code, message } = new AccessDenied(
+        'This daemon requires a handshake, which ZeroJSON 1.0 does not support',
+      )
       this.#tell(address, ['', ...reply10({ code, error: message })])
       return
     }
@@ -227,7 +229,7 @@ export class Reception {
 
   #hello(address: Buffer[], packet: Packet, key: string | null): void {
     const { header } = packet
-    if (header.version !== VERSION) throw new BadRequest(`Only version ${VERSION} says HELLO`)
+    if (header.version !== VERSION) throw new BadRequest(`HELLO requires version ${VERSION}`)
     const known = this.#sessions.at(address, key)
     const resumed = known ?? this.#sessions.resume(header.session_id, key, address)
     const { boot, service, maxInFlight } = this.#options

@@ -101,7 +101,7 @@ export class Registration {
       } catch (error) {
         // The end gives up what is under way
         if (error instanceof Cancelled)
-          throw new ServiceNotAvailable('It ended before a nameserver was reached')
+          throw new ServiceNotAvailable('The daemon was closed before it reached a nameserver')
         if (!isAway(error) || this.#ended.signal.aborted) throw error
         if (this.#last === attempt) await new Promise<void>((resolve) => this.#waiting.push(resolve))
       }
@@ -137,7 +137,7 @@ export class Registration {
     const why = problem instanceof Error ? `${problem.name}: ${problem.message}` : String(problem)
     if (this.#warned.has(why)) return
     this.#warned.add(why)
-    process.emitWarning(`${this.#daemon.service} could not be registered, and tries again: ${why}`, {
+    process.emitWarning(`${this.#daemon.service} could not be registered, and will try again: ${why}`, {
       type: 'RegistrationWarning',
     })
   }

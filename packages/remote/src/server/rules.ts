@@ -71,12 +71,13 @@ function check(rule: Rule, index: number, actions: readonly string[]): void {
   const complain = (text: string): never => {
     throw new ConfigurationError(`The rule ${index}, ${JSON.stringify(rule)}, ${text}`)
   }
-  if (typeof rule !== 'object' || rule === null) complain('is no object')
+  if (typeof rule !== 'object' || rule === null) complain('is not an object')
   const strange = Object.keys(rule).find((each) => !FIELDS.has(each))
-  if (strange !== undefined) complain(`has ${strange}, which is none of ${[...FIELDS].join(', ')}`)
+  if (strange !== undefined) complain(`has ${strange}, which is not one of ${[...FIELDS].join(', ')}`)
   if ((rule.allow === undefined) === (rule.deny === undefined)) complain('must either allow or deny')
   for (const each of actionsOf(rule))
-    if (each !== '*' && !actions.includes(each)) complain(`is about ${each}, not ${actions.join(', ')} or *`)
+    if (each !== '*' && !actions.includes(each))
+      complain(`has the action ${each}, not ${actions.join(', ')} or *`)
   for (const field of ['keys', 'users', 'roles', 'names'] as const) {
     const list: unknown = rule[field]
     const isList = Array.isArray(list) && list.every((each) => typeof each === 'string')
@@ -92,7 +93,9 @@ function check(rule: Rule, index: number, actions: readonly string[]): void {
  */
 export function checkDenied(rules: readonly Rule[] = [], certificate: unknown): void {
   if (certificate === undefined && rules.some(({ deny, keys }) => deny !== undefined && keys !== undefined))
-    throw new ConfigurationError('Rules deny something to keys, which nobody has without a certificate')
+    throw new ConfigurationError(
+      'Rules that deny keys need a certificate: without CURVE, callers have no keys',
+    )
 }
 
 function actionsOf({ allow, deny }: Rule): readonly string[] {

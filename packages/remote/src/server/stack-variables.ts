@@ -215,7 +215,10 @@ let users = 0
  */
 export async function watchVariables(): Promise<() => void> {
   const inspector = await import('node:inspector').catch((cause: unknown) => {
-    throw new ConfigurationError('This Node has no inspector, which tells variables', { cause })
+    throw new ConfigurationError(
+      'Variables in stacks need the inspector, which this build of Node.js does not have',
+      { cause },
+    )
   })
   watcher ??= new Watcher(new inspector.Session(), () => inspector.url() !== undefined)
   users++

@@ -81,7 +81,8 @@ class Tokens {
     const user = await outsideCalls(async () => this.#validate(token)).catch((cause: unknown) => {
       throw new AccessDenied('The token could not be validated', { cause })
     })
-    if (user === null) throw new AccessDenied('The token does not count')
+    if (user === null)
+      throw new AccessDenied('The token is invalid, expired or revoked. Authenticate again to get a new one')
     return { name: String(user.name), roles: [...user.roles].map(String) }
   }
 

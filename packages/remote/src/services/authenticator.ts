@@ -75,7 +75,8 @@ export class TokenAuthenticator implements AuthenticatorApi {
   @method({ args: ['token'], results: ['name', 'roles'], idempotent: true })
   validate(token: string): User {
     const known = this.#tokens.get(digest(String(token)))
-    if (!known || known.until <= Date.now()) throw new AccessDenied('The token does not count')
+    if (!known || known.until <= Date.now())
+      throw new AccessDenied('The token is invalid, expired or revoked. Authenticate again to get a new one')
     const { name, roles } = known.user
     return { name, roles: [...roles] }
   }

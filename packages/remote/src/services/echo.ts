@@ -16,7 +16,7 @@ import { method, onewayMember, provides } from '../interface/expose.ts'
 @provides('org.pycom.demo')
 export class Demo {
   /** What was sent, as it was sent: by position or by name. */
-  @method({ raw: true, idempotent: true, doc: 'Answers its arguments.' })
+  @method({ raw: true, idempotent: true, doc: 'Returns its arguments.' })
   echo(args: unknown): unknown {
     return args
   }
@@ -59,7 +59,7 @@ export class Echo {
   }
 
   /** The value that was sent, of whatever type. */
-  @method({ args: ['value?'], idempotent: true, doc: 'Answers the value.' })
+  @method({ args: ['value?'], idempotent: true, doc: 'Returns the value.' })
   echo(value: unknown): unknown {
     return value
   }
@@ -90,7 +90,7 @@ export class Echo {
   }
 
   /** Takes its time; ends at once when the caller cancels. */
-  @method({ args: ['milliseconds?'], idempotent: true, doc: 'Answers after a while; can be cancelled.' })
+  @method({ args: ['milliseconds?'], idempotent: true, doc: 'Returns after a delay; can be cancelled.' })
   async slow(milliseconds: number = 1000): Promise<string> {
     await pause(milliseconds, current().signal)
     return 'finally'
@@ -120,23 +120,23 @@ export class Echo {
   /** Calls the caller back. */
   @method({
     args: ['callback', 'value?'],
-    doc: 'Calls the function with the value and answers what that answers.',
+    doc: 'Calls the function with the value and returns its result.',
   })
   async callBack(callback: (value: unknown) => unknown, value?: unknown): Promise<unknown> {
     return callback(value)
   }
 
   /** What the call knows of itself. */
-  @method({ args: [], idempotent: true, doc: 'Answers who has called, and the correlation id.' })
+  @method({ args: [], idempotent: true, doc: 'Returns the identity of the caller, and the correlation id.' })
   who(): { key: string | null; user: string | null; correlationId: string } {
     const { caller, user, correlationId } = current()
     return { key: caller.key, user: user?.name ?? null, correlationId }
   }
 
   /** Ends the service, where it lets callers do that. */
-  @method({ args: [], doc: 'Ends the service, if it was started so.' })
+  @method({ args: [], doc: 'Shuts the service down, if that was allowed at its start.' })
   shutdown(): void {
-    if (!this.#shutdown) throw new RemoteError('This service is not to be ended by its callers')
+    if (!this.#shutdown) throw new RemoteError('This service does not allow callers to shut it down')
     this.#shutdown()
   }
 }

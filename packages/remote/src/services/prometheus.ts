@@ -20,9 +20,9 @@ export function prometheusText(services: readonly ServiceMetrics[]): string {
         line('czmq_remote_errors_total', { ...labels, code }, count),
       ),
     ),
-    ...head('czmq_remote_calls_in_flight', 'gauge', 'Calls that run.'),
+    ...head('czmq_remote_calls_in_flight', 'gauge', 'Calls in progress.'),
     ...all.map(({ each, labels }) => line('czmq_remote_calls_in_flight', labels, each.inFlight)),
-    ...head('czmq_remote_call_seconds', 'histogram', 'How long calls take until they answer.'),
+    ...head('czmq_remote_call_seconds', 'histogram', 'Time until calls return.'),
     ...all.flatMap(({ each, labels }) => histogram(labels, each)),
     '',
   ].join('\n')

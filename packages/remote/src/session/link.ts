@@ -111,7 +111,7 @@ export interface LinkOptions {
 }
 
 /** For who has called us this says nothing of their call. */
-const unread = (): RemoteError => ofOwnCall(new Busy('Too much waits for the other side to read'))
+const unread = (): RemoteError => ofOwnCall(new Busy('Too much data is waiting for the peer to read it'))
 
 /** So often the other side is told which answers have come. */
 const ACKNOWLEDGE = 64
@@ -423,7 +423,7 @@ export class Link implements ReferencePort {
 
   #items(packet: Packet): void {
     const { id, values } = packet.header
-    if (!Array.isArray(values)) throw new BadRequest('The items of a stream are no list')
+    if (!Array.isArray(values)) throw new BadRequest('The items of a stream are not an array')
     this.table.inflows.get(id as number)?.items(packet.header, values, this.#decoder(packet))
   }
 

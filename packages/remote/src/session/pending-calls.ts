@@ -197,7 +197,7 @@ export class PendingCalls {
   #late(pending: Pending): void {
     const text = `within ${pending.timeout} ms`
     const error = pending.sent
-      ? new Timeout(`There was no answer ${text}`)
+      ? new Timeout(`There was no reply ${text}`)
       : new ServiceNotAvailable(`The service could not be reached ${text}`)
     this.#giveUp(pending, error)
   }
@@ -277,6 +277,6 @@ export class PendingCalls {
 /** What is told of the state that a service had for us. */
 export function sessionExpired(): SessionExpired {
   return new SessionExpired(
-    'The session has ended with what the service kept in it; the next call begins a new one',
+    'The session has ended, and its state in the service is lost; the next call starts a new session',
   )
 }

@@ -58,7 +58,7 @@ export class Responses {
     if (typeof reply === 'object') this.#sendInTurn(reply)
     else if (isRunning) return true
     else if (reply === undefined) return false
-    else this.fail(id, new Gone('The call was made before; its answer is not kept any more'))
+    else this.fail(id, new Gone('The call has already run, and its reply is no longer stored'))
     return true
   }
 

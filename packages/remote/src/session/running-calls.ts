@@ -141,7 +141,7 @@ export class RunningCalls {
   }
 
   #refusal(): Error | null {
-    if (this.#host.draining.begun) return new Moved('The daemon is about to end')
+    if (this.#host.draining.begun) return new Moved('The daemon is shutting down')
     if (this.#load.running < this.#host.maxInFlight) return null
     return new Busy(`More than ${this.#host.maxInFlight} calls are in flight`, { retry: RETRY })
   }
@@ -252,7 +252,7 @@ export class RunningCalls {
         else resolve(runAs(context, async () => this.#make(task, isBatch)))
       }
       if (!this.#window.wait(begin))
-        reject(new Busy('Too much waits for the caller to read', { retry: RETRY }))
+        reject(new Busy('Too much data is waiting for the caller to read it', { retry: RETRY }))
     })
   }
 
@@ -272,7 +272,7 @@ export class RunningCalls {
   /** The result, or a promise of it. Runs as part of the call. */
   #run(task: Task): unknown {
     const { header, context } = task
-    if (context.remaining === 0) throw new Timeout('The time for the call was over before it began')
+    if (context.remaining === 0) throw new Timeout('The call timed out before it started')
     if (header.on !== undefined) return this.#result(header.on).then((target) => this.#invoke(task, target))
     return this.#invoke(task, header.object === undefined ? null : this.#table.object(header.object))
   }
@@ -288,9 +288,9 @@ export class RunningCalls {
   async #result(id: unknown): Promise<object> {
     const running = this.#running.get(id as number)
     const value: unknown = running ? await running.result : this.#responses.object(id as number)
-    if (value === undefined && !running) throw new Moved('The result that is called is not here')
+    if (value === undefined && !running) throw new Moved('The call refers to a result that is not available')
     if (typeof value === 'object' && value !== null && hasMethods(value)) return value
-    throw new BadRequest('The result that is called is no object with remote methods')
+    throw new BadRequest('The call refers to a result that has no remote methods')
   }
 
   /** An iterator that reads as part of the call that has answered it. */

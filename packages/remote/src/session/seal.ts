@@ -16,5 +16,8 @@ export function seal<T>(value: T): Sealed<T> {
 }
 
 function refuse(value: object): undefined {
-  if (isReference(value)) throw new TypeError('What goes by reference cannot be sealed; a URI of a proxy can')
+  if (isReference(value))
+    throw new TypeError(
+      'A value that is passed by reference cannot be sealed. For a proxy, seal its URI instead',
+    )
 }

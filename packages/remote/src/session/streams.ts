@@ -272,7 +272,7 @@ export class Inflow implements AsyncIterableIterator<unknown> {
    */
   limit(ahead: number): void {
     if (!Number.isInteger(ahead) || ahead < 0)
-      throw new RangeError(`ahead is a number of items, not ${ahead}`)
+      throw new RangeError(`ahead must be a number of items, not ${ahead}`)
     this.#ahead = Math.min(ahead, WINDOW)
     this.#isLimited = true
   }
@@ -345,7 +345,7 @@ export class Inflow implements AsyncIterableIterator<unknown> {
     if (this.#end || this.#isEarly(seq)) return
     const fresh = values.slice(this.#received - Number(seq))
     this.#received += fresh.length
-    if (this.#received > this.#granted) throw new BadRequest('More items have come than were asked for')
+    if (this.#received > this.#granted) throw new BadRequest('More items arrived than were requested')
     const undecoded = decodeAll(fresh, decode)
     // Both ends count the same, or else each would wait for the other
     if (fresh.length > 0) this.#deliver({ values: fresh, next: 0, bytes: Number(bytes) || 0 })

@@ -498,7 +498,7 @@ describe('the command czmq-remote', () => {
     await fails(2, /Use a number/, 'call', 'a.b', 'c', '--timeout', 'x')
     await fails(1, /give the daemon a certificate/, 'echo', '-a', 'tcp://0.0.0.0:*')
     const ipc = `ipc://${join(folder, 'names')}`
-    await fails(1, /Only an address of tcp can be announced/, 'ns', '--announce', '-a', ipc)
+    await fails(1, /Only a TCP address can be announced/, 'ns', '--announce', '-a', ipc)
     await fails(2, /--legacy needs --at/, 'call', 'a.b', 'c', '--legacy')
   })
 

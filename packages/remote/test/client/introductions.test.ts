@@ -82,7 +82,7 @@ describe('a proxy that is passed on', () => {
     await one.close()
     await assert.rejects(async () => keeps.price('ZMQ'), { name: 'SessionExpired' })
     // libzmq may still take connections for a moment
-    await until(async () => /Nobody answers at/.test(await keeps.price('ZMQ').catch(String)))
+    await until(async () => /No service responds at/.test(await keeps.price('ZMQ').catch(String)))
   })
 
   it('asks the same nameserver when it was located', async () => {
@@ -216,7 +216,7 @@ describe('a proxy that is passed on', () => {
     await assert.rejects(
       async () => keeps.total(),
       (error: Error) => {
-        assert.match(error.message, /connection (was|is) (closed|lost)|The client has gone/)
+        assert.match(error.message, /connection (was|is) (closed|lost)|The client has disconnected/)
         return !(error instanceof ServiceNotAvailable && error.delivered)
       },
     )

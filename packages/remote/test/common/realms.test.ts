@@ -57,7 +57,7 @@ describe('a value of another realm', () => {
   })
 
   it('is refused where an instance of a class of this realm is', () => {
-    assert.throws(() => seal(ofRealm('class Point {}; new Point()')), /An instance of Point cannot travel/)
+    assert.throws(() => seal(ofRealm('class Point {}; new Point()')), /An instance of Point cannot be sent/)
   })
 
   it('travels as a registered class says, although it is a kind of Map', () => {

@@ -79,7 +79,7 @@ describe('bodies of requests to the gateway', () => {
       })
     }
     await until(() => refused !== '')
-    assert.match(refused, /^HTTP\/1.1 503 .*Other clients are sending too much/s)
+    assert.match(refused, /^HTTP\/1.1 503 .*too much data from other clients/s)
     for (const each of held) each.destroy()
   })
 })

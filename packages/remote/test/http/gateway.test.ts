@@ -157,7 +157,7 @@ describe('the gateway for HTTP', () => {
     assert.deepEqual([answer.status, answer.headers.get('allow')], [405, 'POST, OPTIONS'])
     assert.match(
       String(((await answer.json()) as { error: string }).error),
-      /use POST, .*'sell' is idempotent/,
+      /use POST, .*'sell' idempotent/,
     )
     const oneway = { headers: { 'x-czmq-options': 'oneway' } }
     assert.equal((await fetch(`${gateway.url}call/com.foo.shop/sell`, oneway)).status, 405)

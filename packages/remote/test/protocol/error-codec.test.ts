@@ -85,13 +85,13 @@ describe('errors that have no text, or fail themselves when they are told', () =
   const told: [name: keyof typeof failures, message: RegExp][] = [
     ['cause', /^refused$/],
     ['causeLater', /^refused$/],
-    ['thrown', /without a text/],
-    ['message', /without a text/],
+    ['thrown', /cannot be converted to a string/],
+    ['message', /cannot be converted to a string/],
     ['data', /^refused$/],
     ['unreadable', /unreadable/],
-    ['revoked', /without a text/],
+    ['revoked', /cannot be converted to a string/],
     ['revokedCause', /^refused$/],
-    ['fleeting', /cannot travel/],
+    ['fleeting', /cannot be sent/],
     ['circular', /^round$/],
   ]
 
@@ -116,7 +116,7 @@ describe('errors that have no text, or fail themselves when they are told', () =
     const seen: number[] = []
     await assert.rejects(async () => {
       for await (const each of counter.count()) seen.push(each)
-    }, /cannot travel/)
+    }, /cannot be sent/)
     assert.deepEqual(seen, [1])
   })
 
@@ -124,7 +124,7 @@ describe('errors that have no text, or fail themselves when they are told', () =
     const daemon = await start({ handshake: failures.fleeting })
     daemon.provide('com.foo.failures', failures)
     const refused = context().connect<typeof failures>(daemon.address, 'com.foo.failures')
-    await assert.rejects(async () => refused.circular(), /cannot travel/)
+    await assert.rejects(async () => refused.circular(), /cannot be sent/)
   })
 
   it('are answered to peers of ZeroJSON 1.0, too', async () => {

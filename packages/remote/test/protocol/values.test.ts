@@ -101,7 +101,7 @@ describe('values', () => {
     } finally {
       assert.equal(unregisterType('point'), true)
     }
-    assert.throws(() => travel(new Point(5)), /An instance of Point cannot travel/)
+    assert.throws(() => travel(new Point(5)), /An instance of Point cannot be sent/)
   })
 
   it('that no honest peer sends are refused, and touch nothing', () => {

@@ -73,7 +73,7 @@ describe('a handshake', () => {
     says = 'please'
     assert.equal(await connect(daemon, com).count(), 1)
     const old = com.connect<Room>(daemon.address, 'com.foo.room', { version: '1.0' })
-    await assert.rejects(async () => old.count(), { code: 5, message: /wants a handshake/ })
+    await assert.rejects(async () => old.count(), { code: 5, message: /requires a handshake/ })
   })
 
   it('has calls wait until it is done, in their order', async () => {

@@ -78,7 +78,7 @@ describe('names and roles in certificates', () => {
       certificate: service,
       rules: [{ allow: 'register' as const, roles: ['trader'] }],
     }
-    await assert.rejects(Nameserver.start(options), /name these in clients/)
+    await assert.rejects(Nameserver.start(options), /need the option clients/)
     const bob = Certificate.generate()
     const names = also(await Nameserver.start({ ...options, clients: [ada, bob] }))
     const register = (certificate: Certificate, name: string) =>

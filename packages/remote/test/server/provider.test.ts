@@ -233,8 +233,8 @@ describe('what cannot be provided', () => {
     const daemon = await start()
     const add = (a: number, b: number): number => a + b
     const refused: [target: unknown, why: RegExp][] = [
-      [add, /provide an object that has it, as \{ add \}/],
-      [function old() {}, /as \{ old \}/],
+      [add, /Put it in an object: \{ add \}/],
+      [function old() {}, /object: \{ old \}/],
       [async () => 1, /as \{ run \}/],
       [undefined, /undefined cannot be provided/],
       [null, /null cannot be provided/],

@@ -100,7 +100,10 @@ describe('a sealed value', () => {
       return String((await dishonest.receive())[2])
     }
     assert.match(await ask('open', [0], '{'), /"code":4,"error":"The sealed value is not JSON/)
-    assert.match(await ask('open', [0], '{"$":"ref","v":{"function":1}}'), /"code":4,.*nothing by reference/)
+    assert.match(
+      await ask('open', [0], '{"$":"ref","v":{"function":1}}'),
+      /"code":4,.*cannot contain references/,
+    )
     assert.match(await ask('open', [0], '{"$":"bin","v":[0,"Buffer"]}'), /"code":4,.*no attachment 0/)
     assert.match(await ask('open', []), /"code":4,"error":"A sealed value is missing/)
     assert.match(await ask('open', [3], '1'), /"code":4,.*no attachment 3/)

@@ -142,7 +142,7 @@ describe('streams', () => {
       },
     })
     const seen: unknown[] = []
-    await assert.rejects(collect<unknown>(streams.read(), seen), /A symbol cannot travel/)
+    await assert.rejects(collect<unknown>(streams.read(), seen), /A symbol cannot be sent/)
     assert.deepEqual(seen, [1])
     await until(() => ended === 1)
   })
@@ -241,7 +241,7 @@ describe('streams', () => {
       void inflow.next()
       const items = (length: number): unknown[] => Array.from({ length }, () => 0)
       inflow.items({ seq: 0 }, items(256), decode)
-      assert.throws(() => inflow.items({ seq: 256 }, items(1024), decode), /asked for/)
+      assert.throws(() => inflow.items({ seq: 256 }, items(1024), decode), /than were requested/)
     })
 
     it('wait for what is missing when the connection was lost', async () => {

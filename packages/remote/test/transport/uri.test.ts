@@ -49,10 +49,10 @@ describe('URIs', () => {
     assert.equal(await who('com.b@meta:fast'), 'com.b of /b/1')
     await assert.rejects(who('meta:fast'), {
       name: 'ConfigurationError',
-      message: 'meta:fast provides com.a, com.b: say which, as com.a@meta:fast',
+      message: 'meta:fast provides com.a, com.b: choose one, as in com.a@meta:fast',
     })
     await assert.rejects(who('meta:slow'), { name: 'ServiceNotFound', message: /has the tags slow/ })
-    await assert.rejects(who('com.b@name:/a/1'), { message: /but by no service that was asked for/ })
+    await assert.rejects(who('com.b@name:/a/1'), { message: /but not by a service that matches/ })
     assert.equal(await context().proxy<Who>(`name:com.b@${names.address}`).who(), 'com.b of /b/1')
   })
 
@@ -95,7 +95,7 @@ describe('URIs', () => {
     for (const each of [lost, found, told]) each.provide('com.foo.adder', { add: () => 0 })
     assert.throws(() => lost.uriOf('com.foo.adder'), {
       name: 'ConfigurationError',
-      message: /say in advertise/,
+      message: /Set advertise/,
     })
     assert.equal(found.uriOf('com.foo.adder'), `com.foo.adder@${found.addresses[1]}`)
     assert.match(told.uriOf('com.foo.adder'), /^com\.foo\.adder@tcp:\/\/localhost:\d+$/)

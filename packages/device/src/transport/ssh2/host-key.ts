@@ -60,7 +60,7 @@ export class HostKeyCheck {
     const verdict = verdictOn(this.#known, ...this.#name, key)
     if (verdict === 'changed')
       throw this.#refused(
-        `The host key of ${hop} has changed to ${shown}. Somebody may be in between. If the host was installed anew, remove its old key from known_hosts with ssh-keygen -R.`,
+        `The host key of ${hop} has changed to ${shown}. This may be a man-in-the-middle attack. If the host was reinstalled, remove its old key from known_hosts with ssh-keygen -R.`,
         true,
       )
     if (verdict === 'revoked')

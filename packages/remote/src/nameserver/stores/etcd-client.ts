@@ -159,6 +159,6 @@ function reason(error: unknown): unknown {
   const { cause, name } = error as Error
   if (cause instanceof Error) return cause
   return name === 'TimeoutError'
-    ? Object.assign(new Error('no answer in time'), { code: 'ETIMEDOUT' })
+    ? Object.assign(new Error('no response in time'), { code: 'ETIMEDOUT' })
     : error
 }

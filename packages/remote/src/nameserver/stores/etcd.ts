@@ -145,7 +145,7 @@ export class EtcdStore implements Store {
       const isDone = succeeded === true || (value !== undefined && pair?.value === value)
       if (isDone) return true
     }
-    throw new StoreError(`Too many change ${service} at once`, 'EBUSY')
+    throw new StoreError(`Too many concurrent changes to ${service}. Try again`, 'EBUSY')
   }
 
   /** Does something if a key was changed last at that revision; otherwise reads it. */

@@ -7,7 +7,7 @@ import { StoreError } from './store-error.ts'
 
 const HEADER = 'czmq-names 1\n'
 /** Once the file could not be cleaned of half an entry, or the disk has lost what it had, nothing is written any more. */
-const BROKEN = 'The journal is not written any more since an earlier error'
+const BROKEN = 'The journal can no longer be written, because of an earlier error'
 
 /** When what was written is known to be on the disk: before it is acknowledged, every so many milliseconds, or never. */
 export type SyncPolicy = 'always' | 'never' | number
@@ -79,7 +79,8 @@ export class JournalFile {
   /** A line that was torn off at the end is cut off; a damaged one in the middle is passed over. */
   async #load(content: Buffer, read: (value: unknown) => void): Promise<void> {
     const begun = content.subarray(0, HEADER.length).toString('latin1')
-    if (!HEADER.startsWith(begun)) throw new StoreError(`${this.path} is no journal of names`, 'EBADMSG')
+    if (!HEADER.startsWith(begun))
+      throw new StoreError(`${this.path} is not the journal of a nameserver`, 'EBADMSG')
     if (begun.length < HEADER.length) {
       await this.#begin()
       return
@@ -167,7 +168,7 @@ export class JournalFile {
     } catch (error) {
       await handle?.close()
       await rm(path, { force: true })
-      throw StoreError.of(`The journal ${this.path} cannot be made smaller`, error)
+      throw StoreError.of(`The journal ${this.path} cannot be compacted`, error)
     }
     const old = this.#handle
     this.#handle = handle

@@ -46,7 +46,7 @@ export class FileLock {
 
 function locked(path: string, holder: string): StoreError {
   const [pid] = holder.split(' ')
-  return new StoreError(`The process ${pid} uses the file already, as ${path} says`, 'ELOCKED')
+  return new StoreError(`The process ${pid} is already using the file, according to ${path}`, 'ELOCKED')
 }
 
 /** A process, and when it began: numbers of processes are used again. */
@@ -90,7 +90,7 @@ function place(path: string, text: string): boolean {
     return true
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'EEXIST') return false
-    throw StoreError.of('The lock cannot be made', error)
+    throw StoreError.of('The lock cannot be created', error)
   } finally {
     rmSync(draft, { force: true })
   }

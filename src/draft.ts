@@ -1,6 +1,6 @@
 /**
- * The draft sockets, under the name by which zeromq.js has its: `zeromq/draft` becomes `czmq/draft`. They are the same
- * classes as those of `czmq`.
+ * The draft sockets, exported as in zeromq.js: `zeromq/draft` becomes `czmq/draft`. They are the same classes as those of
+ * `czmq`.
  *
  * @module
  */

@@ -21,7 +21,7 @@ export const READ: number = O_RDONLY | O_NONBLOCK
 /** Permissions of those who are neither the owner nor in the owner's group: to read and to write. */
 const OTHERS = 0o006
 
-/** What {@link readCertificate} puts up with. */
+/** Options of {@link readCertificate}. */
 export interface ReadOptions {
   /** Refuse a file that every user of the system can read or write, if there is a secret key in it. */
   readonly refuseExposed?: boolean

@@ -44,7 +44,7 @@ export type ErrnoCode = keyof typeof constants.errno | 'EFSM' | 'ETERM' | 'EMTHR
 /** What {@link CzmqError.code} can be. */
 export type ErrorCode = CzmqCode | ErrnoCode | 'UNKNOWN'
 
-/** What went wrong besides its code. */
+/** Details of an error, besides its code. */
 export interface ErrorDetails {
   /** The errno value of the C call, a positive number. */
   errno?: number
@@ -52,15 +52,15 @@ export interface ErrorDetails {
   syscall?: string
   /** The endpoint that was bound or connected. */
   address?: string
-  /** What was received and could not be returned. */
+  /** The frames that were received but could not be returned. */
   frames?: Uint8Array[]
   /** The error behind this one. */
   cause?: unknown
 }
 
 /**
- * Something that failed although it was asked for correctly: tell failures apart by `code`, which is the errno name
- * (`'EADDRINUSE'`) or one of this library's own (`'ERR_CZMQ_…'`).
+ * The failure of a valid call. Distinguish failures by `code`, which is the errno name (`'EADDRINUSE'`) or one of this
+ * library's own codes (`'ERR_CZMQ_…'`).
  */
 export class CzmqError extends Error {
   /** `'CzmqError'`. */
@@ -73,7 +73,7 @@ export class CzmqError extends Error {
   declare readonly syscall?: string
   /** The endpoint that was bound or connected. */
   declare readonly address?: string
-  /** What was received and could not be returned. */
+  /** The frames that were received but could not be returned. */
   declare readonly frames?: Uint8Array[]
 
   /** An error with this code; `details` become its properties. */

@@ -16,7 +16,7 @@ let stateOf: (value: unknown) => State | undefined
 let make: (state: State, owner: AnyHandle | null) => AnyHandle
 
 /**
- * A C object in the hands of JavaScript. Handles are made by the namespaces (`zctx.new()`), never with `new`.
+ * A JavaScript reference to a C object. The namespaces create handles (`zctx.new()`); you cannot create one with `new`.
  *
  * @typeParam Name - The CZMQ class.
  */
@@ -44,7 +44,7 @@ export class Handle<Name extends string = string> {
     return this.#state.kind.name as Name
   }
 
-  /** Whether the object is gone: destroyed, or taken by a function that owns it now. */
+  /** Whether the object was destroyed, or taken by a function that now owns it. */
   get destroyed(): boolean {
     return this.#state.pointer === null
   }
@@ -52,7 +52,7 @@ export class Handle<Name extends string = string> {
   /**
    * The C pointer, for use with `C`. It is valid while this handle is alive and not destroyed.
    *
-   * @throws {@link CzmqError} `ERR_CZMQ_DESTROYED` or `ERR_CZMQ_TAKEN` when the object is gone.
+   * @throws {@link CzmqError} `ERR_CZMQ_DESTROYED` or `ERR_CZMQ_TAKEN` when the object was destroyed or taken.
    */
   get pointer(): Pointer {
     const pointer = alive(this.#state)
@@ -66,7 +66,7 @@ export class Handle<Name extends string = string> {
   }
 
   /**
-   * Destroys the C object; again, it does nothing. Of a borrowed object only the handle ends.
+   * Destroys the C object. Further calls do nothing. If the object is borrowed, only the handle becomes invalid.
    *
    * @throws {@link CzmqError} `ERR_CZMQ_BORROWED` for an object that belongs to another one, like a frame in a message.
    */

@@ -20,15 +20,15 @@ export interface HandleReport {
   readonly count: number
 }
 
-/** What {@link diagnostics} answers. */
+/** The result of {@link diagnostics}. */
 export interface Diagnostics {
   /** Whether `CZMQ_DEBUG=handles` is in the environment; without it `open` and `leaked` are empty. */
   readonly debugging: boolean
   /** How many C objects JavaScript owns in this thread, by CZMQ class. */
   readonly live: Readonly<Record<string, number>>
-  /** The handles that are neither destroyed nor taken, the most first. */
+  /** The handles that are neither destroyed nor taken, largest count first. */
   readonly open: readonly HandleReport[]
-  /** The handles that were collected although nobody had destroyed them, since the thread began; the most first. */
+  /** The handles that were garbage-collected without being destroyed since the thread started, largest count first. */
   readonly leaked: readonly HandleReport[]
 }
 

@@ -3,14 +3,14 @@ import { cast } from '../raw/types.ts'
 import type { Handle, Kind } from './handle.ts'
 
 /**
- * The classes of messages. Their handles are not collected: whoever makes or receives one sends it, gives it to
- * another message, or destroys it. They stand below the namespaces, because more than their own use them.
+ * The classes of messages. Their handles are not garbage-collected: the owner must send them, add them to another message, or
+ * destroy them. They are below the namespaces because several namespaces use them.
  */
 
-/** One frame of a message, in memory of C. */
+/** One frame of a message, in C memory. */
 export type Zframe = Handle<'zframe'>
 
-/** A message: a list of frames, in memory of C. */
+/** A message: a list of frames, in C memory. */
 export type Zmsg = Handle<'zmsg'>
 
 export const zframeKind: Kind<'zframe'> = {

@@ -127,9 +127,9 @@ export function liveHandles(kind?: string): number {
 }
 
 /**
- * What this thread has of C objects. With `CZMQ_DEBUG=handles` in the environment also where those were made that are
- * open, and those that were collected without `destroy`; these are then reported on stderr, too, as are all that are open
- * at the end of the process. Without it nothing is recorded.
+ * Reports the C objects of this thread. With `CZMQ_DEBUG=handles` in the environment, it also reports where the open ones were
+ * created, and which were garbage-collected without `destroy`. Such leaks are also printed on stderr, as are the objects still
+ * open at process exit. Without the variable, no locations are recorded.
  *
  * @example
  * ```ts

@@ -14,16 +14,16 @@ export type Zsocket = Handle<'zsocket'>
 /** A socket of CZMQ 4, in CZMQ's process-wide context. */
 export type Zsock = Handle<'zsock'>
 
-/** What tells of the events of a socket; itself a socket, from which they are received. */
+/** A monitor of a socket. It is itself a socket, from which you receive the events. */
 export type Zmonitor = Handle<'zmonitor'>
 
-/** A node of a gossip network; itself a socket, from which its news is received. */
+/** A node of a gossip network. It is itself a socket, from which you receive its updates. */
 export type Zgossip = Handle<'zgossip'>
 
-/** An actor of C code; itself a socket, by which it is talked to. */
+/** An actor written in C. It is itself a socket, through which you communicate with it. */
 export type Zactor = Handle<'zactor'>
 
-/** Whatever can send and receive. */
+/** Any handle that can send and receive. */
 export type AnySocket = Zsocket | Zsock | Zmonitor | Zgossip | Zactor
 
 let global: Pointer | undefined

@@ -9,12 +9,12 @@ import { type DataSymbols, dataProperty, dataSymbols } from './library/data-symb
 import type { Memory, Pointer, PollItem } from './types.ts'
 
 /**
- * The functions of CZMQ and libzmq under their C names and with C's contract: you own what you create, return codes
- * are C's, and misuse ends the process as it does in C. Each is bound when first used; `'zframe_routing_id' in C`
- * tells whether the loaded library has it, and using one that it lacks throws.
+ * The functions of CZMQ and libzmq under their C names and with C's contract: you own what you create, return codes are C's,
+ * and misuse aborts the process as it does in C. Each is bound when first used; `'zframe_routing_id' in C` reports whether the
+ * loaded library has it, and using one that it lacks throws.
  *
- * What cannot be an argument at all never reaches C: a text or a number for a pointer, `null` where C wants something, too few
- * arguments. A pointer that points to something else, or to nothing any more, does.
+ * Impossible arguments never reach C: a string or a number for a pointer, `null` where C requires a value, or too few
+ * arguments. A pointer to the wrong object, or to freed memory, is not detected.
  *
  * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL` when the loaded library has no such function, `ERR_CZMQ_LIBRARY` when
  *   no library could be loaded.

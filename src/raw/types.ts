@@ -44,7 +44,7 @@ export interface PollItem {
   revents: number
 }
 
-/** What a C variadic accepts here; which of them, the format or the picture says. */
+/** The values that a variadic C function accepts. The format or picture determines which type is expected. */
 export type Variadic =
   | string
   | number

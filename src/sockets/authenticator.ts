@@ -56,12 +56,13 @@ const MOST = 1_000_000
 const OPTIONS = ['context', 'domain', 'allow', 'deny', 'plain', 'curve', 'limits']
 
 /**
- * Decides who may connect to the sockets of a context. Clients by PLAIN, CURVE and GSSAPI are authenticated, and those
- * without a mechanism where the socket has a `zapDomain`. It works on a thread of its own, whatever this one does, and
- * as long as its context; it does not keep the process alive. When it is closed, clients by PLAIN are rejected, and so are
- * all clients of sockets with `zapEnforceDomain`. The others are accepted: by CURVE whoever has the server's public key.
+ * Decides which clients may connect to the sockets of a context. It authenticates PLAIN, CURVE and GSSAPI clients, and NULL
+ * clients of sockets that have a `zapDomain`. It runs in its own thread for as long as its context exists, even while this
+ * thread is blocked, and does not keep the process alive. After it is closed, PLAIN clients are rejected, as are all clients
+ * of sockets with `zapEnforceDomain`. Other clients are then accepted, including any CURVE client that has the server's public
+ * key.
  *
- * The addresses come first, then what is configured for the mechanism, then the handler ({@link use}).
+ * It checks the address first, then the configuration of the mechanism, then calls the handler ({@link use}).
  *
  * @example
  * ```ts
@@ -80,7 +81,7 @@ export class Authenticator {
   readonly handle: Zauth
 
   /**
-   * An authenticator that works from now on. Blocks until its thread has started, some 50 ms for the first one.
+   * Starts an authenticator, and blocks until its thread runs: about 50 ms for the first one.
    *
    * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`.
    * @throws {@link CzmqError} `EADDRINUSE` when the context has one already, here or in another thread; `EMFILE`, `ETERM`.
@@ -122,7 +123,7 @@ export class Authenticator {
     return this.#context
   }
 
-  /** Whether it was closed, or its context. */
+  /** Whether the authenticator or its context was closed. */
   get closed(): boolean {
     return this.handle.destroyed
   }
@@ -134,12 +135,12 @@ export class Authenticator {
   }
 
   /**
-   * Allows an address. From the first on all others are denied, also clients by ipc, which have none; what is allowed
-   * cannot be denied.
+   * Allows an address. Once any address is allowed, all others are denied, including IPC clients, which have no address. An
+   * allowed address cannot be denied.
    *
    * C: `zauth_allow`
-   * @param address - IPv4 or IPv6, or a range: `'127.0.0.1'`, `'10.0.0.0/8'`, `'2001:db8::/32'`. No range of IPv6 has
-   *   addresses of IPv4: `'::/0'` is all of IPv6, and `'0.0.0.0/0'` all of IPv4, whether the socket has both or not.
+   * @param address - IPv4 or IPv6, or a range: `'127.0.0.1'`, `'10.0.0.0/8'`, `'2001:db8::/32'`. IPv6 ranges never include
+   *   IPv4 addresses: `'::/0'` is all of IPv6, and `'0.0.0.0/0'` all of IPv4, whether the socket has both or not.
    * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`; {@link CzmqError} `ERR_CZMQ_DESTROYED`.
    */
   allow(address: string): void {
@@ -147,7 +148,7 @@ export class Authenticator {
   }
 
   /**
-   * Denies an address, as long as none is allowed. Clients by ipc have no address, so none is denied.
+   * Denies an address. This applies only while no address is allowed. IPC clients have no address, so they are never denied.
    *
    * C: `zauth_deny`
    * @throws As {@link allow}.
@@ -157,16 +158,16 @@ export class Authenticator {
   }
 
   /**
-   * Says who may come in with PLAIN, in place of what was said before for the domain; at first nobody.
+   * Sets the users who may connect with PLAIN, replacing the previous setting for the domain. By default, all are rejected.
    *
    * C: `zauth_configure_plain`
-   * @param passwords - By user; or the path of a file of lines `user=password`, which is read again when it changes;
-   *   `null` takes back what was said: then it is as for all domains, and where that is `null` nobody but whom a handler
-   *   lets in.
+   * @param passwords - Passwords by user name, or the path of a file with `user=password` lines, which is reloaded when it
+   *   changes. `null` removes the setting, so that the one for all domains applies. If that is `null` too, only a handler can
+   *   accept clients.
    * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`; {@link CzmqError} `ERR_CZMQ_DESTROYED`,
-   *   `ERR_CZMQ_EXPOSED` when every user of the system can read or change the file, `ENOENT`, `EACCES`, `EISDIR`, `EINVAL`
-   *   for a pipe or a device, `EFBIG` for more than 1 GiB. If that happens later, no user is accepted, and a warning
-   *   (`process.on('warning')`) says why. Another one names lines that may keep their users out.
+   *   `ERR_CZMQ_EXPOSED` when every user of the system can read or change the file, `ENOENT`, `EACCES`, `EISDIR`, `EINVAL` for
+   *   a pipe or a device, `EFBIG` for more than 1 GiB. If that happens later, no user is accepted, and a warning
+   *   (`process.on('warning')`) says why. Another warning lists lines whose users may be unable to log in.
    */
   plain(passwords: Passwords | null, options: PlainOptions = {}): void {
     checkNames('options', options, ['domain', 'allowExposed'])
@@ -177,13 +178,13 @@ export class Authenticator {
   }
 
   /**
-   * Says who may come in with CURVE, in place of what was said before for the domain; at first nobody. The application is
-   * told the client's public key as `'User-Id'`, and the metadata of its certificate.
+   * Sets the clients that may connect with CURVE, replacing the previous setting for the domain. By default, all are rejected.
+   * The application receives the client's public key as `'User-Id'`, and the metadata of its certificate.
    *
    * C: `zauth_configure_curve`
-   * @param clients - `'*'` for whoever knows the server's public key; or a directory of certificates, as a path or a
-   *   store, which is read again when it changes; or certificates or public keys, as they are now; `null` takes
-   *   back what was said, as for {@link plain}.
+   * @param clients - `'*'` for any client that knows the server's public key; a directory of certificates (a path or a store),
+   *   which is reloaded when it changes; or a list of certificates or public keys, which is copied. `null` removes the
+   *   setting, as for {@link plain}.
    * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`; {@link CzmqError} `ERR_CZMQ_DESTROYED`.
    */
   curve(clients: CurveClients | null, options: DomainOptions = {}): void {
@@ -192,9 +193,9 @@ export class Authenticator {
   }
 
   /**
-   * Has a function decide about clients that the addresses and what is configured let pass; also about those with PLAIN or
-   * CURVE for whose domain nothing is configured. What it throws, and a decision that makes no sense, keeps the client out
-   * (500). It runs on this thread: while that blocks, clients wait until the time is over. `null` ends it.
+   * Sets a handler that decides on clients that have passed the address lists and the configuration. It also decides on PLAIN
+   * and CURVE clients whose domain has no configuration. If it throws or returns an invalid decision, the client is rejected
+   * (500). It runs on this thread: while the thread is blocked, clients wait, up to the timeout. `null` removes the handler.
    *
    * @throws TypeError `ERR_INVALID_ARG_TYPE`, RangeError `ERR_OUT_OF_RANGE`; {@link CzmqError} `ERR_CZMQ_DESTROYED`.
    */
@@ -208,7 +209,7 @@ export class Authenticator {
   }
 
   /**
-   * Limits how many clients may ask to be let in, in place of what was said before.
+   * Limits authentication requests, replacing the previous limits.
    *
    * @throws TypeError `ERR_INVALID_ARG_TYPE`, RangeError `ERR_OUT_OF_RANGE`; {@link CzmqError} `ERR_CZMQ_DESTROYED`.
    */
@@ -219,7 +220,7 @@ export class Authenticator {
     this.#order({ do: 'limit', pending, rate })
   }
 
-  /** Decisions from now on, until it is closed. While somebody reads them they keep the process alive. */
+  /** Yields all future decisions until the authenticator is closed. The iteration keeps the process alive. */
   [Symbol.asyncIterator](): AsyncIterableIterator<Decision, undefined> {
     const decisions = this.#port.read()
     if (this.closed) decisions.end()
@@ -236,8 +237,8 @@ export class Authenticator {
   }
 
   /**
-   * Ends it; again, it does nothing. Connections stay. New clients by PLAIN are rejected, and so are all new clients of sockets
-   * with `zapEnforceDomain`; others are accepted.
+   * Closes the authenticator. Further calls do nothing. Existing connections stay open. New PLAIN clients are rejected, as are
+   * all new clients of sockets with `zapEnforceDomain`; others are accepted.
    */
   close(): void {
     this.handle.destroy()

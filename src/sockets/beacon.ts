@@ -16,9 +16,9 @@ export type { BeaconOptions, PublishOptions } from './beacon/options.ts'
 const registry = new FinalizationRegistry<BeaconCore>((core) => core.close())
 
 /**
- * A beacon: it announces up to 255 bytes in the local network again and again, and receives what others announce on the
- * same port, among them programs that use CZMQ's `zbeacon`. While a call waits it keeps the process alive; announcing
- * alone does not. One that neither announces nor is referred to any more is closed.
+ * Repeatedly announces up to 255 bytes in the local network, and receives the announcements of others on the same port,
+ * including CZMQ's `zbeacon`. A pending call keeps the process alive; announcing does not. A beacon that is not announcing is
+ * closed when it is garbage-collected.
  *
  * @example
  * ```ts
@@ -35,8 +35,8 @@ export class Beacon {
    * A beacon that neither announces nor receives yet.
    *
    * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`, RangeError `ERR_OUT_OF_RANGE`.
-   * @throws {@link CzmqError} `ENODEV` when there is no such interface, `EADDRINUSE` when a program has the port for
-   *   itself, `EACCES`, `EMFILE`.
+   * @throws {@link CzmqError} `ENODEV` when there is no such interface, `EADDRINUSE` when another program uses the port
+   *   exclusively, `EACCES`, `EMFILE`.
    */
   constructor(options: BeaconOptions) {
     this.#core = new BeaconCore(placeOf(options), this)
@@ -53,7 +53,7 @@ export class Beacon {
     return this.#core.closed
   }
 
-  /** Whether it does not receive its own announcements; it does at first. Those of others that are the same it does. */
+  /** Whether the beacon ignores its own announcements. Identical announcements from others are still received. Default: false. */
   get noEcho(): boolean {
     return this.#core.noEcho
   }
@@ -64,11 +64,11 @@ export class Beacon {
   }
 
   /**
-   * Announces this from now on, instead of what it announced before; now for the first time. What cannot be sent,
-   * because the interface is down, is lost, and so sent again after the interval.
+   * Starts announcing `data` immediately, replacing the previous announcement. If the interface is down, the announcement is
+   * lost; the next one follows after the interval.
    *
    * C: `zbeacon_publish`
-   * @param data - 1 to 255 bytes; text becomes its UTF-8. A copy is made.
+   * @param data - 1 to 255 bytes; a string is encoded as UTF-8. A copy is made.
    * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`, RangeError `ERR_OUT_OF_RANGE`.
    * @throws {@link CzmqError} `EBADF` when it is closed.
    */
@@ -79,7 +79,7 @@ export class Beacon {
   }
 
   /**
-   * Announces nothing any more.
+   * Stops announcing.
    *
    * C: `zbeacon_silence`
    * @throws {@link CzmqError} `EBADF` when it is closed.
@@ -89,11 +89,11 @@ export class Beacon {
   }
 
   /**
-   * Receives announcements that begin with this from now on, instead of those it received before. Up to 1000 wait to be
-   * received, more are dropped.
+   * Receives announcements that begin with `prefix`, replacing the previous subscription. At most 1000 are queued; further
+   * ones are dropped.
    *
    * C: `zbeacon_subscribe`
-   * @param prefix - At most 255 bytes; text becomes its UTF-8. Nothing receives all.
+   * @param prefix - At most 255 bytes; a string is encoded as UTF-8. An empty prefix matches all announcements.
    * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`.
    * @throws {@link CzmqError} `EBADF` when it is closed.
    */
@@ -103,7 +103,7 @@ export class Beacon {
   }
 
   /**
-   * Receives no announcements any more; those that came before can still be received.
+   * Stops receiving announcements. Those already queued can still be received.
    *
    * C: `zbeacon_unsubscribe`
    * @throws {@link CzmqError} `EBADF` when it is closed.
@@ -118,17 +118,17 @@ export class Beacon {
   }
 
   /**
-   * Receives an announcement. Any number of calls may wait; the first is served first.
+   * Receives an announcement. Concurrent calls are served in order.
    *
-   * @throws {@link CzmqError} (rejects with) `EAGAIN` when the time is over or the beacon was closed meanwhile, `EBADF`
-   *   when it was before; or with the signal's reason.
+   * @throws {@link CzmqError} (rejects with) `EAGAIN` on timeout or if the beacon is closed during the call, `EBADF` if it was
+   *   already closed; or with the signal's reason.
    */
   receive(options?: WaitOptions): Promise<ReceivedBeacon> {
     return this.#core.inbox.receive(options)
   }
 
   /**
-   * Receives an announcement if one has come, else `null`.
+   * Returns a queued announcement, or `null` if there is none.
    *
    * @throws {@link CzmqError} `EBADF` when the beacon is closed.
    */
@@ -136,12 +136,12 @@ export class Beacon {
     return this.#core.inbox.take()
   }
 
-  /** Announcements until the beacon is closed. Leaving the loop does not close it. */
+  /** Yields announcements until the beacon is closed. Leaving the loop does not close it. */
   [Symbol.asyncIterator](): AsyncIterableIterator<ReceivedBeacon, undefined> {
     return new Announcements(this.#core, this)
   }
 
-  /** Closes the beacon; again, it does nothing. Calls that wait reject with `EAGAIN`, and iterations end. */
+  /** Closes the beacon; further calls do nothing. Pending calls reject with `EAGAIN`, and iterations end. */
   close(): void {
     registry.unregister(this.#core)
     this.#core.close()

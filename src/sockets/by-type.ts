@@ -49,7 +49,7 @@ export interface SocketClasses {
   Channel: typeof draft.Channel
 }
 
-/** The object that each type of socket makes. */
+/** Maps each socket type to its class. */
 export type SocketByType = {
   [Name in keyof typeof SocketType as (typeof SocketType)[Name]]: InstanceType<SocketClasses[Name]>
 }

@@ -3,10 +3,10 @@ import { C } from '../raw/index.ts'
 
 export { type CurveKeypair, curveKeypair as curveKeyPair } from '../zmq/curve.ts'
 
-/** The version of the libzmq that this package was made for; `zmq.version()` tells that of the one that is loaded. */
+/** The libzmq version that this package was written for. `zmq.version()` returns the version that is loaded. */
 export const version: string = `${VERSION_MAJOR}.${VERSION_MINOR}.${VERSION_PATCH}`
 
-/** What a libzmq may have been built with. */
+/** The optional features of libzmq. */
 export interface Capability {
   /** The `ipc://` transport. */
   readonly ipc: boolean
@@ -14,7 +14,7 @@ export interface Capability {
   readonly pgm: boolean
   /** The `tipc://` transport. */
   readonly tipc: boolean
-  /** The `norm://` transport; sockets refuse it all the same, because libzmq ends the process on a bad address. */
+  /** The `norm://` transport; sockets refuse it all the same, because libzmq aborts the process on a bad address. */
   readonly norm: boolean
   /** CURVE security. */
   readonly curve: boolean
@@ -27,7 +27,8 @@ export interface Capability {
 const has = (name: keyof Capability) => C.zmq_has(name) === 1
 
 /**
- * What the loaded libzmq can do. It is asked when a property is read, because importing this package loads no library.
+ * The features of the loaded libzmq. They are queried when a property is read, because importing this package loads no
+ * library.
  *
  * C: `zmq_has`
  * @example

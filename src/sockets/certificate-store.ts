@@ -16,13 +16,13 @@ export type { CertificateProblem } from './certificate-store/storage.ts'
 
 /** How a certificate is added to a {@link CertificateStore}. */
 export interface CertificateAddOptions {
-  /** The name of the file in the store's directory; one made of the public key if absent. */
+  /** The name of the file in the store's directory. By default, it is derived from the public key. */
   name?: string | undefined
 }
 
 /** How a {@link CertificateStore} is watched. */
 export interface CertificateChangesOptions {
-  /** Milliseconds between two looks. Default: 1000. */
+  /** The polling interval in milliseconds. Default: 1000. */
   interval?: number | undefined
   /** Ends it: the iteration rejects with the signal's reason. */
   signal?: AbortSignal | undefined
@@ -35,8 +35,8 @@ const LONGEST_INTERVAL = 2 ** 31 - 1
 const NAME = /^(?!.*_secret$)[A-Za-z0-9_@+-][A-Za-z0-9_@+.-]{0,199}$/
 
 /**
- * The public certificates of one's peers, found by their keys: in a directory, where CZMQ and people can change them, too,
- * or in memory. Secret keys are neither read nor kept.
+ * The public certificates of peers, indexed by key. They are kept in memory, or in a directory that CZMQ and other programs
+ * may also change. Secret keys are neither read nor kept.
  *
  * @example
  * ```ts
@@ -56,9 +56,9 @@ export class CertificateStore implements AsyncIterable<Certificate> {
   /**
    * A store.
    *
-   * @param directory - Where certificates are kept, also in the directories below; it need not exist yet, and may change
-   *   at any time. Hidden files are left out, and those whose names end with `_secret`; of two files with the same key
-   *   the first by name counts. Without a directory the store is in memory, and empty.
+   * @param directory - The directory of the certificates, including subdirectories. It need not exist yet, and may change at
+   *   any time. Hidden files and names that end with `_secret` are ignored. If two files have the same key, the first by name
+   *   is used. Without a directory, the store is in memory and starts empty.
    * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE` for an empty name.
    */
   constructor(directory?: string) {
@@ -87,7 +87,7 @@ export class CertificateStore implements AsyncIterable<Certificate> {
   }
 
   /**
-   * All certificates, as they are now.
+   * Returns a snapshot of all certificates.
    *
    * @throws {@link CzmqError} (rejects with) As {@link lookup}.
    */
@@ -96,7 +96,7 @@ export class CertificateStore implements AsyncIterable<Certificate> {
   }
 
   /**
-   * The files of the directory that are no certificates, and therefore left out: look here when somebody is not let in.
+   * Lists the files that were ignored because they are not valid certificates. Check this if a client is rejected.
    *
    * @throws {@link CzmqError} (rejects with) As {@link lookup}.
    */
@@ -106,7 +106,7 @@ export class CertificateStore implements AsyncIterable<Certificate> {
   }
 
   /**
-   * Adds a certificate, without its secret key; in a directory, which is made if need be, as a file.
+   * Adds a certificate without its secret key. A store with a directory writes a file, and creates the directory if necessary.
    *
    * @throws TypeError (rejects with) `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE` for a name with anything but ASCII
    *   letters, digits and `_@+-.`, or that begins with a dot or ends with `_secret`.
@@ -125,7 +125,7 @@ export class CertificateStore implements AsyncIterable<Certificate> {
   }
 
   /**
-   * Removes a certificate, in a directory with its file. Who has it is not let in any more.
+   * Removes a certificate, and its file if the store has a directory. Its owner can no longer connect.
    *
    * @returns Whether there was one.
    * @throws TypeError, {@link CzmqError} (rejects with) As {@link lookup}.
@@ -136,8 +136,8 @@ export class CertificateStore implements AsyncIterable<Certificate> {
   }
 
   /**
-   * What happens in the store, whoever does it: first an `added` for each certificate that is there, then the changes, as
-   * they are found. It goes on until it is left or `signal` comes, and meanwhile keeps the process alive.
+   * Yields an `added` for each existing certificate, then every change, including those by other programs. It keeps the
+   * process alive until you leave the loop or `signal` is aborted.
    *
    * @throws TypeError, RangeError `ERR_INVALID_ARG_TYPE`, `ERR_OUT_OF_RANGE` for options.
    * @throws {@link CzmqError} (rejects with) As {@link lookup}.
@@ -150,7 +150,7 @@ export class CertificateStore implements AsyncIterable<Certificate> {
     return changesOf(() => this.#storage.read(), checked, signal)
   }
 
-  /** {@link list}, one after the other. */
+  /** Yields the certificates of {@link list}. */
   async *[Symbol.asyncIterator](): AsyncGenerator<Certificate, undefined> {
     yield* await this.list()
   }

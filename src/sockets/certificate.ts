@@ -16,9 +16,9 @@ import { loadCertificate, writeFiles, writeNewFiles } from './certificate/files.
 
 export type { CertificateMetadata } from './certificate/arguments.ts'
 
-/** What a {@link Certificate} says about its owner. */
+/** Options for a new {@link Certificate}. */
 export interface CertificateOptions {
-  /** Text by name; together up to 512 bytes on the wire. Authentication hands it to the application. */
+  /** Names and string values, at most 512 bytes in total on the wire. Authentication passes them to the application. */
   metadata?: CertificateMetadata | undefined
 }
 
@@ -26,13 +26,13 @@ export interface CertificateOptions {
 export interface CertificateKeys extends CertificateOptions {
   /** Known to the peers. It can be left out where there is a secret key. */
   publicKey?: string | Uint8Array | undefined
-  /** Known to the owner alone; without it the certificate is somebody else's. */
+  /** Known only to the owner. Without it, this is a public certificate. */
   secretKey?: string | Uint8Array | null | undefined
 }
 
 /** How a {@link Certificate} is written. */
 export interface CertificateSaveOptions {
-  /** `false` writes only where neither file is there, so that nobody's keys are lost. Default: true. */
+  /** With `false`, saving fails if either file exists, so that no keys are lost. Default: true. */
   overwrite?: boolean | undefined
 }
 
@@ -40,11 +40,11 @@ export interface CertificateSaveOptions {
 export interface CertificateLoadOptions {
   /** `false` reads the public file only, for programs that need no more. Default: true. */
   secret?: boolean | undefined
-  /** Read a secret key although every user of the system can do so, too. Default: false. */
+  /** Accept a secret key even if every user of the system can read it. Default: false. */
   allowExposed?: boolean | undefined
 }
 
-/** What JSON shows of a {@link Certificate}. */
+/** The JSON form of a {@link Certificate}. */
 export interface CertificateJson {
   /** See {@link Certificate.publicKey}. */
   publicKey: string
@@ -58,8 +58,8 @@ let contentIn: (certificate: Certificate) => CertificateContent
 let hasContent: (value: object) => boolean
 
 /**
- * A pair of CURVE keys, or the public key of somebody else, with metadata that says whose they are. It does not change.
- * Its secret key is shown nowhere: not in errors, nor by `console.log`, nor as JSON. On disk it has CZMQ's format.
+ * A CURVE key pair, or a peer's public key, with metadata about the owner. It is immutable. The secret key never appears in
+ * errors, `console.log` or JSON. Files use CZMQ's format.
  *
  * @example
  * ```ts
@@ -101,7 +101,7 @@ export class Certificate {
   /**
    * A certificate with these keys. Borrows.
    *
-   * @throws TypeError `ERR_INVALID_ARG_VALUE` for something else than keys, for a secret key that does not belong to the
+   * @throws TypeError `ERR_INVALID_ARG_VALUE` for anything other than keys, for a secret key that does not belong to the
    *   public key, and as {@link generate}.
    * @throws {@link CzmqError} `ENOTSUP` when there is a secret key and libzmq was built without CURVE.
    */
@@ -119,7 +119,7 @@ export class Certificate {
    * Reads a certificate that {@link save} or CZMQ wrote: from `path_secret` if that exists, with both keys, else from
    * `path`.
    *
-   * @param path - Of the public file, up to 248 bytes: CZMQ would cut a longer one.
+   * @param path - The path of the public file, at most 248 bytes, because CZMQ would truncate a longer one.
    * @throws TypeError (rejects with) `ERR_INVALID_ARG_VALUE` for an option that does not exist, and when the keys in the
    *   file do not belong together.
    * @throws {@link CzmqError} (rejects with) `ENOENT`, `EACCES`, `EISDIR`, …, also when the secret file exists and cannot
@@ -142,7 +142,7 @@ export class Certificate {
     return this.#content.publicKey
   }
 
-  /** The secret key: 40 characters of Z85; `null` when this is the certificate of somebody else. */
+  /** The secret key as 40 characters of Z85; `null` for a public certificate. */
   get secretKey(): string | null {
     return this.#content.secretKey
   }
@@ -158,12 +158,12 @@ export class Certificate {
     return secretKey === null ? null : keyBytes(secretKey)
   }
 
-  /** What is known about the owner. A copy. */
+  /** A copy of the metadata about the owner. */
   get metadata(): Map<string, string> {
     return new Map(this.#content.metadata)
   }
 
-  /** The same without the secret key: for everybody to see. */
+  /** Returns the certificate without its secret key, which is safe to share. */
   toPublic(): Certificate {
     return make({ ...this.#content, secretKey: null })
   }
@@ -178,12 +178,12 @@ export class Certificate {
   }
 
   /**
-   * Writes it to `path`, and if it has a secret key also to `path_secret`, with both keys, which only the owner can read
-   * (mode 0600). Each file is there whole or not at all. CZMQ's `zcert_load` reads them.
+   * Writes the public certificate to `path`. If there is a secret key, also writes both keys to `path_secret`, which only the
+   * owner can read (mode 0600). Each file is written atomically. CZMQ's `zcert_load` can read them.
    *
-   * @param path - Of the public file, up to 248 bytes.
-   * @throws {@link CzmqError} (rejects with) `ENOENT`, `EACCES`, `EISDIR`, `ENOSPC`, …, `EEXIST` where nothing may be
-   *   overwritten; then all is as it was.
+   * @param path - The path of the public file, at most 248 bytes.
+   * @throws {@link CzmqError} (rejects with) `ENOENT`, `EACCES`, `EISDIR`, `ENOSPC`, …, `EEXIST` if `overwrite` is false and a
+   *   file exists. After an error, the files are unchanged.
    */
   async save(path: string, options: CertificateSaveOptions = {}): Promise<void> {
     const { overwrite = true } = optionsOf(options, ['overwrite'])

@@ -3,21 +3,21 @@ import type { CzmqError } from '../common/errors.ts'
 import type { Socket } from './socket.ts'
 
 /**
- * Channels of `node:diagnostics_channel`, for programs that watch what sockets do. What is told is told in a microtask
- * of its own: a subscriber may do anything with the socket, and it never runs while the socket is at work.
+ * Channels of `node:diagnostics_channel`, for programs that trace sockets. Each event is published in its own microtask, so a
+ * subscriber never runs in the middle of a socket operation, and may use the socket freely.
  */
 
-/** What is told on `czmq:socket:create` and `czmq:socket:close`, and on the other channels besides their own. */
+/** The data of `czmq:socket:create` and `czmq:socket:close`. All other channels have these fields, too. */
 export interface SocketTrace {
-  /** The socket; `null` when it was closed because nobody referred to it any more. */
+  /** The socket; `null` if it was closed by the garbage collector. */
   readonly socket: Socket | null
-  /** Its number in this thread, which no other socket gets. */
+  /** A number that is unique among the sockets of this thread. */
   readonly id: number
   /** The name of its type: `'Push'`, … */
   readonly type: string
 }
 
-/** What is told on `czmq:socket:connect`, `czmq:socket:unbind` and `czmq:socket:disconnect`. */
+/** The data of `czmq:socket:connect`, `czmq:socket:unbind` and `czmq:socket:disconnect`. */
 export interface AddressTrace extends SocketTrace {
   /** As the program gave it. */
   readonly address: string
@@ -25,13 +25,13 @@ export interface AddressTrace extends SocketTrace {
 
 /** What is told on `czmq:socket:bind`. */
 export interface BindTrace extends AddressTrace {
-  /** The real endpoint: `'tcp://127.0.0.1:49152'`. */
+  /** The actual endpoint: `'tcp://127.0.0.1:49152'`. */
   readonly endpoint: string
 }
 
-/** What is told on `czmq:socket:accept`, `czmq:socket:connected` and `czmq:socket:disconnected`. */
+/** The data of `czmq:socket:accept`, `czmq:socket:connected` and `czmq:socket:disconnected`. */
 export interface PeerTrace extends SocketTrace {
-  /** The endpoint of the connection, as {@link Socket.events} tells it. */
+  /** The endpoint of the connection, as {@link Socket.events} reports it. */
   readonly address: string
 }
 
@@ -49,14 +49,14 @@ export interface ReceiveTrace extends SocketTrace {
 
 /** What is told on `czmq:socket:error`. */
 export interface ErrorTrace extends SocketTrace {
-  /** What the program gets; its `syscall` says what failed. */
+  /** The error that the program receives. Its `syscall` names the function that failed. */
   readonly error: CzmqError
 }
 
 /**
- * What each channel tells. A message counts as sent when libzmq has accepted it, and as received when the program gets it;
- * messages that a {@link Proxy} passes are neither. Errors are those that libzmq answers: not misuse, and not that a time is
- * over or a signal came.
+ * The data of each channel. A message counts as sent when libzmq accepts it, and as received when the program gets it.
+ * Messages that a {@link Proxy} forwards count as neither. Only errors of libzmq are published, not invalid arguments,
+ * timeouts or aborts.
  *
  * @example
  * ```ts
@@ -72,22 +72,23 @@ export interface ErrorTrace extends SocketTrace {
 export interface SocketChannels {
   /** A socket was made. */
   'czmq:socket:create': SocketTrace
-  /** A socket was closed, or the object of the namespaces inside it was destroyed; not at the end of the process. */
+  /** A socket was closed, or its handle was destroyed. Not published at process exit. */
   'czmq:socket:close': SocketTrace
   /** A socket was bound. */
   'czmq:socket:bind': BindTrace
-  /** A socket is bound no more. */
+  /** A socket was unbound. */
   'czmq:socket:unbind': AddressTrace
-  /** A socket was told to connect. */
+  /** `connect` was called on a socket. */
   'czmq:socket:connect': AddressTrace
-  /** A socket was told not to be connected any more. */
+  /** `disconnect` was called on a socket. */
   'czmq:socket:disconnect': AddressTrace
   /**
-   * A socket that is bound has accepted a connection. This one and the next two are told of sockets that are bound or connected
-   * while somebody listens to one of them; and while a program observes a socket ({@link Socket.events}), when it reads its events.
+   * A bound socket has accepted a connection. This event and the next two are published only for sockets that bind or connect
+   * while one of the three channels has a subscriber. If the program observes the socket ({@link Socket.events}), they are
+   * published when it reads the events.
    */
   'czmq:socket:accept': PeerTrace
-  /** A connection that a socket was told to make is there, also when it is made again. */
+  /** An outgoing connection was established or re-established. */
   'czmq:socket:connected': PeerTrace
   /** A connection was lost, or its peer has ended it. */
   'czmq:socket:disconnected': PeerTrace
@@ -95,7 +96,7 @@ export interface SocketChannels {
   'czmq:socket:send': SendTrace
   /** A message was received. */
   'czmq:socket:receive': ReceiveTrace
-  /** libzmq has refused what a program asked of a socket. */
+  /** A socket operation failed in libzmq. */
   'czmq:socket:error': ErrorTrace
 }
 

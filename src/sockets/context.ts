@@ -47,9 +47,9 @@ let contextAround: (make: () => Zctx) => Context
 const contexts = new WeakMap<AnyHandle, Context>()
 
 /**
- * A ZeroMQ context: it owns sockets, and the threads that do their I/O. Most programs use {@link context}, which
- * all sockets have that are not given another one, and which all threads of the process share. A context of one's own
- * belongs to the thread that made it; what is `inproc://` in one context cannot be reached from another.
+ * A ZeroMQ context, which owns sockets and their I/O threads. Most programs use the default {@link context}, which all threads
+ * of the process share. A context that you create belongs to the thread that created it. `inproc://` endpoints can only be
+ * reached within one context.
  */
 export class Context {
   #make = own
@@ -66,7 +66,7 @@ export class Context {
   /**
    * A context of one's own.
    *
-   * @param options - Set at once.
+   * @param options - Applied immediately.
    * @throws TypeError `ERR_INVALID_ARG_VALUE` for an option that does not exist.
    * @throws {@link CzmqError} `EPERM` if the process may not have {@link threadPriority}.
    */
@@ -91,10 +91,10 @@ export class Context {
   }
 
   /**
-   * A new socket in this context, of the class that the type has: `context.socket(zmq.PUSH)` is a {@link Push}.
+   * Creates a socket of the given type in this context: `context.socket(zmq.PUSH)` returns a {@link Push}.
    *
    * @param options - What the constructor of the class takes.
-   * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` for a number that is no type of socket, `EMFILE`.
+   * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` for a number that is not a socket type, `EMFILE`.
    */
   socket<T extends keyof SocketByType>(
     type: T,
@@ -104,7 +104,7 @@ export class Context {
     return new Class({ ...options, context: this }) as SocketByType[T]
   }
 
-  /** Whether the end of the process waits for messages of sockets made without a `linger` of their own. Default: true. */
+  /** Whether process exit waits for the unsent messages of sockets that have no `linger` of their own. Default: true. */
   get blocky(): boolean {
     return this.#get(zmq.BLOCKY) !== 0
   }
@@ -115,8 +115,8 @@ export class Context {
   }
 
   /**
-   * Threads that do I/O, one for each GB/s or so. Default: 1. After the first socket the setter throws `EBUSY`; if only another
-   * thread has made sockets in the shared context, the new number has no effect.
+   * The number of I/O threads; use about one per GB/s. Default: 1. Once a socket exists, the setter throws `EBUSY`. If only
+   * other threads have created sockets in the shared context, the new value has no effect.
    */
   get ioThreads(): number {
     return this.#get(zmq.IO_THREADS)
@@ -128,8 +128,8 @@ export class Context {
   }
 
   /**
-   * The `maxMessageSize` of sockets that are made afterwards and are given none of their own: the largest frame in bytes that a peer
-   * may send. Sockets that meet by `inproc://` have no limit. Default: 2147483647, which is no limit.
+   * The default `maxMessageSize` of new sockets: the largest frame in bytes that a peer may send. It does not apply to
+   * `inproc://`. Default: 2147483647, which means no limit.
    */
   get maxMessageSize(): number {
     return this.#get(zmq.MAX_MSGSZ)
@@ -140,7 +140,7 @@ export class Context {
     this.#set(zmq.MAX_MSGSZ, integer('maxMessageSize', value, 0))
   }
 
-  /** How many sockets there may be, up to 1048576. Default: 1023. Set it before the first socket, like {@link ioThreads}. */
+  /** The maximum number of sockets, up to 1048576. Default: 1023. Set it before the first socket, like {@link ioThreads}. */
   get maxSockets(): number {
     return this.#get(zmq.MAX_SOCKETS)
   }
@@ -150,7 +150,7 @@ export class Context {
     this.#set(zmq.MAX_SOCKETS, integer('maxSockets', value, 1))
   }
 
-  /** Whether sockets use IPv6 unless they say otherwise. Default: false. */
+  /** The default `ipv6` of new sockets. Default: false. */
   get ipv6(): boolean {
     return this.#get(zmq.IPV6) !== 0
   }
@@ -161,17 +161,18 @@ export class Context {
   }
 
   /**
-   * The scheduling priority of the I/O threads; before the first socket. From 1 to 99 with a {@link threadSchedulingPolicy} of
-   * real time; with the others any number asks for the lowest nice value. Linux wants the capability `CAP_SYS_NICE`, or a
-   * high enough limit (`ulimit -r`, `ulimit -e`); without it the first socket throws `EPERM`.
+   * The scheduling priority of the I/O threads. Set it before the first socket. It is 1 to 99 with a real-time
+   * {@link threadSchedulingPolicy}; with other policies, any number requests the lowest nice value. Linux requires the
+   * capability `CAP_SYS_NICE` or a sufficient limit (`ulimit -r`, `ulimit -e`); otherwise, creating the first socket throws
+   * `EPERM`.
    */
   set threadPriority(value: number) {
     this.#set(zmq.THREAD_PRIORITY, integer('threadPriority', value, 0))
   }
 
   /**
-   * The scheduling policy of the I/O threads, by its number in the system: on Linux 0 is the usual one, 1 (`SCHED_FIFO`) and 2
-   * (`SCHED_RR`) are of real time and need a {@link threadPriority}; before the first socket.
+   * The scheduling policy of the I/O threads, as the system's number. Set it before the first socket. On Linux, 0 is the
+   * normal policy; 1 (`SCHED_FIFO`) and 2 (`SCHED_RR`) are real-time policies and need a {@link threadPriority}.
    */
   set threadSchedulingPolicy(value: number) {
     this.#set(zmq.THREAD_SCHED_POLICY, integer('threadSchedulingPolicy', value, 0))
@@ -188,8 +189,8 @@ export class Context {
   }
 
   /**
-   * Closes its sockets and ends the context; again, it does nothing. Can block while messages linger: close and await
-   * what matters first. The shared context is left as it is.
+   * Closes the sockets and terminates the context, which can block while messages linger. So finish important work first.
+   * Further calls do nothing, as does closing the shared context.
    */
   close(): void {
     if (this !== context) this.handle.destroy()
@@ -256,7 +257,7 @@ function shared(): Zctx {
   return handle
 }
 
-/** The context that all threads of the process share, and that sockets have unless they are given another one. */
+/** The default context of sockets, shared by all threads of the process. */
 export const context: Context = contextAround(shared)
 
 /** The context that a socket of the namespaces belongs to. */

@@ -19,32 +19,32 @@ import { closedError } from './waiting.ts'
 
 export type { Identity, KeyPair, PublicKey, ServerKey } from './curve/keys.ts'
 
-/** What {@link curveServer} needs. */
+/** Options of {@link curveServer}. */
 export interface CurveServerOptions {
   /** The server's certificate, with its secret key; or the path of its files. */
   certificate: Identity
   /**
-   * Who may come in: `'*'` for whoever knows the server's public key; or a directory of certificates, as a path or a store,
-   * which is read again when it changes; or certificates or public keys, as they are now.
+   * The allowed clients: `'*'` for any client that knows the server's public key; a directory of certificates (a path or a
+   * store), which is reloaded when it changes; or a list of certificates or public keys, which is copied.
    */
   allow: CurveClients
 }
 
-/** What {@link curveClient} needs. */
+/** Options of {@link curveClient}. */
 export interface CurveClientOptions {
-  /** The server's public key, its public certificate, or the path of that. */
+  /** The server's public key, its public certificate, or the path of that certificate. */
   serverKey: ServerKey
-  /** The client's certificate, with its secret key; or the path of its files. New keys that nobody knows if absent. */
+  /** The client's certificate, with its secret key; or the path of its files. Default: a new key pair. */
   certificate?: Identity | undefined
 }
 
 type SecureSocket = Socket & SecurityOptions
 
 /**
- * Makes a socket a server of CURVE: connections are encrypted, and only clients that are allowed get in. Call it before
- * `bind` and `connect`. Messages tell the client's public key as `'User-Id'`, and the metadata of its certificate. When
- * its authenticator is closed, nobody gets in any more, unless the next one is told who may: `curve(…, { domain: socket.zapDomain })`. `docs/guide/security.md` goes through it step by step, and says
- * why a client is not let in.
+ * Makes a socket a CURVE server: connections are encrypted, and only allowed clients are accepted. Call it before `bind` and
+ * `connect`. Messages carry the client's public key as `'User-Id'`, and the metadata of its certificate. If the authenticator
+ * is closed, all new clients are rejected until you configure another one with `curve(…, { domain: socket.zapDomain })`.
+ * `docs/guide/security.md` explains each step, and why a client may be rejected.
  *
  * @returns The authenticator of the socket's context, which is made if there is none.
  * @example
@@ -81,8 +81,8 @@ export function curveServer(socket: Socket, options: CurveServerOptions): Authen
 }
 
 /**
- * Makes a socket a client of CURVE, which connects to nobody but the server with this key. Call it before `bind` and
- * `connect`. See {@link curveServer}. Whether it was let in only its `events` tell: `docs/guide/security.md` has a table.
+ * Makes a socket a CURVE client, which connects only to the server with this key. Call it before `bind` and `connect`. See
+ * {@link curveServer}. Only the socket's `events` report whether the server accepted it; `docs/guide/security.md` lists them.
  *
  * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`: also for a secret key in the place of the server's, a
  *   certificate without one, keys that do not belong together, and a socket that uses a mechanism already.

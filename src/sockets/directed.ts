@@ -9,7 +9,7 @@ export type ReadableSocket = Socket & Pick<Readable<object[]>, 'tryReceive'>
 
 /** A socket that can send. */
 export type WritableSocket = Socket & {
-  /** Sends a message if that is possible at once: whether it was sent. */
+  /** Sends a message if that is possible without waiting, and returns whether it was sent. */
   trySend(message: MessageLike[]): boolean
 }
 

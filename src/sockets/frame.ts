@@ -4,8 +4,8 @@ import { type Zframe, zframeKind } from '../handles/message-kinds.ts'
 import * as zframe from '../zframe/index.ts'
 
 /**
- * A frame as an object: what `zframe` does, as methods. As a `zframe` it is not collected: it is given to a message,
- * sent or destroyed, or declared with `using`. A frame that belongs to a {@link Message} ends with it.
+ * A frame as an object, with the functions of `zframe` as methods. Like a `zframe`, it is not garbage-collected: add it to a
+ * message, send it, destroy it, or declare it with `using`. A frame in a {@link Message} is destroyed with the message.
  *
  * @example
  * ```ts
@@ -18,8 +18,8 @@ export class Frame {
   readonly handle: Zframe
 
   /**
-   * A frame around a copy of bytes, or of the UTF-8 of text; empty without either. Fresh. Or an object around the handle
-   * of a frame, whose owner stays responsible for it.
+   * Creates a fresh frame (the caller owns it) with a copy of bytes or of a string in UTF-8, or an empty frame. Given the
+   * handle of a frame, wraps it without taking ownership.
    *
    * @throws TypeError `ERR_INVALID_ARG_TYPE`; {@link CzmqError} `ERR_CZMQ_DESTROYED`, `ERR_CZMQ_TAKEN`, `ENOMEM`.
    */
@@ -43,10 +43,10 @@ export class Frame {
   }
 
   /**
-   * What the connection says about a received frame: its `'Peer-Address'`, `'Socket-Type'`, `'User-Id'`, …; `null` when
-   * it does not know the property. But for the address it is what the peer claims, unless an {@link Authenticator} has said
-   * something about the same property: `'User-Id'` it always does; of others only those that it sets can be trusted. The
-   * frame with a client's id that a ROUTER puts before its messages may have none: ask the {@link Message}.
+   * Returns a connection property of a received frame, such as `'Peer-Address'`, `'Socket-Type'` or `'User-Id'`, or `null` if
+   * it is not set. You can trust only the address and the properties that an {@link Authenticator} has set, which always
+   * include `'User-Id'`. All others are the peer's own claims. The routing id frame of a ROUTER may have no metadata; use that
+   * of the {@link Message}.
    *
    * C: `zframe_meta`
    */
@@ -65,12 +65,12 @@ export class Frame {
     return zframe.eq(this.handle, other.handle)
   }
 
-  /** Gives it new content, a copy. */
+  /** Replaces the content with a copy of the argument. */
   reset(data: Uint8Array): void {
     zframe.reset(this.handle, data)
   }
 
-  /** The content as text; bytes that are not UTF-8 become U+FFFD. */
+  /** The content as a string; bytes that are not UTF-8 become U+FFFD. */
   toString(): string {
     return zframe.strdup(this.handle)
   }
@@ -80,7 +80,7 @@ export class Frame {
     return this.data.values()
   }
 
-  /** Destroys it; again, and after it was sent or given away, it does nothing. */
+  /** Destroys the frame. Does nothing if it was already destroyed, sent or taken. */
   destroy(): void {
     zframe.destroy(this.handle)
   }

@@ -10,17 +10,17 @@ import { checkWait, closedError, type WaitOptions } from './waiting.ts'
 export interface GossipKeys {
   /** Known to its peers: 40 characters of Z85. */
   readonly publicKey: string
-  /** Known to nobody else: 40 characters of Z85. */
+  /** Known only to this node: 40 characters of Z85. */
   readonly secretKey: string
 }
 
 /** How a {@link Gossip} is made. */
 export interface GossipOptions {
-  /** What it is called in the log. */
+  /** The name of the node in the log. */
   name?: string | undefined
-  /** Its CURVE keys. With them `bind` lets in only nodes that know the public key. */
+  /** Its CURVE keys. With them `bind` accepts only nodes that know the public key. */
   keys?: GossipKeys | undefined
-  /** The domain of authentication, about whose clients an authenticator is asked. */
+  /** The ZAP domain in which its clients are authenticated. */
   zapDomain?: string | undefined
 }
 
@@ -30,7 +30,7 @@ export interface GossipConnectOptions {
   serverKey?: string | undefined
 }
 
-/** Something that a gossip network knows. */
+/** A key and its value in a gossip network. */
 export interface GossipTuple {
   /** Its name. */
   key: string
@@ -41,9 +41,9 @@ export interface GossipTuple {
 const registry = new FinalizationRegistry<Core>((core) => core.close())
 
 /**
- * A node of a gossip network: nodes that are connected in any way tell each other keys and values, until all of them
- * know all. It does that in a thread of its own, and speaks with CZMQ's `zgossip`, too. While a call waits it keeps the
- * process alive; an idle node does not, and one that nobody refers to any more is closed.
+ * A node of a gossip network. Nodes in any topology exchange keys and values until every node has all of them. The node runs
+ * in its own thread, and is compatible with CZMQ's `zgossip`. A pending call keeps the process alive; an idle node does not,
+ * and is closed when it is garbage-collected.
  *
  * @example
  * ```ts
@@ -61,7 +61,7 @@ export class Gossip {
   readonly #receiver: Receiver
 
   /**
-   * A node that is neither bound nor connected. Blocks for some 50 ms, until its thread runs.
+   * A node that is neither bound nor connected. Blocks for about 50 ms, until its thread runs.
    *
    * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`.
    * @throws {@link CzmqError} `EMFILE`, `ENOTSUP` for keys when libzmq was built without CURVE.
@@ -93,7 +93,7 @@ export class Gossip {
   /**
    * Lets other nodes connect.
    *
-   * @returns The real endpoint, for {@link connect}.
+   * @returns The actual endpoint, for {@link connect}.
    * @throws {@link CzmqError} (rejects with) `EADDRINUSE`, `EADDRNOTAVAIL`, `EACCES`, `EINVAL`, `EPROTONOSUPPORT`,
    *   `EBADF` when the node is closed.
    */
@@ -115,7 +115,7 @@ export class Gossip {
   }
 
   /**
-   * Tells a key and its value to all nodes; this one receives it, too. What is known already is not told again.
+   * Publishes a key and its value to all nodes, including this one. A pair that is already known is not published again.
    *
    * @param key - 1 to 255 bytes.
    * @param value - Up to 1 MiB.
@@ -136,10 +136,10 @@ export class Gossip {
   }
 
   /**
-   * Receives what the node has learned, or was told to publish. Any number of calls may wait.
+   * Receives the next key and value that the node has learned or published. Any number of calls may wait.
    *
-   * @throws {@link CzmqError} (rejects with) `EBADF` when it is closed, `EAGAIN` when the time is over or it was closed
-   *   meanwhile; or with the signal's reason.
+   * @throws {@link CzmqError} (rejects with) `EBADF` when it is closed, `EAGAIN` on timeout or if it is closed during the
+   *   call; or with the signal's reason.
    */
   async receive(options?: WaitOptions): Promise<GossipTuple> {
     checkWait(options, -1)
@@ -148,7 +148,7 @@ export class Gossip {
     return { key: String(key ?? ''), value: String(value ?? '') }
   }
 
-  /** News until the node is closed. Leaving the loop does not close it. */
+  /** Yields updates until the node is closed. Leaving the loop does not close it. */
   [Symbol.asyncIterator](): AsyncIterator<GossipTuple, undefined> {
     return this.#news()
   }
@@ -162,7 +162,7 @@ export class Gossip {
     return undefined
   }
 
-  /** Closes the node; again, it does nothing. Calls that wait reject with `EAGAIN`, and iterations end. */
+  /** Closes the node; further calls do nothing. Pending calls reject with `EAGAIN`, and iterations end. */
   close(): void {
     registry.unregister(this.#core)
     this.#core.close()

@@ -7,7 +7,7 @@ import { type Capability, capability } from './capability.ts'
 
 export type { AddonOrigin, LibraryOrigin }
 
-/** Versions as text, such as `'4.2.1'`. */
+/** Versions as a string, such as `'4.2.1'`. */
 export interface LibraryVersions {
   /** Of libczmq. */
   readonly czmq: string
@@ -30,7 +30,7 @@ export interface LoadedLibrary {
 }
 
 /**
- * What was loaded, and from where: for reports about a problem. Reading a property loads the library if need be.
+ * The loaded library and its origin, for bug reports. Reading a property loads the library if necessary.
  *
  * @throws {@link CzmqError} `ERR_CZMQ_LIBRARY` when no library can be loaded.
  * @example

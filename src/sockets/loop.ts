@@ -7,11 +7,11 @@ import { checkWait, Waiter, type WaitOptions } from './waiting.ts'
 
 /** A reader or a timer of a {@link Loop}. */
 export interface LoopEntry {
-  /** Does it no more; a handler that runs is not interrupted. */
+  /** Removes the entry. A running handler is not interrupted. */
   end(): void
 }
 
-/** What is called. Its promise is awaited before it is called again; what it throws ends the loop. */
+/** A handler of a loop. Its promise is awaited before it is called again. If it throws, the loop ends. */
 export type Handler<Argument> = (argument: Argument) => unknown
 
 /** One reader or timer. */
@@ -132,8 +132,8 @@ class Timer extends Entry {
 }
 
 /**
- * A reactor on the event loop: it calls handlers when sockets have messages and when times have come, until it is
- * stopped or nothing is left that it could wait for. Borrows its sockets; one that is closed is forgotten.
+ * A reactor on Node's event loop. It calls handlers when sockets have messages and when timers expire, until it is stopped or
+ * has nothing left to wait for. Borrows its sockets, and removes those that are closed.
  *
  * @example
  * ```ts
@@ -179,8 +179,7 @@ export class Loop {
   }
 
   /**
-   * Calls a handler after `delay` milliseconds, and then so many `times` altogether; 0 times is for ever. The time
-   * begins with {@link run}.
+   * Calls a handler every `delay` milliseconds, `times` times in total; 0 repeats forever. The timer starts with {@link run}.
    *
    * C: `zloop_timer`
    * @throws TypeError `ERR_INVALID_ARG_TYPE`, RangeError `ERR_OUT_OF_RANGE`.
@@ -216,8 +215,8 @@ export class Loop {
    * Calls the handlers until {@link stop}, or until there is neither a reader nor a timer any more. It can run again.
    *
    * C: `zloop_start`
-   * @throws (rejects) What a handler throws; {@link CzmqError} `EBUSY` when it runs already, `EAGAIN` when the time is
-   *   over; or the signal's reason.
+   * @throws (rejects) What a handler throws; {@link CzmqError} `EBUSY` if it is already running, `EAGAIN` on timeout; or the
+   *   signal's reason.
    */
   async run(options?: WaitOptions): Promise<void> {
     const timeout = checkWait(options, -1)

@@ -18,8 +18,8 @@ import { closedError, type WaitOptions } from './waiting.ts'
 export type Part = Frame | Uint8Array | string
 
 /**
- * A message as an object: what `zmsg` does, as methods. As a `zmsg` it is not collected: it is sent or destroyed, or
- * declared with `using`. It owns its frames, and lends them.
+ * A message as an object, with the functions of `zmsg` as methods. Like a `zmsg`, it is not garbage-collected: send it,
+ * destroy it, or declare it with `using`. It owns its frames; callers borrow them.
  *
  * @example
  * ```ts
@@ -33,7 +33,8 @@ export class Message {
   readonly handle: Zmsg
 
   /**
-   * A message of these frames. Fresh. Or an object around the handle of a message, whose owner stays responsible for it.
+   * Creates a fresh message (the caller owns it) from these frames. Given the handle of a message, wraps it without taking
+   * ownership.
    *
    * @throws TypeError `ERR_INVALID_ARG_TYPE`; {@link CzmqError} `ERR_CZMQ_DESTROYED`, `ERR_CZMQ_TAKEN`,
    *   `ERR_CZMQ_BORROWED` for a frame of another message, `ENOMEM`.
@@ -55,9 +56,9 @@ export class Message {
   }
 
   /**
-   * Receives a message with what its connection says about it, see {@link metadata}: in turn with the calls of
-   * `receive`. Fresh. It costs 3 to 5 µs, some three times a `receive`, and from the first call on libzmq is not asked for
-   * messages ahead, which makes `receive` as slow; messages that the socket had taken before have no metadata.
+   * Receives a message with its {@link metadata}, in the same queue as calls of `receive`. Fresh. It takes 3 to 5 µs, about
+   * three times as long as `receive`. The first call turns off the socket's read-ahead, which makes `receive` equally slow.
+   * Messages that were already read ahead have no metadata.
    *
    * C: `zmsg_recv`
    * @throws {@link CzmqError} (rejects) As `receive`.
@@ -82,8 +83,8 @@ export class Message {
   }
 
   /**
-   * Sends the frames, as they are now, as a message; of one without frames nothing is sent. Takes the message when that
-   * was done; when it rejects, the message is unchanged.
+   * Sends the current frames as one message, or nothing if there are none. Takes the message on success. If the call rejects,
+   * the message is unchanged.
    *
    * C: `zmsg_send`
    * @throws {@link CzmqError} (rejects) As `send`; `ERR_CZMQ_TAKEN`, `ERR_CZMQ_DESTROYED`.
@@ -118,7 +119,7 @@ export class Message {
     return zmsg.frames(this.handle).map((each) => new Frame(each))
   }
 
-  /** What the frames hold, copied. */
+  /** Copies of the contents of the frames. */
   get contents(): Buffer[] {
     return this.frames.map((each) => each.data)
   }
@@ -129,10 +130,9 @@ export class Message {
   }
 
   /**
-   * What the connection says about a received message: its `'Peer-Address'`, `'Socket-Type'`, `'User-Id'`, …; `null`
-   * when it does not know the property. {@link Frame.metadata} says which of them can be trusted. All frames are asked,
-   * because the first of a ROUTER, which is the client's id, has no metadata when the socket was asked for its events
-   * before the message was taken.
+   * Returns a connection property of a received message, such as `'Peer-Address'`, `'Socket-Type'` or `'User-Id'`, or `null`
+   * if it is not set. {@link Frame.metadata} explains which properties you can trust. All frames are searched, because the
+   * routing id frame of a ROUTER has no metadata if the socket was polled before the message was received.
    *
    * C: `zframe_meta`
    */
@@ -157,7 +157,7 @@ export class Message {
   }
 
   /**
-   * Puts a frame behind all others. Takes a {@link Frame}; copies content.
+   * Puts a frame after all others. Takes a {@link Frame}; copies content.
    *
    * C: `zmsg_append`
    * @throws TypeError, {@link CzmqError} As {@link push}.
@@ -174,7 +174,7 @@ export class Message {
     return frame && new Frame(frame)
   }
 
-  /** Takes a frame of this message out of it; `null` when it is not one. Fresh. C: `zmsg_remove` */
+  /** Removes a frame from this message and returns it; `null` if it is not in the message. Fresh. C: `zmsg_remove` */
   remove(frame: Frame): Frame | null {
     if (!(frame instanceof Frame)) throw invalidType('frame', 'a Frame', frame)
     return zmsg.remove(this.handle, frame.handle) && frame
@@ -191,7 +191,7 @@ export class Message {
     return zmsg.eq(this.handle, other.handle)
   }
 
-  /** Destroys it and its frames; again, and after it was sent, it does nothing. */
+  /** Destroys the message and its frames. Does nothing if it was already destroyed or sent. */
   destroy(): void {
     zmsg.destroy(this.handle)
   }

@@ -27,12 +27,15 @@ export type {
   ProtoError,
 } from './events/types.ts'
 
-/** What is called for each event of a type. */
+/** A listener for events of one type. */
 export type Listener<E extends EventType> = (event: EventOfType<E>) => void
 
 /** The part of an {@link Observer} that listeners are added to. */
 export interface EventSubscriber {
-  /** Has `listener` called for each event of a type, until {@link off}. From the first on events cannot be received. */
+  /**
+   * Calls `listener` for each event of a type, until {@link off}. Once a listener has been added, `receive` can no longer be
+   * used.
+   */
   on<E extends EventType>(type: E, listener: Listener<E>): EventSubscriber
   /** {@link on}, for one event only. */
   once<E extends EventType>(type: E, listener: Listener<E>): EventSubscriber
@@ -56,8 +59,8 @@ export function observerOf(socket: Socket): Observer {
 }
 
 /**
- * Tells what happens to a socket: `socket.events`. Events are kept from when that is first used, until they are
- * received or listened to; doing so keeps the process alive, until the socket is closed and its last event came.
+ * Reports the events of a socket: `socket.events`. From the first use of that property, events are queued until you receive or
+ * listen to them. Waiting for events keeps the process alive until the socket is closed and its last event has arrived.
  *
  * @example
  * ```ts
@@ -82,8 +85,7 @@ export class Observer implements EventSubscriber {
   #silence = new AbortController()
 
   /**
-   * Observes a socket; `socket.events` does so, too. An observer that it had before ends, because libzmq has one for
-   * each socket.
+   * Observes a socket, as `socket.events` does. Any previous observer is closed, because libzmq allows only one per socket.
    *
    * @throws {@link CzmqError} `EBADF` when the socket is closed, `EMFILE`.
    */
@@ -112,7 +114,7 @@ export class Observer implements EventSubscriber {
     return this.#core.closed && this.#rest.length === 0
   }
 
-  /** Ends observing: calls that wait reject with `EAGAIN`, iterations end, and listeners are called no more. */
+  /** Stops observing: pending calls reject with `EAGAIN`, iterations end, and listeners are no longer called. */
   close(): void {
     this.#rest = []
     registry.unregister(this.#core)
@@ -127,8 +129,8 @@ export class Observer implements EventSubscriber {
   /**
    * Receives the next event. Any number of calls may wait.
    *
-   * @throws {@link CzmqError} (rejects with) `EBUSY` when there were listeners, `EBADF` when it is closed, `EAGAIN`
-   *   when the time is over or it was closed meanwhile; or with the signal's reason.
+   * @throws {@link CzmqError} (rejects with) `EBUSY` when there were listeners, `EBADF` when it is closed, `EAGAIN` on timeout
+   *   or if it is closed during the call; or with the signal's reason.
    */
   async receive(options?: WaitOptions): Promise<Event> {
     if (this.#emits)
@@ -147,7 +149,7 @@ export class Observer implements EventSubscriber {
     return event
   }
 
-  /** Events until the socket, or the observer, is closed. */
+  /** Yields events until the socket, or the observer, is closed. */
   [Symbol.asyncIterator](): AsyncIterator<Event, undefined> {
     return this.#events()
   }
@@ -165,8 +167,8 @@ export class Observer implements EventSubscriber {
   }
 
   /**
-   * Has `listener` called for each event of a type. From the first listener on events cannot be received; while there
-   * are no listeners, events wait. What a listener throws is an uncaught exception.
+   * Calls `listener` for each event of a type. Once a listener has been added, `receive` can no longer be used. Events are
+   * queued while there are no listeners. An error that a listener throws is an uncaught exception.
    *
    * @throws TypeError `ERR_INVALID_ARG_VALUE` for a type that does not exist, `ERR_INVALID_ARG_TYPE`.
    */

@@ -5,9 +5,9 @@ import { Queue } from './queue.ts'
 import { type Readiness, readinessOf } from './readiness.ts'
 import { checkWait, Waiter, type WaitOptions } from './waiting.ts'
 
-/** What {@link poll} tells. */
+/** An event of {@link poll}. */
 export interface PollEvent<S extends ReadableSocket> {
-  /** It has a message, unless someone has taken it meanwhile. */
+  /** The socket that has a message, unless another call has received it in the meantime. */
   socket: S
 }
 
@@ -18,14 +18,13 @@ interface Member<S> {
 }
 
 /**
- * Tells which of some sockets has a message, again and again and each in its turn: an iteration that ends when all of
- * them are closed. It takes no messages; a socket whose message nobody takes is told of again.
+ * Yields the sockets that have a message, in turn, until all of them are closed. It does not receive messages: a socket is
+ * yielded again until you receive its message.
  *
  * @param options - `signal` ends it; `timeout` is the longest time without a message.
- * @throws TypeError `ERR_INVALID_ARG_TYPE` for what is no socket that can receive, `ERR_INVALID_ARG_VALUE` for one that
- *   is there twice.
- * @throws {@link CzmqError} (the iteration) `EAGAIN` when the time is over; or the signal's reason, or what is wrong
- *   with the options.
+ * @throws TypeError `ERR_INVALID_ARG_TYPE` for a value that is not a socket that can receive, `ERR_INVALID_ARG_VALUE` for one
+ *   that is there twice.
+ * @throws {@link CzmqError} (the iteration) `EAGAIN` on timeout; or the signal's reason, or what is wrong with the options.
  * @example
  * ```ts
  * for await (const { socket } of poll([orders, commands])) {
@@ -43,9 +42,9 @@ export function poll<S extends ReadableSocket>(
 /**
  * Waits until at least one of some sockets has a message.
  *
- * @returns All that have one, in their order; none when all sockets are closed.
+ * @returns The sockets that have a message, in the given order; an empty array if all are closed.
  * @throws TypeError, RangeError (rejects) As {@link poll}.
- * @throws {@link CzmqError} (rejects with) `EAGAIN` when the time is over; or the signal's reason.
+ * @throws {@link CzmqError} (rejects with) `EAGAIN` on timeout; or the signal's reason.
  */
 export async function pollOnce<S extends ReadableSocket>(
   sockets: Iterable<S>,

@@ -9,13 +9,13 @@ import { SocketType, typeNames } from './socket-types.ts'
 
 export type { Traffic } from './proxy/lane.ts'
 
-/** What else a {@link Proxy} can do. */
+/** Options of a {@link Proxy}. */
 export interface ProxyOptions {
   /** Gets a copy of every message that passes, of either direction. It must be bound or connected; it stays open. */
   capture?: Socket | undefined
 }
 
-/** How much has passed through a socket of a proxy. */
+/** The traffic through a socket of a proxy. */
 export interface ProxyTraffic {
   /** From its peers. */
   received: Traffic
@@ -23,7 +23,7 @@ export interface ProxyTraffic {
   sent: Traffic
 }
 
-/** How much has passed through a proxy since {@link Proxy.run}. */
+/** The traffic through a proxy since {@link Proxy.run}. */
 export interface ProxyStatistics {
   /** Through {@link Proxy.frontEnd}. */
   frontEnd: ProxyTraffic
@@ -40,8 +40,8 @@ const CAPTURES: readonly number[] = [
 ]
 
 /**
- * Passes messages between two sockets, in both directions as far as their types allow. It works on the event loop of
- * the thread that made it, in turns with everything else; while it waits for messages it keeps the process alive.
+ * Forwards messages between two sockets, in both directions if their types allow it. It runs on the event loop of the thread
+ * that created it, without blocking other work. While it waits for messages, it keeps the process alive.
  *
  * @example
  * ```ts
@@ -63,8 +63,8 @@ export class Proxy<F extends Socket = Socket, B extends Socket = Socket> {
   /**
    * A proxy that does nothing until {@link run}. Takes the front-end and the back-end: it closes them when it ends.
    *
-   * @throws TypeError `ERR_INVALID_ARG_TYPE` for what is no socket, `ERR_INVALID_ARG_VALUE` for a capture socket of a
-   *   type that cannot send to whoever listens.
+   * @throws TypeError `ERR_INVALID_ARG_TYPE` for a value that is not a socket, `ERR_INVALID_ARG_VALUE` for a capture socket of
+   *   a type that cannot send without addressing a peer or awaiting a reply.
    */
   constructor(frontEnd: F, backEnd: B, options: ProxyOptions = {}) {
     const front = internalsOf('frontEnd', frontEnd)
@@ -90,7 +90,7 @@ export class Proxy<F extends Socket = Socket, B extends Socket = Socket> {
     return this.#capture
   }
 
-  /** How much has passed. It goes on counting: copy what is compared. */
+  /** The traffic counters. They keep changing, so copy them if you want to compare them later. */
   get statistics(): ProxyStatistics {
     const none = { messages: 0, bytes: 0 }
     const { forth, back } = this.#run?.traffic ?? { forth: none, back: none }
@@ -101,11 +101,11 @@ export class Proxy<F extends Socket = Socket, B extends Socket = Socket> {
   }
 
   /**
-   * Passes messages until {@link terminate} is called or one of the sockets is closed; then both ends are closed. What
-   * is received from them meanwhile by other means does not pass.
+   * Forwards messages until {@link terminate} is called or one of the sockets is closed, and then closes both. Messages that
+   * other code receives from the sockets in the meantime are not forwarded.
    *
-   * @throws {@link CzmqError} (rejects with) `EINVAL` when a socket is closed, or neither bound nor connected, `EBUSY`
-   *   when it runs already, `ENOTSUP` when a socket conflates, `EHOSTUNREACH` when a router refuses a message, `ETERM`.
+   * @throws {@link CzmqError} (rejects with) `EINVAL` when a socket is closed, or neither bound nor connected, `EBUSY` if it
+   *   is already running, `ENOTSUP` when a socket conflates, `EHOSTUNREACH` when a router refuses a message, `ETERM`.
    */
   async run(): Promise<void> {
     if (this.#run && !this.#run.ended)
@@ -121,27 +121,27 @@ export class Proxy<F extends Socket = Socket, B extends Socket = Socket> {
   }
 
   /**
-   * Lets messages wait until {@link resume}. Meanwhile it does not keep the process alive.
+   * Leaves messages queued until {@link resume}. A paused proxy does not keep the process alive.
    *
-   * @throws {@link CzmqError} `EBADF` when it does not run.
+   * @throws {@link CzmqError} `EBADF` if it is not running.
    */
   pause(): void {
     this.#running().pause()
   }
 
   /**
-   * Goes on after {@link pause}.
+   * Continues after {@link pause}.
    *
-   * @throws {@link CzmqError} `EBADF` when it does not run.
+   * @throws {@link CzmqError} `EBADF` if it is not running.
    */
   resume(): void {
     this.#running().resume()
   }
 
   /**
-   * Ends it and closes both sockets; what they have accepted is sent as long as their `linger` says.
+   * Stops the proxy and closes both sockets. Queued messages are still sent during their `linger` time.
    *
-   * @throws {@link CzmqError} `EBADF` when it does not run.
+   * @throws {@link CzmqError} `EBADF` if it is not running.
    */
   terminate(): void {
     this.#running().end()

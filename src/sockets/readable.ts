@@ -10,31 +10,31 @@ import { checkWait, closedError, listenForGood, type WaitOptions } from './waiti
 /** A frame as it is received. */
 export type Message = Buffer
 
-/** What sockets have that can receive. */
+/** The methods of sockets that can receive. */
 export interface Readable<M extends object[] = Message[]> extends ReadableOptions {
   /**
-   * Receives a message. Any number of calls may wait; the first is served first. A `Request` and a `Reply` also wait for
-   * their turn, which comes when something is sent.
+   * Receives a message. Concurrent calls are served in order. If a `Request` or `Reply` must send next, the call also waits
+   * for that.
    *
-   * @returns Its frames. Small ones share memory with others: copy what is kept for long.
-   * @throws {@link CzmqError} (rejects with) `EAGAIN` when the time is over or the socket was closed meanwhile, `EBADF`
-   *   when it was before, `ETERM`, `EFSM` with `timeout: 0` when it is not this side's turn; or with the signal's reason.
+   * @returns The frames. Small frames share memory, so copy those that you keep for a long time.
+   * @throws {@link CzmqError} (rejects with) `EAGAIN` on timeout or if the socket is closed during the call, `EBADF` if it was
+   *   already closed, `ETERM`, `EFSM` with `timeout: 0` if the socket must send next; or with the signal's reason.
    */
   receive(options?: WaitOptions): Promise<M>
   /**
-   * Receives a message if one has come and no call waits for it, else `null`.
+   * Returns a queued message, or `null` if there is none or another call is waiting for it.
    *
-   * @throws {@link CzmqError} `EFSM` when it is not this side's turn; else as {@link Readable.receive}.
+   * @throws {@link CzmqError} `EFSM` if the socket must send next; else as {@link Readable.receive}.
    */
   tryReceive(): M | null
   /**
-   * Receives what has come in one step: at least one message, for which it waits, and at most `most`.
+   * Waits for a message, and returns all queued messages, at most `most`.
    *
    * @throws {@link CzmqError} (rejects) as {@link Readable.receive}.
    */
   receiveMany(most: number, options?: WaitOptions): Promise<M[]>
   /**
-   * Receives a message of one frame into memory of the caller.
+   * Receives a single-frame message into the caller's buffer.
    *
    * @returns The size of the frame in bytes.
    * @throws {@link CzmqError} (rejects with) `EMSGSIZE` when it does not fit or has more frames; these are in the
@@ -48,14 +48,11 @@ export interface Readable<M extends object[] = Message[]> extends ReadableOption
    *   `frames`. Else as {@link Readable.receive}.
    */
   receiveJson<T>(options?: WaitOptions): Promise<T>
-  /**
-   * Batches of the messages that have come, up to `most` in each, until the socket is closed. The options hold for each
-   * batch.
-   */
+  /** Yields batches of at most `most` queued messages, until the socket is closed. The options apply to each batch. */
   batches(most?: number, options?: WaitOptions): AsyncIterableIterator<M[]>
   /**
-   * Calls `deliver` with the messages that have come, up to 256 at once, until the socket is closed. This is the quickest way to
-   * answer, because there is no promise for each message. Other calls that receive wait until it has ended.
+   * Calls `deliver` with batches of at most 256 messages, until the socket is closed. This is the fastest way to receive and
+   * reply, because it needs no promise per message. Other receiving calls wait until it has ended.
    *
    * @returns Resolves when the socket is closed.
    * @throws {@link CzmqError} (rejects) as {@link Readable.receive}; or with what `deliver` throws, or the signal's reason: that
@@ -69,7 +66,7 @@ export interface Readable<M extends object[] = Message[]> extends ReadableOption
    * ```
    */
   consume(deliver: (messages: M[]) => void, options?: ConsumeOptions): Promise<void>
-  /** Messages until the socket is closed. */
+  /** Yields messages until the socket is closed. */
   [Symbol.asyncIterator](): AsyncIterator<M, undefined>
 }
 

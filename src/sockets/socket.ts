@@ -39,9 +39,8 @@ const TOLD: Readonly<Record<string, 'connect' | 'unbind' | 'disconnect'>> = {
 }
 const registry = new FinalizationRegistry<Core>((core) => core.abandon())
 /**
- * What all sockets have; made as one of its classes, for example `new Push()`. A socket belongs to the thread that
- * made it. While a call waits it keeps the process alive; an idle socket does not, and one that nobody refers to any
- * more is closed.
+ * The base class of all sockets. Create one of its subclasses, for example `new Push()`. A socket belongs to the thread that
+ * created it. A pending call keeps the process alive; an idle socket does not, and is closed when it is garbage-collected.
  */
 export abstract class Socket {
   /**
@@ -56,23 +55,23 @@ export abstract class Socket {
    * ```
    */
   declare protected getBoolOption: (option: number) => boolean
-  /** Sets an option of a yes or no by its number in C. */
+  /** Sets a boolean option by its number in C. */
   declare protected setBoolOption: (option: number, value: boolean) => void
-  /** Reads an option of 32 bits with a sign by its number in C. */
+  /** Reads a signed 32-bit option by its number in C. */
   declare protected getInt32Option: (option: number) => number
-  /** Sets an option of 32 bits with a sign by its number in C. */
+  /** Sets a signed 32-bit option by its number in C. */
   declare protected setInt32Option: (option: number, value: number) => void
-  /** Reads an option of 32 bits without a sign by its number in C. */
+  /** Reads an unsigned 32-bit option by its number in C. */
   declare protected getUint32Option: (option: number) => number
-  /** Sets an option of 32 bits without a sign by its number in C. */
+  /** Sets an unsigned 32-bit option by its number in C. */
   declare protected setUint32Option: (option: number, value: number) => void
-  /** Reads an option of 64 bits with a sign by its number in C. */
+  /** Reads a signed 64-bit option by its number in C. */
   declare protected getInt64Option: (option: number) => number
-  /** Sets an option of 64 bits with a sign by its number in C. */
+  /** Sets a signed 64-bit option by its number in C. */
   declare protected setInt64Option: (option: number, value: number) => void
-  /** Reads an option of 64 bits without a sign by its number in C. */
+  /** Reads an unsigned 64-bit option by its number in C. */
   declare protected getUint64Option: (option: number) => number
-  /** Sets an option of 64 bits without a sign by its number in C. */
+  /** Sets an unsigned 64-bit option by its number in C. */
   declare protected setUint64Option: (option: number, value: number) => void
   /** Reads an option of text or bytes by its number in C. */
   declare protected getStringOption: (option: number) => string | null
@@ -113,9 +112,10 @@ export abstract class Socket {
   }
 
   /**
-   * An asynchronous socket around one of the namespaces, of the class that its type has; the same one again while it is
-   * open. Borrows the handle: {@link close} ends what waits and leaves it as it is; when it is destroyed, the socket is
-   * closed. The namespaces may go on using it, but a `receive` that waits is not told of a message that they take.
+   * Wraps a socket of the namespaces in the asynchronous class for its type. While that object is open, further calls return
+   * it again. Borrows the handle: {@link close} ends pending calls but leaves the handle open, and destroying the handle
+   * closes the socket. The namespaces may still use the handle, but a pending `receive` does not see the messages that they
+   * receive.
    *
    * @example
    * ```ts
@@ -123,8 +123,8 @@ export abstract class Socket {
    * zsocket.bind(handle, 'inproc://results')
    * const [result] = await Pull.from(handle).receive({ timeout: 1000 })
    * ```
-   * @throws TypeError `ERR_INVALID_ARG_TYPE` for what is no zsocket, `ERR_INVALID_ARG_VALUE` for one without a context,
-   *   as `zsocket.wrap` makes it.
+   * @throws TypeError `ERR_INVALID_ARG_TYPE` for a value that is not a zsocket, `ERR_INVALID_ARG_VALUE` for one without a
+   *   context, as `zsocket.wrap` makes it.
    * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` when it is of another class, `ERR_CZMQ_DESTROYED`.
    */
   static from<S extends Socket>(this: SocketClass<S>, handle: Zsocket): S {
@@ -161,10 +161,10 @@ export abstract class Socket {
   }
 
   /**
-   * The handle, for use with `zstr`, `zmsg`, `zpoller` and the other namespaces. From the first time on libzmq is not
-   * asked for messages ahead; those that had been are handed out by this object, before all others. Refer to the
-   * socket as long as the handle is used: it is closed together with it. After calls of `C` with its pointer, read
-   * {@link readable} if calls wait.
+   * The handle, for use with `zstr`, `zmsg`, `zpoller` and the other namespaces. Reading it turns off read-ahead; messages
+   * that were already read ahead are returned first, by this object only. Keep a reference to the socket while you use the
+   * handle, because they are closed together. If you pass its pointer to `C` while calls are pending, read {@link readable}
+   * afterwards.
    */
   get handle(): Zsocket {
     const { core } = this.#internals
@@ -177,17 +177,20 @@ export abstract class Socket {
     return this.#internals.core.closed
   }
 
-  /** What happens to the socket: connections made and lost, … Kept from the first use on, until they are read. */
+  /**
+   * The events of the socket, such as connects and disconnects. From the first use of this property, they are queued until you
+   * read them.
+   */
   get events(): Observer {
     return observerOf(this)
   }
 
-  /** Whether a message can be received at once. */
+  /** Whether a message can be received without waiting. */
   get readable(): boolean {
     return this.#internals.receiver.hasMessage || this.#ready(POLLIN)
   }
 
-  /** Whether a message can be sent at once. */
+  /** Whether a message can be sent without waiting. */
   get writable(): boolean {
     return !this.#internals.sender.waiting && this.#ready(POLLOUT)
   }
@@ -201,9 +204,10 @@ export abstract class Socket {
   }
 
   /**
-   * Listens on an address. `*` as port takes a free one. A port that this thread has just given up is waited for.
+   * Listens on an address. The port `*` selects a free port. If this thread has just released the port, the call waits until
+   * it is free.
    *
-   * @returns The real endpoint, as {@link lastEndpoint} tells it: `'tcp://127.0.0.1:49152'`.
+   * @returns The actual endpoint, as {@link lastEndpoint} reports it: `'tcp://127.0.0.1:49152'`.
    * @throws {@link CzmqError} (rejects with) `EADDRINUSE`, `EADDRNOTAVAIL`, `EINVAL`, `EPROTONOSUPPORT`, `ENODEV`,
    *   `EACCES`, `EBADF` when the socket is closed.
    */
@@ -213,7 +217,7 @@ export abstract class Socket {
     return this.bindSync(address)
   }
 
-  /** {@link bind}, which throws instead of rejecting, and blocks for a port that this thread has just given up. */
+  /** Like {@link bind}, but throws instead of rejecting, and blocks if this thread has just released the port. */
   bindSync(address: string): string {
     const checked = endpoint('address', address)
     const core = this.#open()
@@ -230,7 +234,7 @@ export abstract class Socket {
   /**
    * Stops listening on an address; afterwards its port is free.
    *
-   * @param address - As it was given to {@link bind}, or as that has returned it.
+   * @param address - The address that was passed to {@link bind}, or the endpoint that it returned.
    * @throws {@link CzmqError} (rejects with) `ENOENT` when the socket is not bound to it, `EINVAL`, `EBADF`; `ENOTSUP` when
    *   a Router or a Reply is connected to it inside the process.
    */
@@ -254,7 +258,7 @@ export abstract class Socket {
   /**
    * Connects to an address; the connection itself is made in the background, and again when it breaks.
    *
-   * @throws TypeError `ERR_INVALID_ARG_VALUE` for what is no endpoint; {@link CzmqError} `EINVAL`, `EPROTONOSUPPORT`,
+   * @throws TypeError `ERR_INVALID_ARG_VALUE` for an invalid endpoint; {@link CzmqError} `EINVAL`, `EPROTONOSUPPORT`,
    *   `ENOCOMPATPROTO`, `EBADF` when the socket is closed.
    */
   connect(address: string): void {
@@ -317,8 +321,8 @@ export abstract class Socket {
   }
 
   /**
-   * Closes the socket; again, it does nothing. Messages that it has accepted are sent as long as its `linger` says;
-   * calls that wait reject with `EAGAIN`, and iterations end.
+   * Closes the socket. Queued messages are still sent during its `linger` time. Pending calls reject with `EAGAIN`, and
+   * iterations end. Further calls do nothing.
    */
   close(): void {
     const { core } = this.#internals

@@ -3,9 +3,9 @@ import { invalidType } from '../common/errors.ts'
 
 /** How a socket becomes a stream. */
 export interface StreamOptions {
-  /** How many messages the stream holds itself in each direction: 16 in a Node stream, 1 in a web stream without it. */
+  /** The number of messages that the stream buffers in each direction. Default: 16 for a Node stream, 1 for a web stream. */
   highWaterMark?: number | undefined
-  /** Whether the socket is closed when the stream has ended or failed, was destroyed or cancelled. Without it: no. */
+  /** Whether the socket is closed when the stream has ended or failed, was destroyed or cancelled. Default: false. */
   autoClose?: boolean | undefined
 }
 

@@ -18,6 +18,6 @@ export type SettableNames<T> = {
 export type SocketOptions<S extends Socket> = {
   [Name in SettableNames<S>]?: S[Name] | undefined
 } & {
-  /** The context of the socket; the shared {@link context} if absent. */
+  /** The context of the socket; the shared {@link context} by default. */
   context?: Context | undefined
 }

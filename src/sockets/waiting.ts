@@ -2,9 +2,9 @@ import { CzmqError, invalidType, invalidValue, outOfRange } from '../common/erro
 
 /** How long to wait, on every call that waits. */
 export interface WaitOptions {
-  /** Ends the waiting: the call rejects with the signal's reason, and nothing was sent or received. */
+  /** Aborts the wait: the call rejects with the signal's reason, and nothing is sent or received. */
   signal?: AbortSignal | undefined
-  /** The longest time to wait in milliseconds; the call then rejects with `EAGAIN`. 0 does not wait, -1 waits for ever. */
+  /** The longest time to wait in milliseconds; the call then rejects with `EAGAIN`. 0 does not wait, -1 waits indefinitely. */
   timeout?: number | undefined
 }
 

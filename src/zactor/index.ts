@@ -1,9 +1,9 @@
 /**
- * Actors: things that work in the background and are talked to by commands. This is the general way, as CZMQ has it;
- * `zproxy`, `zmonitor` and `zgossip` have a function for each command.
+ * Actors work in the background and are controlled by commands. This namespace is CZMQ's generic interface; `zproxy`,
+ * `zmonitor` and `zgossip` have a function for each command.
  *
- * A JavaScript function cannot be an actor: it would have to run on a thread of C. What only C can do is
- * `C.zactor_new(C.zproxy, null)`, and {@link wrap} makes a handle of it.
+ * A JavaScript function cannot be an actor, because it would have to run on a C thread. To start a native actor, call
+ * `C.zactor_new(C.zproxy, null)`; {@link wrap} returns a handle for it.
  *
  * @example
  * ```ts
@@ -44,7 +44,7 @@ import { zactorKind } from './kind.ts'
 export type { Zactor } from '../handles/socket-kinds.ts'
 export { create as new }
 
-/** What can be told what to do. */
+/** Any actor that accepts commands. */
 export type AnyActor = zproxy.Zproxy | Zgossip | Zmonitor
 
 function create(name: 'zproxy'): zproxy.Zproxy
@@ -72,7 +72,7 @@ function create(name: string, argument?: unknown): AnyActor {
 }
 
 /**
- * Ends an actor. Takes it; again, it does nothing. Of one that was {@link wrap | wrapped} only the handle ends.
+ * Stops an actor. Takes it; further calls do nothing. If it was {@link wrap | wrapped}, only the handle becomes invalid.
  *
  * C: `zactor_destroy`
  */
@@ -82,14 +82,14 @@ export function destroy(self: AnyActor | Zactor): void {
 }
 
 /**
- * Has an actor carry out a command, and answers its reply; `null` for a command without one. A command is checked
- * before, because a wrong one would end the process in C.
+ * Sends a command to an actor and returns the reply, or `null` if the command has none. The command is checked first, because
+ * an invalid one would abort the process in C.
  *
  * C: `zstr_sendx`, and `zsock_wait` or `zstr_recvx`
  * @param command - As CZMQ has it: `'FRONTEND'`, `'LISTEN'`, `'PUBLISH'`, …
  * @throws TypeError `ERR_INVALID_ARG_VALUE` for a command that the actor does not have, or the wrong number of arguments.
- * @throws TypeError `ERR_INVALID_ARG_TYPE` for an actor that was wrapped: nobody knows its commands.
- * @throws {@link CzmqError} What failed in carrying it out.
+ * @throws TypeError `ERR_INVALID_ARG_TYPE` for an actor that was wrapped: its commands are unknown.
+ * @throws {@link CzmqError} If the command fails.
  */
 export function send(self: AnyActor, command: string, ...args: string[]): readonly string[] | null {
   const name = text('command', command)
@@ -101,11 +101,11 @@ export function send(self: AnyActor, command: string, ...args: string[]): readon
 }
 
 /**
- * Receives a message from an actor. Blocks until there is one; `null` when a signal with a listener came. Fresh: send
- * it, give it away, or destroy it.
+ * Receives a message from an actor. Blocks until there is one; `null` when a signal with a listener arrived. Fresh: send it,
+ * give it away, or destroy it.
  *
  * C: `zactor_recv`
- * @throws TypeError `ERR_INVALID_ARG_TYPE` for a proxy, which tells nothing.
+ * @throws TypeError `ERR_INVALID_ARG_TYPE` for a proxy, which sends no messages.
  * @throws {@link CzmqError} `ETERM` when the context is ending.
  */
 export function recv(self: Zgossip | Zmonitor | Zactor): Zmsg | null {
@@ -124,7 +124,7 @@ export function is(value: unknown): value is AnyActor | Zactor {
 }
 
 /**
- * The libzmq socket by which an actor is heard, for `C`. Borrowed.
+ * The libzmq socket that receives an actor's messages, for `C`. Borrowed.
  *
  * C: `zactor_resolve`
  * @throws TypeError `ERR_INVALID_ARG_TYPE` for a proxy, which has none.
@@ -135,7 +135,7 @@ export function resolve(self: Zgossip | Zmonitor | Zactor): Pointer {
 }
 
 /**
- * A handle of the socket by which an actor is heard. Borrowed: it ends with the actor.
+ * A handle of the socket that receives an actor's messages. Borrowed: it is destroyed with the actor.
  *
  * C: `zactor_sock`
  * @throws TypeError `ERR_INVALID_ARG_TYPE` for a proxy, which has none.
@@ -149,10 +149,10 @@ export function sock(self: Zgossip | Zmonitor | Zactor): Zsock | Zsocket {
 }
 
 /**
- * A handle for a `zactor_t` that `C.zactor_new` made. It can be polled, received from and sent to; what it is told is
- * checked by nobody, and a wrong command ends the process. Destroying the handle does not end the actor;
- * `C.zactor_destroy` does, and should before the process ends. Borrowed: nothing can tell whether the address is
- * right, and a wrong one crashes; nor which thread has the actor: see that one uses it at a time.
+ * Returns a handle for a `zactor_t` from `C.zactor_new`, for polling, sending and receiving. Commands are not checked, and an
+ * invalid one aborts the process. Destroying the handle does not stop the actor; call `C.zactor_destroy` before the process
+ * exits. Borrowed: the address cannot be verified, and a wrong one crashes. Make sure that only one thread uses the actor at a
+ * time.
  *
  * @param pointer - A `zactor_t *`.
  * @throws TypeError `ERR_INVALID_ARG_VALUE` for the address of something else.

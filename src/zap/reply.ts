@@ -1,7 +1,7 @@
 import type { Metadata } from '../certificates/metadata.ts'
 import { ZAP_VERSION } from './request.ts'
 
-/** How a request is decided: let in, come again later, stay out, the authenticator itself has failed. */
+/** The decision on a request: accepted, temporarily refused, rejected, or an internal error of the authenticator. */
 export type ZapStatus = 200 | 300 | 400 | 500
 
 /** What is decided about a client. */

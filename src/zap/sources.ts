@@ -10,24 +10,24 @@ import { fileFailure } from '../common/files.ts'
 import type { KeySource, PasswordFileSource, PasswordSource } from '../raw/threads/zap-agent.ts'
 import { PASSWORDS, requirePasswordFile } from './password-file.ts'
 
-/** Who may come in with PLAIN: a file of lines `user=password`, or passwords by user. */
+/** The allowed PLAIN users: a file with `user=password` lines, or passwords by user name. */
 export type Passwords = string | ReadonlyMap<string, string>
 
-/** A client that may come in with CURVE; a certificate is one. */
+/** An allowed CURVE client. A certificate has this shape. */
 export interface KnownClient {
   /** 40 characters of Z85. */
   readonly publicKey: string
-  /** What the application is told about it. */
+  /** The metadata that the application receives about the client. */
   readonly metadata?: Iterable<readonly [string, string]> | undefined
 }
 
-/** Who may come in with CURVE: a directory of certificates; or clients, as they are now, or only their public keys. */
+/** The allowed CURVE clients: a directory of certificates, or a list of clients or public keys, which is copied. */
 export type Clients = string | Iterable<string | KnownClient>
 
 /** The longest name or password that PLAIN can send. */
 const LONGEST = 255
 
-/** What is put up with in a file of passwords. */
+/** Options for a password file. */
 export interface PasswordOptions {
   /** Refuse a file that every user of the system can read or write, now and whenever it is read. Default: false. */
   readonly refuseExposed?: boolean | undefined

@@ -18,10 +18,10 @@ type Armour = Pointer<'zarmour_t'>
 const NOTHING = Buffer.alloc(1)
 
 /**
- * Binary as text.
+ * Binary as a string.
  *
  * C: `zarmour_encode`
- * @param data - Bytes, or text that becomes its UTF-8. With Z85 a multiple of four bytes. Borrows.
+ * @param data - Bytes, or a string that is encoded as UTF-8. With Z85 a multiple of four bytes. Borrows.
  * @throws TypeError `ERR_INVALID_ARG_VALUE` for another size with Z85, RangeError `ERR_OUT_OF_RANGE` for more than a
  *   string holds; {@link CzmqError} `ENOMEM`.
  */
@@ -51,11 +51,11 @@ function encodedLength(armour: Armour, size: number): number {
 }
 
 /**
- * The binary that {@link encode} made into text; upper and lower case are the same where the alphabet has one of them.
- * Line breaks and padding may be there or not, whatever is set. Fresh.
+ * Decodes the output of {@link encode}. Case is ignored if the alphabet has only one case. Line breaks and padding are
+ * optional, regardless of the settings. Fresh.
  *
  * C: `zarmour_decode`
- * @returns A chunk with exactly what was encoded, without the NUL that C puts behind it.
+ * @returns A chunk with exactly what was encoded, without the NUL that C puts after it.
  * @throws TypeError `ERR_INVALID_ARG_VALUE` for text of another encoding; {@link CzmqError} `ENOMEM`.
  */
 export function decode(self: Zarmour, data: string): Zchunk {

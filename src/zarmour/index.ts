@@ -1,6 +1,5 @@
 /**
- * Binary as text and back: base 64, base 32, base 16 and Z85. For base 64 and hexadecimal digits alone `Buffer` is
- * enough.
+ * Binary as a string and back: base 64, base 32, base 16 and Z85. For base 64 and hexadecimal digits alone `Buffer` is enough.
  *
  * @example
  * ```ts
@@ -52,7 +51,7 @@ function create(): Zarmour {
 }
 
 /**
- * Destroys an armour. Takes the armour; again, it does nothing.
+ * Destroys an armour. Takes the armour; further calls do nothing.
  *
  * C: `zarmour_destroy`
  */

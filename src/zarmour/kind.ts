@@ -2,7 +2,7 @@ import type { Handle, Kind } from '../handles/handle.ts'
 import { C } from '../raw/index.ts'
 import { cast } from '../raw/types.ts'
 
-/** How binary is made text: its alphabet, padding and lines. */
+/** The settings of a binary-to-text encoding: alphabet, padding and line length. */
 export type Zarmour = Handle<'zarmour'>
 
 export const zarmourKind: Kind<'zarmour'> = {

@@ -11,7 +11,7 @@ export function pointer(self: Zarmour): Pointer<'zarmour_t'> {
 }
 
 /**
- * The encoding: {@link MODE_BASE64_STD} at first.
+ * The encoding: {@link MODE_BASE64_STD} by default.
  *
  * C: `zarmour_mode`
  */
@@ -40,7 +40,7 @@ export function setMode(self: Zarmour, mode: number): void {
 }
 
 /**
- * Whether text is padded to whole groups of characters. It is at first.
+ * Whether text is padded to whole groups of characters. Default: true.
  *
  * C: `zarmour_pad`
  */
@@ -59,7 +59,7 @@ export function setPad(self: Zarmour, pad: boolean): void {
 }
 
 /**
- * The character that pads: `'='` at first.
+ * The character that pads: `'='` by default.
  *
  * C: `zarmour_pad_char`
  */
@@ -83,7 +83,7 @@ export function setPadChar(self: Zarmour, padChar: string): void {
 }
 
 /**
- * Whether text is broken into lines. It is not at first.
+ * Whether text is broken into lines. Default: false.
  *
  * C: `zarmour_line_breaks`
  */
@@ -102,7 +102,7 @@ export function setLineBreaks(self: Zarmour, lineBreaks: boolean): void {
 }
 
 /**
- * How many characters a line has: 72 at first.
+ * How many characters a line has: 72 by default.
  *
  * C: `zarmour_line_length`
  */
@@ -111,7 +111,7 @@ export function lineLength(self: Zarmour): number {
 }
 
 /**
- * Sets how many characters a line has; 0 is no limit.
+ * Sets how many characters a line has; 0 means no limit.
  *
  * C: `zarmour_set_line_length`
  * @param lineLength - 0 to 2147483647.

@@ -1,8 +1,8 @@
 /**
- * Authentication: who may connect to the sockets of a context. It works on a thread of its own, so clients are let in
- * while this one blocks. Sockets ask it when they use PLAIN, CURVE or GSSAPI, and without any of them (NULL) when they have
- * a ZAP domain; connections by `inproc://` are never asked about. An authentication lives as long as its context. Should its
- * thread end before, for lack of memory, nobody comes in, and its functions throw `EPIPE` until there is another one.
+ * Authentication decides which peers may connect to the sockets of a context. It runs in its own thread, so clients are
+ * accepted even while this thread is blocked. It applies to sockets that use PLAIN, CURVE or GSSAPI, and to NULL sockets with
+ * a ZAP domain, but never to `inproc://`. It lives as long as its context. If its thread runs out of memory and ends, no
+ * client is accepted, and its functions throw `EPIPE` until you create a new one.
  *
  * @example
  * ```ts
@@ -36,7 +36,7 @@ export type { Clients, KnownClient, PasswordOptions, Passwords } from '../zap/so
 export type { Zauth } from './kind.ts'
 export { create as new }
 
-/** As location: whoever has the server's public key may come in. */
+/** As a location, allows any client that has the server's public key. */
 export const CURVE_ALLOW_ANY = '*'
 
 /** The longest ZAP domain of a socket in bytes. */
@@ -47,8 +47,8 @@ function agent(self: Zauth): ZapAgent {
 }
 
 /**
- * The authentication of a context, which may have one. At first everybody may come in without a mechanism, and nobody with
- * PLAIN or CURVE. Blocks until its thread has started: some 50 ms for the first, less than 1 ms later. Fresh.
+ * Starts authentication for a context; each context can have one. By default, NULL clients are accepted, and PLAIN and CURVE
+ * clients are rejected. Blocks until its thread has started: about 50 ms the first time, less than 1 ms later. Fresh.
  *
  * C: `zauth_new`
  * @throws {@link CzmqError} `EADDRINUSE` when the context has an authentication already, here or in another thread;
@@ -59,8 +59,8 @@ function create(context: Zctx): Zauth {
 }
 
 /**
- * Ends an authentication: from then on everybody may come in, but to sockets that enforce a ZAP domain. Connections stay.
- * Takes it; again, it does nothing.
+ * Stops authentication. From then on, clients are not checked, and sockets that enforce a ZAP domain reject them. Existing
+ * connections stay open. Takes the handle; further calls do nothing.
  *
  * C: `zauth_destroy`
  */
@@ -69,12 +69,12 @@ export function destroy(self: Zauth): void {
 }
 
 /**
- * Allows an address. From the first on all others are denied, also clients by ipc, which have none; what is allowed
- * cannot be denied.
+ * Allows an address. Once any address is allowed, all others are denied, including IPC clients, which have no address. An
+ * allowed address cannot be denied.
  *
  * C: `zauth_allow`
- * @param address - IPv4 or IPv6, or a range: `'127.0.0.1'`, `'10.0.0.0/8'`, `'2001:db8::/32'`. No range of IPv6 has
- *   addresses of IPv4: `'::/0'` is all of IPv6, and `'0.0.0.0/0'` all of IPv4, whether the socket has both or not.
+ * @param address - IPv4 or IPv6, or a range: `'127.0.0.1'`, `'10.0.0.0/8'`, `'2001:db8::/32'`. IPv6 ranges never include IPv4
+ *   addresses: `'::/0'` is all of IPv6, and `'0.0.0.0/0'` all of IPv4, whether the socket has both or not.
  * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`.
  */
 export function allow(self: Zauth, address: string): void {
@@ -82,7 +82,7 @@ export function allow(self: Zauth, address: string): void {
 }
 
 /**
- * Denies an address, as long as none is allowed. Clients by ipc have no address, so none is denied.
+ * Denies an address. This applies only while no address is allowed. IPC clients have no address, so they are never denied.
  *
  * C: `zauth_deny`
  * @param address - As for {@link allow}.
@@ -100,14 +100,14 @@ function range(address: unknown): string {
 }
 
 /**
- * Says who may come in with PLAIN, in place of what was said before for the domain.
+ * Sets the users who may connect with PLAIN, replacing the previous setting for the domain.
  *
  * C: `zauth_configure_plain`
  * @param domain - The ZAP domain of the sockets that this is for; `'*'` or `''` for all that have none of their own here.
- * @param passwords - By user; or a file of lines `user=password`, which is read again when it changes. While there is no
- *   such file nobody may come in.
+ * @param passwords - Passwords by user name, or a file with `user=password` lines, which is reloaded when it changes. While
+ *   the file does not exist, all users are rejected.
  * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`: also for an option that does not exist.
- * @throws {@link CzmqError} `ERR_CZMQ_EXPOSED` as `options` say.
+ * @throws {@link CzmqError} `ERR_CZMQ_EXPOSED` with `refuseExposed`.
  */
 export function configurePlain(
   self: Zauth,
@@ -129,13 +129,13 @@ function passwordOptions(value: unknown): PasswordOptions {
 }
 
 /**
- * Says who may come in with CURVE, in place of what was said before for the domain. What their certificates say is
- * metadata of their messages (`zframe.meta`), and `'User-Id'` is their public key.
+ * Sets the clients that may connect with CURVE, replacing the previous setting for the domain. Their messages carry the
+ * metadata of their certificates (`zframe.meta`), and their public key as `'User-Id'`.
  *
  * C: `zauth_configure_curve`
  * @param domain - As for {@link configurePlain}.
- * @param location - {@link CURVE_ALLOW_ANY}; or a directory of certificates, which is read again when it changes. While
- *   there is no such directory nobody may come in. Or a store of certificates, clients or public keys, as they are now.
+ * @param location - {@link CURVE_ALLOW_ANY}; a directory of certificates, which is reloaded when it changes; or a store,
+ *   clients or public keys, which are copied. While a directory does not exist, all clients are rejected.
  * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`.
  */
 export function configureCurve(self: Zauth, domain: string, location: Clients | Zcertstore): void {
@@ -149,7 +149,7 @@ function zapDomain(domain: unknown): string {
 }
 
 /**
- * Whether each decision is written to CZMQ's log (`zsys.setLogstream`, …), without names and keys; off at first.
+ * Whether each decision is written to CZMQ's log (`zsys.setLogstream`, …), without names and keys; off by default.
  *
  * C: `zauth_set_verbose`
  */

@@ -3,7 +3,7 @@ import { abandonZauth } from '../raw/compat/zauth.ts'
 import { C } from '../raw/index.ts'
 import { cast, type Pointer } from '../raw/types.ts'
 
-/** What authenticates the clients of a context. */
+/** The authenticator of a context. */
 export type Zauth = Handle<'zauth'>
 
 function release(pointer: Pointer, reason: Reason): void {

@@ -1,8 +1,7 @@
 /**
- * Beacons: UDP broadcasts in the local network, by which programs find each other. A beacon announces up to 255 bytes
- * again and again, and receives what others announce on the same port; both go on in the background. CZMQ's own
- * settings say where: `zsys.setInterface`, the first interface that can broadcast if there is none; with
- * `zsys.setIpv6` by IPv6 multicast.
+ * Beacons are UDP broadcasts by which programs in a local network find each other. In the background, a beacon repeatedly
+ * announces up to 255 bytes, and receives the announcements of others on the same port. It uses the interface set by
+ * `zsys.setInterface`, or else the first that can broadcast. With `zsys.setIpv6`, it uses IPv6 multicast.
  *
  * @example
  * ```ts
@@ -35,7 +34,7 @@ import { ownContext, type Zbeacon, zbeaconKind } from './kind.ts'
 export type { Zbeacon } from './kind.ts'
 export { create as new }
 
-/** What a beacon has received. */
+/** A received announcement. */
 export interface ReceivedBeacon {
   /** The IP address of the host that sent it. */
   address: string
@@ -58,7 +57,7 @@ function pointer(self: Zbeacon): Pointer<'zbeacon_t'> {
  *
  * C: `zbeacon_new`
  * @param port - 1 to 65535.
- * @throws {@link CzmqError} `ENODEV` without a usable interface, `EADDRINUSE` when a program has the port for itself,
+ * @throws {@link CzmqError} `ENODEV` without a usable interface, `EADDRINUSE` when another program uses the port exclusively,
  *   `EACCES`, `EMFILE`, `EAGAIN`; `ENOTSUP` on Windows, where only the class {@link Beacon} works.
  */
 function create(port: number): Zbeacon
@@ -96,7 +95,7 @@ function start(context: Pointer<'zctx_t'>, port: number): Pointer<'zbeacon_t'> {
 }
 
 /**
- * Destroys a beacon: it is silent at once. Takes the beacon; again, it does nothing.
+ * Destroys a beacon: it is silent at once. Takes the beacon; further calls do nothing.
  *
  * C: `zbeacon_destroy`
  */
@@ -114,7 +113,7 @@ export function hostname(self: Zbeacon): string {
 }
 
 /**
- * How often it announces; 1000 at first. What is being announced goes out at once, and then so often.
+ * Sets the interval between announcements; 1000 by default. The current announcement is sent immediately.
  *
  * C: `zbeacon_set_interval`
  * @param interval - Milliseconds, 1 or more.
@@ -125,7 +124,7 @@ export function setInterval(self: Zbeacon, interval: number): void {
 }
 
 /**
- * It does not receive its own announcements any more, nor those of others that are the same. It does at first.
+ * Makes the beacon ignore its own announcements, and identical ones from others. By default, it receives them.
  *
  * C: `zbeacon_noecho`
  * @throws {@link CzmqError} As {@link setInterval}.
@@ -135,10 +134,10 @@ export function noecho(self: Zbeacon): void {
 }
 
 /**
- * Announces this from now on, instead of what it announced before; now for the first time.
+ * Starts announcing this data immediately, replacing the previous announcement.
  *
  * C: `zbeacon_publish`
- * @param transmit - 1 to 255 bytes; text becomes its UTF-8. A copy is made.
+ * @param transmit - 1 to 255 bytes; a string is encoded as UTF-8. A copy is made.
  * @throws TypeError `ERR_INVALID_ARG_VALUE` for another size.
  * @throws {@link CzmqError} As {@link setInterval}.
  */
@@ -149,7 +148,7 @@ export function publish(self: Zbeacon, transmit: Uint8Array | string): void {
 }
 
 /**
- * Announces nothing any more.
+ * Stops announcing.
  *
  * C: `zbeacon_silence`
  * @throws {@link CzmqError} As {@link setInterval}.
@@ -159,11 +158,11 @@ export function silence(self: Zbeacon): void {
 }
 
 /**
- * Receives announcements that begin with this from now on; what it received before is still there. Up to about 2000
- * wait to be received, more are dropped.
+ * Receives announcements that begin with `filter`. Those already queued are kept. About 2000 can be queued; further ones are
+ * dropped.
  *
  * C: `zbeacon_subscribe`
- * @param filter - At most 255 bytes; text becomes its UTF-8. Nothing receives all.
+ * @param filter - At most 255 bytes; a string is encoded as UTF-8. An empty filter matches all announcements.
  * @throws TypeError `ERR_INVALID_ARG_VALUE` for more.
  * @throws {@link CzmqError} As {@link setInterval}.
  */
@@ -174,7 +173,7 @@ export function subscribe(self: Zbeacon, filter: Uint8Array | string = ''): void
 }
 
 /**
- * Receives no announcements any more; those that came before are still there.
+ * Stops receiving announcements. Those already queued are kept.
  *
  * C: `zbeacon_unsubscribe`
  * @throws {@link CzmqError} As {@link setInterval}.
@@ -184,7 +183,7 @@ export function unsubscribe(self: Zbeacon): void {
 }
 
 /**
- * The socket on which announcements come in, for `zpoller`, `zmsg`, `zstr` and its options: messages of two frames, the
+ * The socket on which announcements arrive, for `zpoller`, `zmsg`, `zstr` and its options: messages of two frames, the
  * sender's address and the data. Nothing can be sent on it. Borrowed; it ends with the beacon.
  *
  * C: `zbeacon_socket`
@@ -199,8 +198,8 @@ export function socket(self: Zbeacon): Zsocket {
 }
 
 /**
- * Receives an announcement. Blocks until one comes; `null` when a signal with a listener interrupted it, so that the
- * listener can run, or when the {@link socket}'s `rcvtimeo` is over.
+ * Receives an announcement. Blocks until one arrives; `null` when a signal with a listener interrupted it, so that the
+ * listener can run, or when the {@link socket}'s `rcvtimeo` has expired.
  *
  * C: `zmsg_recv` on `zbeacon_socket`
  * @throws {@link CzmqError} `ETERM` when CZMQ was shut down.
@@ -210,7 +209,7 @@ export function recv(self: Zbeacon): ReceivedBeacon | null {
 }
 
 /**
- * Receives an announcement if one has come, else `null`. Does not block.
+ * Receives an announcement if one has arrived, else `null`. Does not block.
  *
  * C: `zmsg_recv_nowait` on `zbeacon_socket`
  * @throws {@link CzmqError} As {@link recv}.

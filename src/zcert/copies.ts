@@ -29,7 +29,7 @@ export function eq(self: Zcert, compare: Zcert): boolean {
 }
 
 /**
- * Writes a certificate to CZMQ's log, but for its secret key, which C would write, too.
+ * Writes a certificate to CZMQ's log, except for its secret key, which C would write, too.
  *
  * C: `zcert_print`
  * @returns What was written, one line for each item.

@@ -19,17 +19,17 @@ import { type Zcert, zcertKind } from './kind.ts'
  * C: `zcert_load`
  * @param file - The path of the public file, up to 248 bytes: CZMQ would cut a longer one.
  * @throws TypeError `ERR_INVALID_ARG_VALUE` for an option that does not exist.
- * @throws {@link CzmqError} `ENOENT`, `EACCES`, `EISDIR`, …, also when the secret file exists and cannot be read;
- *   `EBADMSG` when something else is in the file, `EINVAL` when it is a device or a pipe, `EFBIG` for more than 64 KiB,
- *   `ERR_CZMQ_EXPOSED` as `options` say.
+ * @throws {@link CzmqError} `ENOENT`, `EACCES`, `EISDIR`, …, also when the secret file exists and cannot be read; `EBADMSG`
+ *   when something else is in the file, `EINVAL` when it is a device or a pipe, `EFBIG` for more than 64 KiB,
+ *   `ERR_CZMQ_EXPOSED` with `refuseExposed`.
  */
 export function load(file: string, options: LoadOptions = {}): Zcert {
   return adopt(zcertKind, certificateOf(loadCertificate(certificatePath('file', file), loadOptions(options))))
 }
 
 /**
- * Writes a certificate to two files: the public one to `file`, and one with both keys to `file_secret`, which only its
- * owner can read (mode 0600). Each is there whole or not at all.
+ * Writes a certificate to two files: the public one to `file`, and one with both keys to `file_secret`, which only its owner
+ * can read (mode 0600). Each file is written atomically.
  *
  * C: `zcert_save`
  * @param file - The path of the public file, up to 248 bytes: CZMQ would cut a longer one.
@@ -45,7 +45,7 @@ export function save(self: Zcert, file: string): void {
  * Writes a certificate without its secret key.
  *
  * C: `zcert_save_public`
- * @throws As {@link save}, but for the secret key.
+ * @throws As {@link save}, except for the secret key.
  */
 export function savePublic(self: Zcert, file: string): void {
   writeFiles([publicFile(self, certificatePath('file', file))])

@@ -1,6 +1,5 @@
 /**
- * Certificates: a pair of CURVE keys, or somebody's public key, with metadata that says whose they are. On disk they have
- * CZMQ's format.
+ * A certificate is a CURVE key pair, or a peer's public key, with metadata about the owner. Files use CZMQ's format.
  *
  * @example
  * ```ts
@@ -30,7 +29,7 @@ export type { Zcert } from './kind.ts'
 export { meta, metaKeys, setMeta, unsetMeta } from './metadata.ts'
 
 /**
- * Destroys a certificate; again, it does nothing. Files stay as they are.
+ * Destroys a certificate; further calls do nothing. Files stay as they are.
  *
  * C: `zcert_destroy`
  */

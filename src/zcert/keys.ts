@@ -71,7 +71,7 @@ export function publicKey(self: Zcert): Buffer {
 }
 
 /**
- * The secret key, 32 bytes; `null` when there is none, where C answers 32 zero bytes. A copy.
+ * The secret key, 32 bytes; `null` when there is none, where C returns 32 zero bytes. A copy.
  *
  * C: `zcert_secret_key`
  */
@@ -90,7 +90,7 @@ export function publicTxt(self: Zcert): string {
 }
 
 /**
- * The secret key as 40 characters of Z85; `null` when there is none, where C answers 40 zeros.
+ * The secret key as 40 characters of Z85; `null` when there is none, where C returns 40 zeros.
  *
  * C: `zcert_secret_txt`
  */

@@ -1,6 +1,6 @@
 /**
- * Stores of certificates, found by their public keys: the files of a directory, or certificates in memory. What a store
- * answers are copies, so they outlive it.
+ * Stores of certificates, found by their public keys: the files of a directory, or certificates in memory. A store returns
+ * copies, which outlive it.
  *
  * @example
  * ```ts
@@ -26,12 +26,12 @@ export type { Zcertstore } from './kind.ts'
 export type { Loader } from './source.ts'
 
 /**
- * A new store. Fresh. Its `pointer` becomes another one whenever the store is emptied or a changed directory is read.
+ * A new store. Fresh. Its `pointer` changes whenever the store is emptied or a changed directory is read.
  *
  * C: `zcertstore_new`
- * @param location - A directory, whose certificates and those in the directories below are in the store, as they are
- *   when it is looked at: it may change, and need not exist yet. Hidden files are left out, and files that are no
- *   certificates; of two with the same key the first by name counts. `null` makes an empty store in memory.
+ * @param location - A directory of certificates, including subdirectories. It is checked on each access, so it may change and
+ *   need not exist yet. Hidden files and invalid certificates are ignored. If two files have the same key, the first by name
+ *   is used. `null` creates an empty store in memory.
  * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE` for an empty name.
  */
 function create(location: string | null): Zcertstore {
@@ -45,7 +45,7 @@ function create(location: string | null): Zcertstore {
 export { create as new }
 
 /**
- * Destroys a store and the certificates in it; files stay as they are. Again, it does nothing.
+ * Destroys a store and the certificates in it; files stay as they are. Further calls do nothing.
  *
  * C: `zcertstore_destroy`
  */
@@ -73,8 +73,8 @@ export function lookup(self: Zcertstore, publicKey: string): Zcert | null {
  * Adds a certificate, in memory: a store of a directory loses it when that changes. Takes it.
  *
  * C: `zcertstore_insert`
- * @throws TypeError `ERR_INVALID_ARG_VALUE` when one with this public key is in the store already, over which C would
- *   end the process; then the certificate is still the caller's.
+ * @throws TypeError `ERR_INVALID_ARG_VALUE` when one with this public key is in the store already, which would abort the
+ *   process in C; then the certificate is still the caller's.
  */
 export function insert(self: Zcertstore, certificate: Zcert): void {
   source.pointer(self)
@@ -105,8 +105,8 @@ export function certs(self: Zcertstore): Zcert[] {
 }
 
 /**
- * Has certificates come from somewhere else: `loader` is called whenever the store is looked at, and may {@link empty} it
- * and {@link insert} certificates. The directory of the store is not read any more; what is in the store stays.
+ * Sets another source of certificates. `loader` is called on each access to the store, and may {@link empty} it and
+ * {@link insert} certificates. The store keeps its content, but no longer reads its directory.
  *
  * C: `zcertstore_set_loader`
  */
@@ -117,7 +117,7 @@ export function setLoader(self: Zcertstore, loader: source.Loader): void {
 }
 
 /**
- * Writes all certificates to CZMQ's log, but for their secret keys.
+ * Writes all certificates to CZMQ's log, except for their secret keys.
  *
  * C: `zcertstore_print`
  * @returns What was written, one line for each item.

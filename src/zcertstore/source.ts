@@ -9,11 +9,11 @@ import { type Zcertstore, zcertstoreKind } from './kind.ts'
 
 /**
  * Where the certificates of a store come from. The C object is a store in memory, which is filled and emptied from here:
- * libczmq's own way to read a directory ends the process when two files have the same key, and only its draft API can
- * empty a store or have another loader.
+ * libczmq's own way to read a directory aborts the process when two files have the same key, and only its draft API can empty
+ * a store or have another loader.
  */
 
-/** Called before a store is looked at; it may change the store. */
+/** Called before each access to a store; it may change the store. */
 export type Loader = (store: Zcertstore) => void
 
 interface Source {

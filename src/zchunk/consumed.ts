@@ -21,9 +21,8 @@ export function forgetConsumed(self: Zchunk): void {
 }
 
 /**
- * Moves bytes that were not consumed yet from another chunk behind the content of this one, as many as there is room
- * for. The other one keeps its content, and remembers what was consumed until it gets another one by `set`, `fill` or
- * `resize`. Answers the size of this one then.
+ * Appends as many unconsumed bytes of another chunk as fit, and returns the new size of this chunk. The other chunk keeps its
+ * content, and remembers how much was consumed until `set`, `fill` or `resize` changes it.
  *
  * C: `zchunk_consume`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` when both are the same chunk.

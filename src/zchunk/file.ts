@@ -9,8 +9,7 @@ const { O_RDONLY, O_WRONLY, O_CREAT, O_TRUNC } = constants
 const FARTHEST = Number.MAX_SAFE_INTEGER
 
 /**
- * Reads a chunk from a file; less than `bytes` when the file ends before, and a chunk without content behind its end.
- * Fresh.
+ * Reads a chunk from a file. It is shorter than `bytes` if the file ends first, and empty past the end. Fresh.
  *
  * C: `zchunk_read`
  * @param file - The path.
@@ -28,11 +27,11 @@ export function read(file: string, bytes: number, offset = 0): Zchunk {
 }
 
 /**
- * Writes the content of a chunk into a file. Without `offset` it is all that the file holds afterwards; with it the
- * rest of the file stays.
+ * Writes the content of a chunk to a file. Without `offset`, it replaces the file; with `offset`, the rest of the file is
+ * kept.
  *
  * C: `zchunk_write`
- * @param file - The path; the file is made when it is not there.
+ * @param file - The path; the file is made when it does not exist.
  * @param offset - Where in the file the content begins.
  * @throws {@link CzmqError} `ENOENT`, `EACCES`, `EISDIR`, `ENOSPC`, …
  */
@@ -51,7 +50,7 @@ export function write(self: Zchunk, file: string, offset?: number): void {
  *
  * C: `zchunk_slurp`
  * @param filename - The path.
- * @param maxsize - The most bytes; 0 is no limit.
+ * @param maxsize - The most bytes; 0 means no limit.
  * @throws {@link CzmqError} `ENOENT`, `EACCES`, `EISDIR`, …; `EINVAL` for a device or a pipe; `EFBIG` for more than
  *   2147483647 bytes; `ENOMEM`.
  */

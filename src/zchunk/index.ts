@@ -1,6 +1,5 @@
 /**
- * Buffers in memory of C that can grow. Most programs want a `Buffer`; a chunk is what other functions of CZMQ give and
- * take.
+ * Buffers in C memory that can grow. Most programs want a `Buffer`; a chunk is what other functions of CZMQ give and take.
  *
  * @example
  * ```ts
@@ -29,10 +28,10 @@ export type { Zchunk } from './kind.ts'
 export { create as new }
 
 /**
- * A new chunk: with a copy of `data`, or empty with room for so many bytes. Fresh.
+ * A new chunk: with a copy of `data`, or empty with room for this many bytes. Fresh.
  *
  * C: `zchunk_new`
- * @param data - Bytes, text that becomes its UTF-8, or the size of the room, up to 2147483647.
+ * @param data - Bytes, a string that is encoded as UTF-8, or the size of the room, up to 2147483647.
  * @throws {@link CzmqError} `ENOMEM`.
  */
 function create(data: Uint8Array | string | number = 0): Zchunk {
@@ -49,7 +48,7 @@ function checked(name: string, value: Uint8Array | string): Uint8Array {
 }
 
 /**
- * Destroys a chunk. Takes the chunk; again, it does nothing.
+ * Destroys a chunk. Takes the chunk; further calls do nothing.
  *
  * C: `zchunk_destroy`
  */
@@ -100,10 +99,10 @@ export function data(self: Zchunk): Buffer {
 }
 
 /**
- * Replaces the content by a copy of `data`, as much of it as there is room for. Answers how many bytes that are.
+ * Replaces the content with as much of `data` as fits, and returns the new size.
  *
  * C: `zchunk_set`
- * @param data - Bytes, or text that becomes its UTF-8.
+ * @param data - Bytes, or a string that is encoded as UTF-8.
  */
 export function set(self: Zchunk, data: Uint8Array | string): number {
   const chunk = pointer(self)
@@ -113,7 +112,7 @@ export function set(self: Zchunk, data: Uint8Array | string): number {
 }
 
 /**
- * Replaces the content by `size` times the same byte, as often as there is room. Answers how many bytes that are.
+ * Replaces the content with `size` copies of a byte, or as many as fit, and returns the new size.
  *
  * C: `zchunk_fill`
  * @param filler - The byte, 0 to 255.
@@ -127,10 +126,10 @@ export function fill(self: Zchunk, filler: number, size: number): number {
 }
 
 /**
- * Appends a copy of `data`, as much of it as there is room for. Answers the size of the chunk then.
+ * Appends as much of `data` as fits, and returns the new size.
  *
  * C: `zchunk_append`
- * @param data - Bytes, or text that becomes its UTF-8.
+ * @param data - Bytes, or a string that is encoded as UTF-8.
  */
 export function append(self: Zchunk, data: Uint8Array | string): number {
   const chunk = pointer(self)
@@ -139,11 +138,10 @@ export function append(self: Zchunk, data: Uint8Array | string): number {
 }
 
 /**
- * Appends a copy of all of `data`; a chunk without room for it gets twice the room that both need. Answers the size
- * of the chunk then.
+ * Appends all of `data`, and returns the new size. If it does not fit, the chunk grows to twice the size needed.
  *
  * C: `zchunk_extend`
- * @param data - Bytes, or text that becomes its UTF-8.
+ * @param data - Bytes, or a string that is encoded as UTF-8.
  * @throws RangeError `ERR_OUT_OF_RANGE` when the chunk would have more than 2147483647 bytes; {@link CzmqError} `ENOMEM`.
  */
 export function extend(self: Zchunk, data: Uint8Array | string): number {
@@ -183,7 +181,7 @@ export function strhex(self: Zchunk): string {
 }
 
 /**
- * The content as text. Bytes that are not UTF-8 become U+FFFD, and NUL stays where it was.
+ * The content as a string. Bytes that are not UTF-8 become U+FFFD, and NUL stays where it was.
  *
  * C: `zchunk_strdup`
  */

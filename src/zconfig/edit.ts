@@ -17,11 +17,11 @@ import {
 } from './tree.ts'
 
 /**
- * Sets the value of the item at a path; makes the items on the way that are not there.
+ * Sets the value of the item at a path, and creates any missing items along the path.
  *
  * C: `zconfig_put`
  * @param path - Names with `/` between them, for example `'/curve/secret-key'`.
- * @param value - One line, or `null` for none. It is taken as it is, not for a format.
+ * @param value - One line, or `null` for none. It is taken as it is, not as a format string.
  * @throws TypeError `ERR_INVALID_ARG_VALUE` for what ZPL cannot hold; {@link CzmqError} `EMSGSIZE` for more than 20000
  *   items.
  */

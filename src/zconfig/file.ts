@@ -84,8 +84,7 @@ export function filename(self: Zconfig): string | null {
 }
 
 /**
- * Whether the file that the tree was loaded from has changed since, or is not there any more; false for a tree that
- * was not loaded.
+ * Whether the file that the tree was loaded from has changed since, or no longer exists; false for a tree that was not loaded.
  *
  * C: `zconfig_has_changed`
  */

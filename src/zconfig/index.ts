@@ -44,7 +44,7 @@ function create(name: string, parent: Zconfig | null = null): Zconfig {
 }
 
 /**
- * Destroys a tree; handles of its items end. Takes the root; again, it does nothing.
+ * Destroys a tree; handles of its items end. Takes the root; further calls do nothing.
  *
  * C: `zconfig_destroy`
  * @throws {@link CzmqError} `ERR_CZMQ_BORROWED` for an item below a root; see {@link remove}.
@@ -89,7 +89,7 @@ export function value(self: Zconfig): string | null {
  * Sets the value of an item.
  *
  * C: `zconfig_set_value`
- * @param value - One line, or `null` for none. It is taken as it is, not for a format.
+ * @param value - One line, or `null` for none. It is taken as it is, not as a format string.
  * @throws TypeError `ERR_INVALID_ARG_VALUE` for what ZPL cannot hold: line breaks, both kinds of quotes at once, or so
  *   much that the line has more than 1024 bytes.
  */
@@ -118,7 +118,7 @@ export function locate(self: Zconfig, path: string): Zconfig | null {
  *
  * C: `zconfig_get`
  * @param path - As for {@link locate}.
- * @param defaultValue - The answer when there is no such item.
+ * @param defaultValue - The result when there is no such item.
  */
 export function get(self: Zconfig, path: string, defaultValue: string | null = null): string | null {
   const item = pointer(self)
@@ -127,7 +127,7 @@ export function get(self: Zconfig, path: string, defaultValue: string | null = n
 }
 
 /**
- * The last item so many levels below an item, by way of last items; `null` when there is none. Borrowed.
+ * The item that is reached by following the last child `level` times; `null` if there is none. Borrowed.
  *
  * C: `zconfig_at_depth`
  * @param level - 0 is the item itself.
@@ -151,7 +151,7 @@ export function comments(self: Zconfig): string[] {
  * Adds a line of comment to an item, which is saved before it.
  *
  * C: `zconfig_set_comment`
- * @param comment - What is behind the `#`, or `null` to remove all comments. It is taken as it is, not for a format.
+ * @param comment - What is after the `#`, or `null` to remove all comments. It is taken as it is, not as a format string.
  * @throws TypeError `ERR_INVALID_ARG_VALUE` for a line break, or more than 1023 bytes.
  */
 export function setComment(self: Zconfig, comment: string | null): void {

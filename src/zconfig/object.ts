@@ -11,7 +11,7 @@ import { below, type Item, plant, pointer, setValueOf } from './tree.ts'
  */
 export type ConfigValue = string | null | ConfigValue[] | { [name: string]: ConfigValue }
 
-/** What {@link fromObject} takes besides: numbers and booleans, which become text. */
+/** The input of {@link fromObject}, which also accepts numbers and booleans and converts them to strings. */
 export type ConfigInput =
   | string
   | number
@@ -31,9 +31,9 @@ interface Draft {
 }
 
 /**
- * A tree as a plain object, without the name of the item itself. What {@link fromObject} makes of it equals the tree,
- * but for comments, the order of items of different names where names repeat or are whole numbers, and the difference
- * between an empty value and none where there are items below.
+ * A tree as a plain object, without the name of the item itself. What {@link fromObject} makes of it equals the tree, except
+ * for comments, the order of items of different names where names repeat or are whole numbers, and the difference between an
+ * empty value and none where there are items below.
  */
 export function toObject(self: Zconfig): ConfigValue {
   const top = pointer(self)
@@ -79,7 +79,7 @@ function objectOf({ value, items }: Draft, done: ReadonlyMap<Draft, ConfigValue>
 /**
  * A tree of a plain object, whose properties are items below the root. Numbers and booleans become text. Fresh.
  *
- * @param object - As {@link toObject} answers it.
+ * @param object - As {@link toObject} returns it.
  * @throws TypeError `ERR_INVALID_ARG_TYPE` for other values, also further down; `ERR_INVALID_ARG_VALUE` for names and
  *   values that ZPL cannot hold, and for arrays in arrays.
  * @throws {@link CzmqError} `EMSGSIZE` for more than 20000 items.

@@ -3,7 +3,7 @@ import { C } from '../raw/index.ts'
 import type { Zconfig } from './kind.ts'
 import { lend, pointer } from './tree.ts'
 
-/** An item that {@link walk} comes to. */
+/** An item that {@link walk} visits. */
 export interface Visit {
   /** The item; borrowed. */
   readonly item: Zconfig
@@ -30,8 +30,8 @@ export function next(self: Zconfig): Zconfig | null {
 }
 
 /**
- * All items of a tree, each before those below it; the first is `self`. The tree may be changed meanwhile; but when the
- * item that the walk has come to is removed, going on throws.
+ * Yields all items of a tree in pre-order, starting with `self`. You may change the tree during the walk, but if you remove
+ * the current item, the next step throws.
  *
  * C: `zconfig_execute`
  * @throws {@link CzmqError} `ERR_CZMQ_DESTROYED` when the tree ends, or the item is removed.
@@ -52,7 +52,7 @@ function* visits(self: Zconfig): Generator<Visit, void, void> {
 }
 
 /**
- * Calls a handler for all items of a tree, as {@link walk} answers them, until it returns -1 or `false`.
+ * Calls a handler for all items of a tree, as {@link walk} returns them, until it returns -1 or `false`.
  *
  * C: `zconfig_execute`
  * @returns -1 when the handler returned -1 or `false`, else 0.

@@ -1,6 +1,6 @@
 /**
- * Contexts of CZMQ 2 and 3. Each is a 0MQ context of its own, made with its first socket, and the owner of its
- * sockets: what is `inproc://` in one cannot be reached from another.
+ * Contexts of CZMQ 2 and 3. Each is a ZeroMQ context of its own, made with its first socket, and the owner of its sockets:
+ * what is `inproc://` in one cannot be reached from another.
  *
  * @example
  * ```ts
@@ -34,8 +34,8 @@ function create(): Zctx {
 }
 
 /**
- * Closes the context's sockets and ends it. Can block: as long as its linger says when messages wait to be sent
- * ({@link setLinger}), and while sockets of a shadow are open. Takes the context; again, it does nothing.
+ * Closes the context's sockets and terminates it. Can block for the linger time if messages are unsent ({@link setLinger}),
+ * and while sockets of a shadow are open. Takes the context; further calls do nothing.
  *
  * C: `zctx_destroy`
  */
@@ -44,10 +44,10 @@ export function destroy(self: Zctx): void {
 }
 
 /**
- * Another context around the same 0MQ context, with its own sockets; for another part of a program. Fresh.
+ * Another context around the same ZeroMQ context, with its own sockets; for another part of a program. Fresh.
  *
  * C: `zctx_shadow`
- * @throws {@link CzmqError} `EMFILE` when the process has as many descriptors as it may.
+ * @throws {@link CzmqError} `EMFILE` when the process has reached its limit of descriptors.
  */
 export function shadow(self: Zctx): Zctx {
   const made = C.zctx_shadow(pointer(self))
@@ -56,9 +56,9 @@ export function shadow(self: Zctx): Zctx {
 }
 
 /**
- * A context around a 0MQ context that someone else made and will terminate: C code, or another thread that gave the
- * address that {@link underlying} answers. Destroying it closes its own sockets only. Fresh; the 0MQ context is
- * borrowed and must live longer.
+ * A context around a ZeroMQ context that someone else made and will terminate: C code, or another thread that gave the address
+ * that {@link underlying} returns. Destroying it closes its own sockets only. Fresh; the ZeroMQ context is borrowed and must
+ * live longer.
  *
  * C: `zctx_shadow_zmq_ctx`
  */
@@ -87,10 +87,10 @@ export function setIothreads(self: Zctx, iothreads: number): void {
 }
 
 /**
- * How long messages may wait to be sent when a socket of this context is closed. It wins over the socket's own linger.
+ * How long messages may wait to be sent when a socket of this context is closed. It overrides the socket's own linger.
  *
  * C: `zctx_set_linger`
- * @param linger - Milliseconds; 0 (the default) drops them, -1 waits for ever.
+ * @param linger - Milliseconds; 0 (the default) drops them, -1 waits indefinitely.
  */
 export function setLinger(self: Zctx, linger: number): void {
   C.zctx_set_linger(pointer(self), integer('linger', linger, -1))
@@ -100,7 +100,7 @@ export function setLinger(self: Zctx, linger: number): void {
  * The high-water mark of the context's internal pipes, as between a program and its actors.
  *
  * C: `zctx_set_pipehwm`
- * @param pipehwm - Messages; 0 is without limit.
+ * @param pipehwm - Messages; 0 means no limit.
  */
 export function setPipehwm(self: Zctx, pipehwm: number): void {
   C.zctx_set_pipehwm(pointer(self), integer('pipehwm', pipehwm, 0))
@@ -110,7 +110,7 @@ export function setPipehwm(self: Zctx, pipehwm: number): void {
  * The send high-water mark of sockets made afterwards.
  *
  * C: `zctx_set_sndhwm`
- * @param sndhwm - Messages; 0 is without limit.
+ * @param sndhwm - Messages; 0 means no limit.
  */
 export function setSndhwm(self: Zctx, sndhwm: number): void {
   C.zctx_set_sndhwm(pointer(self), integer('sndhwm', sndhwm, 0))
@@ -120,14 +120,14 @@ export function setSndhwm(self: Zctx, sndhwm: number): void {
  * The receive high-water mark of sockets made afterwards.
  *
  * C: `zctx_set_rcvhwm`
- * @param rcvhwm - Messages; 0 is without limit.
+ * @param rcvhwm - Messages; 0 means no limit.
  */
 export function setRcvhwm(self: Zctx, rcvhwm: number): void {
   C.zctx_set_rcvhwm(pointer(self), integer('rcvhwm', rcvhwm, 0))
 }
 
 /**
- * The 0MQ context inside, for `C.zmq_…` and for other threads; `null` before the first socket or shadow. Borrowed.
+ * The ZeroMQ context inside, for `C.zmq_…` and for other threads; `null` before the first socket or shadow. Borrowed.
  *
  * C: `zctx_underlying`
  */
@@ -136,7 +136,7 @@ export function underlying(self: Zctx): Pointer<'void'> | null {
 }
 
 /**
- * Whether CZMQ was told to stop: its variable `zctx_interrupted`, which a program may set through `C`.
+ * Whether CZMQ was interrupted: its variable `zctx_interrupted`, which a program may set through `C`.
  *
  * C: `zctx_interrupted`
  */

@@ -1,6 +1,6 @@
 /**
- * Single frames of messages, in memory of C. A frame is not collected: whoever makes or receives one sends it, gives
- * it to a message, or destroys it. With `CZMQ_DEBUG=handles` in the environment a frame left behind is reported.
+ * Single frames of messages, in C memory. A frame is not garbage-collected: its owner must send it, add it to a message, or
+ * destroy it. `CZMQ_DEBUG=handles` in the environment reports leaked frames.
  *
  * @example
  * ```ts
@@ -86,7 +86,7 @@ export function from(string: string): Zframe {
 }
 
 /**
- * Destroys a frame. Takes the frame; again, and for a frame that was sent or given to a message, it does nothing.
+ * Destroys a frame. Takes the frame. Does nothing if it was already destroyed, sent or added to a message.
  *
  * C: `zframe_destroy`
  * @throws {@link CzmqError} `ERR_CZMQ_BORROWED` for a frame that belongs to a message.
@@ -96,8 +96,8 @@ export function destroy(self: Zframe): void {
 }
 
 /**
- * Receives one frame. Blocks until one comes; `null` when a signal with a listener interrupted it, so that the
- * listener can run, or when the socket's `rcvtimeo` is over. Fresh.
+ * Receives one frame. Blocks until one arrives; `null` when a signal with a listener interrupted it, so that the listener can
+ * run, or when the socket's `rcvtimeo` has expired. Fresh.
  *
  * C: `zframe_recv`
  * @throws {@link CzmqError} `ETERM` when the context is ending, `EFSM`, `ENOTSUP`.
@@ -109,7 +109,7 @@ export function recv(source: AnySocket): Zframe | null {
 }
 
 /**
- * Receives one frame if one has come, else `null`. Does not block. Fresh.
+ * Receives one frame if one has arrived, else `null`. Does not block. Fresh.
  *
  * C: `zframe_recv_nowait`
  * @throws {@link CzmqError} As {@link recv}.
@@ -126,7 +126,7 @@ export function recvNowait(source: AnySocket): Zframe | null {
  *
  * C: `zframe_send`
  * @param flags - {@link MORE}, {@link REUSE} and {@link DONTWAIT}, added.
- * @throws {@link CzmqError} `EAGAIN` when it would block, or `sndtimeo` is over; `EINTR` when a signal came;
+ * @throws {@link CzmqError} `EAGAIN` when it would block, or `sndtimeo` has expired; `EINTR` when a signal arrived;
  *   `EHOSTUNREACH`, `EFSM`, `ENOTSUP`, `ETERM`; `ERR_CZMQ_BORROWED`. The frame was not sent and is unchanged.
  */
 export function send(self: Zframe, dest: AnySocket, flags = 0): void {
@@ -160,11 +160,10 @@ export function data(self: Zframe): Buffer {
 }
 
 /**
- * What the connection says about a frame that was received over it, for example its `'Socket-Type'`, `'Peer-Address'`
- * or `'User-Id'`; `null` when it does not know the property. The address is the system's word. All else is the peer's own
- * claim, unless authentication has said something about the same property: `'User-Id'` it always does, so without
- * authentication trust none. The frame with a client's id that a ROUTER puts before its messages has none when the socket
- * was asked for its events before: ask a later frame.
+ * Returns a connection property of a received frame, such as `'Socket-Type'`, `'Peer-Address'` or `'User-Id'`, or `null` if it
+ * is not set. You can trust only the address and the properties that authentication has set, which always include `'User-Id'`.
+ * All others are the peer's own claims. The routing id frame of a ROUTER has no metadata if the socket was polled before; use
+ * a later frame.
  *
  * C: `zframe_meta`
  */
@@ -194,7 +193,7 @@ export function strhex(self: Zframe): string {
 }
 
 /**
- * The content as text. Bytes that are not UTF-8 become U+FFFD, and NUL stays where it was.
+ * The content as a string. Bytes that are not UTF-8 become U+FFFD, and NUL stays where it was.
  *
  * C: `zframe_strdup`
  */
@@ -214,7 +213,7 @@ export function streq(self: Zframe, string: string): boolean {
 }
 
 /**
- * Whether more frames of the same message followed when this one was received, or what {@link setMore} said.
+ * Whether more frames of the same message followed when this one was received, or what {@link setMore} has set.
  *
  * C: `zframe_more`
  */
@@ -223,7 +222,7 @@ export function more(self: Zframe): boolean {
 }
 
 /**
- * Sets what `zframe.more` answers. {@link send} looks at its flags instead.
+ * Sets what `zframe.more` returns. {@link send} looks at its flags instead.
  *
  * C: `zframe_set_more`
  */

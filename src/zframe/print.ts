@@ -17,8 +17,8 @@ const TEXT_SHOWN = 70
 const BINARY_SHOWN = 35
 
 /**
- * Writes a frame to CZMQ's log: its size in brackets, then its text, or hexadecimal digits when it holds bytes that
- * are not printable ASCII; at most 70 characters. Nothing in the frame or the prefix is taken for a format.
+ * Writes a frame to CZMQ's log: its size in brackets, then its text, or hexadecimal digits when it holds bytes that are not
+ * printable ASCII; at most 70 characters. Nothing in the frame or the prefix is treated as a format string.
  *
  * C: `zframe_print`
  * @param prefix - Shown before the frame.

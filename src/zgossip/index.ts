@@ -1,7 +1,6 @@
 /**
- * Gossip: nodes that are connected in any way tell each other keys and values, until all of them know all. For what
- * changes slowly: configuration, who is there, where a service is. A key can get another value, but cannot be taken
- * back.
+ * Gossip nodes in any topology exchange keys and values until every node has all of them. Use it for data that changes slowly:
+ * configuration, membership, the addresses of services. A key can get a new value, but cannot be removed.
  *
  * It is not CZMQ's actor, which any unauthenticated peer can abort with four bytes, and which hangs the program if its news is not
  * received. But it speaks the same protocol, so it also works with CZMQ's nodes.
@@ -35,7 +34,7 @@ import { zgossipKind } from './kind.ts'
 export type { Zgossip } from '../handles/socket-kinds.ts'
 export { create as new }
 
-/** Something that the network knows. */
+/** A key and its value in a gossip network. */
 export interface ZgossipTuple {
   /** Its name. */
   key: string
@@ -51,10 +50,10 @@ function pointer(self: Zgossip): ReturnType<typeof pointerOf> {
 }
 
 /**
- * A new node, in CZMQ's process-wide context. Blocks for some 50 ms, until its thread runs. Fresh.
+ * A new node, in CZMQ's process-wide context. Blocks for about 50 ms, until its thread runs. Fresh.
  *
  * C: `zactor_new (zgossip, name)`
- * @param name - What it is called in the log.
+ * @param name - The name of the node in the log.
  * @throws {@link CzmqError} `EMFILE`, `EAGAIN` when no thread can be started, `ETIMEDOUT` when it does not run in time.
  */
 function create(name = 'zgossip'): Zgossip {
@@ -65,7 +64,7 @@ function create(name = 'zgossip'): Zgossip {
 }
 
 /**
- * Ends a node. What it published stays known to the others. Takes the node; again, it does nothing.
+ * Ends a node. What it published stays known to the others. Takes the node; further calls do nothing.
  *
  * C: `zactor_destroy`
  */
@@ -74,7 +73,7 @@ export function destroy(self: Zgossip): void {
 }
 
 /**
- * Lets other nodes connect, and answers the port; 0 when there is none.
+ * Lets other nodes connect, and returns the port; 0 when there is none.
  *
  * C: `BIND`
  * @param endpoint - `tcp://127.0.0.1:*` takes the first free port from 49152.
@@ -117,7 +116,7 @@ function bothKeys(publicKey: string | undefined, secretKey: string | undefined):
 }
 
 /**
- * Tells a key and its value to all nodes; this one hears of it, too. What is known already is not told again.
+ * Publishes a key and its value to all nodes, including this one. A pair that is already known is not published again.
  *
  * C: `PUBLISH`
  * @param key - 1 to 255 bytes.
@@ -152,8 +151,8 @@ export function port(self: Zgossip): number {
 }
 
 /**
- * Receives what the node has learned, or was told to publish. Blocks until there is something; `null` when a signal
- * with a listener came. News waits without limit.
+ * Receives the next key and value that the node has learned or published. Blocks until there is one; `null` if a signal with a
+ * listener arrived. The queue has no limit.
  *
  * C: `DELIVER`
  * @throws {@link CzmqError} `ETERM` when the context is ending.
@@ -163,7 +162,7 @@ export function recv(self: Zgossip): ZgossipTuple | null {
 }
 
 /**
- * Receives news if there is some, else `null`. Does not block.
+ * Returns a queued key and value, or `null`. Does not block.
  *
  * C: `DELIVER`
  * @throws {@link CzmqError} As {@link recv}.
@@ -197,7 +196,7 @@ export function setPublickey(self: Zgossip, key: string): void {
 }
 
 /**
- * Sets the secret key of this node. From now on {@link bind} lets in only nodes that know its public key. A draft in CZMQ.
+ * Sets the secret key of this node. From now on {@link bind} accepts only nodes that know its public key. A draft in CZMQ.
  *
  * C: `SET SECRETKEY`
  * @param key - 40 characters of Z85.
@@ -209,7 +208,7 @@ export function setSecretkey(self: Zgossip, key: string): void {
 }
 
 /**
- * Sets the domain of authentication, about whose clients an authenticator is asked. Before {@link bind}.
+ * Sets the ZAP domain in which clients are authenticated. Call it before {@link bind}.
  *
  * C: `ZAP DOMAIN`
  * @param domain - 1 to 255 bytes.

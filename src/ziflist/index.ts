@@ -62,7 +62,7 @@ function create(): Ziflist {
 }
 
 /**
- * Destroys a list. Takes it; again, it does nothing.
+ * Destroys a list. Takes it; further calls do nothing.
  *
  * C: `ziflist_destroy`
  */
@@ -71,7 +71,7 @@ export function destroy(self: Ziflist): void {
 }
 
 /**
- * Reads the interfaces from the system again; the place in the list is lost.
+ * Reads the interfaces from the system again; the cursor is reset.
  *
  * C: `ziflist_reload`
  */
@@ -89,7 +89,7 @@ export function size(self: Ziflist): number {
 }
 
 /**
- * Goes to the first interface and answers its name; `null` when there is none.
+ * Goes to the first interface and returns its name; `null` when there is none.
  *
  * C: `ziflist_first`
  */
@@ -98,7 +98,7 @@ export function first(self: Ziflist): string | null {
 }
 
 /**
- * Goes to the next interface and answers its name; `null` after the last, and then the first again.
+ * Goes to the next interface and returns its name; `null` after the last, and then the first again.
  *
  * C: `ziflist_next`
  */
@@ -107,7 +107,7 @@ export function next(self: Ziflist): string | null {
 }
 
 /**
- * The IPv4 address of the interface at the present place; `null` before the first and after the last.
+ * The IPv4 address of the interface at the cursor; `null` before the first and after the last.
  *
  * C: `ziflist_address`
  */
@@ -116,7 +116,7 @@ export function address(self: Ziflist): string | null {
 }
 
 /**
- * The broadcast address of the interface at the present place; `null` before the first and after the last.
+ * The broadcast address of the interface at the cursor; `null` before the first and after the last.
  *
  * C: `ziflist_broadcast`
  */
@@ -125,7 +125,7 @@ export function broadcast(self: Ziflist): string | null {
 }
 
 /**
- * The netmask of the interface at the present place; `null` before the first and after the last.
+ * The netmask of the interface at the cursor; `null` before the first and after the last.
  *
  * C: `ziflist_netmask`
  */

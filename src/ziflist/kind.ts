@@ -2,7 +2,7 @@ import type { Handle, Kind } from '../handles/handle.ts'
 import { C } from '../raw/index.ts'
 import { cast } from '../raw/types.ts'
 
-/** A list of network interfaces, with a place in it. */
+/** A list of network interfaces, with a cursor. */
 export type Ziflist = Handle<'ziflist'>
 
 export const ziflistKind: Kind<'ziflist'> = {

@@ -1,7 +1,7 @@
 /**
- * Reactors: a loop calls handlers when sockets have messages and when times have come. It blocks the thread while it
- * runs; `types.Loop` is the same on the event loop. A loop keeps its sockets from being collected as long as it lives;
- * a socket that is destroyed leaves its loops first.
+ * Reactors: a loop calls handlers when sockets have messages and when timers expire. It blocks the thread while it runs;
+ * `types.Loop` is the same on the event loop. A loop keeps its sockets from being garbage-collected as long as it lives; a
+ * socket that is destroyed leaves its loops first.
  *
  * A handler that returns -1 or `false` ends the loop. What it throws ends the loop too, and is thrown by {@link start}.
  * A handler may destroy whatever it likes: its socket, the context, the loop itself.
@@ -59,8 +59,8 @@ function create(): Zloop {
 }
 
 /**
- * Destroys a loop; its sockets stay as they are. One that runs ends when the handler returns. Takes the loop; again, it
- * does nothing.
+ * Destroys a loop; its sockets stay as they are. One that runs ends when the handler returns. Takes the loop; further calls do
+ * nothing.
  *
  * C: `zloop_destroy`
  */
@@ -69,9 +69,9 @@ export function destroy(self: Zloop): void {
 }
 
 /**
- * Calls the handlers. Blocks until a handler ends the loop, a signal with a listener comes, CZMQ is told to stop
- * (`zsys.interrupted`), the context of a socket is ending, or neither sockets nor timers are left. It can be started
- * again; then the delays of timers begin anew.
+ * Calls the handlers. Blocks until a handler ends the loop, a signal with a listener comes, CZMQ is interrupted
+ * (`zsys.interrupted`), the context of a socket is ending, or neither sockets nor timers are left. It can be started again;
+ * then the delays of timers restart.
  *
  * C: `zloop_start`
  * @returns -1 when a handler ended it, else 0.
@@ -82,8 +82,8 @@ export function start(self: Zloop): -1 | 0 {
 }
 
 /**
- * Lets a loop go on although CZMQ was told to stop (`zsys.interrupted`), so that a program can end in order. A signal
- * still ends it. Off at first.
+ * Lets a loop continue although CZMQ was interrupted (`zsys.interrupted`), so that a program can shut down gracefully. A
+ * signal still ends it. Off by default.
  *
  * C: `zloop_set_nonstop`
  */
@@ -92,7 +92,7 @@ export function setNonstop(self: Zloop, nonstop: boolean): void {
 }
 
 /**
- * Makes a loop write to CZMQ's log what it does. Off at first.
+ * Makes a loop write to CZMQ's log what it does. Off by default.
  *
  * C: `zloop_set_verbose`
  */

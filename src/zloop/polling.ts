@@ -6,10 +6,10 @@ import type { Zloop } from './kind.ts'
 import { handler as checked, reactorOf } from './reactors.ts'
 import type { Source } from './sources.ts'
 
-/** What a loop calls when a socket has a message: with the loop and that socket. -1 or `false` ends the loop. */
+/** A handler for a socket that has a message. It receives the loop and the socket. Returning -1 or `false` ends the loop. */
 export type ReaderHandler<Socket extends AnySocket = AnySocket> = (loop: Zloop, reader: Socket) => unknown
 
-/** What a loop calls when something happened to an item; it is in the `revents` of what it gets. -1 or `false` ends the loop. */
+/** A handler for events on a poll item, which are in its `revents`. Returning -1 or `false` ends the loop. */
 export type PollerHandler = (loop: Zloop, item: Pollable) => unknown
 
 /**
@@ -41,7 +41,7 @@ export function reader<Socket extends AnySocket>(
 const fresh = { tolerant: false, errors: 0, ended: false }
 
 /**
- * Calls the handlers of this socket no more. A socket without any is left as it is.
+ * Removes all handlers of this socket, if it has any.
  *
  * C: `zloop_reader_end`
  */
@@ -91,7 +91,7 @@ export function poller(self: Zloop, item: Pollable, handler: PollerHandler): voi
 }
 
 /**
- * Calls the handlers of this item's socket or descriptor no more. An item without any is left as it is.
+ * Removes all handlers of this item's socket or descriptor, if it has any.
  *
  * C: `zloop_poller_end`
  */

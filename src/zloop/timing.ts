@@ -4,18 +4,18 @@ import type { Zloop } from './kind.ts'
 import type { Reactor } from './reactor.ts'
 import { handler as checked, reactorOf } from './reactors.ts'
 
-/** What a loop calls when a time has come: with the loop and the number of the timer or ticket. -1 or `false` ends the loop. */
+/** A handler for an expired timer or ticket. It receives the loop and the id. Returning -1 or `false` ends the loop. */
 export type TimerHandler = (loop: Zloop, id: number) => unknown
 
 const FARTHEST_ID = Number.MAX_SAFE_INTEGER
 
 /**
- * Calls a handler after `delay` milliseconds, and then so many `times` altogether. The time begins with `zloop.start`,
- * or now when the loop runs. Answers a number for {@link timerEnd}.
+ * Calls a handler every `delay` milliseconds, `times` times in total. The timer starts with `zloop.start`, or now if the loop
+ * is running. Returns an id for {@link timerEnd}.
  *
  * C: `zloop_timer`
  * @param delay - Milliseconds, 0 to 2147483647.
- * @param times - 0 is for ever.
+ * @param times - 0 repeats forever.
  * @throws {@link CzmqError} `ENOBUFS` when there are as many timers as {@link setMaxTimers} allows.
  */
 export function timer(self: Zloop, delay: number, times: number, handler: TimerHandler): number {
@@ -46,10 +46,10 @@ function add(self: Zloop, reactor: Reactor, plan: Plan, call: TimerHandler): num
 }
 
 /**
- * Ends a timer. One that is over is left as it is.
+ * Cancels a timer, unless it has already expired.
  *
  * C: `zloop_timer_end`
- * @param timer - What `zloop.timer` answered.
+ * @param timer - What `zloop.timer` returned.
  */
 export function timerEnd(self: Zloop, timer: number): void {
   const { schedule } = reactorOf(self)
@@ -59,8 +59,8 @@ export function timerEnd(self: Zloop, timer: number): void {
 }
 
 /**
- * A ticket: a timer that calls its handler once after the delay of all tickets ({@link setTicketDelay}), counted from
- * now or from {@link ticketReset}. Answers a number for that and for {@link ticketDelete}.
+ * A ticket: a timer that calls its handler once after the delay of all tickets ({@link setTicketDelay}), counted from now or
+ * from {@link ticketReset}. Returns a number for that and for {@link ticketDelete}.
  *
  * C: `zloop_ticket`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` when no delay was set.
@@ -74,11 +74,11 @@ export function ticket(self: Zloop, handler: TimerHandler): number {
 }
 
 /**
- * Lets the time of a ticket begin anew.
+ * Restarts the delay of a ticket.
  *
  * C: `zloop_ticket_reset`
- * @param ticket - What `zloop.ticket` answered.
- * @throws {@link CzmqError} `ERR_CZMQ_DESTROYED` when it is over or deleted.
+ * @param ticket - What `zloop.ticket` returned.
+ * @throws {@link CzmqError} `ERR_CZMQ_DESTROYED` when it has expired or was deleted.
  */
 export function ticketReset(self: Zloop, ticket: number): void {
   const reactor = reactorOf(self)
@@ -88,10 +88,10 @@ export function ticketReset(self: Zloop, ticket: number): void {
 }
 
 /**
- * Ends a ticket. One that is over is left as it is.
+ * Cancels a ticket, unless it has already expired.
  *
  * C: `zloop_ticket_delete`
- * @param ticket - What `zloop.ticket` answered.
+ * @param ticket - What `zloop.ticket` returned.
  */
 export function ticketDelete(self: Zloop, ticket: number): void {
   const reactor = reactorOf(self)
@@ -119,7 +119,7 @@ export function setTicketDelay(self: Zloop, ticketDelay: number): void {
  * Sets how many timers a loop may have; tickets do not count. Those that it has already stay.
  *
  * C: `zloop_set_max_timers`
- * @param maxTimers - 0 (at first) is no limit.
+ * @param maxTimers - 0 (the default) means no limit.
  */
 export function setMaxTimers(self: Zloop, maxTimers: number): void {
   reactorOf(self).maxTimers = integer('maxTimers', maxTimers, 0)

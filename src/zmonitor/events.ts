@@ -1,7 +1,7 @@
 import { invalidValue } from '../common/errors.ts'
 import * as zmq from '../raw/generated/constants.ts'
 
-/** What can happen to a socket. */
+/** The name of a socket event. */
 export type ZmonitorEventName =
   | 'CONNECTED'
   | 'CONNECT_DELAYED'
@@ -38,11 +38,11 @@ const NUMBERS: Readonly<Record<ZmonitorEventName, number>> = {
   HANDSHAKE_FAILED_AUTH: zmq.EVENT_HANDSHAKE_FAILED_AUTH,
 }
 
-/** Something that has happened to a socket. */
+/** A socket event. */
 export interface ZmonitorEvent {
-  /** What; `UNKNOWN` for an event that a later libzmq has. */
+  /** The name of the event; `UNKNOWN` for events that a later libzmq has added. */
   event: ZmonitorEventName | 'UNKNOWN'
-  /** More about it, as libzmq has it: a descriptor, an errno, or the milliseconds until the next attempt. */
+  /** The value that libzmq reports with the event: a descriptor, an errno, or the milliseconds until the next attempt. */
   value: number
   /** The endpoint. */
   address: string

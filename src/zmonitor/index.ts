@@ -1,6 +1,6 @@
 /**
- * Monitors: what happens to a socket, its connections above all, is received from a monitor as from a socket. Events
- * are only of connections by `tcp://` and `ipc://`.
+ * A monitor reports the events of a socket, mainly its connections. You receive them from the monitor as from a socket. Only
+ * `tcp://` and `ipc://` connections have events.
  *
  * It is not CZMQ's actor, which makes the socket hang when nobody receives the events: here they wait without limit.
  *
@@ -56,7 +56,7 @@ function progressOf(self: Zmonitor): Progress {
 }
 
 /**
- * A new monitor of a socket of any class. It tells nothing before {@link start}. Fresh; keeps the socket.
+ * A new monitor of a socket of any class. It reports nothing before {@link start}. Fresh; keeps the socket.
  *
  * C: `zactor_new (zmonitor, socket)`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` for a socket that C code made in a context of its own.
@@ -82,7 +82,7 @@ function newPair({ kind, owner }: AnySocket): Pointer {
 }
 
 /**
- * Ends a monitor; the socket stays as it is. Takes the monitor; again, it does nothing.
+ * Ends a monitor; the socket stays as it is. Takes the monitor; further calls do nothing.
  *
  * C: `zactor_destroy`
  */
@@ -91,7 +91,7 @@ export function destroy(self: Zmonitor): void {
 }
 
 /**
- * Adds to the events that are told.
+ * Adds to the events that are reported.
  *
  * C: `LISTEN`
  * @param events - Names as in {@link ZmonitorEventName}, or `'ALL'`.
@@ -110,11 +110,11 @@ function already(message: string): CzmqError {
 }
 
 /**
- * Has the events told from now on.
+ * Starts reporting events.
  *
  * C: `START`
- * @throws {@link CzmqError} `EINVAL` when no event was asked for, `EALREADY` when it was started, `EBUSY` when another
- *   monitor tells of the socket, `ERR_CZMQ_DESTROYED` when the socket is gone.
+ * @throws {@link CzmqError} `EINVAL` when no event was asked for, `EALREADY` when it was started, `EBUSY` when the socket has
+ *   another monitor, `ERR_CZMQ_DESTROYED` when the socket was destroyed.
  */
 export function start(self: Zmonitor): void {
   const mine = progressOf(self)
@@ -151,8 +151,8 @@ function stopping(socket: AnySocket): () => void {
 }
 
 /**
- * Receives the next event. Blocks until there is one; `null` when the socket was destroyed and its last event has come,
- * when a signal with a listener came, and when the monitor was not started.
+ * Receives the next event. Blocks until there is one; `null` when the socket was destroyed and its last event has arrived,
+ * when a signal with a listener arrived, and when the monitor was not started.
  *
  * C: `zmsg_recv`
  * @throws {@link CzmqError} `ETERM` when the context is ending.
@@ -162,7 +162,7 @@ export function recv(self: Zmonitor): ZmonitorEvent | null {
 }
 
 /**
- * Receives an event if one has come, else `null`. Does not block.
+ * Receives an event if one has arrived, else `null`. Does not block.
  *
  * C: `zmsg_recv_nowait`
  * @throws {@link CzmqError} `ETERM` when the context is ending.

@@ -15,9 +15,9 @@ export const EADDRINUSE: number = errno.EADDRINUSE
 export const EADDRNOTAVAIL: number = errno.EADDRNOTAVAIL
 /** The address family is not supported. */
 export const EAFNOSUPPORT: number = errno.EAFNOSUPPORT
-/** It would block, or the time to wait is over. */
+/** The call would block, or has timed out. */
 export const EAGAIN: number = errno.EAGAIN
-/** The connection was given up. */
+/** The connection was aborted. */
 export const ECONNABORTED: number = errno.ECONNABORTED
 /** The peer refused the connection. */
 export const ECONNREFUSED: number = errno.ECONNREFUSED
@@ -29,7 +29,7 @@ export const EFAULT: number = errno.EFAULT
 export const EHOSTUNREACH: number = errno.EHOSTUNREACH
 /** The operation has begun. */
 export const EINPROGRESS: number = errno.EINPROGRESS
-/** A signal came. */
+/** A signal arrived. */
 export const EINTR: number = errno.EINTR
 /** An argument or option is wrong. */
 export const EINVAL: number = errno.EINVAL

@@ -1,10 +1,10 @@
 /**
- * libzmq: its constants without `ZMQ_` (`zmq.PUSH`), and those of its functions that need no memory of C.
+ * libzmq: its constants without `ZMQ_` (`zmq.PUSH`), and those of its functions that need no C memory.
  *
- * Only in `C`, because they block for ever, hand out memory or duplicate what Node has: `zmq_ctx_…` (use `zctx`),
- * `zmq_socket`, `zmq_bind`, `zmq_send`, … (`zsocket`, `zstr`), `zmq_msg_…` (`zframe`, `zmsg`), `zmq_proxy…` and
- * `zmq_device`, `zmq_socket_monitor`, `zmq_timers_…` (`setTimeout`), `zmq_stopwatch_…` (`performance.now`),
- * `zmq_sleep`, `zmq_atomic_counter_…` (`Atomics`), `zmq_threadstart` (`worker_threads`).
+ * Only in `C`, because they block indefinitely, hand out memory or duplicate what Node has: `zmq_ctx_…` (use `zctx`),
+ * `zmq_socket`, `zmq_bind`, `zmq_send`, … (`zsocket`, `zstr`), `zmq_msg_…` (`zframe`, `zmsg`), `zmq_proxy…` and `zmq_device`,
+ * `zmq_socket_monitor`, `zmq_timers_…` (`setTimeout`), `zmq_stopwatch_…` (`performance.now`), `zmq_sleep`,
+ * `zmq_atomic_counter_…` (`Atomics`), `zmq_threadstart` (`worker_threads`).
  *
  * @example
  * ```ts

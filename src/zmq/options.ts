@@ -55,8 +55,8 @@ export function getsockopt(socket: AnySocket, option: number): Buffer {
  * function, like `zsocket.setLinger`, which knows what libzmq takes.
  *
  * C: `zmq_setsockopt`
- * @param option - `zmq.LINGER`, …; not `USE_FD`, `SOCKS_PROXY` and `CONNECT_ROUTING_ID`, with which a wrong value ends the process
- *   later.
+ * @param option - `zmq.LINGER`, …; not `USE_FD`, `SOCKS_PROXY` and `CONNECT_ROUTING_ID`, with which a wrong value aborts the
+ *   process later.
  * @param value - Copied.
  * @throws {@link CzmqError} `EINVAL` for an option or a value that libzmq does not take or cannot use, `ERR_CZMQ_SOCKET_TYPE` for one
  *   that does not fit the socket's type, `EBUSY` for a high-water mark once the socket was bound or connected, `ETERM`.

@@ -71,14 +71,14 @@ function native({ socket, fd, events }: Snapshot, name: string): PollItem {
 }
 
 /**
- * Waits until something happens to one of the items, writes what into each one's `revents`, and answers to how many.
- * Blocks up to `timeout`; 0 when it is over, and when a signal with a listener came, so that the listener can run.
+ * Blocks until an item has an event, at most for `timeout`. Writes the events to each item's `revents`, and returns the number
+ * of items with events. Returns 0 on timeout, or if a signal with a listener arrived, so that the listener can run.
  *
  * C: `zmq_poll`
  * @param items - From {@link pollitem}.
- * @param timeout - Milliseconds; 0 looks only, -1 waits for ever.
- * @throws TypeError `ERR_INVALID_ARG_VALUE` for waiting for ever for nothing.
- * @throws RangeError `ERR_OUT_OF_RANGE` for more items than the process may open files: libzmq would end it.
+ * @param timeout - Milliseconds; 0 does not wait, -1 waits indefinitely.
+ * @throws TypeError `ERR_INVALID_ARG_VALUE` for an unlimited wait without items.
+ * @throws RangeError `ERR_OUT_OF_RANGE` for more items than the process may open files: libzmq would abort.
  * @throws {@link CzmqError} `ETERM` when a socket's context is ending, `EINVAL` for a draft socket type that cannot be
  *   polled.
  */

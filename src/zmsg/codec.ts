@@ -70,7 +70,7 @@ export function messageOf(parts: Uint8Array[]): Zmsg {
 }
 
 /**
- * Puts another message, as {@link encode} makes one frame of it, behind all frames. Takes the other message.
+ * Puts another message, as {@link encode} makes one frame of it, after all frames. Takes the other message.
  *
  * C: `zmsg_addmsg`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` when both are the same message.
@@ -86,8 +86,8 @@ export function addmsg(self: Zmsg, submessage: Zmsg): void {
 }
 
 /**
- * Drops the first frame and answers the message that {@link addmsg} put into it; `null` when there is no frame, or it
- * holds something else. When it throws, the frame stays the first. Fresh.
+ * Drops the first frame and returns the message that {@link addmsg} put into it; `null` when there is no frame, or it holds
+ * something else. When it throws, the frame stays the first. Fresh.
  *
  * C: `zmsg_popmsg`
  * @throws {@link CzmqError} `EMSGSIZE` for more than 100 000 frames; `ENOMEM`.

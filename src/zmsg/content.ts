@@ -16,7 +16,7 @@ export function pushmem(self: Zmsg, data: Uint8Array): void {
 }
 
 /**
- * Puts a new frame with a copy of `data` behind all others.
+ * Puts a new frame with a copy of `data` after all others.
  *
  * C: `zmsg_addmem`
  * @throws {@link CzmqError} `ENOMEM`.
@@ -35,7 +35,7 @@ export function pushstr(self: Zmsg, string: string): void {
 }
 
 /**
- * Puts a new frame with the UTF-8 of a string, in which NUL is kept, behind all others.
+ * Puts a new frame with the UTF-8 of a string, in which NUL is kept, after all others.
  *
  * C: `zmsg_addstr`
  */
@@ -51,7 +51,7 @@ function put(self: Zmsg, data: Uint8Array, call: 'zmsg_pushmem' | 'zmsg_addmem')
 }
 
 /**
- * Drops the first frame and answers its content as text; `null` when there is none. Bytes that are not UTF-8 become
+ * Drops the first frame and returns its content as a string; `null` when there is none. Bytes that are not UTF-8 become
  * U+FFFD, and NUL stays where it was.
  *
  * C: `zmsg_popstr`

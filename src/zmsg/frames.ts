@@ -11,7 +11,7 @@ function ownFrame(frame: Zframe): Pointer<'zframe_t'> {
 }
 
 /**
- * Puts a frame behind all others. Takes the frame.
+ * Puts a frame after all others. Takes the frame.
  *
  * C: `zmsg_append`
  * @throws {@link CzmqError} `ERR_CZMQ_BORROWED` for a frame that belongs to a message.
@@ -55,7 +55,7 @@ export function push(self: Zmsg, frame: Zframe): void {
 }
 
 /**
- * Puts a frame and an empty one before all others: an address and the delimiter behind it. Takes the frame.
+ * Puts a frame and an empty one before all others: an address and the delimiter after it. Takes the frame.
  *
  * C: `zmsg_wrap`
  * @throws {@link CzmqError} As {@link append}.
@@ -90,8 +90,8 @@ export function pop(self: Zmsg): Zframe | null {
 }
 
 /**
- * Takes a frame that {@link first}, {@link next} or {@link last} lent out of its message, and answers it; `null`, and
- * nothing happens, when it is not in this message. Fresh: the same object belongs to the caller from now on.
+ * Takes a frame that {@link first}, {@link next} or {@link last} lent out of its message, and returns it; `null`, and nothing
+ * happens, when it is not in this message. Fresh: the same object belongs to the caller from now on.
  *
  * C: `zmsg_remove`
  */
@@ -113,8 +113,8 @@ export function first(self: Zmsg): Zframe | null {
 }
 
 /**
- * Moves the cursor to the next frame and lends it; `null` behind the last, and after that it begins again. Borrowed.
- * The cursor is also moved by {@link frames}, `dup`, `eq`, `encode`, `save` and `print`; and {@link pop} resets it.
+ * Moves the cursor to the next frame and lends it; `null` after the last, and after that it begins again. Borrowed. The cursor
+ * is also moved by {@link frames}, `dup`, `eq`, `encode`, `save` and `print`; and {@link pop} resets it.
  *
  * C: `zmsg_next`
  */

@@ -1,6 +1,6 @@
 /**
- * Messages of many frames, in memory of C. A message is not collected: whoever makes or receives one sends it, gives
- * it to another message, or destroys it. With `CZMQ_DEBUG=handles` in the environment one left behind is reported.
+ * Multi-frame messages, in C memory. A message is not garbage-collected: its owner must send it, add it to another message, or
+ * destroy it. `CZMQ_DEBUG=handles` in the environment reports leaked messages.
  *
  * A message owns its frames. {@link first}, {@link next}, {@link last} and {@link frames} lend them: such a frame can
  * be read, but neither destroyed nor given away, until {@link pop} or {@link remove} has taken it out.

@@ -28,7 +28,7 @@ export function newSignal(status: number): Zmsg {
 }
 
 /**
- * Destroys a message and its frames. Takes the message; again, and for one that was sent, it does nothing.
+ * Destroys a message and its frames. Takes the message. Does nothing if it was already destroyed or sent.
  *
  * C: `zmsg_destroy`
  */

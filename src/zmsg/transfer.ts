@@ -14,8 +14,8 @@ import { forgetAllBut } from './lent.ts'
 import { framesOf } from './pointer.ts'
 
 /**
- * Receives a whole message. Blocks until one comes; `null` when a signal with a listener interrupted it, so that the
- * listener can run, or when the socket's `rcvtimeo` is over. Fresh.
+ * Receives a whole message. Blocks until one arrives; `null` when a signal with a listener interrupted it, so that the
+ * listener can run, or when the socket's `rcvtimeo` has expired. Fresh.
  *
  * C: `zmsg_recv`
  * @throws {@link CzmqError} `ETERM` when the context is ending, `EFSM`, `ENOTSUP`.
@@ -27,7 +27,7 @@ export function recv(source: AnySocket): Zmsg | null {
 }
 
 /**
- * Receives a whole message if one has come, else `null`. Does not block. Fresh.
+ * Receives a whole message if one has arrived, else `null`. Does not block. Fresh.
  *
  * C: `zmsg_recv_nowait`
  * @throws {@link CzmqError} As {@link recv}.
@@ -39,14 +39,14 @@ export function recvNowait(source: AnySocket): Zmsg | null {
 }
 
 /**
- * Sends a message. Blocks while the high-water mark is reached. Takes the message, unless it throws. Of a message
- * without frames nothing is sent, but it is taken all the same.
+ * Sends a message. Blocks while the high-water mark is reached. Takes the message, unless it throws. A message without frames
+ * is taken, but not sent.
  *
  * C: `zmsg_send`
- * @throws {@link CzmqError} `EAGAIN` when `sndtimeo` is over; `EINTR` when a signal came; `EHOSTUNREACH`, `EFSM`,
+ * @throws {@link CzmqError} `EAGAIN` when `sndtimeo` has expired; `EINTR` when a signal arrived; `EHOSTUNREACH`, `EFSM`,
  *   `ENOTSUP`, `ETERM`. The message is unchanged, unless libzmq had accepted its first frames and refused a later one
- *   (`EINVAL`: too many for this type of socket; `EAGAIN`: the peer has just gone): then those are no more in it,
- *   though `contentSize` counts them.
+ *   (`EINVAL`: too many for this type of socket; `EAGAIN`: the peer has just disconnected): then those frames are no longer in
+ *   it, though `contentSize` counts them.
  */
 export function send(self: Zmsg, dest: AnySocket): void {
   transfer(self, dest, 'zmsg_send')

@@ -1,5 +1,5 @@
 /**
- * Pollers: they wait until one of several sockets has a message. A poller keeps its readers from being collected as
+ * Pollers: they wait until one of several sockets has a message. A poller keeps its readers from being garbage-collected as
  * long as it lives; a reader that is destroyed leaves its pollers first.
  *
  * @example
@@ -57,7 +57,7 @@ function create(...sources: AnySocket[]): Zpoller {
 }
 
 /**
- * Destroys a poller; its readers stay as they are. Takes the poller; again, it does nothing.
+ * Destroys a poller; its readers stay as they are. Takes the poller; further calls do nothing.
  *
  * C: `zpoller_destroy`
  */
@@ -94,13 +94,13 @@ export function remove(self: Zpoller, reader: AnySocket): void {
 }
 
 /**
- * Waits until a reader has a message and answers that reader, the very object that was added. Blocks up to `timeout`;
- * `null` when it is over ({@link expired}), and when a signal with a listener came, CZMQ was told to stop
- * (`zsys.interrupted`) or the readers' context is ending ({@link terminated}): the listener runs afterwards.
+ * Waits until a reader has a message and returns that reader, the very object that was added. Blocks up to `timeout`; `null`
+ * on timeout ({@link expired}), and when a signal with a listener arrived, CZMQ was interrupted (`zsys.interrupted`) or the
+ * readers' context is ending ({@link terminated}): the listener runs afterwards.
  *
  * C: `zpoller_wait`
- * @param timeout - Milliseconds; 0 looks only, -1 waits for ever.
- * @throws TypeError `ERR_INVALID_ARG_VALUE` for waiting for ever without any reader.
+ * @param timeout - Milliseconds; 0 does not wait, -1 waits indefinitely.
+ * @throws TypeError `ERR_INVALID_ARG_VALUE` for waiting indefinitely without any reader.
  */
 export function wait(self: Zpoller, timeout: number): AnySocket | null {
   const poller = pointer(self)
@@ -114,7 +114,7 @@ export function wait(self: Zpoller, timeout: number): AnySocket | null {
 }
 
 /**
- * Whether the last {@link wait} ended because its time was over.
+ * Whether the last {@link wait} timed out.
  *
  * C: `zpoller_expired`
  */
@@ -123,7 +123,7 @@ export function expired(self: Zpoller): boolean {
 }
 
 /**
- * Whether the last {@link wait} ended because a signal came, CZMQ was told to stop, or a context is ending.
+ * Whether the last {@link wait} ended because a signal arrived, CZMQ was interrupted, or a context is ending.
  *
  * C: `zpoller_terminated`
  */
@@ -132,8 +132,8 @@ export function terminated(self: Zpoller): boolean {
 }
 
 /**
- * Lets a poller go on waiting although CZMQ was told to stop (`zsys.interrupted`), so that a program can end in order.
- * A signal still ends one wait. Off at first.
+ * Lets a poller keep waiting although CZMQ was interrupted (`zsys.interrupted`), so that a program can shut down gracefully. A
+ * signal still ends one wait. Off by default.
  *
  * C: `zpoller_set_nonstop`
  */

@@ -2,8 +2,8 @@
  * Proxies that work in the background: a thread of their own passes messages between a front-end and a back-end, also
  * while the program blocks. Each command returns when it is carried out.
  *
- * It is not CZMQ's actor, which ends the process over a port that is taken and never ends while nobody takes its
- * messages; it does the same, except that it never waits for anybody.
+ * It works like CZMQ's actor, but never waits for a peer. That actor is not used, because it aborts the process if a port is
+ * taken, and cannot be stopped while its messages are unread.
  *
  * @example
  * ```ts
@@ -30,7 +30,7 @@ export type { Zproxy } from './kind.ts'
 export type { Side } from './settings.ts'
 export { create as new }
 
-/** How much has passed, in whole messages and in bytes of their frames. */
+/** The traffic, in whole messages and in bytes of their frames. */
 export interface ZproxyTraffic {
   /** Whole messages. */
   messages: number
@@ -38,7 +38,7 @@ export interface ZproxyTraffic {
   bytes: number
 }
 
-/** How much has passed through an end of a proxy. */
+/** The traffic through an end of a proxy. */
 export interface ZproxyEnd {
   /** From its peers. */
   received: ZproxyTraffic
@@ -46,7 +46,7 @@ export interface ZproxyEnd {
   sent: ZproxyTraffic
 }
 
-/** How much has passed through a proxy. */
+/** The traffic through a proxy. */
 export interface ZproxyStatistics {
   /** Through the front-end. */
   frontend: ZproxyEnd
@@ -55,8 +55,8 @@ export interface ZproxyStatistics {
 }
 
 /**
- * A new proxy in CZMQ's process-wide context, so that `inproc://` connects it with every `zsock`. It does nothing
- * before it has both ends. Blocks for some 50 ms, until its thread runs. Fresh.
+ * A new proxy in CZMQ's process-wide context, so that `inproc://` connects it with every `zsock`. It does nothing before it
+ * has both ends. Blocks for about 50 ms, until its thread runs. Fresh.
  *
  * C: `zactor_new (zproxy, NULL)`
  * @throws {@link CzmqError} `EMFILE`, `EAGAIN` when no thread can be started, `ETIMEDOUT` when it does not run in time.
@@ -66,7 +66,7 @@ function create(): Zproxy {
 }
 
 /**
- * Ends a proxy and closes its sockets; messages on their way are dropped. Takes the proxy; again, it does nothing.
+ * Ends a proxy and closes its sockets; messages on their way are dropped. Takes the proxy; further calls do nothing.
  *
  * C: `zactor_destroy`
  */
@@ -75,13 +75,13 @@ export function destroy(self: Zproxy): void {
 }
 
 /**
- * Makes the front-end and answers the port that it was bound to last; 0 when there is none. A front-end that it had
- * before is closed when all went well, and stays when not.
+ * Creates the front end, and returns the last port that it bound, or 0. A previous front end is closed only if the call
+ * succeeds.
  *
  * C: `FRONTEND`
  * @param type - `zmq.PULL`, `zmq.ROUTER`, `zmq.XSUB`, …; neither STREAM nor drafts.
- * @param endpoints - With commas between; `>` before one connects, else it is bound: `tcp://127.0.0.1:*` to the first
- *   free port from 49152.
+ * @param endpoints - Separated by commas. An endpoint with the prefix `>` is connected; others are bound. `tcp://127.0.0.1:*`
+ *   takes the first free port from 49152.
  * @param topics - What a SUB socket subscribes to; everything without them.
  * @throws TypeError `ERR_INVALID_ARG_VALUE` for a type that a proxy cannot use, or a malformed endpoint.
  * @throws {@link CzmqError} `EADDRINUSE`, `EADDRNOTAVAIL`, `EACCES`, `EINVAL`, `ENODEV`, …
@@ -150,7 +150,7 @@ export function pause(self: Zproxy): void {
 }
 
 /**
- * Goes on after {@link pause}.
+ * Continues after {@link pause}.
  *
  * C: `RESUME`
  */
@@ -158,14 +158,14 @@ export function resume(self: Zproxy): void {
   request(pointerOf(zproxyKind, self, 'self'), 'resume')
 }
 
-/** How much has passed since the proxy was made. CZMQ's own has no such command. */
+/** The traffic since the proxy was made. CZMQ's own has no such command. */
 export function statistics(self: Zproxy): ZproxyStatistics {
   return request(pointerOf(zproxyKind, self, 'self'), 'statistics') as ZproxyStatistics
 }
 
 /**
- * Sets the domain of authentication of an end that is made afterwards; with one, clients need not say who they are,
- * but an authenticator is asked about their addresses.
+ * Sets the ZAP domain for an end that is created afterwards. With a domain, the authenticator checks the addresses of clients
+ * even if they use no security mechanism.
  *
  * C: `DOMAIN`
  * @param name - 1 to 255 bytes.
@@ -176,7 +176,7 @@ export function domain(self: Zproxy, side: Side, name: string): void {
 }
 
 /**
- * Lets in only clients that give a name and password (PLAIN), at an end that is made afterwards.
+ * Accepts only clients that give a name and password (PLAIN), at an end that is made afterwards.
  *
  * C: `PLAIN`
  */
@@ -188,7 +188,7 @@ export function plain(self: Zproxy, side: Side): void {
 }
 
 /**
- * Lets in only clients that know the public key (CURVE), at an end that is made afterwards.
+ * Accepts only clients that know the public key (CURVE), at an end that is made afterwards.
  *
  * C: `CURVE`
  * @param publicKey - 40 characters of Z85.

@@ -18,9 +18,9 @@ import { requireRoom } from './room.ts'
  *
  * C: `zsock_new`
  * @param type - `zmq.PUSH`, `zmq.PULL`, …
- * @throws {@link CzmqError} `EMFILE` when there are as many sockets as may be (`zsys.maxSockets`), or no more file
- *   descriptors, `EAGAIN` when no thread can be started; `ERR_CZMQ_SYMBOL` for a draft
- *   type that the loaded library does not have; `ETERM` when the context is ending.
+ * @throws {@link CzmqError} `EMFILE` when the limit of sockets (`zsys.maxSockets`) or of file descriptors is reached, `EAGAIN`
+ *   when no thread can be started; `ERR_CZMQ_SYMBOL` for a draft type that the loaded library does not have; `ETERM` when the
+ *   context is ending.
  */
 export function create(type: number): Zsock {
   const checked = socketType('type', type)
@@ -179,8 +179,8 @@ export function newStream(endpoints?: string): Zsock {
 }
 
 /**
- * Closes a socket. Messages that it has accepted are sent as long as its linger says (by default not at all). Takes
- * the socket; again, it does nothing. Of a socket that was {@link wrap | wrapped} only the handle ends.
+ * Closes a socket. Queued messages are still sent during its linger time, which is 0 by default. Takes the socket; further
+ * calls do nothing. If it was {@link wrap | wrapped}, only the handle becomes invalid.
  *
  * C: `zsock_destroy`
  */
@@ -189,12 +189,12 @@ export function destroy(self: Zsock): void {
 }
 
 /**
- * A handle for a `zsock_t` that someone else owns, for example one that C code gave. Destroying the handle does not
- * close the socket. Borrowed: nothing can tell whether the address is right, and a wrong one crashes.
+ * A handle for a `zsock_t` that someone else owns, for example one that C code gave. Destroying the handle does not close the
+ * socket. Borrowed: the address cannot be verified, and a wrong one crashes.
  *
  * @param pointer - A `zsock_t *`; a libzmq socket is for `zsocket.wrap`.
- * @throws {@link CzmqError} `ERR_CZMQ_THREAD` for a socket that this package has opened in another thread, and that is
- *   open there. Whose a socket is that C code has opened nobody can tell: see that one thread uses it at a time.
+ * @throws {@link CzmqError} `ERR_CZMQ_THREAD` for a socket that this package has opened in another thread, and that is open
+ *   there. The owner of a socket that C code has opened is unknown: make sure that only one thread uses it at a time.
  */
 export function wrap(pointer: Pointer): Zsock {
   return borrowSocket(zsockKind, address('pointer', pointer) as Pointer)

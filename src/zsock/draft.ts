@@ -115,7 +115,7 @@ export function leave(self: Zsock, group: string): void {
 }
 
 /**
- * Who sent the last message that a SERVER socket received. Draft.
+ * The routing id of the last message that a SERVER socket received. Draft.
  *
  * C: `zsock_routing_id`
  * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL`.
@@ -126,10 +126,10 @@ export function routingId(self: Zsock): number {
 }
 
 /**
- * Who gets the next message that a SERVER socket sends. Draft.
+ * Sets the routing id for the next message that a SERVER socket sends. Draft.
  *
  * C: `zsock_set_routing_id`
- * @param id - 0 to 2³²−1, as {@link routingId} told it.
+ * @param id - 0 to 2³²−1, as {@link routingId} returned it.
  * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL`.
  */
 export function setRoutingId(self: Zsock, id: number): void {

@@ -18,7 +18,7 @@ const LAST_PORT = 65535
 /** `tcp://host:*`, `tcp://host:!`, and both with a range of ports: `*[60000-]`, `![-60000]`, `*[55000-55999]`. */
 const EPHEMERAL = /^(tcp:\/\/.*:)([*!])(?:\[(\d*)-(\d*)\])?$/s
 
-/** What {@link attach} does with an endpoint that does not say it itself. */
+/** What {@link attach} does with an endpoint without `@` or `>`. */
 export type Attachment = 'bind' | 'connect'
 
 interface PortRange {
@@ -30,9 +30,9 @@ interface PortRange {
 }
 
 /**
- * Binds a socket and answers its port; 0 for transports without ports. `tcp://127.0.0.1:*` takes the first free port
- * from 49152 on, `:!` a random one; `:*[60000-]`, `:![-60000]` and `:*[55000-55999]` limit where it looks.
- * `tcp://127.0.0.1:0` takes one that the system chooses.
+ * Binds a socket and returns its port; 0 for transports without ports. `tcp://127.0.0.1:*` takes the first free port from
+ * 49152 on, `:!` a random one; `:*[60000-]`, `:![-60000]` and `:*[55000-55999]` limit where it looks. `tcp://127.0.0.1:0`
+ * takes one that the system chooses.
  *
  * C: `zsock_bind`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` for a malformed endpoint or range, RangeError `ERR_OUT_OF_RANGE` for a port
@@ -114,7 +114,7 @@ export function endpoint(self: Zsock): string | null {
  * Stops listening on an endpoint.
  *
  * C: `zsock_unbind`
- * @param address - As it was given to {@link bind}, or as {@link endpoint} tells it, with the real port.
+ * @param address - As it was given to {@link bind}, or as {@link endpoint} reports it, with the real port.
  * @throws {@link CzmqError} `ENOENT` when the socket is not bound to it, `EINVAL`, `EPROTONOSUPPORT`; `ENOTSUP` when
  *   a ROUTER or a REP is connected to it inside the process.
  */

@@ -1,7 +1,7 @@
 /**
- * Sockets of CZMQ 4. They live in CZMQ's process-wide context, so that `inproc://` connects all of them, and each
- * belongs to the thread that made it. The constructors know whether their type binds or connects; `@` and `>` before
- * an endpoint say it otherwise.
+ * Sockets of CZMQ 4. They live in CZMQ's process-wide context, so that `inproc://` connects all of them, and each belongs to
+ * the thread that made it. The constructors know whether their type binds or connects; `@` and `>` before an endpoint override
+ * that.
  *
  * @example
  * ```ts

@@ -9,17 +9,17 @@ import type { BrecvValues, BsendValues, CheckedPicture, RecvValues, SendValues }
 import { fitting } from './reader.ts'
 
 /**
- * Sends a message with a frame for each letter of the picture. Blocks while the high-water mark is reached. The other
- * side receives it with {@link recv}, or with `zsock_recv` in C. Borrows handles and copies what they hold.
+ * Sends a message with a frame for each letter of the picture. Blocks while the high-water mark is reached. The peer receives
+ * it with {@link recv}, or with `zsock_recv` in C. Borrows handles and copies what they hold.
  *
- * - `i` a number from -2³¹ to 2³¹−1; `1` `2` `4` `8` one of so many bytes, without sign; `u` as `4`
+ * - `i` a number from -2³¹ to 2³¹−1; `1` `2` `4` `8` one of this many bytes, without sign; `u` as `4`
  * - `s` text; `b` and `c` bytes; `f` a zframe; `z` an empty frame, without a value
- * - `h` a Map of strings; `U` a UUID, as text or 16 bytes; `p` a pointer, for sockets of this process
+ * - `h` a Map of strings; `U` a UUID, as a string or 16 bytes; `p` a pointer, for sockets of this process
  * - `m` all frames of a zmsg
  *
  * C: `zsock_send`
  * @throws TypeError, RangeError for a picture that is wrong, or values that do not fit it; nothing is sent.
- * @throws {@link CzmqError} `EAGAIN` when `sndtimeo` is over, `EINTR` when a signal came, `EHOSTUNREACH`, `EFSM`,
+ * @throws {@link CzmqError} `EAGAIN` when `sndtimeo` has expired, `EINTR` when a signal arrived, `EHOSTUNREACH`, `EFSM`,
  *   `ENOTSUP`, `ETERM`.
  */
 export function send<const Picture extends string>(
@@ -32,9 +32,9 @@ export function send<const Picture extends string>(
 }
 
 /**
- * Receives a message as {@link send} or `zsock_send` in C makes it: a value for each letter of the picture. Blocks
- * until one comes; `null` when a signal with a listener interrupted it, or the socket's `rcvtimeo` is over. Handles
- * for `f` and `m` are fresh. `m` comes last and takes all frames that are left.
+ * Receives a message as {@link send} or `zsock_send` in C makes it: a value for each letter of the picture. Blocks until one
+ * arrives; `null` when a signal with a listener interrupted it, or the socket's `rcvtimeo` has expired. Handles for `f` and
+ * `m` are fresh. `m` comes last and takes all frames that are left.
  *
  * C: `zsock_recv`
  * @throws TypeError for a picture that is wrong; nothing is received.
@@ -56,8 +56,8 @@ export function recv<const Picture extends string>(
  * Sends a message with the values of the picture packed into its first frame, in network order, as zproto does.
  * Blocks while the high-water mark is reached. Borrows handles and copies what they hold.
  *
- * - `1` `2` `4` `8` a number of so many bytes, without sign; `p` a pointer, for sockets of this process
- * - `s` text of up to 255 bytes, `S` of up to 2³²−1; `c` bytes; `u` a UUID, as text or 16 bytes
+ * - `1` `2` `4` `8` a number of this many bytes, without sign; `p` a pointer, for sockets of this process
+ * - `s` text of up to 255 bytes, `S` of up to 2³²−1; `c` bytes; `u` a UUID, as a string or 16 bytes
  * - `f` a zframe and `m` all frames of a zmsg, as frames after the first
  *
  * C: `zsock_bsend`
@@ -73,8 +73,8 @@ export function bsend<const Picture extends string>(
 }
 
 /**
- * Receives a message as {@link bsend} or `zsock_bsend` in C makes it. Blocks, and answers `null`, as {@link recv}
- * does. Handles for `f` and `m` are fresh; no `f` comes after `m`, which takes all frames that are left.
+ * Receives a message as {@link bsend} or `zsock_bsend` in C makes it. Blocks, and returns `null`, as {@link recv} does.
+ * Handles for `f` and `m` are fresh; no `f` comes after `m`, which takes all frames that are left.
  *
  * C: `zsock_brecv`
  * @throws As {@link recv}: what does not fit the picture exactly is in the error's frames.

@@ -22,7 +22,7 @@ function pointer(self: Zsock): Pointer {
 }
 
 /**
- * Which I/O threads of the context serve the connections: a bit for each thread; 0 (at first) is any.
+ * Which I/O threads of the context serve the connections: a bit for each thread; 0 (the default) means any.
  *
  * C: `zsock_affinity`
  */
@@ -31,7 +31,8 @@ export function affinity(self: Zsock): bigint {
 }
 
 /**
- * Sets which I/O threads of the context serve the connections: a bit for each thread; 0 (at first) is any.
+ * Sets which I/O threads of the context serve the connections: a bit for each thread; 0 (the default) means
+ * any.
  *
  * C: `zsock_set_affinity`
  */
@@ -40,7 +41,7 @@ export function setAffinity(self: Zsock, affinity: bigint | number): void {
 }
 
 /**
- * How many connections may wait to be accepted: 100 at first, for connections made afterwards.
+ * How many connections may wait to be accepted: 100 by default, for connections made afterwards.
  *
  * C: `zsock_backlog`
  */
@@ -49,7 +50,7 @@ export function backlog(self: Zsock): number {
 }
 
 /**
- * Sets how many connections may wait to be accepted: 100 at first, for connections made afterwards.
+ * Sets how many connections may wait to be accepted: 100 by default, for connections made afterwards.
  *
  * C: `zsock_set_backlog`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 0 to 2147483647.
@@ -59,7 +60,8 @@ export function setBacklog(self: Zsock, backlog: number): void {
 }
 
 /**
- * The network device that the socket is tied to: its name, empty at first; the system may want a privilege.
+ * The network device that the socket is tied to: its name, empty by default; the system may require a
+ * privilege.
  *
  * C: `zsock_bindtodevice`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -69,7 +71,7 @@ export function bindtodevice(self: Zsock): string {
 }
 
 /**
- * Sets the network device that the socket is tied to: its name, empty at first; the system may want a
+ * Sets the network device that the socket is tied to: its name, empty by default; the system may require a
  * privilege.
  *
  * C: `zsock_set_bindtodevice`
@@ -81,7 +83,7 @@ export function setBindtodevice(self: Zsock, bindtodevice: string): void {
 }
 
 /**
- * Sets whether only the last message is kept: off at first; before `bind` or `connect`, without frames.
+ * Sets whether only the last message is kept: off by default; before `bind` or `connect`, without frames.
  *
  * C: `zsock_set_conflate`
  * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a PUSH, PULL, PUB, SUB, DEALER.
@@ -113,7 +115,7 @@ export function setConnectRidBin(self: Zsock, connectRid: Uint8Array): void {
 }
 
 /**
- * How long connecting may take: milliseconds; 0 (at first) leaves it to the system.
+ * How long connecting may take: milliseconds; 0 (the default) leaves it to the system.
  *
  * C: `zsock_connect_timeout`
  */
@@ -122,7 +124,7 @@ export function connectTimeout(self: Zsock): number {
 }
 
 /**
- * Sets how long connecting may take: milliseconds; 0 (at first) leaves it to the system.
+ * Sets how long connecting may take: milliseconds; 0 (the default) leaves it to the system.
  *
  * C: `zsock_set_connect_timeout`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 0 to 2147483647.
@@ -132,7 +134,7 @@ export function setConnectTimeout(self: Zsock, connectTimeout: number): void {
 }
 
 /**
- * This end's public CURVE key: 40 characters of Z85.
+ * This socket's public CURVE key: 40 characters of Z85.
  *
  * C: `zsock_curve_publickey`
  */
@@ -141,7 +143,7 @@ export function curvePublickey(self: Zsock): string {
 }
 
 /**
- * Sets this end's public CURVE key: 40 characters of Z85.
+ * Sets this socket's public CURVE key: 40 characters of Z85.
  *
  * C: `zsock_set_curve_publickey`
  */
@@ -150,7 +152,7 @@ export function setCurvePublickey(self: Zsock, curvePublickey: string): void {
 }
 
 /**
- * Sets this end's public CURVE key: 32 bytes, copied.
+ * Sets this socket's public CURVE key: 32 bytes, copied.
  *
  * C: `zsock_set_curve_publickey_bin`
  */
@@ -159,7 +161,7 @@ export function setCurvePublickeyBin(self: Zsock, curvePublickey: Uint8Array): v
 }
 
 /**
- * This end's secret CURVE key: 40 characters of Z85.
+ * This socket's secret CURVE key: 40 characters of Z85.
  *
  * C: `zsock_curve_secretkey`
  */
@@ -168,7 +170,7 @@ export function curveSecretkey(self: Zsock): string {
 }
 
 /**
- * Sets this end's secret CURVE key: 40 characters of Z85.
+ * Sets this socket's secret CURVE key: 40 characters of Z85.
  *
  * C: `zsock_set_curve_secretkey`
  */
@@ -177,7 +179,7 @@ export function setCurveSecretkey(self: Zsock, curveSecretkey: string): void {
 }
 
 /**
- * Sets this end's secret CURVE key: 32 bytes, copied.
+ * Sets this socket's secret CURVE key: 32 bytes, copied.
  *
  * C: `zsock_set_curve_secretkey_bin`
  */
@@ -186,7 +188,7 @@ export function setCurveSecretkeyBin(self: Zsock, curveSecretkey: Uint8Array): v
 }
 
 /**
- * Whether this end is the server of CURVE: 1 or 0; off at first.
+ * Whether this socket is a CURVE server: 1 or 0; off by default.
  *
  * C: `zsock_curve_server`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -196,7 +198,7 @@ export function curveServer(self: Zsock): number {
 }
 
 /**
- * Sets whether this end is the server of CURVE: off at first.
+ * Sets whether this socket is a CURVE server: off by default.
  *
  * C: `zsock_set_curve_server`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -206,7 +208,7 @@ export function setCurveServer(self: Zsock, curveServer: boolean | 0 | 1): void 
 }
 
 /**
- * The server's public CURVE key: 40 characters of Z85; setting it makes this end a client.
+ * The server's public CURVE key: 40 characters of Z85; setting it makes this socket a client.
  *
  * C: `zsock_curve_serverkey`
  */
@@ -215,7 +217,7 @@ export function curveServerkey(self: Zsock): string {
 }
 
 /**
- * Sets the server's public CURVE key: 40 characters of Z85; setting it makes this end a client.
+ * Sets the server's public CURVE key: 40 characters of Z85; setting it makes this socket a client.
  *
  * C: `zsock_set_curve_serverkey`
  */
@@ -233,7 +235,7 @@ export function setCurveServerkeyBin(self: Zsock, curveServerkey: Uint8Array): v
 }
 
 /**
- * Sets whether messages wait for completed connections only: off at first; the old name of `immediate`.
+ * Sets whether messages wait for completed connections only: off by default; the old name of `immediate`.
  *
  * C: `zsock_set_delay_attach_on_connect`
  */
@@ -242,7 +244,7 @@ export function setDelayAttachOnConnect(self: Zsock, delayAttachOnConnect: boole
 }
 
 /**
- * Sets the message received when a peer goes away: the bytes of one frame; none at first.
+ * Sets the message received when a peer disconnects: the bytes of one frame; none by default.
  *
  * C: `zsock_set_disconnect_msg`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -261,7 +263,8 @@ export function events(self: Zsock): number {
 }
 
 /**
- * The file descriptor that tells when `events` changes: to be watched for reading, never read; libzmq's own.
+ * The file descriptor that signals when `events` changes: to be watched for reading, never read; libzmq's
+ * own.
  *
  * C: `zsock_fd`
  */
@@ -270,7 +273,7 @@ export function fd(self: Zsock): number {
 }
 
 /**
- * Whether GSSAPI only authenticates: 1 or 0; off at first: it encrypts, too.
+ * Whether GSSAPI only authenticates: 1 or 0; off by default: it encrypts, too.
  *
  * C: `zsock_gssapi_plaintext`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -280,7 +283,7 @@ export function gssapiPlaintext(self: Zsock): number {
 }
 
 /**
- * Sets whether GSSAPI only authenticates: off at first: it encrypts, too.
+ * Sets whether GSSAPI only authenticates: off by default: it encrypts, too.
  *
  * C: `zsock_set_gssapi_plaintext`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -290,7 +293,7 @@ export function setGssapiPlaintext(self: Zsock, gssapiPlaintext: boolean | 0 | 1
 }
 
 /**
- * The principal of this end for GSSAPI: text, empty at first.
+ * The principal of this socket for GSSAPI: a string, empty by default.
  *
  * C: `zsock_gssapi_principal`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -300,7 +303,7 @@ export function gssapiPrincipal(self: Zsock): string {
 }
 
 /**
- * Sets the principal of this end for GSSAPI: text, empty at first.
+ * Sets the principal of this socket for GSSAPI: a string, empty by default.
  *
  * C: `zsock_set_gssapi_principal`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` outside of 1 to 255 bytes.
@@ -311,7 +314,7 @@ export function setGssapiPrincipal(self: Zsock, gssapiPrincipal: string): void {
 }
 
 /**
- * What the GSSAPI principal is: 0 host-based (at first), 1 user name, 2 Kerberos principal.
+ * The name type of the GSSAPI principal: 0 host-based (the default), 1 user name, 2 Kerberos principal.
  *
  * C: `zsock_gssapi_principal_nametype`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -321,7 +324,7 @@ export function gssapiPrincipalNametype(self: Zsock): number {
 }
 
 /**
- * Sets what the GSSAPI principal is: 0 host-based (at first), 1 user name, 2 Kerberos principal.
+ * Sets the name type of the GSSAPI principal: 0 host-based (the default), 1 user name, 2 Kerberos principal.
  *
  * C: `zsock_set_gssapi_principal_nametype`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 0 to 2.
@@ -332,7 +335,7 @@ export function setGssapiPrincipalNametype(self: Zsock, gssapiPrincipalNametype:
 }
 
 /**
- * Whether this end is the server of GSSAPI: 1 or 0; off at first.
+ * Whether this socket is a GSSAPI server: 1 or 0; off by default.
  *
  * C: `zsock_gssapi_server`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -342,7 +345,7 @@ export function gssapiServer(self: Zsock): number {
 }
 
 /**
- * Sets whether this end is the server of GSSAPI: off at first.
+ * Sets whether this socket is a GSSAPI server: off by default.
  *
  * C: `zsock_set_gssapi_server`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -352,7 +355,7 @@ export function setGssapiServer(self: Zsock, gssapiServer: boolean | 0 | 1): voi
 }
 
 /**
- * The principal of the server for GSSAPI: text, empty at first.
+ * The principal of the server for GSSAPI: a string, empty by default.
  *
  * C: `zsock_gssapi_service_principal`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -362,7 +365,7 @@ export function gssapiServicePrincipal(self: Zsock): string {
 }
 
 /**
- * Sets the principal of the server for GSSAPI: text, empty at first.
+ * Sets the principal of the server for GSSAPI: a string, empty by default.
  *
  * C: `zsock_set_gssapi_service_principal`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` outside of 1 to 255 bytes.
@@ -373,7 +376,8 @@ export function setGssapiServicePrincipal(self: Zsock, gssapiServicePrincipal: s
 }
 
 /**
- * What the GSSAPI service principal is: 0 host-based (at first), 1 user name, 2 Kerberos principal.
+ * The name type of the GSSAPI service principal: 0 host-based (the default), 1 user name, 2 Kerberos
+ * principal.
  *
  * C: `zsock_gssapi_service_principal_nametype`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -383,7 +387,8 @@ export function gssapiServicePrincipalNametype(self: Zsock): number {
 }
 
 /**
- * Sets what the GSSAPI service principal is: 0 host-based (at first), 1 user name, 2 Kerberos principal.
+ * Sets the name type of the GSSAPI service principal: 0 host-based (the default), 1 user name, 2 Kerberos
+ * principal.
  *
  * C: `zsock_set_gssapi_service_principal_nametype`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 0 to 2.
@@ -394,7 +399,7 @@ export function setGssapiServicePrincipalNametype(self: Zsock, gssapiServicePrin
 }
 
 /**
- * How long a handshake may take: milliseconds, 30000 at first; 0 is for ever.
+ * How long a handshake may take: milliseconds, 30000 by default; 0 means no limit.
  *
  * C: `zsock_handshake_ivl`
  */
@@ -403,7 +408,7 @@ export function handshakeIvl(self: Zsock): number {
 }
 
 /**
- * Sets how long a handshake may take: milliseconds, 30000 at first; 0 is for ever.
+ * Sets how long a handshake may take: milliseconds, 30000 by default; 0 means no limit.
  *
  * C: `zsock_set_handshake_ivl`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 0 to 2147483647.
@@ -413,7 +418,7 @@ export function setHandshakeIvl(self: Zsock, handshakeIvl: number): void {
 }
 
 /**
- * How often ZMTP pings are sent: milliseconds; 0 (at first) is never.
+ * How often ZMTP pings are sent: milliseconds; 0 (the default) means never.
  *
  * C: `zsock_heartbeat_ivl`
  */
@@ -422,7 +427,7 @@ export function heartbeatIvl(self: Zsock): number {
 }
 
 /**
- * Sets how often ZMTP pings are sent: milliseconds; 0 (at first) is never.
+ * Sets how often ZMTP pings are sent: milliseconds; 0 (the default) means never.
  *
  * C: `zsock_set_heartbeat_ivl`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 0 to 2147483647.
@@ -432,8 +437,8 @@ export function setHeartbeatIvl(self: Zsock, heartbeatIvl: number): void {
 }
 
 /**
- * How long to wait for the answer to a ping: milliseconds; 0 is for ever, -1 (at first) is the interval of
- * the pings.
+ * How long to wait for the reply to a ping: milliseconds; 0 means no limit, -1 (the default) is the interval
+ * of the pings.
  *
  * C: `zsock_heartbeat_timeout`
  */
@@ -442,8 +447,8 @@ export function heartbeatTimeout(self: Zsock): number {
 }
 
 /**
- * Sets how long to wait for the answer to a ping: milliseconds; 0 is for ever, -1 (at first) is the interval
- * of the pings.
+ * Sets how long to wait for the reply to a ping: milliseconds; 0 means no limit, -1 (the default) is the
+ * interval of the pings.
  *
  * C: `zsock_set_heartbeat_timeout`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 0 to 2147483647.
@@ -454,7 +459,7 @@ export function setHeartbeatTimeout(self: Zsock, heartbeatTimeout: number): void
 
 /**
  * How long the peer may wait for the next ping: milliseconds in steps of 100, which libzmq rounds down to; 0
- * (at first) is no limit.
+ * (the default) means no limit.
  *
  * C: `zsock_heartbeat_ttl`
  */
@@ -464,7 +469,7 @@ export function heartbeatTtl(self: Zsock): number {
 
 /**
  * Sets how long the peer may wait for the next ping: milliseconds in steps of 100, which libzmq rounds down
- * to; 0 (at first) is no limit.
+ * to; 0 (the default) means no limit.
  *
  * C: `zsock_set_heartbeat_ttl`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 100 to 65535, unless it is 0.
@@ -474,7 +479,7 @@ export function setHeartbeatTtl(self: Zsock, heartbeatTtl: number): void {
 }
 
 /**
- * Sets the message that each new peer is sent first: the bytes of one frame; none at first.
+ * Sets the message that each new peer is sent first: the bytes of one frame; none by default.
  *
  * C: `zsock_set_hello_msg`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -484,7 +489,7 @@ export function setHelloMsg(self: Zsock, helloMsg: Uint8Array): void {
 }
 
 /**
- * Both high-water marks, `sndhwm` and `rcvhwm`: messages; 0 is without limit. Reading it answers `sndhwm`.
+ * Both high-water marks, `sndhwm` and `rcvhwm`: messages; 0 means no limit. Reading it returns `sndhwm`.
  *
  * C: `zsock_hwm`
  */
@@ -493,7 +498,7 @@ export function hwm(self: Zsock): number {
 }
 
 /**
- * Sets both high-water marks, `sndhwm` and `rcvhwm`: messages; 0 is without limit. Reading it answers
+ * Sets both high-water marks, `sndhwm` and `rcvhwm`: messages; 0 means no limit. Reading it returns
  * `sndhwm`.
  *
  * C: `zsock_set_hwm`
@@ -505,7 +510,7 @@ export function setHwm(self: Zsock, hwm: number): void {
 
 /**
  * The routing id by which a ROUTER knows this socket: text or, when set, bytes, not beginning with a zero
- * byte; before `connect`; empty at first.
+ * byte; before `connect`; empty by default.
  *
  * C: `zsock_identity`
  * @throws {@link CzmqError} `EILSEQ` when it is binary: the bytes are in the `frames` of the error.
@@ -516,7 +521,7 @@ export function identity(self: Zsock): string {
 
 /**
  * Sets the routing id by which a ROUTER knows this socket: text or, when set, bytes, not beginning with a
- * zero byte; before `connect`; empty at first.
+ * zero byte; before `connect`; empty by default.
  *
  * C: `zsock_set_identity`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` outside of 1 to 255 bytes.
@@ -527,7 +532,7 @@ export function setIdentity(self: Zsock, identity: string | Uint8Array): void {
 }
 
 /**
- * Whether messages wait for completed connections only: 1 or 0; off at first: they go to every endpoint.
+ * Whether messages wait for completed connections only: 1 or 0; off by default: they go to every endpoint.
  *
  * C: `zsock_immediate`
  */
@@ -536,7 +541,7 @@ export function immediate(self: Zsock): number {
 }
 
 /**
- * Sets whether messages wait for completed connections only: off at first: they go to every endpoint.
+ * Sets whether messages wait for completed connections only: off by default: they go to every endpoint.
  *
  * C: `zsock_set_immediate`
  */
@@ -545,7 +550,7 @@ export function setImmediate(self: Zsock, immediate: boolean | 0 | 1): void {
 }
 
 /**
- * How much is received from the system at once: bytes, 8192 at first.
+ * How much is received from the system at once: bytes, 8192 by default.
  *
  * C: `zsock_in_batch_size`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -555,7 +560,7 @@ export function inBatchSize(self: Zsock): number {
 }
 
 /**
- * Sets how much is received from the system at once: bytes, 8192 at first.
+ * Sets how much is received from the system at once: bytes, 8192 by default.
  *
  * C: `zsock_set_in_batch_size`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 1 to 2147483647.
@@ -566,7 +571,7 @@ export function setInBatchSize(self: Zsock, inBatchSize: number): void {
 }
 
 /**
- * Whether messages go to subscribers whose subscription does not match: 1 or 0; off at first; to be set at
+ * Whether messages go to subscribers whose subscription does not match: 1 or 0; off by default; to be set at
  * both ends.
  *
  * C: `zsock_invert_matching`
@@ -576,8 +581,8 @@ export function invertMatching(self: Zsock): number {
 }
 
 /**
- * Sets whether messages go to subscribers whose subscription does not match: off at first; to be set at both
- * ends.
+ * Sets whether messages go to subscribers whose subscription does not match: off by default; to be set at
+ * both ends.
  *
  * C: `zsock_set_invert_matching`
  * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a XPUB, PUB, SUB.
@@ -587,7 +592,7 @@ export function setInvertMatching(self: Zsock, invertMatching: boolean | 0 | 1):
 }
 
 /**
- * Whether IPv4 only is used: 1 or 0; on at first; the contrary of `ipv6`.
+ * Whether IPv4 only is used: 1 or 0; on by default; the contrary of `ipv6`.
  *
  * C: `zsock_ipv4only`
  */
@@ -596,7 +601,7 @@ export function ipv4only(self: Zsock): number {
 }
 
 /**
- * Sets whether IPv4 only is used: on at first; the contrary of `ipv6`.
+ * Sets whether IPv4 only is used: on by default; the contrary of `ipv6`.
  *
  * C: `zsock_set_ipv4only`
  */
@@ -605,7 +610,7 @@ export function setIpv4only(self: Zsock, ipv4only: boolean | 0 | 1): void {
 }
 
 /**
- * Whether IPv6 is used besides IPv4: 1 or 0; off at first.
+ * Whether IPv6 is used besides IPv4: 1 or 0; off by default.
  *
  * C: `zsock_ipv6`
  */
@@ -614,7 +619,7 @@ export function ipv6(self: Zsock): number {
 }
 
 /**
- * Sets whether IPv6 is used besides IPv4: off at first.
+ * Sets whether IPv6 is used besides IPv4: off by default.
  *
  * C: `zsock_set_ipv6`
  */
@@ -623,7 +628,7 @@ export function setIpv6(self: Zsock, ipv6: boolean | 0 | 1): void {
 }
 
 /**
- * The endpoint that was bound or connected last, with its real port: text, empty at first.
+ * The endpoint that was bound or connected last, with its real port: a string, empty by default.
  *
  * C: `zsock_last_endpoint`
  */
@@ -632,7 +637,7 @@ export function lastEndpoint(self: Zsock): string {
 }
 
 /**
- * How long messages may wait to be sent after closing: milliseconds; 0 drops them, -1 is for ever.
+ * How long messages may wait to be sent after closing: milliseconds; 0 drops them, -1 means no limit.
  *
  * C: `zsock_linger`
  */
@@ -641,7 +646,7 @@ export function linger(self: Zsock): number {
 }
 
 /**
- * Sets how long messages may wait to be sent after closing: milliseconds; 0 drops them, -1 is for ever.
+ * Sets how long messages may wait to be sent after closing: milliseconds; 0 drops them, -1 means no limit.
  *
  * C: `zsock_set_linger`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of -1 to 2147483647.
@@ -651,7 +656,7 @@ export function setLinger(self: Zsock, linger: number): void {
 }
 
 /**
- * Whether TCP within the machine takes a short cut of Windows: 1 or 0; off at first.
+ * Whether TCP within the machine uses the loopback fast path of Windows: 1 or 0; off by default.
  *
  * C: `zsock_loopback_fastpath`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -661,7 +666,7 @@ export function loopbackFastpath(self: Zsock): number {
 }
 
 /**
- * Sets whether TCP within the machine takes a short cut of Windows: off at first.
+ * Sets whether TCP within the machine uses the loopback fast path of Windows: off by default.
  *
  * C: `zsock_set_loopback_fastpath`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -671,8 +676,8 @@ export function setLoopbackFastpath(self: Zsock, loopbackFastpath: boolean | 0 |
 }
 
 /**
- * The size of the greatest frame accepted; a peer that sends more is cut off: bytes, also with CURVE; -1 (at
- * first) is without limit; the handshake must fit in.
+ * The size of the largest frame accepted; a peer that sends more is disconnected: bytes, also with CURVE; -1
+ * (the default) means no limit; the handshake must fit in.
  *
  * C: `zsock_maxmsgsize`
  */
@@ -681,8 +686,8 @@ export function maxmsgsize(self: Zsock): number {
 }
 
 /**
- * Sets the size of the greatest frame accepted; a peer that sends more is cut off: bytes, also with CURVE;
- * -1 (at first) is without limit; the handshake must fit in.
+ * Sets the size of the largest frame accepted; a peer that sends more is disconnected: bytes, also with
+ * CURVE; -1 (the default) means no limit; the handshake must fit in.
  *
  * C: `zsock_set_maxmsgsize`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of -1 to 2^53 - 1.
@@ -721,7 +726,7 @@ export function mechanism(self: Zsock): number {
 }
 
 /**
- * A property that peers are told at the handshake: text like `X-key:value`; once for each property.
+ * A property that is sent to peers in the handshake: text like `X-key:value`; once for each property.
  *
  * C: `zsock_metadata`
  * @throws {@link CzmqError} `ENOTSUP`, always: libzmq does not tell it.
@@ -731,7 +736,7 @@ export function metadata(self: Zsock): string {
 }
 
 /**
- * Sets a property that peers are told at the handshake: text like `X-key:value`; once for each property.
+ * Sets a property that is sent to peers in the handshake: text like `X-key:value`; once for each property.
  *
  * C: `zsock_set_metadata`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` outside of 1 to 512 bytes.
@@ -741,7 +746,7 @@ export function setMetadata(self: Zsock, metadata: string): void {
 }
 
 /**
- * How many routers a multicast packet may pass: 1 (the own network) at first.
+ * How many routers a multicast packet may pass: 1 (the local network) by default.
  *
  * C: `zsock_multicast_hops`
  */
@@ -750,7 +755,7 @@ export function multicastHops(self: Zsock): number {
 }
 
 /**
- * Sets how many routers a multicast packet may pass: 1 (the own network) at first.
+ * Sets how many routers a multicast packet may pass: 1 (the local network) by default.
  *
  * C: `zsock_set_multicast_hops`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 1 to 255.
@@ -760,7 +765,7 @@ export function setMulticastHops(self: Zsock, multicastHops: number): void {
 }
 
 /**
- * Whether what is sent by multicast reaches this machine, too: 1 or 0; on at first.
+ * Whether what is sent by multicast reaches this machine, too: 1 or 0; on by default.
  *
  * C: `zsock_multicast_loop`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -770,7 +775,7 @@ export function multicastLoop(self: Zsock): number {
 }
 
 /**
- * Sets whether what is sent by multicast reaches this machine, too: on at first.
+ * Sets whether what is sent by multicast reaches this machine, too: on by default.
  *
  * C: `zsock_set_multicast_loop`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -780,7 +785,7 @@ export function setMulticastLoop(self: Zsock, multicastLoop: boolean | 0 | 1): v
 }
 
 /**
- * The size of a multicast packet: bytes, 1500 at first.
+ * The size of a multicast packet: bytes, 1500 by default.
  *
  * C: `zsock_multicast_maxtpdu`
  */
@@ -789,7 +794,7 @@ export function multicastMaxtpdu(self: Zsock): number {
 }
 
 /**
- * Sets the size of a multicast packet: bytes, 1500 at first.
+ * Sets the size of a multicast packet: bytes, 1500 by default.
  *
  * C: `zsock_set_multicast_maxtpdu`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 68 to 65535.
@@ -799,7 +804,7 @@ export function setMulticastMaxtpdu(self: Zsock, multicastMaxtpdu: number): void
 }
 
 /**
- * Sets whether only the first frame of a message subscribes: off at first: each frame that begins with a
+ * Sets whether only the first frame of a message subscribes: off by default: each frame that begins with a
  * byte 1 or 0 subscribes or unsubscribes.
  *
  * C: `zsock_set_only_first_subscribe`
@@ -811,7 +816,7 @@ export function setOnlyFirstSubscribe(self: Zsock, onlyFirstSubscribe: boolean |
 }
 
 /**
- * How much is sent to the system at once: bytes, 8192 at first.
+ * How much is sent to the system at once: bytes, 8192 by default.
  *
  * C: `zsock_out_batch_size`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -821,7 +826,7 @@ export function outBatchSize(self: Zsock): number {
 }
 
 /**
- * Sets how much is sent to the system at once: bytes, 8192 at first.
+ * Sets how much is sent to the system at once: bytes, 8192 by default.
  *
  * C: `zsock_set_out_batch_size`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 1 to 2147483647.
@@ -832,7 +837,7 @@ export function setOutBatchSize(self: Zsock, outBatchSize: number): void {
 }
 
 /**
- * The password for PLAIN: text, empty at first; setting it makes this end a client.
+ * The password for PLAIN: a string, empty by default; setting it makes this socket a client.
  *
  * C: `zsock_plain_password`
  */
@@ -841,7 +846,7 @@ export function plainPassword(self: Zsock): string {
 }
 
 /**
- * Sets the password for PLAIN: text, empty at first; setting it makes this end a client.
+ * Sets the password for PLAIN: a string, empty by default; setting it makes this socket a client.
  *
  * C: `zsock_set_plain_password`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` outside of 1 to 255 bytes.
@@ -851,7 +856,7 @@ export function setPlainPassword(self: Zsock, plainPassword: string): void {
 }
 
 /**
- * Whether this end checks names and passwords (PLAIN): 1 or 0; off at first.
+ * Whether this socket checks names and passwords (PLAIN): 1 or 0; off by default.
  *
  * C: `zsock_plain_server`
  */
@@ -860,7 +865,7 @@ export function plainServer(self: Zsock): number {
 }
 
 /**
- * Sets whether this end checks names and passwords (PLAIN): off at first.
+ * Sets whether this socket checks names and passwords (PLAIN): off by default.
  *
  * C: `zsock_set_plain_server`
  */
@@ -869,7 +874,7 @@ export function setPlainServer(self: Zsock, plainServer: boolean | 0 | 1): void 
 }
 
 /**
- * The user name for PLAIN: text, empty at first; setting it makes this end a client.
+ * The user name for PLAIN: a string, empty by default; setting it makes this socket a client.
  *
  * C: `zsock_plain_username`
  */
@@ -878,7 +883,7 @@ export function plainUsername(self: Zsock): string {
 }
 
 /**
- * Sets the user name for PLAIN: text, empty at first; setting it makes this end a client.
+ * Sets the user name for PLAIN: a string, empty by default; setting it makes this socket a client.
  *
  * C: `zsock_set_plain_username`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` outside of 1 to 255 bytes.
@@ -888,8 +893,8 @@ export function setPlainUsername(self: Zsock, plainUsername: string): void {
 }
 
 /**
- * The priority of the socket's packets (SO_PRIORITY): 0 is the lowest, and what it is at first; more than 6
- * needs a privilege.
+ * The priority of the socket's packets (SO_PRIORITY): 0 is the lowest, and the default; more than 6 needs a
+ * privilege.
  *
  * C: `zsock_priority`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -899,8 +904,8 @@ export function priority(self: Zsock): number {
 }
 
 /**
- * Sets the priority of the socket's packets (SO_PRIORITY): 0 is the lowest, and what it is at first; more
- * than 6 needs a privilege.
+ * Sets the priority of the socket's packets (SO_PRIORITY): 0 is the lowest, and the default; more than 6
+ * needs a privilege.
  *
  * C: `zsock_set_priority`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 0 to 2147483647.
@@ -911,7 +916,7 @@ export function setPriority(self: Zsock, priority: number): void {
 }
 
 /**
- * Sets whether each new peer is sent an empty message: off at first.
+ * Sets whether each new peer is sent an empty message: off by default.
  *
  * C: `zsock_set_probe_router`
  * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a ROUTER, DEALER, REQ.
@@ -921,7 +926,7 @@ export function setProbeRouter(self: Zsock, probeRouter: boolean | 0 | 1): void 
 }
 
 /**
- * The rate of multicast: kilobits per second, 100 at first.
+ * The rate of multicast: kilobits per second, 100 by default.
  *
  * C: `zsock_rate`
  */
@@ -930,7 +935,7 @@ export function rate(self: Zsock): number {
 }
 
 /**
- * Sets the rate of multicast: kilobits per second, 100 at first.
+ * Sets the rate of multicast: kilobits per second, 100 by default.
  *
  * C: `zsock_set_rate`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 1 to 2147483.
@@ -940,8 +945,8 @@ export function setRate(self: Zsock, rate: number): void {
 }
 
 /**
- * The size of the system's receive buffer: bytes; -1 (at first) as the system does, for connections made
- * afterwards.
+ * The size of the system's receive buffer: bytes; -1 (the default) leaves it to the system, for connections
+ * made afterwards.
  *
  * C: `zsock_rcvbuf`
  */
@@ -950,8 +955,8 @@ export function rcvbuf(self: Zsock): number {
 }
 
 /**
- * Sets the size of the system's receive buffer: bytes; -1 (at first) as the system does, for connections
- * made afterwards.
+ * Sets the size of the system's receive buffer: bytes; -1 (the default) leaves it to the system, for
+ * connections made afterwards.
  *
  * C: `zsock_set_rcvbuf`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of -1 to 2147483647.
@@ -961,7 +966,7 @@ export function setRcvbuf(self: Zsock, rcvbuf: number): void {
 }
 
 /**
- * The most messages that wait to be received from a peer: 0 is without limit, 1000 at first.
+ * The maximum number of messages that wait to be received from a peer: 0 means no limit, 1000 by default.
  *
  * C: `zsock_rcvhwm`
  */
@@ -970,7 +975,8 @@ export function rcvhwm(self: Zsock): number {
 }
 
 /**
- * Sets the most messages that wait to be received from a peer: 0 is without limit, 1000 at first.
+ * Sets the maximum number of messages that wait to be received from a peer: 0 means no limit, 1000 by
+ * default.
  *
  * C: `zsock_set_rcvhwm`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 0 to 2147483647.
@@ -989,7 +995,7 @@ export function rcvmore(self: Zsock): number {
 }
 
 /**
- * How long receiving waits: milliseconds; 0 not at all, -1 (at first) for ever.
+ * How long receiving waits: milliseconds; 0 not at all, -1 (the default) indefinitely.
  *
  * C: `zsock_rcvtimeo`
  */
@@ -998,7 +1004,7 @@ export function rcvtimeo(self: Zsock): number {
 }
 
 /**
- * Sets how long receiving waits: milliseconds; 0 not at all, -1 (at first) for ever.
+ * Sets how long receiving waits: milliseconds; 0 not at all, -1 (the default) indefinitely.
  *
  * C: `zsock_set_rcvtimeo`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of -1 to 2147483647.
@@ -1008,7 +1014,7 @@ export function setRcvtimeo(self: Zsock, rcvtimeo: number): void {
 }
 
 /**
- * How long to wait before connecting again: milliseconds, 100 at first; -1 is never again.
+ * How long to wait before connecting again: milliseconds, 100 by default; -1 is never again.
  *
  * C: `zsock_reconnect_ivl`
  */
@@ -1017,7 +1023,7 @@ export function reconnectIvl(self: Zsock): number {
 }
 
 /**
- * Sets how long to wait before connecting again: milliseconds, 100 at first; -1 is never again.
+ * Sets how long to wait before connecting again: milliseconds, 100 by default; -1 is never again.
  *
  * C: `zsock_set_reconnect_ivl`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 1 to 2147483647, unless it is -1.
@@ -1027,8 +1033,7 @@ export function setReconnectIvl(self: Zsock, reconnectIvl: number): void {
 }
 
 /**
- * What the wait before connecting again grows to, doubling each time: milliseconds; 0 (at first) does not
- * grow.
+ * The maximum reconnect delay, up to which the delay doubles: milliseconds; 0 (the default) does not grow.
  *
  * C: `zsock_reconnect_ivl_max`
  */
@@ -1037,8 +1042,8 @@ export function reconnectIvlMax(self: Zsock): number {
 }
 
 /**
- * Sets what the wait before connecting again grows to, doubling each time: milliseconds; 0 (at first) does
- * not grow.
+ * Sets the maximum reconnect delay, up to which the delay doubles: milliseconds; 0 (the default) does not
+ * grow.
  *
  * C: `zsock_set_reconnect_ivl_max`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 0 to 2147483647.
@@ -1049,7 +1054,7 @@ export function setReconnectIvlMax(self: Zsock, reconnectIvlMax: number): void {
 
 /**
  * When not to connect again: a sum of `zmq.RECONNECT_STOP_…`: 1 when refused, 2 when the handshake failed; 0
- * (at first) is never.
+ * (the default) means never.
  *
  * C: `zsock_reconnect_stop`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -1060,7 +1065,7 @@ export function reconnectStop(self: Zsock): number {
 
 /**
  * Sets when not to connect again: a sum of `zmq.RECONNECT_STOP_…`: 1 when refused, 2 when the handshake
- * failed; 0 (at first) is never.
+ * failed; 0 (the default) means never.
  *
  * C: `zsock_set_reconnect_stop`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 0 to 7.
@@ -1071,7 +1076,7 @@ export function setReconnectStop(self: Zsock, reconnectStop: number): void {
 }
 
 /**
- * How long a multicast receiver may be away without losing messages: milliseconds, 10000 at first.
+ * How long a multicast receiver may be away without losing messages: milliseconds, 10000 by default.
  *
  * C: `zsock_recovery_ivl`
  */
@@ -1080,7 +1085,7 @@ export function recoveryIvl(self: Zsock): number {
 }
 
 /**
- * Sets how long a multicast receiver may be away without losing messages: milliseconds, 10000 at first.
+ * Sets how long a multicast receiver may be away without losing messages: milliseconds, 10000 by default.
  *
  * C: `zsock_set_recovery_ivl`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 0 to 2147483647.
@@ -1110,7 +1115,7 @@ export function setRecoveryIvlMsec(self: Zsock, recoveryIvlMsec: number): void {
 }
 
 /**
- * Sets whether a REQ drops replies to earlier requests: off at first.
+ * Sets whether a REQ drops replies to earlier requests: off by default.
  *
  * C: `zsock_set_req_correlate`
  * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a REQ.
@@ -1120,7 +1125,7 @@ export function setReqCorrelate(self: Zsock, reqCorrelate: boolean | 0 | 1): voi
 }
 
 /**
- * Sets whether a REQ may send again before it has received: off at first.
+ * Sets whether a REQ may send again before it has received: off by default.
  *
  * C: `zsock_set_req_relaxed`
  * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a REQ.
@@ -1130,7 +1135,7 @@ export function setReqRelaxed(self: Zsock, reqRelaxed: boolean | 0 | 1): void {
 }
 
 /**
- * Sets whether a new peer takes over the routing id of an older one: off at first: the new one is ignored.
+ * Sets whether a new peer takes over the routing id of an older one: off by default: the new one is ignored.
  *
  * C: `zsock_set_router_handover`
  * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a ROUTER.
@@ -1140,7 +1145,7 @@ export function setRouterHandover(self: Zsock, routerHandover: boolean | 0 | 1):
 }
 
 /**
- * Sets whether sending to an unknown peer fails with `EHOSTUNREACH`: off at first: the message is dropped.
+ * Sets whether sending to an unknown peer fails with `EHOSTUNREACH`: off by default: the message is dropped.
  *
  * C: `zsock_set_router_mandatory`
  * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a ROUTER.
@@ -1150,8 +1155,8 @@ export function setRouterMandatory(self: Zsock, routerMandatory: boolean | 0 | 1
 }
 
 /**
- * Which comings and goings of peers are received as empty messages with their routing id: a sum of 1
- * (`zmq.NOTIFY_CONNECT`) and 2 (`zmq.NOTIFY_DISCONNECT`); 0 at first.
+ * Which connects and disconnects of peers are received as empty messages with their routing id: a sum of 1
+ * (`zmq.NOTIFY_CONNECT`) and 2 (`zmq.NOTIFY_DISCONNECT`); 0 by default.
  *
  * C: `zsock_router_notify`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -1161,8 +1166,8 @@ export function routerNotify(self: Zsock): number {
 }
 
 /**
- * Sets which comings and goings of peers are received as empty messages with their routing id: a sum of 1
- * (`zmq.NOTIFY_CONNECT`) and 2 (`zmq.NOTIFY_DISCONNECT`); 0 at first.
+ * Sets which connects and disconnects of peers are received as empty messages with their routing id: a sum
+ * of 1 (`zmq.NOTIFY_CONNECT`) and 2 (`zmq.NOTIFY_DISCONNECT`); 0 by default.
  *
  * C: `zsock_set_router_notify`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 0 to 3.
@@ -1173,7 +1178,7 @@ export function setRouterNotify(self: Zsock, routerNotify: number): void {
 }
 
 /**
- * Sets whether a ROUTER speaks plain TCP: off at first; before `bind` or `connect`.
+ * Sets whether a ROUTER speaks plain TCP: off by default; before `bind` or `connect`.
  *
  * C: `zsock_set_router_raw`
  * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a ROUTER.
@@ -1183,8 +1188,8 @@ export function setRouterRaw(self: Zsock, routerRaw: boolean | 0 | 1): void {
 }
 
 /**
- * The size of the system's send buffer: bytes; -1 (at first) as the system does, for connections made
- * afterwards.
+ * The size of the system's send buffer: bytes; -1 (the default) leaves it to the system, for connections
+ * made afterwards.
  *
  * C: `zsock_sndbuf`
  */
@@ -1193,8 +1198,8 @@ export function sndbuf(self: Zsock): number {
 }
 
 /**
- * Sets the size of the system's send buffer: bytes; -1 (at first) as the system does, for connections made
- * afterwards.
+ * Sets the size of the system's send buffer: bytes; -1 (the default) leaves it to the system, for
+ * connections made afterwards.
  *
  * C: `zsock_set_sndbuf`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of -1 to 2147483647.
@@ -1204,7 +1209,7 @@ export function setSndbuf(self: Zsock, sndbuf: number): void {
 }
 
 /**
- * The most messages that wait to be sent to a peer: 0 is without limit, 1000 at first.
+ * The maximum number of messages that wait to be sent to a peer: 0 means no limit, 1000 by default.
  *
  * C: `zsock_sndhwm`
  */
@@ -1213,7 +1218,7 @@ export function sndhwm(self: Zsock): number {
 }
 
 /**
- * Sets the most messages that wait to be sent to a peer: 0 is without limit, 1000 at first.
+ * Sets the maximum number of messages that wait to be sent to a peer: 0 means no limit, 1000 by default.
  *
  * C: `zsock_set_sndhwm`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 0 to 2147483647.
@@ -1223,7 +1228,7 @@ export function setSndhwm(self: Zsock, sndhwm: number): void {
 }
 
 /**
- * How long sending waits: milliseconds; 0 not at all, -1 (at first) for ever.
+ * How long sending waits: milliseconds; 0 not at all, -1 (the default) indefinitely.
  *
  * C: `zsock_sndtimeo`
  */
@@ -1232,7 +1237,7 @@ export function sndtimeo(self: Zsock): number {
 }
 
 /**
- * Sets how long sending waits: milliseconds; 0 not at all, -1 (at first) for ever.
+ * Sets how long sending waits: milliseconds; 0 not at all, -1 (the default) indefinitely.
  *
  * C: `zsock_set_sndtimeo`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of -1 to 2147483647.
@@ -1242,7 +1247,7 @@ export function setSndtimeo(self: Zsock, sndtimeo: number): void {
 }
 
 /**
- * The password for the SOCKS proxy: text, empty at first.
+ * The password for the SOCKS proxy: a string, empty by default.
  *
  * C: `zsock_socks_password`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -1252,7 +1257,7 @@ export function socksPassword(self: Zsock): string {
 }
 
 /**
- * Sets the password for the SOCKS proxy: text, empty at first.
+ * Sets the password for the SOCKS proxy: a string, empty by default.
  *
  * C: `zsock_set_socks_password`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` outside of 0 to 255 bytes.
@@ -1263,8 +1268,8 @@ export function setSocksPassword(self: Zsock, socksPassword: string): void {
 }
 
 /**
- * The SOCKS5 proxy that TCP connects through: `host:port`, empty at first. It and the endpoints behind it
- * have to be reachable: libzmq 4.3.4 ends the process when they are not.
+ * The SOCKS5 proxy that TCP connects through: `host:port`, empty by default. It and the endpoints after it
+ * have to be reachable: libzmq 4.3.4 aborts the process when they are not.
  *
  * C: `zsock_socks_proxy`
  */
@@ -1273,8 +1278,8 @@ export function socksProxy(self: Zsock): string {
 }
 
 /**
- * Sets the SOCKS5 proxy that TCP connects through: `host:port`, empty at first. It and the endpoints behind
- * it have to be reachable: libzmq 4.3.4 ends the process when they are not.
+ * Sets the SOCKS5 proxy that TCP connects through: `host:port`, empty by default. It and the endpoints after
+ * it have to be reachable: libzmq 4.3.4 aborts the process when they are not.
  *
  * C: `zsock_set_socks_proxy`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` outside of 1 to 255 bytes.
@@ -1284,7 +1289,7 @@ export function setSocksProxy(self: Zsock, socksProxy: string): void {
 }
 
 /**
- * The user name for the SOCKS proxy: text; empty (at first) is without authentication.
+ * The user name for the SOCKS proxy: text; empty (the default) is without authentication.
  *
  * C: `zsock_socks_username`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -1294,7 +1299,7 @@ export function socksUsername(self: Zsock): string {
 }
 
 /**
- * Sets the user name for the SOCKS proxy: text; empty (at first) is without authentication.
+ * Sets the user name for the SOCKS proxy: text; empty (the default) is without authentication.
  *
  * C: `zsock_set_socks_username`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` outside of 0 to 255 bytes.
@@ -1305,7 +1310,7 @@ export function setSocksUsername(self: Zsock, socksUsername: string): void {
 }
 
 /**
- * Sets whether connecting and disconnecting is received as an empty message: on at first.
+ * Sets whether connecting and disconnecting is received as an empty message: on by default.
  *
  * C: `zsock_set_stream_notify`
  * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a STREAM.
@@ -1315,8 +1320,8 @@ export function setStreamNotify(self: Zsock, streamNotify: boolean | 0 | 1): voi
 }
 
 /**
- * Subscribes to messages that begin with a prefix: text or bytes, copied; empty is every message. As often
- * as it was subscribed it has to be unsubscribed.
+ * Subscribes to messages that begin with a prefix: text or bytes, copied; empty is every message. Each
+ * subscription must be removed separately.
  *
  * C: `zsock_set_subscribe`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` outside of 0 to 65535 bytes.
@@ -1369,7 +1374,7 @@ export function setTcpAcceptFilter(self: Zsock, tcpAcceptFilter: string): void {
 }
 
 /**
- * Whether TCP looks after idle connections: 1 yes, 0 no, -1 (at first) as the system does.
+ * Whether TCP probes idle connections: 1 yes, 0 no, -1 (the default) leaves it to the system.
  *
  * C: `zsock_tcp_keepalive`
  */
@@ -1378,7 +1383,7 @@ export function tcpKeepalive(self: Zsock): number {
 }
 
 /**
- * Sets whether TCP looks after idle connections: 1 yes, 0 no, -1 (at first) as the system does.
+ * Sets whether TCP probes idle connections: 1 yes, 0 no, -1 (the default) leaves it to the system.
  *
  * C: `zsock_set_tcp_keepalive`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of -1 to 1.
@@ -1388,7 +1393,7 @@ export function setTcpKeepalive(self: Zsock, tcpKeepalive: number): void {
 }
 
 /**
- * How often TCP looks in vain before it gives up: times; -1 (at first) as the system does.
+ * How many TCP probes may go unanswered: times; -1 (the default) leaves it to the system.
  *
  * C: `zsock_tcp_keepalive_cnt`
  */
@@ -1397,7 +1402,7 @@ export function tcpKeepaliveCnt(self: Zsock): number {
 }
 
 /**
- * Sets how often TCP looks in vain before it gives up: times; -1 (at first) as the system does.
+ * Sets how many TCP probes may go unanswered: times; -1 (the default) leaves it to the system.
  *
  * C: `zsock_set_tcp_keepalive_cnt`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 1 to 127, unless it is -1.
@@ -1407,7 +1412,7 @@ export function setTcpKeepaliveCnt(self: Zsock, tcpKeepaliveCnt: number): void {
 }
 
 /**
- * How long a connection is idle before TCP looks after it: seconds; -1 (at first) as the system does.
+ * How long a connection is idle before TCP probes it: seconds; -1 (the default) leaves it to the system.
  *
  * C: `zsock_tcp_keepalive_idle`
  */
@@ -1416,7 +1421,8 @@ export function tcpKeepaliveIdle(self: Zsock): number {
 }
 
 /**
- * Sets how long a connection is idle before TCP looks after it: seconds; -1 (at first) as the system does.
+ * Sets how long a connection is idle before TCP probes it: seconds; -1 (the default) leaves it to the
+ * system.
  *
  * C: `zsock_set_tcp_keepalive_idle`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 1 to 32767, unless it is -1.
@@ -1426,7 +1432,7 @@ export function setTcpKeepaliveIdle(self: Zsock, tcpKeepaliveIdle: number): void
 }
 
 /**
- * How long TCP waits before it looks again: seconds; -1 (at first) as the system does.
+ * The interval between TCP probes: seconds; -1 (the default) leaves it to the system.
  *
  * C: `zsock_tcp_keepalive_intvl`
  */
@@ -1435,7 +1441,7 @@ export function tcpKeepaliveIntvl(self: Zsock): number {
 }
 
 /**
- * Sets how long TCP waits before it looks again: seconds; -1 (at first) as the system does.
+ * Sets the interval between TCP probes: seconds; -1 (the default) leaves it to the system.
  *
  * C: `zsock_set_tcp_keepalive_intvl`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 1 to 32767, unless it is -1.
@@ -1445,7 +1451,7 @@ export function setTcpKeepaliveIntvl(self: Zsock, tcpKeepaliveIntvl: number): vo
 }
 
 /**
- * How long TCP may go without an acknowledgement: milliseconds; 0 (at first) leaves it to the system.
+ * How long TCP may go without an acknowledgement: milliseconds; 0 (the default) leaves it to the system.
  *
  * C: `zsock_tcp_maxrt`
  */
@@ -1454,7 +1460,8 @@ export function tcpMaxrt(self: Zsock): number {
 }
 
 /**
- * Sets how long TCP may go without an acknowledgement: milliseconds; 0 (at first) leaves it to the system.
+ * Sets how long TCP may go without an acknowledgement: milliseconds; 0 (the default) leaves it to the
+ * system.
  *
  * C: `zsock_set_tcp_maxrt`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 0 to 2147483647.
@@ -1473,7 +1480,7 @@ export function threadSafe(self: Zsock): number {
 }
 
 /**
- * The type of service of the socket's packets (IP_TOS): the number that goes into the packets, 0 at first.
+ * The type of service of the socket's packets (IP_TOS): the number that goes into the packets, 0 by default.
  *
  * C: `zsock_tos`
  */
@@ -1482,8 +1489,8 @@ export function tos(self: Zsock): number {
 }
 
 /**
- * Sets the type of service of the socket's packets (IP_TOS): the number that goes into the packets, 0 at
- * first.
+ * Sets the type of service of the socket's packets (IP_TOS): the number that goes into the packets, 0 by
+ * default.
  *
  * C: `zsock_set_tos`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 0 to 255.
@@ -1514,7 +1521,7 @@ export function setUnsubscribe(self: Zsock, unsubscribe: string | Uint8Array): v
 
 /**
  * The listening socket of the system that `bind` uses instead of making one: a file descriptor, which libzmq
- * closes; -1 (at first) is none.
+ * closes; -1 (the default) means none.
  *
  * C: `zsock_use_fd`
  */
@@ -1524,7 +1531,7 @@ export function useFd(self: Zsock): number {
 
 /**
  * Sets the listening socket of the system that `bind` uses instead of making one: a file descriptor, which
- * libzmq closes; -1 (at first) is none.
+ * libzmq closes; -1 (the default) means none.
  *
  * C: `zsock_set_use_fd`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of -1 to 2147483647.
@@ -1534,7 +1541,7 @@ export function setUseFd(self: Zsock, useFd: number): void {
 }
 
 /**
- * The greatest size of the buffer of VMCI: bytes, 262144 at first.
+ * The maximum size of the buffer of VMCI: bytes, 262144 by default.
  *
  * C: `zsock_vmci_buffer_max_size`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -1544,7 +1551,7 @@ export function vmciBufferMaxSize(self: Zsock): bigint {
 }
 
 /**
- * Sets the greatest size of the buffer of VMCI: bytes, 262144 at first.
+ * Sets the maximum size of the buffer of VMCI: bytes, 262144 by default.
  *
  * C: `zsock_set_vmci_buffer_max_size`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -1554,7 +1561,7 @@ export function setVmciBufferMaxSize(self: Zsock, vmciBufferMaxSize: bigint | nu
 }
 
 /**
- * The least size of the buffer of VMCI: bytes, 128 at first.
+ * The minimum size of the buffer of VMCI: bytes, 128 by default.
  *
  * C: `zsock_vmci_buffer_min_size`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -1564,7 +1571,7 @@ export function vmciBufferMinSize(self: Zsock): bigint {
 }
 
 /**
- * Sets the least size of the buffer of VMCI: bytes, 128 at first.
+ * Sets the minimum size of the buffer of VMCI: bytes, 128 by default.
  *
  * C: `zsock_set_vmci_buffer_min_size`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -1574,7 +1581,7 @@ export function setVmciBufferMinSize(self: Zsock, vmciBufferMinSize: bigint | nu
 }
 
 /**
- * The size of the buffer of VMCI: bytes, 65536 at first.
+ * The size of the buffer of VMCI: bytes, 65536 by default.
  *
  * C: `zsock_vmci_buffer_size`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -1584,7 +1591,7 @@ export function vmciBufferSize(self: Zsock): bigint {
 }
 
 /**
- * Sets the size of the buffer of VMCI: bytes, 65536 at first.
+ * Sets the size of the buffer of VMCI: bytes, 65536 by default.
  *
  * C: `zsock_set_vmci_buffer_size`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -1594,7 +1601,7 @@ export function setVmciBufferSize(self: Zsock, vmciBufferSize: bigint | number):
 }
 
 /**
- * How long connecting by VMCI may take: milliseconds; -1 (at first) leaves it to the system.
+ * How long connecting by VMCI may take: milliseconds; -1 (the default) leaves it to the system.
  *
  * C: `zsock_vmci_connect_timeout`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -1604,7 +1611,7 @@ export function vmciConnectTimeout(self: Zsock): number {
 }
 
 /**
- * Sets how long connecting by VMCI may take: milliseconds; -1 (at first) leaves it to the system.
+ * Sets how long connecting by VMCI may take: milliseconds; -1 (the default) leaves it to the system.
  *
  * C: `zsock_set_vmci_connect_timeout`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of -1 to 2147483647.
@@ -1656,7 +1663,7 @@ export function setWssTrustPem(self: Zsock, wssTrustPem: string): void {
 }
 
 /**
- * Sets whether `wss://` trusts the certificates of the system: off at first.
+ * Sets whether `wss://` trusts the certificates of the system: off by default.
  *
  * C: `zsock_set_wss_trust_system`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -1666,7 +1673,7 @@ export function setWssTrustSystem(self: Zsock, wssTrustSystem: boolean | 0 | 1):
 }
 
 /**
- * Sets whether subscriptions of an XPUB are left to the program: off at first.
+ * Sets whether subscriptions of an XPUB are left to the program: off by default.
  *
  * C: `zsock_set_xpub_manual`
  * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a XPUB.
@@ -1676,7 +1683,7 @@ export function setXpubManual(self: Zsock, xpubManual: boolean | 0 | 1): void {
 }
 
 /**
- * Sets whether a manual XPUB sends what is sent next to the newest subscriber only: off at first; switches
+ * Sets whether a manual XPUB sends what is sent next to the newest subscriber only: off by default; switches
  * `xpub_manual` on.
  *
  * C: `zsock_set_xpub_manual_last_value`
@@ -1688,7 +1695,7 @@ export function setXpubManualLastValue(self: Zsock, xpubManualLastValue: boolean
 }
 
 /**
- * Sets whether sending fails or blocks at the high-water mark: off at first: messages are dropped.
+ * Sets whether sending fails or blocks at the high-water mark: off by default: messages are dropped.
  *
  * C: `zsock_set_xpub_nodrop`
  * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a XPUB, PUB.
@@ -1698,7 +1705,7 @@ export function setXpubNodrop(self: Zsock, xpubNodrop: boolean | 0 | 1): void {
 }
 
 /**
- * Sets whether an XPUB receives repeated subscriptions, too: off at first.
+ * Sets whether an XPUB receives repeated subscriptions, too: off by default.
  *
  * C: `zsock_set_xpub_verbose`
  * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a XPUB.
@@ -1708,7 +1715,7 @@ export function setXpubVerbose(self: Zsock, xpubVerbose: boolean | 0 | 1): void 
 }
 
 /**
- * Sets whether an XPUB receives repeated subscriptions and unsubscriptions, too: off at first.
+ * Sets whether an XPUB receives repeated subscriptions and unsubscriptions, too: off by default.
  *
  * C: `zsock_set_xpub_verboser`
  * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a XPUB.
@@ -1718,7 +1725,8 @@ export function setXpubVerboser(self: Zsock, xpubVerboser: boolean | 0 | 1): voi
 }
 
 /**
- * Sets the message that each new subscriber receives first: text or bytes, copied; empty (at first) is none.
+ * Sets the message that each new subscriber receives first: text or bytes, copied; empty (the default) means
+ * none.
  *
  * C: `zsock_set_xpub_welcome_msg`
  * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a XPUB.
@@ -1728,7 +1736,7 @@ export function setXpubWelcomeMsg(self: Zsock, xpubWelcomeMsg: string | Uint8Arr
 }
 
 /**
- * The domain that authentication is told: text, empty at first.
+ * The ZAP domain that is passed to the authenticator: a string, empty by default.
  *
  * C: `zsock_zap_domain`
  */
@@ -1737,7 +1745,7 @@ export function zapDomain(self: Zsock): string {
 }
 
 /**
- * Sets the domain that authentication is told: text, empty at first.
+ * Sets the ZAP domain that is passed to the authenticator: a string, empty by default.
  *
  * C: `zsock_set_zap_domain`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` outside of 1 to 255 bytes.
@@ -1747,7 +1755,7 @@ export function setZapDomain(self: Zsock, zapDomain: string): void {
 }
 
 /**
- * Whether clients are rejected when no authenticator decides: 1 or 0; off at first; a server needs a ZAP
+ * Whether clients are rejected when no authenticator decides: 1 or 0; off by default; a server needs a ZAP
  * domain for it.
  *
  * C: `zsock_zap_enforce_domain`
@@ -1758,8 +1766,8 @@ export function zapEnforceDomain(self: Zsock): number {
 }
 
 /**
- * Sets whether clients are rejected when no authenticator decides: off at first; a server needs a ZAP domain
- * for it.
+ * Sets whether clients are rejected when no authenticator decides: off by default; a server needs a ZAP
+ * domain for it.
  *
  * C: `zsock_set_zap_enforce_domain`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.

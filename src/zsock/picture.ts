@@ -39,7 +39,7 @@ export interface SendTypes {
   m: Zmsg
 }
 
-/** What `recv` answers for each letter; nothing for `z`, which is an empty frame. */
+/** What `recv` returns for each letter; nothing for `z`, which is an empty frame. */
 export interface RecvTypes {
   /** -2³¹ to 2³¹−1. */
   i: number
@@ -65,7 +65,7 @@ export interface RecvTypes {
   h: Map<string, string>
   /** As `crypto.randomUUID()` writes it. */
   U: string
-  /** Whatever the sender says; use it only where sender and receiver are parts of this process. */
+  /** Not checked; use it only if sender and receiver are parts of this process. */
   p: Pointer | null
   /** All the frames that are left. Fresh. */
   m: Zmsg
@@ -81,7 +81,7 @@ export interface BsendTypes extends Pick<SendTypes, '1' | '2' | '4' | '8' | 'c' 
   u: string | Uint8Array
 }
 
-/** What `brecv` answers for each letter. */
+/** What `brecv` returns for each letter. */
 export interface BrecvTypes extends Pick<RecvTypes, '1' | '2' | '4' | '8' | 's' | 'c' | 'f' | 'm' | 'p'> {
   /** As `s`, of any length. */
   S: string
@@ -89,7 +89,7 @@ export interface BrecvTypes extends Pick<RecvTypes, '1' | '2' | '4' | '8' | 's' 
   u: string
 }
 
-/** The types of a picture's values; `never` when it has a letter that there is not. */
+/** The types of a picture's values; `never` when it has a letter that does not exist. */
 export type PictureValues<
   Picture extends string,
   Types,
@@ -106,7 +106,7 @@ export type PictureValues<
 
 /** The values that `send` takes for a picture. */
 export type SendValues<Picture extends string> = PictureValues<Picture, SendTypes>
-/** The values that `recv` answers for a picture. */
+/** The values that `recv` returns for a picture. */
 export type RecvValues<Picture extends string> = Picture extends `${string}m${infer After}`
   ? After extends ''
     ? PictureValues<Picture, RecvTypes>
@@ -116,7 +116,7 @@ export type RecvValues<Picture extends string> = Picture extends `${string}m${in
 export type BsendValues<Picture extends string> = Picture extends `${string}z${string}`
   ? never
   : PictureValues<Picture, BsendTypes>
-/** The values that `brecv` answers for a picture. */
+/** The values that `brecv` returns for a picture. */
 export type BrecvValues<Picture extends string> = Picture extends
   | `${string}z${string}`
   | `${string}m${string}${'f' | 'm'}${string}`

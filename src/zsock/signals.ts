@@ -14,12 +14,12 @@ import { zsockPointer } from './pointer.ts'
 const MAGIC = 0x7766554433221100n
 
 /**
- * Sends a signal, for which the other side waits with {@link wait}. Blocks while the high-water mark is reached.
+ * Sends a signal, for which the peer waits with {@link wait}. Blocks while the high-water mark is reached.
  *
  * C: `zsock_signal`
  * @param status - 0 to 255; by convention 0 means that all is well.
- * @throws {@link CzmqError} `EAGAIN` when `sndtimeo` is over, `EINTR` when a signal of the system came,
- *   `EHOSTUNREACH`, `EFSM`, `ENOTSUP`, `ETERM`.
+ * @throws {@link CzmqError} `EAGAIN` when `sndtimeo` has expired, `EINTR` when a signal of the system arrived, `EHOSTUNREACH`,
+ *   `EFSM`, `ENOTSUP`, `ETERM`.
  */
 export function signal(dest: AnySocket, status: number): void {
   const socket = socketOf(dest, 'dest')
@@ -29,11 +29,10 @@ export function signal(dest: AnySocket, status: number): void {
 }
 
 /**
- * Waits for a signal and answers its status, 0 to 255. Blocks. Messages that come before and are no signal are
- * dropped.
+ * Waits for a signal and returns its status, 0 to 255. Blocks. Messages that arrive first and are not signals are dropped.
  *
  * C: `zsock_wait`
- * @throws {@link CzmqError} `EAGAIN` when `rcvtimeo` is over, `EINTR` when a signal of the system came, `ENOTSUP`,
+ * @throws {@link CzmqError} `EAGAIN` when `rcvtimeo` has expired, `EINTR` when a signal of the system arrived, `ENOTSUP`,
  *   `EFSM`, `ETERM`.
  */
 export function wait(source: AnySocket): number {

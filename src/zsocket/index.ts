@@ -212,9 +212,9 @@ export { create as new }
  *
  * C: `zsocket_new`
  * @param type - `zmq.PUSH`, `zmq.PULL`, …
- * @throws {@link CzmqError} `EMFILE` when the context has as many sockets as it may, or the process as many
- *   descriptors; `EAGAIN` when there are too many threads; `ERR_CZMQ_SYMBOL` for a draft type that the loaded library
- *   does not have, `ENOTSUP` for `zmq.DGRAM`.
+ * @throws {@link CzmqError} `EMFILE` when the context's limit of sockets or the process's limit of descriptors is reached;
+ *   `EAGAIN` when there are too many threads; `ERR_CZMQ_SYMBOL` for a draft type that the loaded library does not have,
+ *   `ENOTSUP` for `zmq.DGRAM`.
  */
 function create(context: Zctx, type: number): Zsocket {
   pointerOf(zctxKind, context, 'context')
@@ -222,8 +222,8 @@ function create(context: Zctx, type: number): Zsocket {
 }
 
 /**
- * Closes a socket. Messages that it has accepted are sent as long as its context's linger says. Takes the socket;
- * again, it does nothing.
+ * Closes a socket. Queued messages are still sent during its context's linger time. Takes the socket; further calls do
+ * nothing.
  *
  * C: `zsocket_destroy`
  * @param context - The context that it was made in.
@@ -237,11 +237,11 @@ export function destroy(context: Zctx, socket: Zsocket): void {
 }
 
 /**
- * A handle for a libzmq socket that someone else owns, for example one that C code gave. Destroying the handle does
- * not close the socket. Borrowed: nothing can tell whether the address is right, and a wrong one crashes.
+ * A handle for a libzmq socket that someone else owns, for example one that C code gave. Destroying the handle does not close
+ * the socket. Borrowed: the address cannot be verified, and a wrong one crashes.
  *
- * @throws {@link CzmqError} `ERR_CZMQ_THREAD` for a socket that this package has opened in another thread, and that is
- *   open there. Whose a socket is that C code has opened nobody can tell: see that one thread uses it at a time.
+ * @throws {@link CzmqError} `ERR_CZMQ_THREAD` for a socket that this package has opened in another thread, and that is open
+ *   there. The owner of a socket that C code has opened is unknown: make sure that only one thread uses it at a time.
  */
 export function wrap(pointer: Pointer): Zsocket {
   return borrowSocket(zsocketKind, address('pointer', pointer) as Pointer)
@@ -252,8 +252,8 @@ function pointerOfSocket(socket: Zsocket): Pointer {
 }
 
 /**
- * Binds a socket and answers its port; 0 for transports without ports. `tcp://127.0.0.1:*` takes the first free port
- * from 49152 on, `tcp://127.0.0.1:0` one that the system chooses.
+ * Binds a socket and returns its port; 0 for transports without ports. `tcp://127.0.0.1:*` takes the first free port from
+ * 49152 on, `tcp://127.0.0.1:0` one that the system chooses.
  *
  * C: `zsocket_bind`
  * @throws {@link CzmqError} `EADDRINUSE`, `EADDRNOTAVAIL`, `ENODEV`, `EPROTONOSUPPORT`, `EINVAL`, `EACCES`, …
@@ -274,7 +274,7 @@ export function bind(socket: Zsocket, address: string): number {
  * Stops listening on an endpoint.
  *
  * C: `zsocket_unbind`
- * @param address - As it was given to {@link bind}, or as `zsocket.lastEndpoint` tells it.
+ * @param address - As it was given to {@link bind}, or as `zsocket.lastEndpoint` reports it.
  * @throws {@link CzmqError} `ENOENT` when the socket is not bound to it, `EINVAL`, `EPROTONOSUPPORT`; `ENOTSUP` when
  *   a ROUTER or a REP is connected to it inside the process.
  */
@@ -317,10 +317,10 @@ export function disconnect(socket: Zsocket, address: string): void {
 }
 
 /**
- * Waits until a message can be received. Blocks up to `msecs`; false when none came, or a signal interrupted it.
+ * Waits until a message can be received. Blocks up to `msecs`; false when none arrived, or a signal interrupted it.
  *
  * C: `zsocket_poll`
- * @param msecs - Milliseconds; 0 looks only, -1 waits for ever.
+ * @param msecs - Milliseconds; 0 does not wait, -1 waits indefinitely.
  */
 export function poll(socket: Zsocket, msecs: number): boolean {
   const pointer = pointerOfSocket(socket)
@@ -343,7 +343,7 @@ export function typeStr(socket: Zsocket): string {
  * C: `zsocket_sendmem`
  * @param data - Copied.
  * @param flags - `zframe.MORE`: another frame of the same message follows; `zframe.DONTWAIT`.
- * @throws {@link CzmqError} `EAGAIN` when it would block, or `sndtimeo` is over; `EINTR` when a signal came;
+ * @throws {@link CzmqError} `EAGAIN` when it would block, or `sndtimeo` has expired; `EINTR` when a signal arrived;
  *   `EHOSTUNREACH`, `EFSM`, `ENOTSUP`, `ETERM`.
  */
 export function sendmem(socket: Zsocket, data: Uint8Array, flags = 0): void {
@@ -362,8 +362,8 @@ const FRAME_MORE = 1
 const FRAME_DONTWAIT = 4
 
 /**
- * Sends an empty frame, for which the other side waits with {@link wait}. Blocks while the high-water mark is
- * reached. It is not the signal of `zsock.signal`, which carries a status.
+ * Sends an empty frame, for which the peer waits with {@link wait}. Blocks while the high-water mark is reached. It is not the
+ * signal of `zsock.signal`, which carries a status.
  *
  * C: `zsocket_signal`
  * @throws {@link CzmqError} As {@link sendmem}.
@@ -378,7 +378,7 @@ export function signal(socket: Zsocket): void {
  * Waits for one frame, of {@link signal} or any other, and drops it. Blocks.
  *
  * C: `zsocket_wait`
- * @throws {@link CzmqError} `EINTR` when a signal came, `EAGAIN` when `rcvtimeo` is over, `ENOTSUP`, `EFSM`, `ETERM`.
+ * @throws {@link CzmqError} `EINTR` when a signal arrived, `EAGAIN` when `rcvtimeo` has expired, `ENOTSUP`, `EFSM`, `ETERM`.
  */
 export function wait(socket: Zsocket): void {
   const pointer = pointerOfSocket(socket)

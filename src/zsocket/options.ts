@@ -20,7 +20,7 @@ function pointer(socket: Zsocket): Pointer {
 }
 
 /**
- * Which I/O threads of the context serve the connections: a bit for each thread; 0 (at first) is any.
+ * Which I/O threads of the context serve the connections: a bit for each thread; 0 (the default) means any.
  *
  * C: `zsocket_affinity`
  */
@@ -29,7 +29,8 @@ export function affinity(socket: Zsocket): bigint {
 }
 
 /**
- * Sets which I/O threads of the context serve the connections: a bit for each thread; 0 (at first) is any.
+ * Sets which I/O threads of the context serve the connections: a bit for each thread; 0 (the default) means
+ * any.
  *
  * C: `zsocket_set_affinity`
  */
@@ -38,7 +39,7 @@ export function setAffinity(socket: Zsocket, affinity: bigint | number): void {
 }
 
 /**
- * How many connections may wait to be accepted: 100 at first, for connections made afterwards.
+ * How many connections may wait to be accepted: 100 by default, for connections made afterwards.
  *
  * C: `zsocket_backlog`
  */
@@ -47,7 +48,7 @@ export function backlog(socket: Zsocket): number {
 }
 
 /**
- * Sets how many connections may wait to be accepted: 100 at first, for connections made afterwards.
+ * Sets how many connections may wait to be accepted: 100 by default, for connections made afterwards.
  *
  * C: `zsocket_set_backlog`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 0 to 2147483647.
@@ -57,7 +58,8 @@ export function setBacklog(socket: Zsocket, backlog: number): void {
 }
 
 /**
- * The network device that the socket is tied to: its name, empty at first; the system may want a privilege.
+ * The network device that the socket is tied to: its name, empty by default; the system may require a
+ * privilege.
  *
  * C: `zsocket_bindtodevice`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -67,7 +69,7 @@ export function bindtodevice(socket: Zsocket): string {
 }
 
 /**
- * Sets the network device that the socket is tied to: its name, empty at first; the system may want a
+ * Sets the network device that the socket is tied to: its name, empty by default; the system may require a
  * privilege.
  *
  * C: `zsocket_set_bindtodevice`
@@ -79,7 +81,7 @@ export function setBindtodevice(socket: Zsocket, bindtodevice: string): void {
 }
 
 /**
- * Sets whether only the last message is kept: off at first; before `bind` or `connect`, without frames.
+ * Sets whether only the last message is kept: off by default; before `bind` or `connect`, without frames.
  *
  * C: `zsocket_set_conflate`
  * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a PUSH, PULL, PUB, SUB, DEALER.
@@ -111,7 +113,7 @@ export function setConnectRidBin(socket: Zsocket, connectRid: Uint8Array): void 
 }
 
 /**
- * How long connecting may take: milliseconds; 0 (at first) leaves it to the system.
+ * How long connecting may take: milliseconds; 0 (the default) leaves it to the system.
  *
  * C: `zsocket_connect_timeout`
  */
@@ -120,7 +122,7 @@ export function connectTimeout(socket: Zsocket): number {
 }
 
 /**
- * Sets how long connecting may take: milliseconds; 0 (at first) leaves it to the system.
+ * Sets how long connecting may take: milliseconds; 0 (the default) leaves it to the system.
  *
  * C: `zsocket_set_connect_timeout`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 0 to 2147483647.
@@ -130,7 +132,7 @@ export function setConnectTimeout(socket: Zsocket, connectTimeout: number): void
 }
 
 /**
- * This end's public CURVE key: 40 characters of Z85.
+ * This socket's public CURVE key: 40 characters of Z85.
  *
  * C: `zsocket_curve_publickey`
  */
@@ -139,7 +141,7 @@ export function curvePublickey(socket: Zsocket): string {
 }
 
 /**
- * Sets this end's public CURVE key: 40 characters of Z85.
+ * Sets this socket's public CURVE key: 40 characters of Z85.
  *
  * C: `zsocket_set_curve_publickey`
  */
@@ -148,7 +150,7 @@ export function setCurvePublickey(socket: Zsocket, curvePublickey: string): void
 }
 
 /**
- * Sets this end's public CURVE key: 32 bytes, copied.
+ * Sets this socket's public CURVE key: 32 bytes, copied.
  *
  * C: `zsocket_set_curve_publickey_bin`
  */
@@ -157,7 +159,7 @@ export function setCurvePublickeyBin(socket: Zsocket, curvePublickey: Uint8Array
 }
 
 /**
- * This end's secret CURVE key: 40 characters of Z85.
+ * This socket's secret CURVE key: 40 characters of Z85.
  *
  * C: `zsocket_curve_secretkey`
  */
@@ -166,7 +168,7 @@ export function curveSecretkey(socket: Zsocket): string {
 }
 
 /**
- * Sets this end's secret CURVE key: 40 characters of Z85.
+ * Sets this socket's secret CURVE key: 40 characters of Z85.
  *
  * C: `zsocket_set_curve_secretkey`
  */
@@ -175,7 +177,7 @@ export function setCurveSecretkey(socket: Zsocket, curveSecretkey: string): void
 }
 
 /**
- * Sets this end's secret CURVE key: 32 bytes, copied.
+ * Sets this socket's secret CURVE key: 32 bytes, copied.
  *
  * C: `zsocket_set_curve_secretkey_bin`
  */
@@ -184,7 +186,7 @@ export function setCurveSecretkeyBin(socket: Zsocket, curveSecretkey: Uint8Array
 }
 
 /**
- * Whether this end is the server of CURVE: 1 or 0; off at first.
+ * Whether this socket is a CURVE server: 1 or 0; off by default.
  *
  * C: `zsocket_curve_server`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -194,7 +196,7 @@ export function curveServer(socket: Zsocket): number {
 }
 
 /**
- * Sets whether this end is the server of CURVE: off at first.
+ * Sets whether this socket is a CURVE server: off by default.
  *
  * C: `zsocket_set_curve_server`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -204,7 +206,7 @@ export function setCurveServer(socket: Zsocket, curveServer: boolean | 0 | 1): v
 }
 
 /**
- * The server's public CURVE key: 40 characters of Z85; setting it makes this end a client.
+ * The server's public CURVE key: 40 characters of Z85; setting it makes this socket a client.
  *
  * C: `zsocket_curve_serverkey`
  */
@@ -213,7 +215,7 @@ export function curveServerkey(socket: Zsocket): string {
 }
 
 /**
- * Sets the server's public CURVE key: 40 characters of Z85; setting it makes this end a client.
+ * Sets the server's public CURVE key: 40 characters of Z85; setting it makes this socket a client.
  *
  * C: `zsocket_set_curve_serverkey`
  */
@@ -231,7 +233,7 @@ export function setCurveServerkeyBin(socket: Zsocket, curveServerkey: Uint8Array
 }
 
 /**
- * Sets whether messages wait for completed connections only: off at first; the old name of `immediate`.
+ * Sets whether messages wait for completed connections only: off by default; the old name of `immediate`.
  *
  * C: `zsocket_set_delay_attach_on_connect`
  */
@@ -240,7 +242,7 @@ export function setDelayAttachOnConnect(socket: Zsocket, delayAttachOnConnect: b
 }
 
 /**
- * Sets the message received when a peer goes away: the bytes of one frame; none at first.
+ * Sets the message received when a peer disconnects: the bytes of one frame; none by default.
  *
  * C: `zsocket_set_disconnect_msg`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -259,7 +261,8 @@ export function events(socket: Zsocket): number {
 }
 
 /**
- * The file descriptor that tells when `events` changes: to be watched for reading, never read; libzmq's own.
+ * The file descriptor that signals when `events` changes: to be watched for reading, never read; libzmq's
+ * own.
  *
  * C: `zsocket_fd`
  */
@@ -268,7 +271,7 @@ export function fd(socket: Zsocket): number {
 }
 
 /**
- * Whether GSSAPI only authenticates: 1 or 0; off at first: it encrypts, too.
+ * Whether GSSAPI only authenticates: 1 or 0; off by default: it encrypts, too.
  *
  * C: `zsocket_gssapi_plaintext`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -278,7 +281,7 @@ export function gssapiPlaintext(socket: Zsocket): number {
 }
 
 /**
- * Sets whether GSSAPI only authenticates: off at first: it encrypts, too.
+ * Sets whether GSSAPI only authenticates: off by default: it encrypts, too.
  *
  * C: `zsocket_set_gssapi_plaintext`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -288,7 +291,7 @@ export function setGssapiPlaintext(socket: Zsocket, gssapiPlaintext: boolean | 0
 }
 
 /**
- * The principal of this end for GSSAPI: text, empty at first.
+ * The principal of this socket for GSSAPI: a string, empty by default.
  *
  * C: `zsocket_gssapi_principal`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -298,7 +301,7 @@ export function gssapiPrincipal(socket: Zsocket): string {
 }
 
 /**
- * Sets the principal of this end for GSSAPI: text, empty at first.
+ * Sets the principal of this socket for GSSAPI: a string, empty by default.
  *
  * C: `zsocket_set_gssapi_principal`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` outside of 1 to 255 bytes.
@@ -309,7 +312,7 @@ export function setGssapiPrincipal(socket: Zsocket, gssapiPrincipal: string): vo
 }
 
 /**
- * What the GSSAPI principal is: 0 host-based (at first), 1 user name, 2 Kerberos principal.
+ * The name type of the GSSAPI principal: 0 host-based (the default), 1 user name, 2 Kerberos principal.
  *
  * C: `zsocket_gssapi_principal_nametype`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -319,7 +322,7 @@ export function gssapiPrincipalNametype(socket: Zsocket): number {
 }
 
 /**
- * Sets what the GSSAPI principal is: 0 host-based (at first), 1 user name, 2 Kerberos principal.
+ * Sets the name type of the GSSAPI principal: 0 host-based (the default), 1 user name, 2 Kerberos principal.
  *
  * C: `zsocket_set_gssapi_principal_nametype`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 0 to 2.
@@ -330,7 +333,7 @@ export function setGssapiPrincipalNametype(socket: Zsocket, gssapiPrincipalNamet
 }
 
 /**
- * Whether this end is the server of GSSAPI: 1 or 0; off at first.
+ * Whether this socket is a GSSAPI server: 1 or 0; off by default.
  *
  * C: `zsocket_gssapi_server`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -340,7 +343,7 @@ export function gssapiServer(socket: Zsocket): number {
 }
 
 /**
- * Sets whether this end is the server of GSSAPI: off at first.
+ * Sets whether this socket is a GSSAPI server: off by default.
  *
  * C: `zsocket_set_gssapi_server`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -350,7 +353,7 @@ export function setGssapiServer(socket: Zsocket, gssapiServer: boolean | 0 | 1):
 }
 
 /**
- * The principal of the server for GSSAPI: text, empty at first.
+ * The principal of the server for GSSAPI: a string, empty by default.
  *
  * C: `zsocket_gssapi_service_principal`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -360,7 +363,7 @@ export function gssapiServicePrincipal(socket: Zsocket): string {
 }
 
 /**
- * Sets the principal of the server for GSSAPI: text, empty at first.
+ * Sets the principal of the server for GSSAPI: a string, empty by default.
  *
  * C: `zsocket_set_gssapi_service_principal`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` outside of 1 to 255 bytes.
@@ -371,7 +374,8 @@ export function setGssapiServicePrincipal(socket: Zsocket, gssapiServicePrincipa
 }
 
 /**
- * What the GSSAPI service principal is: 0 host-based (at first), 1 user name, 2 Kerberos principal.
+ * The name type of the GSSAPI service principal: 0 host-based (the default), 1 user name, 2 Kerberos
+ * principal.
  *
  * C: `zsocket_gssapi_service_principal_nametype`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -381,7 +385,8 @@ export function gssapiServicePrincipalNametype(socket: Zsocket): number {
 }
 
 /**
- * Sets what the GSSAPI service principal is: 0 host-based (at first), 1 user name, 2 Kerberos principal.
+ * Sets the name type of the GSSAPI service principal: 0 host-based (the default), 1 user name, 2 Kerberos
+ * principal.
  *
  * C: `zsocket_set_gssapi_service_principal_nametype`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 0 to 2.
@@ -395,7 +400,7 @@ export function setGssapiServicePrincipalNametype(
 }
 
 /**
- * How long a handshake may take: milliseconds, 30000 at first; 0 is for ever.
+ * How long a handshake may take: milliseconds, 30000 by default; 0 means no limit.
  *
  * C: `zsocket_handshake_ivl`
  */
@@ -404,7 +409,7 @@ export function handshakeIvl(socket: Zsocket): number {
 }
 
 /**
- * Sets how long a handshake may take: milliseconds, 30000 at first; 0 is for ever.
+ * Sets how long a handshake may take: milliseconds, 30000 by default; 0 means no limit.
  *
  * C: `zsocket_set_handshake_ivl`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 0 to 2147483647.
@@ -414,7 +419,7 @@ export function setHandshakeIvl(socket: Zsocket, handshakeIvl: number): void {
 }
 
 /**
- * How often ZMTP pings are sent: milliseconds; 0 (at first) is never.
+ * How often ZMTP pings are sent: milliseconds; 0 (the default) means never.
  *
  * C: `zsocket_heartbeat_ivl`
  */
@@ -423,7 +428,7 @@ export function heartbeatIvl(socket: Zsocket): number {
 }
 
 /**
- * Sets how often ZMTP pings are sent: milliseconds; 0 (at first) is never.
+ * Sets how often ZMTP pings are sent: milliseconds; 0 (the default) means never.
  *
  * C: `zsocket_set_heartbeat_ivl`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 0 to 2147483647.
@@ -433,8 +438,8 @@ export function setHeartbeatIvl(socket: Zsocket, heartbeatIvl: number): void {
 }
 
 /**
- * How long to wait for the answer to a ping: milliseconds; 0 is for ever, -1 (at first) is the interval of
- * the pings.
+ * How long to wait for the reply to a ping: milliseconds; 0 means no limit, -1 (the default) is the interval
+ * of the pings.
  *
  * C: `zsocket_heartbeat_timeout`
  */
@@ -443,8 +448,8 @@ export function heartbeatTimeout(socket: Zsocket): number {
 }
 
 /**
- * Sets how long to wait for the answer to a ping: milliseconds; 0 is for ever, -1 (at first) is the interval
- * of the pings.
+ * Sets how long to wait for the reply to a ping: milliseconds; 0 means no limit, -1 (the default) is the
+ * interval of the pings.
  *
  * C: `zsocket_set_heartbeat_timeout`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 0 to 2147483647.
@@ -455,7 +460,7 @@ export function setHeartbeatTimeout(socket: Zsocket, heartbeatTimeout: number): 
 
 /**
  * How long the peer may wait for the next ping: milliseconds in steps of 100, which libzmq rounds down to; 0
- * (at first) is no limit.
+ * (the default) means no limit.
  *
  * C: `zsocket_heartbeat_ttl`
  */
@@ -465,7 +470,7 @@ export function heartbeatTtl(socket: Zsocket): number {
 
 /**
  * Sets how long the peer may wait for the next ping: milliseconds in steps of 100, which libzmq rounds down
- * to; 0 (at first) is no limit.
+ * to; 0 (the default) means no limit.
  *
  * C: `zsocket_set_heartbeat_ttl`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 100 to 65535, unless it is 0.
@@ -475,7 +480,7 @@ export function setHeartbeatTtl(socket: Zsocket, heartbeatTtl: number): void {
 }
 
 /**
- * Sets the message that each new peer is sent first: the bytes of one frame; none at first.
+ * Sets the message that each new peer is sent first: the bytes of one frame; none by default.
  *
  * C: `zsocket_set_hello_msg`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -485,7 +490,7 @@ export function setHelloMsg(socket: Zsocket, helloMsg: Uint8Array): void {
 }
 
 /**
- * Both high-water marks, `sndhwm` and `rcvhwm`: messages; 0 is without limit. Reading it answers `sndhwm`.
+ * Both high-water marks, `sndhwm` and `rcvhwm`: messages; 0 means no limit. Reading it returns `sndhwm`.
  *
  * C: `zsocket_hwm`
  */
@@ -494,7 +499,7 @@ export function hwm(socket: Zsocket): number {
 }
 
 /**
- * Sets both high-water marks, `sndhwm` and `rcvhwm`: messages; 0 is without limit. Reading it answers
+ * Sets both high-water marks, `sndhwm` and `rcvhwm`: messages; 0 means no limit. Reading it returns
  * `sndhwm`.
  *
  * C: `zsocket_set_hwm`
@@ -506,7 +511,7 @@ export function setHwm(socket: Zsocket, hwm: number): void {
 
 /**
  * The routing id by which a ROUTER knows this socket: text or, when set, bytes, not beginning with a zero
- * byte; before `connect`; empty at first.
+ * byte; before `connect`; empty by default.
  *
  * C: `zsocket_identity`
  * @throws {@link CzmqError} `EILSEQ` when it is binary: the bytes are in the `frames` of the error.
@@ -517,7 +522,7 @@ export function identity(socket: Zsocket): string {
 
 /**
  * Sets the routing id by which a ROUTER knows this socket: text or, when set, bytes, not beginning with a
- * zero byte; before `connect`; empty at first.
+ * zero byte; before `connect`; empty by default.
  *
  * C: `zsocket_set_identity`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` outside of 1 to 255 bytes.
@@ -528,7 +533,7 @@ export function setIdentity(socket: Zsocket, identity: string | Uint8Array): voi
 }
 
 /**
- * Whether messages wait for completed connections only: 1 or 0; off at first: they go to every endpoint.
+ * Whether messages wait for completed connections only: 1 or 0; off by default: they go to every endpoint.
  *
  * C: `zsocket_immediate`
  */
@@ -537,7 +542,7 @@ export function immediate(socket: Zsocket): number {
 }
 
 /**
- * Sets whether messages wait for completed connections only: off at first: they go to every endpoint.
+ * Sets whether messages wait for completed connections only: off by default: they go to every endpoint.
  *
  * C: `zsocket_set_immediate`
  */
@@ -546,7 +551,7 @@ export function setImmediate(socket: Zsocket, immediate: boolean | 0 | 1): void 
 }
 
 /**
- * How much is received from the system at once: bytes, 8192 at first.
+ * How much is received from the system at once: bytes, 8192 by default.
  *
  * C: `zsocket_in_batch_size`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -556,7 +561,7 @@ export function inBatchSize(socket: Zsocket): number {
 }
 
 /**
- * Sets how much is received from the system at once: bytes, 8192 at first.
+ * Sets how much is received from the system at once: bytes, 8192 by default.
  *
  * C: `zsocket_set_in_batch_size`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 1 to 2147483647.
@@ -567,7 +572,7 @@ export function setInBatchSize(socket: Zsocket, inBatchSize: number): void {
 }
 
 /**
- * Whether messages go to subscribers whose subscription does not match: 1 or 0; off at first; to be set at
+ * Whether messages go to subscribers whose subscription does not match: 1 or 0; off by default; to be set at
  * both ends.
  *
  * C: `zsocket_invert_matching`
@@ -577,8 +582,8 @@ export function invertMatching(socket: Zsocket): number {
 }
 
 /**
- * Sets whether messages go to subscribers whose subscription does not match: off at first; to be set at both
- * ends.
+ * Sets whether messages go to subscribers whose subscription does not match: off by default; to be set at
+ * both ends.
  *
  * C: `zsocket_set_invert_matching`
  * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a XPUB, PUB, SUB.
@@ -588,7 +593,7 @@ export function setInvertMatching(socket: Zsocket, invertMatching: boolean | 0 |
 }
 
 /**
- * Whether IPv4 only is used: 1 or 0; on at first; the contrary of `ipv6`.
+ * Whether IPv4 only is used: 1 or 0; on by default; the contrary of `ipv6`.
  *
  * C: `zsocket_ipv4only`
  */
@@ -597,7 +602,7 @@ export function ipv4only(socket: Zsocket): number {
 }
 
 /**
- * Sets whether IPv4 only is used: on at first; the contrary of `ipv6`.
+ * Sets whether IPv4 only is used: on by default; the contrary of `ipv6`.
  *
  * C: `zsocket_set_ipv4only`
  */
@@ -606,7 +611,7 @@ export function setIpv4only(socket: Zsocket, ipv4only: boolean | 0 | 1): void {
 }
 
 /**
- * Whether IPv6 is used besides IPv4: 1 or 0; off at first.
+ * Whether IPv6 is used besides IPv4: 1 or 0; off by default.
  *
  * C: `zsocket_ipv6`
  */
@@ -615,7 +620,7 @@ export function ipv6(socket: Zsocket): number {
 }
 
 /**
- * Sets whether IPv6 is used besides IPv4: off at first.
+ * Sets whether IPv6 is used besides IPv4: off by default.
  *
  * C: `zsocket_set_ipv6`
  */
@@ -624,7 +629,7 @@ export function setIpv6(socket: Zsocket, ipv6: boolean | 0 | 1): void {
 }
 
 /**
- * The endpoint that was bound or connected last, with its real port: text, empty at first.
+ * The endpoint that was bound or connected last, with its real port: a string, empty by default.
  *
  * C: `zsocket_last_endpoint`
  */
@@ -633,7 +638,7 @@ export function lastEndpoint(socket: Zsocket): string {
 }
 
 /**
- * How long messages may wait to be sent after closing: milliseconds; 0 drops them, -1 is for ever.
+ * How long messages may wait to be sent after closing: milliseconds; 0 drops them, -1 means no limit.
  *
  * C: `zsocket_linger`
  */
@@ -642,7 +647,7 @@ export function linger(socket: Zsocket): number {
 }
 
 /**
- * Sets how long messages may wait to be sent after closing: milliseconds; 0 drops them, -1 is for ever.
+ * Sets how long messages may wait to be sent after closing: milliseconds; 0 drops them, -1 means no limit.
  *
  * C: `zsocket_set_linger`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of -1 to 2147483647.
@@ -652,7 +657,7 @@ export function setLinger(socket: Zsocket, linger: number): void {
 }
 
 /**
- * Whether TCP within the machine takes a short cut of Windows: 1 or 0; off at first.
+ * Whether TCP within the machine uses the loopback fast path of Windows: 1 or 0; off by default.
  *
  * C: `zsocket_loopback_fastpath`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -662,7 +667,7 @@ export function loopbackFastpath(socket: Zsocket): number {
 }
 
 /**
- * Sets whether TCP within the machine takes a short cut of Windows: off at first.
+ * Sets whether TCP within the machine uses the loopback fast path of Windows: off by default.
  *
  * C: `zsocket_set_loopback_fastpath`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -672,8 +677,8 @@ export function setLoopbackFastpath(socket: Zsocket, loopbackFastpath: boolean |
 }
 
 /**
- * The size of the greatest frame accepted; a peer that sends more is cut off: bytes, also with CURVE; -1 (at
- * first) is without limit; the handshake must fit in.
+ * The size of the largest frame accepted; a peer that sends more is disconnected: bytes, also with CURVE; -1
+ * (the default) means no limit; the handshake must fit in.
  *
  * C: `zsocket_maxmsgsize`
  */
@@ -682,8 +687,8 @@ export function maxmsgsize(socket: Zsocket): number {
 }
 
 /**
- * Sets the size of the greatest frame accepted; a peer that sends more is cut off: bytes, also with CURVE;
- * -1 (at first) is without limit; the handshake must fit in.
+ * Sets the size of the largest frame accepted; a peer that sends more is disconnected: bytes, also with
+ * CURVE; -1 (the default) means no limit; the handshake must fit in.
  *
  * C: `zsocket_set_maxmsgsize`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of -1 to 2^53 - 1.
@@ -722,7 +727,7 @@ export function mechanism(socket: Zsocket): number {
 }
 
 /**
- * A property that peers are told at the handshake: text like `X-key:value`; once for each property.
+ * A property that is sent to peers in the handshake: text like `X-key:value`; once for each property.
  *
  * C: `zsocket_metadata`
  * @throws {@link CzmqError} `ENOTSUP`, always: libzmq does not tell it.
@@ -732,7 +737,7 @@ export function metadata(socket: Zsocket): string {
 }
 
 /**
- * Sets a property that peers are told at the handshake: text like `X-key:value`; once for each property.
+ * Sets a property that is sent to peers in the handshake: text like `X-key:value`; once for each property.
  *
  * C: `zsocket_set_metadata`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` outside of 1 to 512 bytes.
@@ -742,7 +747,7 @@ export function setMetadata(socket: Zsocket, metadata: string): void {
 }
 
 /**
- * How many routers a multicast packet may pass: 1 (the own network) at first.
+ * How many routers a multicast packet may pass: 1 (the local network) by default.
  *
  * C: `zsocket_multicast_hops`
  */
@@ -751,7 +756,7 @@ export function multicastHops(socket: Zsocket): number {
 }
 
 /**
- * Sets how many routers a multicast packet may pass: 1 (the own network) at first.
+ * Sets how many routers a multicast packet may pass: 1 (the local network) by default.
  *
  * C: `zsocket_set_multicast_hops`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 1 to 255.
@@ -761,7 +766,7 @@ export function setMulticastHops(socket: Zsocket, multicastHops: number): void {
 }
 
 /**
- * Whether what is sent by multicast reaches this machine, too: 1 or 0; on at first.
+ * Whether what is sent by multicast reaches this machine, too: 1 or 0; on by default.
  *
  * C: `zsocket_multicast_loop`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -771,7 +776,7 @@ export function multicastLoop(socket: Zsocket): number {
 }
 
 /**
- * Sets whether what is sent by multicast reaches this machine, too: on at first.
+ * Sets whether what is sent by multicast reaches this machine, too: on by default.
  *
  * C: `zsocket_set_multicast_loop`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -781,7 +786,7 @@ export function setMulticastLoop(socket: Zsocket, multicastLoop: boolean | 0 | 1
 }
 
 /**
- * The size of a multicast packet: bytes, 1500 at first.
+ * The size of a multicast packet: bytes, 1500 by default.
  *
  * C: `zsocket_multicast_maxtpdu`
  */
@@ -790,7 +795,7 @@ export function multicastMaxtpdu(socket: Zsocket): number {
 }
 
 /**
- * Sets the size of a multicast packet: bytes, 1500 at first.
+ * Sets the size of a multicast packet: bytes, 1500 by default.
  *
  * C: `zsocket_set_multicast_maxtpdu`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 68 to 65535.
@@ -800,7 +805,7 @@ export function setMulticastMaxtpdu(socket: Zsocket, multicastMaxtpdu: number): 
 }
 
 /**
- * Sets whether only the first frame of a message subscribes: off at first: each frame that begins with a
+ * Sets whether only the first frame of a message subscribes: off by default: each frame that begins with a
  * byte 1 or 0 subscribes or unsubscribes.
  *
  * C: `zsocket_set_only_first_subscribe`
@@ -812,7 +817,7 @@ export function setOnlyFirstSubscribe(socket: Zsocket, onlyFirstSubscribe: boole
 }
 
 /**
- * How much is sent to the system at once: bytes, 8192 at first.
+ * How much is sent to the system at once: bytes, 8192 by default.
  *
  * C: `zsocket_out_batch_size`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -822,7 +827,7 @@ export function outBatchSize(socket: Zsocket): number {
 }
 
 /**
- * Sets how much is sent to the system at once: bytes, 8192 at first.
+ * Sets how much is sent to the system at once: bytes, 8192 by default.
  *
  * C: `zsocket_set_out_batch_size`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 1 to 2147483647.
@@ -833,7 +838,7 @@ export function setOutBatchSize(socket: Zsocket, outBatchSize: number): void {
 }
 
 /**
- * The password for PLAIN: text, empty at first; setting it makes this end a client.
+ * The password for PLAIN: a string, empty by default; setting it makes this socket a client.
  *
  * C: `zsocket_plain_password`
  */
@@ -842,7 +847,7 @@ export function plainPassword(socket: Zsocket): string {
 }
 
 /**
- * Sets the password for PLAIN: text, empty at first; setting it makes this end a client.
+ * Sets the password for PLAIN: a string, empty by default; setting it makes this socket a client.
  *
  * C: `zsocket_set_plain_password`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` outside of 1 to 255 bytes.
@@ -852,7 +857,7 @@ export function setPlainPassword(socket: Zsocket, plainPassword: string): void {
 }
 
 /**
- * Whether this end checks names and passwords (PLAIN): 1 or 0; off at first.
+ * Whether this socket checks names and passwords (PLAIN): 1 or 0; off by default.
  *
  * C: `zsocket_plain_server`
  */
@@ -861,7 +866,7 @@ export function plainServer(socket: Zsocket): number {
 }
 
 /**
- * Sets whether this end checks names and passwords (PLAIN): off at first.
+ * Sets whether this socket checks names and passwords (PLAIN): off by default.
  *
  * C: `zsocket_set_plain_server`
  */
@@ -870,7 +875,7 @@ export function setPlainServer(socket: Zsocket, plainServer: boolean | 0 | 1): v
 }
 
 /**
- * The user name for PLAIN: text, empty at first; setting it makes this end a client.
+ * The user name for PLAIN: a string, empty by default; setting it makes this socket a client.
  *
  * C: `zsocket_plain_username`
  */
@@ -879,7 +884,7 @@ export function plainUsername(socket: Zsocket): string {
 }
 
 /**
- * Sets the user name for PLAIN: text, empty at first; setting it makes this end a client.
+ * Sets the user name for PLAIN: a string, empty by default; setting it makes this socket a client.
  *
  * C: `zsocket_set_plain_username`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` outside of 1 to 255 bytes.
@@ -889,8 +894,8 @@ export function setPlainUsername(socket: Zsocket, plainUsername: string): void {
 }
 
 /**
- * The priority of the socket's packets (SO_PRIORITY): 0 is the lowest, and what it is at first; more than 6
- * needs a privilege.
+ * The priority of the socket's packets (SO_PRIORITY): 0 is the lowest, and the default; more than 6 needs a
+ * privilege.
  *
  * C: `zsocket_priority`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -900,8 +905,8 @@ export function priority(socket: Zsocket): number {
 }
 
 /**
- * Sets the priority of the socket's packets (SO_PRIORITY): 0 is the lowest, and what it is at first; more
- * than 6 needs a privilege.
+ * Sets the priority of the socket's packets (SO_PRIORITY): 0 is the lowest, and the default; more than 6
+ * needs a privilege.
  *
  * C: `zsocket_set_priority`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 0 to 2147483647.
@@ -912,7 +917,7 @@ export function setPriority(socket: Zsocket, priority: number): void {
 }
 
 /**
- * Sets whether each new peer is sent an empty message: off at first.
+ * Sets whether each new peer is sent an empty message: off by default.
  *
  * C: `zsocket_set_probe_router`
  * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a ROUTER, DEALER, REQ.
@@ -922,7 +927,7 @@ export function setProbeRouter(socket: Zsocket, probeRouter: boolean | 0 | 1): v
 }
 
 /**
- * The rate of multicast: kilobits per second, 100 at first.
+ * The rate of multicast: kilobits per second, 100 by default.
  *
  * C: `zsocket_rate`
  */
@@ -931,7 +936,7 @@ export function rate(socket: Zsocket): number {
 }
 
 /**
- * Sets the rate of multicast: kilobits per second, 100 at first.
+ * Sets the rate of multicast: kilobits per second, 100 by default.
  *
  * C: `zsocket_set_rate`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 1 to 2147483.
@@ -941,8 +946,8 @@ export function setRate(socket: Zsocket, rate: number): void {
 }
 
 /**
- * The size of the system's receive buffer: bytes; -1 (at first) as the system does, for connections made
- * afterwards.
+ * The size of the system's receive buffer: bytes; -1 (the default) leaves it to the system, for connections
+ * made afterwards.
  *
  * C: `zsocket_rcvbuf`
  */
@@ -951,8 +956,8 @@ export function rcvbuf(socket: Zsocket): number {
 }
 
 /**
- * Sets the size of the system's receive buffer: bytes; -1 (at first) as the system does, for connections
- * made afterwards.
+ * Sets the size of the system's receive buffer: bytes; -1 (the default) leaves it to the system, for
+ * connections made afterwards.
  *
  * C: `zsocket_set_rcvbuf`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of -1 to 2147483647.
@@ -962,7 +967,7 @@ export function setRcvbuf(socket: Zsocket, rcvbuf: number): void {
 }
 
 /**
- * The most messages that wait to be received from a peer: 0 is without limit, 1000 at first.
+ * The maximum number of messages that wait to be received from a peer: 0 means no limit, 1000 by default.
  *
  * C: `zsocket_rcvhwm`
  */
@@ -971,7 +976,8 @@ export function rcvhwm(socket: Zsocket): number {
 }
 
 /**
- * Sets the most messages that wait to be received from a peer: 0 is without limit, 1000 at first.
+ * Sets the maximum number of messages that wait to be received from a peer: 0 means no limit, 1000 by
+ * default.
  *
  * C: `zsocket_set_rcvhwm`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 0 to 2147483647.
@@ -990,7 +996,7 @@ export function rcvmore(socket: Zsocket): number {
 }
 
 /**
- * How long receiving waits: milliseconds; 0 not at all, -1 (at first) for ever.
+ * How long receiving waits: milliseconds; 0 not at all, -1 (the default) indefinitely.
  *
  * C: `zsocket_rcvtimeo`
  */
@@ -999,7 +1005,7 @@ export function rcvtimeo(socket: Zsocket): number {
 }
 
 /**
- * Sets how long receiving waits: milliseconds; 0 not at all, -1 (at first) for ever.
+ * Sets how long receiving waits: milliseconds; 0 not at all, -1 (the default) indefinitely.
  *
  * C: `zsocket_set_rcvtimeo`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of -1 to 2147483647.
@@ -1009,7 +1015,7 @@ export function setRcvtimeo(socket: Zsocket, rcvtimeo: number): void {
 }
 
 /**
- * How long to wait before connecting again: milliseconds, 100 at first; -1 is never again.
+ * How long to wait before connecting again: milliseconds, 100 by default; -1 is never again.
  *
  * C: `zsocket_reconnect_ivl`
  */
@@ -1018,7 +1024,7 @@ export function reconnectIvl(socket: Zsocket): number {
 }
 
 /**
- * Sets how long to wait before connecting again: milliseconds, 100 at first; -1 is never again.
+ * Sets how long to wait before connecting again: milliseconds, 100 by default; -1 is never again.
  *
  * C: `zsocket_set_reconnect_ivl`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 1 to 2147483647, unless it is -1.
@@ -1028,8 +1034,7 @@ export function setReconnectIvl(socket: Zsocket, reconnectIvl: number): void {
 }
 
 /**
- * What the wait before connecting again grows to, doubling each time: milliseconds; 0 (at first) does not
- * grow.
+ * The maximum reconnect delay, up to which the delay doubles: milliseconds; 0 (the default) does not grow.
  *
  * C: `zsocket_reconnect_ivl_max`
  */
@@ -1038,8 +1043,8 @@ export function reconnectIvlMax(socket: Zsocket): number {
 }
 
 /**
- * Sets what the wait before connecting again grows to, doubling each time: milliseconds; 0 (at first) does
- * not grow.
+ * Sets the maximum reconnect delay, up to which the delay doubles: milliseconds; 0 (the default) does not
+ * grow.
  *
  * C: `zsocket_set_reconnect_ivl_max`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 0 to 2147483647.
@@ -1050,7 +1055,7 @@ export function setReconnectIvlMax(socket: Zsocket, reconnectIvlMax: number): vo
 
 /**
  * When not to connect again: a sum of `zmq.RECONNECT_STOP_…`: 1 when refused, 2 when the handshake failed; 0
- * (at first) is never.
+ * (the default) means never.
  *
  * C: `zsocket_reconnect_stop`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -1061,7 +1066,7 @@ export function reconnectStop(socket: Zsocket): number {
 
 /**
  * Sets when not to connect again: a sum of `zmq.RECONNECT_STOP_…`: 1 when refused, 2 when the handshake
- * failed; 0 (at first) is never.
+ * failed; 0 (the default) means never.
  *
  * C: `zsocket_set_reconnect_stop`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 0 to 7.
@@ -1072,7 +1077,7 @@ export function setReconnectStop(socket: Zsocket, reconnectStop: number): void {
 }
 
 /**
- * How long a multicast receiver may be away without losing messages: milliseconds, 10000 at first.
+ * How long a multicast receiver may be away without losing messages: milliseconds, 10000 by default.
  *
  * C: `zsocket_recovery_ivl`
  */
@@ -1081,7 +1086,7 @@ export function recoveryIvl(socket: Zsocket): number {
 }
 
 /**
- * Sets how long a multicast receiver may be away without losing messages: milliseconds, 10000 at first.
+ * Sets how long a multicast receiver may be away without losing messages: milliseconds, 10000 by default.
  *
  * C: `zsocket_set_recovery_ivl`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 0 to 2147483647.
@@ -1111,7 +1116,7 @@ export function setRecoveryIvlMsec(socket: Zsocket, recoveryIvlMsec: number): vo
 }
 
 /**
- * Sets whether a REQ drops replies to earlier requests: off at first.
+ * Sets whether a REQ drops replies to earlier requests: off by default.
  *
  * C: `zsocket_set_req_correlate`
  * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a REQ.
@@ -1121,7 +1126,7 @@ export function setReqCorrelate(socket: Zsocket, reqCorrelate: boolean | 0 | 1):
 }
 
 /**
- * Sets whether a REQ may send again before it has received: off at first.
+ * Sets whether a REQ may send again before it has received: off by default.
  *
  * C: `zsocket_set_req_relaxed`
  * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a REQ.
@@ -1131,7 +1136,7 @@ export function setReqRelaxed(socket: Zsocket, reqRelaxed: boolean | 0 | 1): voi
 }
 
 /**
- * Sets whether a new peer takes over the routing id of an older one: off at first: the new one is ignored.
+ * Sets whether a new peer takes over the routing id of an older one: off by default: the new one is ignored.
  *
  * C: `zsocket_set_router_handover`
  * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a ROUTER.
@@ -1141,7 +1146,7 @@ export function setRouterHandover(socket: Zsocket, routerHandover: boolean | 0 |
 }
 
 /**
- * Sets whether sending to an unknown peer fails with `EHOSTUNREACH`: off at first: the message is dropped.
+ * Sets whether sending to an unknown peer fails with `EHOSTUNREACH`: off by default: the message is dropped.
  *
  * C: `zsocket_set_router_mandatory`
  * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a ROUTER.
@@ -1151,8 +1156,8 @@ export function setRouterMandatory(socket: Zsocket, routerMandatory: boolean | 0
 }
 
 /**
- * Which comings and goings of peers are received as empty messages with their routing id: a sum of 1
- * (`zmq.NOTIFY_CONNECT`) and 2 (`zmq.NOTIFY_DISCONNECT`); 0 at first.
+ * Which connects and disconnects of peers are received as empty messages with their routing id: a sum of 1
+ * (`zmq.NOTIFY_CONNECT`) and 2 (`zmq.NOTIFY_DISCONNECT`); 0 by default.
  *
  * C: `zsocket_router_notify`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -1162,8 +1167,8 @@ export function routerNotify(socket: Zsocket): number {
 }
 
 /**
- * Sets which comings and goings of peers are received as empty messages with their routing id: a sum of 1
- * (`zmq.NOTIFY_CONNECT`) and 2 (`zmq.NOTIFY_DISCONNECT`); 0 at first.
+ * Sets which connects and disconnects of peers are received as empty messages with their routing id: a sum
+ * of 1 (`zmq.NOTIFY_CONNECT`) and 2 (`zmq.NOTIFY_DISCONNECT`); 0 by default.
  *
  * C: `zsocket_set_router_notify`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 0 to 3.
@@ -1174,7 +1179,7 @@ export function setRouterNotify(socket: Zsocket, routerNotify: number): void {
 }
 
 /**
- * Sets whether a ROUTER speaks plain TCP: off at first; before `bind` or `connect`.
+ * Sets whether a ROUTER speaks plain TCP: off by default; before `bind` or `connect`.
  *
  * C: `zsocket_set_router_raw`
  * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a ROUTER.
@@ -1184,8 +1189,8 @@ export function setRouterRaw(socket: Zsocket, routerRaw: boolean | 0 | 1): void 
 }
 
 /**
- * The size of the system's send buffer: bytes; -1 (at first) as the system does, for connections made
- * afterwards.
+ * The size of the system's send buffer: bytes; -1 (the default) leaves it to the system, for connections
+ * made afterwards.
  *
  * C: `zsocket_sndbuf`
  */
@@ -1194,8 +1199,8 @@ export function sndbuf(socket: Zsocket): number {
 }
 
 /**
- * Sets the size of the system's send buffer: bytes; -1 (at first) as the system does, for connections made
- * afterwards.
+ * Sets the size of the system's send buffer: bytes; -1 (the default) leaves it to the system, for
+ * connections made afterwards.
  *
  * C: `zsocket_set_sndbuf`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of -1 to 2147483647.
@@ -1205,7 +1210,7 @@ export function setSndbuf(socket: Zsocket, sndbuf: number): void {
 }
 
 /**
- * The most messages that wait to be sent to a peer: 0 is without limit, 1000 at first.
+ * The maximum number of messages that wait to be sent to a peer: 0 means no limit, 1000 by default.
  *
  * C: `zsocket_sndhwm`
  */
@@ -1214,7 +1219,7 @@ export function sndhwm(socket: Zsocket): number {
 }
 
 /**
- * Sets the most messages that wait to be sent to a peer: 0 is without limit, 1000 at first.
+ * Sets the maximum number of messages that wait to be sent to a peer: 0 means no limit, 1000 by default.
  *
  * C: `zsocket_set_sndhwm`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 0 to 2147483647.
@@ -1224,7 +1229,7 @@ export function setSndhwm(socket: Zsocket, sndhwm: number): void {
 }
 
 /**
- * How long sending waits: milliseconds; 0 not at all, -1 (at first) for ever.
+ * How long sending waits: milliseconds; 0 not at all, -1 (the default) indefinitely.
  *
  * C: `zsocket_sndtimeo`
  */
@@ -1233,7 +1238,7 @@ export function sndtimeo(socket: Zsocket): number {
 }
 
 /**
- * Sets how long sending waits: milliseconds; 0 not at all, -1 (at first) for ever.
+ * Sets how long sending waits: milliseconds; 0 not at all, -1 (the default) indefinitely.
  *
  * C: `zsocket_set_sndtimeo`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of -1 to 2147483647.
@@ -1243,7 +1248,7 @@ export function setSndtimeo(socket: Zsocket, sndtimeo: number): void {
 }
 
 /**
- * The password for the SOCKS proxy: text, empty at first.
+ * The password for the SOCKS proxy: a string, empty by default.
  *
  * C: `zsocket_socks_password`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -1253,7 +1258,7 @@ export function socksPassword(socket: Zsocket): string {
 }
 
 /**
- * Sets the password for the SOCKS proxy: text, empty at first.
+ * Sets the password for the SOCKS proxy: a string, empty by default.
  *
  * C: `zsocket_set_socks_password`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` outside of 0 to 255 bytes.
@@ -1264,8 +1269,8 @@ export function setSocksPassword(socket: Zsocket, socksPassword: string): void {
 }
 
 /**
- * The SOCKS5 proxy that TCP connects through: `host:port`, empty at first. It and the endpoints behind it
- * have to be reachable: libzmq 4.3.4 ends the process when they are not.
+ * The SOCKS5 proxy that TCP connects through: `host:port`, empty by default. It and the endpoints after it
+ * have to be reachable: libzmq 4.3.4 aborts the process when they are not.
  *
  * C: `zsocket_socks_proxy`
  */
@@ -1274,8 +1279,8 @@ export function socksProxy(socket: Zsocket): string {
 }
 
 /**
- * Sets the SOCKS5 proxy that TCP connects through: `host:port`, empty at first. It and the endpoints behind
- * it have to be reachable: libzmq 4.3.4 ends the process when they are not.
+ * Sets the SOCKS5 proxy that TCP connects through: `host:port`, empty by default. It and the endpoints after
+ * it have to be reachable: libzmq 4.3.4 aborts the process when they are not.
  *
  * C: `zsocket_set_socks_proxy`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` outside of 1 to 255 bytes.
@@ -1285,7 +1290,7 @@ export function setSocksProxy(socket: Zsocket, socksProxy: string): void {
 }
 
 /**
- * The user name for the SOCKS proxy: text; empty (at first) is without authentication.
+ * The user name for the SOCKS proxy: text; empty (the default) is without authentication.
  *
  * C: `zsocket_socks_username`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -1295,7 +1300,7 @@ export function socksUsername(socket: Zsocket): string {
 }
 
 /**
- * Sets the user name for the SOCKS proxy: text; empty (at first) is without authentication.
+ * Sets the user name for the SOCKS proxy: text; empty (the default) is without authentication.
  *
  * C: `zsocket_set_socks_username`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` outside of 0 to 255 bytes.
@@ -1306,7 +1311,7 @@ export function setSocksUsername(socket: Zsocket, socksUsername: string): void {
 }
 
 /**
- * Sets whether connecting and disconnecting is received as an empty message: on at first.
+ * Sets whether connecting and disconnecting is received as an empty message: on by default.
  *
  * C: `zsocket_set_stream_notify`
  * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a STREAM.
@@ -1316,8 +1321,8 @@ export function setStreamNotify(socket: Zsocket, streamNotify: boolean | 0 | 1):
 }
 
 /**
- * Subscribes to messages that begin with a prefix: text or bytes, copied; empty is every message. As often
- * as it was subscribed it has to be unsubscribed.
+ * Subscribes to messages that begin with a prefix: text or bytes, copied; empty is every message. Each
+ * subscription must be removed separately.
  *
  * C: `zsocket_set_subscribe`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` outside of 0 to 65535 bytes.
@@ -1370,7 +1375,7 @@ export function setTcpAcceptFilter(socket: Zsocket, tcpAcceptFilter: string): vo
 }
 
 /**
- * Whether TCP looks after idle connections: 1 yes, 0 no, -1 (at first) as the system does.
+ * Whether TCP probes idle connections: 1 yes, 0 no, -1 (the default) leaves it to the system.
  *
  * C: `zsocket_tcp_keepalive`
  */
@@ -1379,7 +1384,7 @@ export function tcpKeepalive(socket: Zsocket): number {
 }
 
 /**
- * Sets whether TCP looks after idle connections: 1 yes, 0 no, -1 (at first) as the system does.
+ * Sets whether TCP probes idle connections: 1 yes, 0 no, -1 (the default) leaves it to the system.
  *
  * C: `zsocket_set_tcp_keepalive`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of -1 to 1.
@@ -1389,7 +1394,7 @@ export function setTcpKeepalive(socket: Zsocket, tcpKeepalive: number): void {
 }
 
 /**
- * How often TCP looks in vain before it gives up: times; -1 (at first) as the system does.
+ * How many TCP probes may go unanswered: times; -1 (the default) leaves it to the system.
  *
  * C: `zsocket_tcp_keepalive_cnt`
  */
@@ -1398,7 +1403,7 @@ export function tcpKeepaliveCnt(socket: Zsocket): number {
 }
 
 /**
- * Sets how often TCP looks in vain before it gives up: times; -1 (at first) as the system does.
+ * Sets how many TCP probes may go unanswered: times; -1 (the default) leaves it to the system.
  *
  * C: `zsocket_set_tcp_keepalive_cnt`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 1 to 127, unless it is -1.
@@ -1408,7 +1413,7 @@ export function setTcpKeepaliveCnt(socket: Zsocket, tcpKeepaliveCnt: number): vo
 }
 
 /**
- * How long a connection is idle before TCP looks after it: seconds; -1 (at first) as the system does.
+ * How long a connection is idle before TCP probes it: seconds; -1 (the default) leaves it to the system.
  *
  * C: `zsocket_tcp_keepalive_idle`
  */
@@ -1417,7 +1422,8 @@ export function tcpKeepaliveIdle(socket: Zsocket): number {
 }
 
 /**
- * Sets how long a connection is idle before TCP looks after it: seconds; -1 (at first) as the system does.
+ * Sets how long a connection is idle before TCP probes it: seconds; -1 (the default) leaves it to the
+ * system.
  *
  * C: `zsocket_set_tcp_keepalive_idle`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 1 to 32767, unless it is -1.
@@ -1427,7 +1433,7 @@ export function setTcpKeepaliveIdle(socket: Zsocket, tcpKeepaliveIdle: number): 
 }
 
 /**
- * How long TCP waits before it looks again: seconds; -1 (at first) as the system does.
+ * The interval between TCP probes: seconds; -1 (the default) leaves it to the system.
  *
  * C: `zsocket_tcp_keepalive_intvl`
  */
@@ -1436,7 +1442,7 @@ export function tcpKeepaliveIntvl(socket: Zsocket): number {
 }
 
 /**
- * Sets how long TCP waits before it looks again: seconds; -1 (at first) as the system does.
+ * Sets the interval between TCP probes: seconds; -1 (the default) leaves it to the system.
  *
  * C: `zsocket_set_tcp_keepalive_intvl`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 1 to 32767, unless it is -1.
@@ -1446,7 +1452,7 @@ export function setTcpKeepaliveIntvl(socket: Zsocket, tcpKeepaliveIntvl: number)
 }
 
 /**
- * How long TCP may go without an acknowledgement: milliseconds; 0 (at first) leaves it to the system.
+ * How long TCP may go without an acknowledgement: milliseconds; 0 (the default) leaves it to the system.
  *
  * C: `zsocket_tcp_maxrt`
  */
@@ -1455,7 +1461,8 @@ export function tcpMaxrt(socket: Zsocket): number {
 }
 
 /**
- * Sets how long TCP may go without an acknowledgement: milliseconds; 0 (at first) leaves it to the system.
+ * Sets how long TCP may go without an acknowledgement: milliseconds; 0 (the default) leaves it to the
+ * system.
  *
  * C: `zsocket_set_tcp_maxrt`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 0 to 2147483647.
@@ -1474,7 +1481,7 @@ export function threadSafe(socket: Zsocket): number {
 }
 
 /**
- * The type of service of the socket's packets (IP_TOS): the number that goes into the packets, 0 at first.
+ * The type of service of the socket's packets (IP_TOS): the number that goes into the packets, 0 by default.
  *
  * C: `zsocket_tos`
  */
@@ -1483,8 +1490,8 @@ export function tos(socket: Zsocket): number {
 }
 
 /**
- * Sets the type of service of the socket's packets (IP_TOS): the number that goes into the packets, 0 at
- * first.
+ * Sets the type of service of the socket's packets (IP_TOS): the number that goes into the packets, 0 by
+ * default.
  *
  * C: `zsocket_set_tos`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of 0 to 255.
@@ -1515,7 +1522,7 @@ export function setUnsubscribe(socket: Zsocket, unsubscribe: string | Uint8Array
 
 /**
  * The listening socket of the system that `bind` uses instead of making one: a file descriptor, which libzmq
- * closes; -1 (at first) is none.
+ * closes; -1 (the default) means none.
  *
  * C: `zsocket_use_fd`
  */
@@ -1525,7 +1532,7 @@ export function useFd(socket: Zsocket): number {
 
 /**
  * Sets the listening socket of the system that `bind` uses instead of making one: a file descriptor, which
- * libzmq closes; -1 (at first) is none.
+ * libzmq closes; -1 (the default) means none.
  *
  * C: `zsocket_set_use_fd`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of -1 to 2147483647.
@@ -1535,7 +1542,7 @@ export function setUseFd(socket: Zsocket, useFd: number): void {
 }
 
 /**
- * The greatest size of the buffer of VMCI: bytes, 262144 at first.
+ * The maximum size of the buffer of VMCI: bytes, 262144 by default.
  *
  * C: `zsocket_vmci_buffer_max_size`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -1545,7 +1552,7 @@ export function vmciBufferMaxSize(socket: Zsocket): bigint {
 }
 
 /**
- * Sets the greatest size of the buffer of VMCI: bytes, 262144 at first.
+ * Sets the maximum size of the buffer of VMCI: bytes, 262144 by default.
  *
  * C: `zsocket_set_vmci_buffer_max_size`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -1555,7 +1562,7 @@ export function setVmciBufferMaxSize(socket: Zsocket, vmciBufferMaxSize: bigint 
 }
 
 /**
- * The least size of the buffer of VMCI: bytes, 128 at first.
+ * The minimum size of the buffer of VMCI: bytes, 128 by default.
  *
  * C: `zsocket_vmci_buffer_min_size`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -1565,7 +1572,7 @@ export function vmciBufferMinSize(socket: Zsocket): bigint {
 }
 
 /**
- * Sets the least size of the buffer of VMCI: bytes, 128 at first.
+ * Sets the minimum size of the buffer of VMCI: bytes, 128 by default.
  *
  * C: `zsocket_set_vmci_buffer_min_size`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -1575,7 +1582,7 @@ export function setVmciBufferMinSize(socket: Zsocket, vmciBufferMinSize: bigint 
 }
 
 /**
- * The size of the buffer of VMCI: bytes, 65536 at first.
+ * The size of the buffer of VMCI: bytes, 65536 by default.
  *
  * C: `zsocket_vmci_buffer_size`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -1585,7 +1592,7 @@ export function vmciBufferSize(socket: Zsocket): bigint {
 }
 
 /**
- * Sets the size of the buffer of VMCI: bytes, 65536 at first.
+ * Sets the size of the buffer of VMCI: bytes, 65536 by default.
  *
  * C: `zsocket_set_vmci_buffer_size`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -1595,7 +1602,7 @@ export function setVmciBufferSize(socket: Zsocket, vmciBufferSize: bigint | numb
 }
 
 /**
- * How long connecting by VMCI may take: milliseconds; -1 (at first) leaves it to the system.
+ * How long connecting by VMCI may take: milliseconds; -1 (the default) leaves it to the system.
  *
  * C: `zsocket_vmci_connect_timeout`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -1605,7 +1612,7 @@ export function vmciConnectTimeout(socket: Zsocket): number {
 }
 
 /**
- * Sets how long connecting by VMCI may take: milliseconds; -1 (at first) leaves it to the system.
+ * Sets how long connecting by VMCI may take: milliseconds; -1 (the default) leaves it to the system.
  *
  * C: `zsocket_set_vmci_connect_timeout`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of -1 to 2147483647.
@@ -1657,7 +1664,7 @@ export function setWssTrustPem(socket: Zsocket, wssTrustPem: string): void {
 }
 
 /**
- * Sets whether `wss://` trusts the certificates of the system: off at first.
+ * Sets whether `wss://` trusts the certificates of the system: off by default.
  *
  * C: `zsocket_set_wss_trust_system`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.
@@ -1667,7 +1674,7 @@ export function setWssTrustSystem(socket: Zsocket, wssTrustSystem: boolean | 0 |
 }
 
 /**
- * Sets whether subscriptions of an XPUB are left to the program: off at first.
+ * Sets whether subscriptions of an XPUB are left to the program: off by default.
  *
  * C: `zsocket_set_xpub_manual`
  * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a XPUB.
@@ -1677,7 +1684,7 @@ export function setXpubManual(socket: Zsocket, xpubManual: boolean | 0 | 1): voi
 }
 
 /**
- * Sets whether a manual XPUB sends what is sent next to the newest subscriber only: off at first; switches
+ * Sets whether a manual XPUB sends what is sent next to the newest subscriber only: off by default; switches
  * `xpub_manual` on.
  *
  * C: `zsocket_set_xpub_manual_last_value`
@@ -1689,7 +1696,7 @@ export function setXpubManualLastValue(socket: Zsocket, xpubManualLastValue: boo
 }
 
 /**
- * Sets whether sending fails or blocks at the high-water mark: off at first: messages are dropped.
+ * Sets whether sending fails or blocks at the high-water mark: off by default: messages are dropped.
  *
  * C: `zsocket_set_xpub_nodrop`
  * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a XPUB, PUB.
@@ -1699,7 +1706,7 @@ export function setXpubNodrop(socket: Zsocket, xpubNodrop: boolean | 0 | 1): voi
 }
 
 /**
- * Sets whether an XPUB receives repeated subscriptions, too: off at first.
+ * Sets whether an XPUB receives repeated subscriptions, too: off by default.
  *
  * C: `zsocket_set_xpub_verbose`
  * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a XPUB.
@@ -1709,7 +1716,7 @@ export function setXpubVerbose(socket: Zsocket, xpubVerbose: boolean | 0 | 1): v
 }
 
 /**
- * Sets whether an XPUB receives repeated subscriptions and unsubscriptions, too: off at first.
+ * Sets whether an XPUB receives repeated subscriptions and unsubscriptions, too: off by default.
  *
  * C: `zsocket_set_xpub_verboser`
  * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a XPUB.
@@ -1719,7 +1726,8 @@ export function setXpubVerboser(socket: Zsocket, xpubVerboser: boolean | 0 | 1):
 }
 
 /**
- * Sets the message that each new subscriber receives first: text or bytes, copied; empty (at first) is none.
+ * Sets the message that each new subscriber receives first: text or bytes, copied; empty (the default) means
+ * none.
  *
  * C: `zsocket_set_xpub_welcome_msg`
  * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a XPUB.
@@ -1729,7 +1737,7 @@ export function setXpubWelcomeMsg(socket: Zsocket, xpubWelcomeMsg: string | Uint
 }
 
 /**
- * The domain that authentication is told: text, empty at first.
+ * The ZAP domain that is passed to the authenticator: a string, empty by default.
  *
  * C: `zsocket_zap_domain`
  */
@@ -1738,7 +1746,7 @@ export function zapDomain(socket: Zsocket): string {
 }
 
 /**
- * Sets the domain that authentication is told: text, empty at first.
+ * Sets the ZAP domain that is passed to the authenticator: a string, empty by default.
  *
  * C: `zsocket_set_zap_domain`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` outside of 1 to 255 bytes.
@@ -1748,7 +1756,7 @@ export function setZapDomain(socket: Zsocket, zapDomain: string): void {
 }
 
 /**
- * Whether clients are rejected when no authenticator decides: 1 or 0; off at first; a server needs a ZAP
+ * Whether clients are rejected when no authenticator decides: 1 or 0; off by default; a server needs a ZAP
  * domain for it.
  *
  * C: `zsocket_zap_enforce_domain`
@@ -1759,8 +1767,8 @@ export function zapEnforceDomain(socket: Zsocket): number {
 }
 
 /**
- * Sets whether clients are rejected when no authenticator decides: off at first; a server needs a ZAP domain
- * for it.
+ * Sets whether clients are rejected when no authenticator decides: off by default; a server needs a ZAP
+ * domain for it.
  *
  * C: `zsocket_set_zap_enforce_domain`
  * @throws {@link CzmqError} `ENOTSUP` when the loaded libzmq does not have it.

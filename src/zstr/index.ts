@@ -18,9 +18,9 @@ import { moreFollows, receiveText as receiveTextFrame } from '../raw/io/messages
 import { receiveText, sendText } from '../raw/io/text.ts'
 
 /**
- * Receives one frame as text. Blocks until one comes; `null` when a signal with a listener interrupted it, so that
- * the listener can run, or when the socket's `rcvtimeo` is over. Bytes that are not UTF-8 become U+FFFD, and NUL
- * stays where it was: receive binary with `zframe` or `zmsg`.
+ * Receives one frame as a string. Blocks until one arrives; `null` when a signal with a listener interrupted it, so that the
+ * listener can run, or when the socket's `rcvtimeo` has expired. Bytes that are not UTF-8 become U+FFFD, and NUL stays where
+ * it was: receive binary with `zframe` or `zmsg`.
  *
  * C: `zstr_recv`
  * @throws {@link CzmqError} `ETERM` when the context is ending, `EFSM`, `ENOTSUP`, `EMSGSIZE` for more than a string
@@ -32,7 +32,7 @@ export function recv(source: AnySocket): string | null {
 }
 
 /**
- * Receives one frame as text if one has come, else `null`. Does not block.
+ * Receives one frame as a string if one has arrived, else `null`. Does not block.
  *
  * C: `zstr_recv_nowait`
  * @throws {@link CzmqError} As {@link recv}.
@@ -47,7 +47,7 @@ export function recvNowait(source: AnySocket): string | null {
  *
  * C: `zstr_send`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` for text with NUL, which C would cut.
- * @throws {@link CzmqError} `EINTR` when a signal came, `EAGAIN` when `sndtimeo` is over, `EHOSTUNREACH`, `EFSM`,
+ * @throws {@link CzmqError} `EINTR` when a signal arrived, `EAGAIN` when `sndtimeo` has expired, `EHOSTUNREACH`, `EFSM`,
  *   `ENOTSUP`, `ETERM`; the text was not sent.
  */
 export function send(dest: AnySocket, string: string): void {
@@ -86,8 +86,7 @@ export function sendx(dest: AnySocket, ...strings: string[]): void {
 }
 
 /**
- * Receives a whole message as text, one string for each frame. Blocks as {@link recv}, and answers `null` when that
- * does.
+ * Receives a whole message as a string, one string for each frame. Blocks as {@link recv}, and returns `null` when that does.
  *
  * C: `zstr_recvx`
  * @throws {@link CzmqError} As {@link recv}.

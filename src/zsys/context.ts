@@ -22,7 +22,7 @@ function setContext(option: number, value: number, name: string): void {
 const MOST_THREADS = 64
 
 /**
- * The number of I/O threads of CZMQ's own context; 1 at first. Without effect after its first socket.
+ * The number of I/O threads of CZMQ's own context; 1 by default. Without effect after its first socket.
  *
  * C: `zsys_set_io_threads`
  * @param ioThreads - 0 (for `inproc://` only) to 64; one for each GB/s or so.
@@ -33,7 +33,7 @@ export function setIoThreads(ioThreads: number): void {
 }
 
 /**
- * How many sockets CZMQ's own context may have at once; 1024 at first. Without effect after its first socket.
+ * How many sockets CZMQ's own context may have at once; 1024 by default. Without effect after its first socket.
  *
  * C: `zsys_set_max_sockets`
  * @param maxSockets - At most {@link socketLimit}, which 0 stands for.
@@ -55,10 +55,10 @@ export function socketLimit(): number {
 
 /**
  * The largest frame that sockets made afterwards in CZMQ's own context accept, as by `zsock.setMaxmsgsize`: a peer that sends
- * more is disconnected. Sockets that meet by `inproc://` have no limit.
+ * more is disconnected. Sockets connected by `inproc://` have no limit.
  *
  * C: `zsys_set_max_msgsz`
- * @param maxMsgsz - Bytes; 2147483647 (at first) is no limit.
+ * @param maxMsgsz - Bytes; 2147483647 (the default) means no limit.
  */
 export function setMaxMsgsz(maxMsgsz: number): void {
   C.zsys_set_max_msgsz(integer('maxMsgsz', maxMsgsz, 0))

@@ -4,10 +4,10 @@ import { C } from '../raw/index.ts'
 /** What CZMQ gives to every socket that it makes from now on, in all threads: to zsocks and to those of actors. */
 
 /**
- * How long the messages of a zsock made from now on may wait to be sent when it is destroyed; 0 at first.
+ * How long the messages of a zsock made from now on may wait to be sent when it is destroyed; 0 by default.
  *
  * C: `zsys_set_linger`
- * @param linger - Milliseconds; 0 drops them, -1 waits for ever.
+ * @param linger - Milliseconds; 0 drops them, -1 waits indefinitely.
  */
 export function setLinger(linger: number): void {
   // C's size_t becomes an int again: its 32 bits are what counts.
@@ -15,30 +15,30 @@ export function setLinger(linger: number): void {
 }
 
 /**
- * The send high-water mark of zsocks made from now on; 1000 at first.
+ * The send high-water mark of zsocks made from now on; 1000 by default.
  *
  * C: `zsys_set_sndhwm`
- * @param sndhwm - Messages; 0 is without limit.
+ * @param sndhwm - Messages; 0 means no limit.
  */
 export function setSndhwm(sndhwm: number): void {
   C.zsys_set_sndhwm(integer('sndhwm', sndhwm, 0))
 }
 
 /**
- * The receive high-water mark of zsocks made from now on; 1000 at first.
+ * The receive high-water mark of zsocks made from now on; 1000 by default.
  *
  * C: `zsys_set_rcvhwm`
- * @param rcvhwm - Messages; 0 is without limit.
+ * @param rcvhwm - Messages; 0 means no limit.
  */
 export function setRcvhwm(rcvhwm: number): void {
   C.zsys_set_rcvhwm(integer('rcvhwm', rcvhwm, 0))
 }
 
 /**
- * The high-water mark of the pipe between an actor made from now on and its program, both ways; 1000 at first.
+ * The high-water mark of the pipe between an actor made from now on and its program, both ways; 1000 by default.
  *
  * C: `zsys_set_pipehwm`
- * @param pipehwm - Messages; 0 is without limit.
+ * @param pipehwm - Messages; 0 means no limit.
  */
 export function setPipehwm(pipehwm: number): void {
   C.zsys_set_pipehwm(integer('pipehwm', pipehwm, 0))
@@ -54,7 +54,7 @@ export function pipehwm(): number {
 }
 
 /**
- * Whether zsocks made from now on use IPv6 besides IPv4; off at first.
+ * Whether zsocks made from now on use IPv6 besides IPv4; off by default.
  *
  * C: `zsys_set_ipv6`
  */

@@ -1,13 +1,13 @@
 /**
- * What holds for the whole process: defaults of `zsock` sockets, CZMQ's log, signals, versions. CZMQ's own context
- * (`zctx.global()`), in which `zsock` and the actors live, is made when the library is loaded and ends with the process.
+ * Process-wide settings: defaults of `zsock` sockets, CZMQ's log, signals, versions. CZMQ's own context (`zctx.global()`), in
+ * which `zsock` and the actors live, is made when the library is loaded and ends with the process.
  *
- * Only in `C`, because Node has it: `zsys_file_…`, `zsys_dir_…` (`node:fs`), `zsys_udp_…` (`node:dgram`), `zsys_sprintf`
- * and so on (template strings, `util.format`), `zsys_daemonize` (`child_process.spawn` with `detached`), `zsys_run_as`
- * (`process.setuid`). Only in `C`, because they cannot be made safe: `zsys_shutdown`, which takes the context away from
- * every thread; `zsys_handler_…` and `zsys_catch_interrupts` of C, which take the signals away from Node;
- * `zsys_set_thread_sched_policy`, `zsys_set_thread_priority` and `zsys_thread_affinity_…`, which the system may refuse
- * with the first socket only, and then libzmq ends the process. `zsys_socket`, `zsys_close`, `zsys_create_pipe` and
+ * Only in `C`, because Node has it: `zsys_file_…`, `zsys_dir_…` (`node:fs`), `zsys_udp_…` (`node:dgram`), `zsys_sprintf` and
+ * so on (template strings, `util.format`), `zsys_daemonize` (`child_process.spawn` with `detached`), `zsys_run_as`
+ * (`process.setuid`). Only in `C`, because they cannot be made safe: `zsys_shutdown`, which takes the context away from every
+ * thread; `zsys_handler_…` and `zsys_catch_interrupts` of C, which take the signals away from Node;
+ * `zsys_set_thread_sched_policy`, `zsys_set_thread_priority` and `zsys_thread_affinity_…`, which the system may refuse with
+ * the first socket only, and then libzmq aborts the process. `zsys_socket`, `zsys_close`, `zsys_create_pipe` and
  * `zsys_sockname`'s like are for CZMQ itself.
  *
  * @example

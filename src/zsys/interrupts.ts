@@ -2,7 +2,7 @@ import { flag } from '../common/arguments.ts'
 import { C } from '../raw/index.ts'
 
 /**
- * Whether CZMQ was told to stop: by {@link setInterrupted}, or by a signal after {@link catchInterrupts}.
+ * Whether CZMQ was interrupted: by {@link setInterrupted}, or by a signal after {@link catchInterrupts}.
  *
  * C: `zsys_interrupted`
  */
@@ -22,12 +22,12 @@ export function setInterrupted(interrupted: boolean): void {
 }
 
 /**
- * Makes Ctrl-C (SIGINT) and SIGTERM tell CZMQ to stop instead of ending the process, for programs that look at
- * {@link interrupted} or wait with `zpoller`. By listeners of Node's own, which run when no C function does; so in the
- * main thread only, where signals arrive.
+ * Makes Ctrl-C (SIGINT) and SIGTERM interrupt CZMQ instead of killing the process, for programs that check {@link interrupted}
+ * or wait with `zpoller`. It uses Node's signal listeners, so it works only in the main thread, and takes effect between C
+ * calls.
  *
  * C: `zsys_catch_interrupts`
- * @returns How to undo it; what was told stays.
+ * @returns A function that removes the listeners. It does not reset {@link interrupted}.
  */
 export function catchInterrupts(): () => void {
   const stop = () => setInterrupted(true)

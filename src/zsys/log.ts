@@ -49,7 +49,7 @@ export function info(message: string): void {
 }
 
 /**
- * Logs what helps to find mistakes.
+ * Logs a debug message.
  *
  * C: `zsys_debug`
  */
@@ -58,7 +58,7 @@ export function debug(message: string): void {
 }
 
 /**
- * Where CZMQ's log is written, its own messages and those of this module; nowhere at first.
+ * Where CZMQ's log is written, its own messages and those of this module; nowhere by default.
  *
  * C: `zsys_set_logstream`
  * @param stream - `null` writes it nowhere.
@@ -87,12 +87,11 @@ export function setLogident(value: string): void {
 }
 
 /**
- * Sends the log also to whoever subscribes: every line is a message of one frame, from a PUB socket that binds to the
- * endpoint, to each one that is given; `null` ends that. The socket belongs to CZMQ, for the use of one thread: with
- * actors or workers that log, leave it.
+ * Also publishes the log on a PUB socket, one single-frame message per line. Each call binds a further endpoint; `null` stops
+ * publishing. The socket belongs to CZMQ and is not thread-safe: do not use this if actors or workers log.
  *
- * The endpoint is tried out first, because CZMQ ends the process when it cannot be bound. Another program must not take
- * it in that very moment. Can block, while the attempt is cleared away.
+ * The endpoint is tried out first, because CZMQ aborts the process when it cannot be bound. Another program must not take it
+ * in that very moment. Can block, while the attempt is cleared away.
  *
  * C: `zsys_set_logsender`
  * @param endpoint - To connect to a SUB socket instead, with `>` before it.
@@ -103,7 +102,7 @@ export function setLogsender(endpoint: string | null): void {
 }
 
 /**
- * Whether the log goes to the system's (syslog) instead; off at first.
+ * Whether the log goes to the system's (syslog) instead; off by default.
  *
  * C: `zsys_set_logsystem`
  */

@@ -11,7 +11,7 @@ export { currentInterface as interface }
  *
  * C: `zsys_set_interface`
  * @param value - Its name; `'*'` for all, `''` for the system's choice.
- * @throws {@link CzmqError} `ENODEV` when it is not there and the IPv6 address is a link-local one.
+ * @throws {@link CzmqError} `ENODEV` when it does not exist and the IPv6 address is a link-local one.
  */
 export function setInterface(value: string): void {
   const name = text('value', value)
@@ -43,8 +43,8 @@ function currentInterface(): string {
  *
  * C: `zsys_set_ipv6_address`
  * @param value - `''` for the interface's own.
- * @throws TypeError `ERR_INVALID_ARG_VALUE` for what is no IPv6 address.
- * @throws {@link CzmqError} `ENODEV` for one of an interface that is not there.
+ * @throws TypeError `ERR_INVALID_ARG_VALUE` for an invalid IPv6 address.
+ * @throws {@link CzmqError} `ENODEV` for one of an interface that does not exist.
  */
 export function setIpv6Address(value: string): void {
   const address = text('value', value)

@@ -25,7 +25,7 @@ export function version(): Version {
 }
 
 /**
- * CZMQ's own 0MQ context, for `C.zmq_…`; `zctx.global()` is the same as a handle. Borrowed: never terminate it.
+ * CZMQ's own ZeroMQ context, for `C.zmq_…`; `zctx.global()` is the same as a handle. Borrowed: never terminate it.
  *
  * C: `zsys_init`
  */

@@ -57,7 +57,7 @@ export function newFrom(source: Uint8Array): Zuuid {
 }
 
 /**
- * Destroys a UUID. Takes it; again, it does nothing.
+ * Destroys a UUID. Takes it; further calls do nothing.
  *
  * C: `zuuid_destroy`
  */
@@ -77,8 +77,8 @@ export function set(self: Zuuid, source: Uint8Array): void {
 }
 
 /**
- * Gives it a value as text: 32 hexadecimal digits, among which `-`, `{` and `}` are skipped. Where C keeps half of a
- * text that is none, the UUID stays as it is.
+ * Sets the value from a string of 32 hexadecimal digits; `-`, `{` and `}` are skipped. Unlike in C, an invalid string leaves
+ * the UUID unchanged.
  *
  * C: `zuuid_set_str`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` for other text.
@@ -110,7 +110,7 @@ export function size(self: Zuuid): number {
 }
 
 /**
- * It as text: 32 hexadecimal digits in upper case.
+ * The UUID as 32 hexadecimal digits in upper case.
  *
  * C: `zuuid_str`
  */
@@ -119,7 +119,7 @@ export function str(self: Zuuid): string {
 }
 
 /**
- * It as text in the usual form: 8-4-4-4-12 hexadecimal digits in lower case.
+ * The UUID in canonical form: 8-4-4-4-12 hexadecimal digits in lower case.
  *
  * C: `zuuid_str_canonical`
  */
@@ -128,7 +128,7 @@ export function strCanonical(self: Zuuid): string {
 }
 
 /**
- * Writes its value into the first 16 bytes of memory of the caller.
+ * Writes its value into the first 16 bytes of the caller's memory.
  *
  * C: `zuuid_export`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` when there are fewer.

@@ -15,7 +15,7 @@ import { Daemon } from './server/daemon.ts'
 import type { DaemonOptions } from './server/daemon-options.ts'
 import type { NameChange, NameRecord } from './services/nameserver-api.ts'
 
-/** What a {@link TestBed} can be told. */
+/** Options of a {@link TestBed}. */
 export interface TestBedOptions {
   /** Of its first daemon. */
   daemon?: Partial<DaemonOptions>
@@ -27,8 +27,8 @@ const OPTIONS: OptionNames<TestBedOptions> = { context: OBJECT, daemon: OBJECT }
 const GRACE = 1000
 
 /**
- * A daemon, a nameserver and a client that talk inside the process: no ports, no files, nothing left behind. All that
- * travels is encoded and decoded as between machines.
+ * A daemon, a nameserver and a client in one process, without ports or files. All values are encoded and decoded as they are
+ * between machines.
  *
  * @example
  * ```ts
@@ -101,12 +101,12 @@ export class TestBed {
     return this.context.locate<T>(name, options)
   }
 
-  /** Lets time pass for the leases of names, in milliseconds. Nobody renews them meanwhile. */
+  /** Advances the clock of name leases by this many milliseconds, without renewing them. */
   async advance(milliseconds: number): Promise<void> {
     await this.#store.advance(milliseconds)
   }
 
-  /** Ends all of it. Again, it does nothing. */
+  /** Closes the daemons, the nameserver and the clients. Further calls do nothing. */
   async close(): Promise<void> {
     await this.context.close()
     for (const each of this.#daemons) await each.close()

@@ -6,7 +6,7 @@ import type { Composition } from './composition.ts'
 import { contextOf, start } from './zctx.ts'
 import { formatted } from './zsocket.ts'
 
-/** Authentication of CZMQ 2: one agent for each context, which all its sockets ask who may connect. */
+/** Authentication of CZMQ 2: one agent per context decides which peers may connect to its sockets. */
 export interface ZauthCompatFunctions {
   /** C: `zauth_t *zauth_new(zctx_t *ctx)`; fresh. NULL when the context has an agent already. */
   zauth_new(ctx: Pointer<'zctx_t'>): Pointer<'zauth_t'> | null

@@ -2,7 +2,7 @@ import { native } from '../binding/native.ts'
 import type { Pointer } from '../types.ts'
 import type { Composition } from './composition.ts'
 
-/** What CZMQ 2 had under another name. */
+/** Functions that had another name in CZMQ 2. */
 export interface ZcertstoreCompatFunctions {
   /** C: `void zcertstore_dump(zcertstore_t *self)`; to CZMQ's log, with secret keys, as `zcertstore_print` does. */
   zcertstore_dump(self: Pointer<'zcertstore_t'>): void

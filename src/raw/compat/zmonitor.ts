@@ -17,7 +17,7 @@ export interface ZmonitorCompatFunctions {
   zmonitor_destroy(self_p: Ref<Pointer<'zmonitor_t'>>): void
   /**
    * C: `zmsg_t *zmonitor_recv(zmonitor_t *self)`; fresh. Four frames of text: the number of the event, its value, the
-   * endpoint, and a description. NULL when none comes within 500 ms.
+   * endpoint, and a description. NULL when none arrives within 500 ms.
    */
   zmonitor_recv(self: Pointer<'zmonitor_t'>): Pointer<'zmsg_t'> | null
   /** C: `void *zmonitor_socket(zmonitor_t *self)`; borrowed. For polling. */

@@ -19,7 +19,7 @@ export interface ZsocketOptionFunctions {
   zsocket_set_only_first_subscribe(zocket: RawSocket, only_first_subscribe: number): void
   /** C: `void zsocket_set_hello_msg(void *zocket, zframe_t *hello_msg)`; the message that each new peer is sent first. */
   zsocket_set_hello_msg(zocket: RawSocket, hello_msg: Pointer<'zframe_t'>): void
-  /** C: `void zsocket_set_disconnect_msg(void *zocket, zframe_t *disconnect_msg)`; the message received when a peer goes away. */
+  /** C: `void zsocket_set_disconnect_msg(void *zocket, zframe_t *disconnect_msg)`; the message received when a peer disconnects. */
   zsocket_set_disconnect_msg(zocket: RawSocket, disconnect_msg: Pointer<'zframe_t'>): void
   /** C: `void zsocket_set_wss_trust_system(void *zocket, int wss_trust_system)`; whether `wss://` trusts the certificates of the system. */
   zsocket_set_wss_trust_system(zocket: RawSocket, wss_trust_system: number): void
@@ -49,33 +49,33 @@ export interface ZsocketOptionFunctions {
   zsocket_set_socks_username(zocket: RawSocket, socks_username: string): void
   /** C: `void zsocket_set_xpub_manual_last_value(void *zocket, int xpub_manual_last_value)`; whether a manual XPUB sends what is sent next to the newest subscriber only. */
   zsocket_set_xpub_manual_last_value(zocket: RawSocket, xpub_manual_last_value: number): void
-  /** C: `int zsocket_router_notify(void *zocket)`; which comings and goings of peers are received as empty messages with their routing id. */
+  /** C: `int zsocket_router_notify(void *zocket)`; which connects and disconnects of peers are received as empty messages with their routing id. */
   zsocket_router_notify(zocket: RawSocket): number
-  /** C: `void zsocket_set_router_notify(void *zocket, int router_notify)`; which comings and goings of peers are received as empty messages with their routing id. */
+  /** C: `void zsocket_set_router_notify(void *zocket, int router_notify)`; which connects and disconnects of peers are received as empty messages with their routing id. */
   zsocket_set_router_notify(zocket: RawSocket, router_notify: number): void
   /** C: `int zsocket_multicast_loop(void *zocket)`; whether what is sent by multicast reaches this machine, too. */
   zsocket_multicast_loop(zocket: RawSocket): number
   /** C: `void zsocket_set_multicast_loop(void *zocket, int multicast_loop)`; whether what is sent by multicast reaches this machine, too. */
   zsocket_set_multicast_loop(zocket: RawSocket, multicast_loop: number): void
-  /** C: `char *zsocket_metadata(void *zocket)`; a property that peers are told at the handshake. */
+  /** C: `char *zsocket_metadata(void *zocket)`; a property that is sent to peers in the handshake. */
   zsocket_metadata(zocket: RawSocket): string
-  /** C: `void zsocket_set_metadata(void *zocket, const char *metadata)`; a property that peers are told at the handshake. */
+  /** C: `void zsocket_set_metadata(void *zocket, const char *metadata)`; a property that is sent to peers in the handshake. */
   zsocket_set_metadata(zocket: RawSocket, metadata: string): void
-  /** C: `int zsocket_loopback_fastpath(void *zocket)`; whether TCP within the machine takes a short cut of Windows. */
+  /** C: `int zsocket_loopback_fastpath(void *zocket)`; whether TCP within the machine uses the loopback fast path of Windows. */
   zsocket_loopback_fastpath(zocket: RawSocket): number
-  /** C: `void zsocket_set_loopback_fastpath(void *zocket, int loopback_fastpath)`; whether TCP within the machine takes a short cut of Windows. */
+  /** C: `void zsocket_set_loopback_fastpath(void *zocket, int loopback_fastpath)`; whether TCP within the machine uses the loopback fast path of Windows. */
   zsocket_set_loopback_fastpath(zocket: RawSocket, loopback_fastpath: number): void
   /** C: `int zsocket_zap_enforce_domain(void *zocket)`; whether clients are rejected when no authenticator decides. */
   zsocket_zap_enforce_domain(zocket: RawSocket): number
   /** C: `void zsocket_set_zap_enforce_domain(void *zocket, int zap_enforce_domain)`; whether clients are rejected when no authenticator decides. */
   zsocket_set_zap_enforce_domain(zocket: RawSocket, zap_enforce_domain: number): void
-  /** C: `int zsocket_gssapi_principal_nametype(void *zocket)`; what the GSSAPI principal is. */
+  /** C: `int zsocket_gssapi_principal_nametype(void *zocket)`; the name type of the GSSAPI principal. */
   zsocket_gssapi_principal_nametype(zocket: RawSocket): number
-  /** C: `void zsocket_set_gssapi_principal_nametype(void *zocket, int gssapi_principal_nametype)`; what the GSSAPI principal is. */
+  /** C: `void zsocket_set_gssapi_principal_nametype(void *zocket, int gssapi_principal_nametype)`; the name type of the GSSAPI principal. */
   zsocket_set_gssapi_principal_nametype(zocket: RawSocket, gssapi_principal_nametype: number): void
-  /** C: `int zsocket_gssapi_service_principal_nametype(void *zocket)`; what the GSSAPI service principal is. */
+  /** C: `int zsocket_gssapi_service_principal_nametype(void *zocket)`; the name type of the GSSAPI service principal. */
   zsocket_gssapi_service_principal_nametype(zocket: RawSocket): number
-  /** C: `void zsocket_set_gssapi_service_principal_nametype(void *zocket, int gssapi_service_principal_nametype)`; what the GSSAPI service principal is. */
+  /** C: `void zsocket_set_gssapi_service_principal_nametype(void *zocket, int gssapi_service_principal_nametype)`; the name type of the GSSAPI service principal. */
   zsocket_set_gssapi_service_principal_nametype(
     zocket: RawSocket,
     gssapi_service_principal_nametype: number,
@@ -92,9 +92,9 @@ export interface ZsocketOptionFunctions {
   zsocket_heartbeat_ttl(zocket: RawSocket): number
   /** C: `void zsocket_set_heartbeat_ttl(void *zocket, int heartbeat_ttl)`; how long the peer may wait for the next ping. */
   zsocket_set_heartbeat_ttl(zocket: RawSocket, heartbeat_ttl: number): void
-  /** C: `int zsocket_heartbeat_timeout(void *zocket)`; how long to wait for the answer to a ping. */
+  /** C: `int zsocket_heartbeat_timeout(void *zocket)`; how long to wait for the reply to a ping. */
   zsocket_heartbeat_timeout(zocket: RawSocket): number
-  /** C: `void zsocket_set_heartbeat_timeout(void *zocket, int heartbeat_timeout)`; how long to wait for the answer to a ping. */
+  /** C: `void zsocket_set_heartbeat_timeout(void *zocket, int heartbeat_timeout)`; how long to wait for the reply to a ping. */
   zsocket_set_heartbeat_timeout(zocket: RawSocket, heartbeat_timeout: number): void
   /** C: `int zsocket_use_fd(void *zocket)`; the listening socket of the system that `bind` uses instead of making one. */
   zsocket_use_fd(zocket: RawSocket): number
@@ -130,13 +130,13 @@ export interface ZsocketOptionFunctions {
   zsocket_vmci_buffer_size(zocket: RawSocket): number
   /** C: `void zsocket_set_vmci_buffer_size(void *zocket, int vmci_buffer_size)`; the size of the buffer of VMCI. */
   zsocket_set_vmci_buffer_size(zocket: RawSocket, vmci_buffer_size: number): void
-  /** C: `int zsocket_vmci_buffer_min_size(void *zocket)`; the least size of the buffer of VMCI. */
+  /** C: `int zsocket_vmci_buffer_min_size(void *zocket)`; the minimum size of the buffer of VMCI. */
   zsocket_vmci_buffer_min_size(zocket: RawSocket): number
-  /** C: `void zsocket_set_vmci_buffer_min_size(void *zocket, int vmci_buffer_min_size)`; the least size of the buffer of VMCI. */
+  /** C: `void zsocket_set_vmci_buffer_min_size(void *zocket, int vmci_buffer_min_size)`; the minimum size of the buffer of VMCI. */
   zsocket_set_vmci_buffer_min_size(zocket: RawSocket, vmci_buffer_min_size: number): void
-  /** C: `int zsocket_vmci_buffer_max_size(void *zocket)`; the greatest size of the buffer of VMCI. */
+  /** C: `int zsocket_vmci_buffer_max_size(void *zocket)`; the maximum size of the buffer of VMCI. */
   zsocket_vmci_buffer_max_size(zocket: RawSocket): number
-  /** C: `void zsocket_set_vmci_buffer_max_size(void *zocket, int vmci_buffer_max_size)`; the greatest size of the buffer of VMCI. */
+  /** C: `void zsocket_set_vmci_buffer_max_size(void *zocket, int vmci_buffer_max_size)`; the maximum size of the buffer of VMCI. */
   zsocket_set_vmci_buffer_max_size(zocket: RawSocket, vmci_buffer_max_size: number): void
   /** C: `int zsocket_vmci_connect_timeout(void *zocket)`; how long connecting by VMCI may take. */
   zsocket_vmci_connect_timeout(zocket: RawSocket): number
@@ -172,15 +172,15 @@ export interface ZsocketOptionFunctions {
   zsocket_set_req_correlate(zocket: RawSocket, req_correlate: number): void
   /** C: `void zsocket_set_conflate(void *zocket, int conflate)`; whether only the last message is kept. */
   zsocket_set_conflate(zocket: RawSocket, conflate: number): void
-  /** C: `char *zsocket_zap_domain(void *zocket)`; the domain that authentication is told. */
+  /** C: `char *zsocket_zap_domain(void *zocket)`; the ZAP domain that is passed to the authenticator. */
   zsocket_zap_domain(zocket: RawSocket): string
-  /** C: `void zsocket_set_zap_domain(void *zocket, const char *zap_domain)`; the domain that authentication is told. */
+  /** C: `void zsocket_set_zap_domain(void *zocket, const char *zap_domain)`; the ZAP domain that is passed to the authenticator. */
   zsocket_set_zap_domain(zocket: RawSocket, zap_domain: string): void
   /** C: `int zsocket_mechanism(void *zocket)`; how peers are authenticated. */
   zsocket_mechanism(zocket: RawSocket): number
-  /** C: `int zsocket_plain_server(void *zocket)`; whether this end checks names and passwords (PLAIN). */
+  /** C: `int zsocket_plain_server(void *zocket)`; whether this socket checks names and passwords (PLAIN). */
   zsocket_plain_server(zocket: RawSocket): number
-  /** C: `void zsocket_set_plain_server(void *zocket, int plain_server)`; whether this end checks names and passwords (PLAIN). */
+  /** C: `void zsocket_set_plain_server(void *zocket, int plain_server)`; whether this socket checks names and passwords (PLAIN). */
   zsocket_set_plain_server(zocket: RawSocket, plain_server: number): void
   /** C: `char *zsocket_plain_username(void *zocket)`; the user name for PLAIN. */
   zsocket_plain_username(zocket: RawSocket): string
@@ -190,19 +190,19 @@ export interface ZsocketOptionFunctions {
   zsocket_plain_password(zocket: RawSocket): string
   /** C: `void zsocket_set_plain_password(void *zocket, const char *plain_password)`; the password for PLAIN. */
   zsocket_set_plain_password(zocket: RawSocket, plain_password: string): void
-  /** C: `int zsocket_curve_server(void *zocket)`; whether this end is the server of CURVE. */
+  /** C: `int zsocket_curve_server(void *zocket)`; whether this socket is a CURVE server. */
   zsocket_curve_server(zocket: RawSocket): number
-  /** C: `void zsocket_set_curve_server(void *zocket, int curve_server)`; whether this end is the server of CURVE. */
+  /** C: `void zsocket_set_curve_server(void *zocket, int curve_server)`; whether this socket is a CURVE server. */
   zsocket_set_curve_server(zocket: RawSocket, curve_server: number): void
-  /** C: `char *zsocket_curve_publickey(void *zocket)`; this end's public CURVE key. */
+  /** C: `char *zsocket_curve_publickey(void *zocket)`; this socket's public CURVE key. */
   zsocket_curve_publickey(zocket: RawSocket): string
-  /** C: `void zsocket_set_curve_publickey(void *zocket, const char *curve_publickey)`; this end's public CURVE key. */
+  /** C: `void zsocket_set_curve_publickey(void *zocket, const char *curve_publickey)`; this socket's public CURVE key. */
   zsocket_set_curve_publickey(zocket: RawSocket, curve_publickey: string): void
   /** C: `void zsocket_set_curve_publickey_bin(void *zocket, const byte *curve_publickey)`; 32 bytes. */
   zsocket_set_curve_publickey_bin(zocket: RawSocket, curve_publickey: Memory): void
-  /** C: `char *zsocket_curve_secretkey(void *zocket)`; this end's secret CURVE key. */
+  /** C: `char *zsocket_curve_secretkey(void *zocket)`; this socket's secret CURVE key. */
   zsocket_curve_secretkey(zocket: RawSocket): string
-  /** C: `void zsocket_set_curve_secretkey(void *zocket, const char *curve_secretkey)`; this end's secret CURVE key. */
+  /** C: `void zsocket_set_curve_secretkey(void *zocket, const char *curve_secretkey)`; this socket's secret CURVE key. */
   zsocket_set_curve_secretkey(zocket: RawSocket, curve_secretkey: string): void
   /** C: `void zsocket_set_curve_secretkey_bin(void *zocket, const byte *curve_secretkey)`; 32 bytes. */
   zsocket_set_curve_secretkey_bin(zocket: RawSocket, curve_secretkey: Memory): void
@@ -212,17 +212,17 @@ export interface ZsocketOptionFunctions {
   zsocket_set_curve_serverkey(zocket: RawSocket, curve_serverkey: string): void
   /** C: `void zsocket_set_curve_serverkey_bin(void *zocket, const byte *curve_serverkey)`; 32 bytes. */
   zsocket_set_curve_serverkey_bin(zocket: RawSocket, curve_serverkey: Memory): void
-  /** C: `int zsocket_gssapi_server(void *zocket)`; whether this end is the server of GSSAPI. */
+  /** C: `int zsocket_gssapi_server(void *zocket)`; whether this socket is a GSSAPI server. */
   zsocket_gssapi_server(zocket: RawSocket): number
-  /** C: `void zsocket_set_gssapi_server(void *zocket, int gssapi_server)`; whether this end is the server of GSSAPI. */
+  /** C: `void zsocket_set_gssapi_server(void *zocket, int gssapi_server)`; whether this socket is a GSSAPI server. */
   zsocket_set_gssapi_server(zocket: RawSocket, gssapi_server: number): void
   /** C: `int zsocket_gssapi_plaintext(void *zocket)`; whether GSSAPI only authenticates. */
   zsocket_gssapi_plaintext(zocket: RawSocket): number
   /** C: `void zsocket_set_gssapi_plaintext(void *zocket, int gssapi_plaintext)`; whether GSSAPI only authenticates. */
   zsocket_set_gssapi_plaintext(zocket: RawSocket, gssapi_plaintext: number): void
-  /** C: `char *zsocket_gssapi_principal(void *zocket)`; the principal of this end for GSSAPI. */
+  /** C: `char *zsocket_gssapi_principal(void *zocket)`; the principal of this socket for GSSAPI. */
   zsocket_gssapi_principal(zocket: RawSocket): string
-  /** C: `void zsocket_set_gssapi_principal(void *zocket, const char *gssapi_principal)`; the principal of this end for GSSAPI. */
+  /** C: `void zsocket_set_gssapi_principal(void *zocket, const char *gssapi_principal)`; the principal of this socket for GSSAPI. */
   zsocket_set_gssapi_principal(zocket: RawSocket, gssapi_principal: string): void
   /** C: `char *zsocket_gssapi_service_principal(void *zocket)`; the principal of the server for GSSAPI. */
   zsocket_gssapi_service_principal(zocket: RawSocket): string
@@ -236,17 +236,17 @@ export interface ZsocketOptionFunctions {
   zsocket_immediate(zocket: RawSocket): number
   /** C: `void zsocket_set_immediate(void *zocket, int immediate)`; whether messages wait for completed connections only. */
   zsocket_set_immediate(zocket: RawSocket, immediate: number): void
-  /** C: `int zsocket_sndhwm(void *zocket)`; the most messages that wait to be sent to a peer. */
+  /** C: `int zsocket_sndhwm(void *zocket)`; the maximum number of messages that wait to be sent to a peer. */
   zsocket_sndhwm(zocket: RawSocket): number
-  /** C: `void zsocket_set_sndhwm(void *zocket, int sndhwm)`; the most messages that wait to be sent to a peer. */
+  /** C: `void zsocket_set_sndhwm(void *zocket, int sndhwm)`; the maximum number of messages that wait to be sent to a peer. */
   zsocket_set_sndhwm(zocket: RawSocket, sndhwm: number): void
-  /** C: `int zsocket_rcvhwm(void *zocket)`; the most messages that wait to be received from a peer. */
+  /** C: `int zsocket_rcvhwm(void *zocket)`; the maximum number of messages that wait to be received from a peer. */
   zsocket_rcvhwm(zocket: RawSocket): number
-  /** C: `void zsocket_set_rcvhwm(void *zocket, int rcvhwm)`; the most messages that wait to be received from a peer. */
+  /** C: `void zsocket_set_rcvhwm(void *zocket, int rcvhwm)`; the maximum number of messages that wait to be received from a peer. */
   zsocket_set_rcvhwm(zocket: RawSocket, rcvhwm: number): void
-  /** C: `int zsocket_maxmsgsize(void *zocket)`; the size of the greatest frame accepted; a peer that sends more is cut off. */
+  /** C: `int zsocket_maxmsgsize(void *zocket)`; the size of the largest frame accepted; a peer that sends more is disconnected. */
   zsocket_maxmsgsize(zocket: RawSocket): number
-  /** C: `void zsocket_set_maxmsgsize(void *zocket, int maxmsgsize)`; the size of the greatest frame accepted; a peer that sends more is cut off. */
+  /** C: `void zsocket_set_maxmsgsize(void *zocket, int maxmsgsize)`; the size of the largest frame accepted; a peer that sends more is disconnected. */
   zsocket_set_maxmsgsize(zocket: RawSocket, maxmsgsize: number): void
   /** C: `int zsocket_multicast_hops(void *zocket)`; how many routers a multicast packet may pass. */
   zsocket_multicast_hops(zocket: RawSocket): number
@@ -254,21 +254,21 @@ export interface ZsocketOptionFunctions {
   zsocket_set_multicast_hops(zocket: RawSocket, multicast_hops: number): void
   /** C: `void zsocket_set_xpub_verbose(void *zocket, int xpub_verbose)`; whether an XPUB receives repeated subscriptions, too. */
   zsocket_set_xpub_verbose(zocket: RawSocket, xpub_verbose: number): void
-  /** C: `int zsocket_tcp_keepalive(void *zocket)`; whether TCP looks after idle connections. */
+  /** C: `int zsocket_tcp_keepalive(void *zocket)`; whether TCP probes idle connections. */
   zsocket_tcp_keepalive(zocket: RawSocket): number
-  /** C: `void zsocket_set_tcp_keepalive(void *zocket, int tcp_keepalive)`; whether TCP looks after idle connections. */
+  /** C: `void zsocket_set_tcp_keepalive(void *zocket, int tcp_keepalive)`; whether TCP probes idle connections. */
   zsocket_set_tcp_keepalive(zocket: RawSocket, tcp_keepalive: number): void
-  /** C: `int zsocket_tcp_keepalive_idle(void *zocket)`; how long a connection is idle before TCP looks after it. */
+  /** C: `int zsocket_tcp_keepalive_idle(void *zocket)`; how long a connection is idle before TCP probes it. */
   zsocket_tcp_keepalive_idle(zocket: RawSocket): number
-  /** C: `void zsocket_set_tcp_keepalive_idle(void *zocket, int tcp_keepalive_idle)`; how long a connection is idle before TCP looks after it. */
+  /** C: `void zsocket_set_tcp_keepalive_idle(void *zocket, int tcp_keepalive_idle)`; how long a connection is idle before TCP probes it. */
   zsocket_set_tcp_keepalive_idle(zocket: RawSocket, tcp_keepalive_idle: number): void
-  /** C: `int zsocket_tcp_keepalive_cnt(void *zocket)`; how often TCP looks in vain before it gives up. */
+  /** C: `int zsocket_tcp_keepalive_cnt(void *zocket)`; how many TCP probes may go unanswered. */
   zsocket_tcp_keepalive_cnt(zocket: RawSocket): number
-  /** C: `void zsocket_set_tcp_keepalive_cnt(void *zocket, int tcp_keepalive_cnt)`; how often TCP looks in vain before it gives up. */
+  /** C: `void zsocket_set_tcp_keepalive_cnt(void *zocket, int tcp_keepalive_cnt)`; how many TCP probes may go unanswered. */
   zsocket_set_tcp_keepalive_cnt(zocket: RawSocket, tcp_keepalive_cnt: number): void
-  /** C: `int zsocket_tcp_keepalive_intvl(void *zocket)`; how long TCP waits before it looks again. */
+  /** C: `int zsocket_tcp_keepalive_intvl(void *zocket)`; the interval between TCP probes. */
   zsocket_tcp_keepalive_intvl(zocket: RawSocket): number
-  /** C: `void zsocket_set_tcp_keepalive_intvl(void *zocket, int tcp_keepalive_intvl)`; how long TCP waits before it looks again. */
+  /** C: `void zsocket_set_tcp_keepalive_intvl(void *zocket, int tcp_keepalive_intvl)`; the interval between TCP probes. */
   zsocket_set_tcp_keepalive_intvl(zocket: RawSocket, tcp_keepalive_intvl: number): void
   /** C: `char *zsocket_tcp_accept_filter(void *zocket)`; the addresses from which connections are accepted. */
   zsocket_tcp_accept_filter(zocket: RawSocket): string
@@ -340,9 +340,9 @@ export interface ZsocketOptionFunctions {
   zsocket_reconnect_ivl(zocket: RawSocket): number
   /** C: `void zsocket_set_reconnect_ivl(void *zocket, int reconnect_ivl)`; how long to wait before connecting again. */
   zsocket_set_reconnect_ivl(zocket: RawSocket, reconnect_ivl: number): void
-  /** C: `int zsocket_reconnect_ivl_max(void *zocket)`; what the wait before connecting again grows to, doubling each time. */
+  /** C: `int zsocket_reconnect_ivl_max(void *zocket)`; the maximum reconnect delay, up to which the delay doubles. */
   zsocket_reconnect_ivl_max(zocket: RawSocket): number
-  /** C: `void zsocket_set_reconnect_ivl_max(void *zocket, int reconnect_ivl_max)`; what the wait before connecting again grows to, doubling each time. */
+  /** C: `void zsocket_set_reconnect_ivl_max(void *zocket, int reconnect_ivl_max)`; the maximum reconnect delay, up to which the delay doubles. */
   zsocket_set_reconnect_ivl_max(zocket: RawSocket, reconnect_ivl_max: number): void
   /** C: `int zsocket_backlog(void *zocket)`; how many connections may wait to be accepted. */
   zsocket_backlog(zocket: RawSocket): number
@@ -356,7 +356,7 @@ export interface ZsocketOptionFunctions {
   zsocket_type(zocket: RawSocket): number
   /** C: `int zsocket_rcvmore(void *zocket)`; whether more frames follow the one received last. */
   zsocket_rcvmore(zocket: RawSocket): number
-  /** C: `int zsocket_fd(void *zocket)`; the file descriptor that tells when `events` changes. */
+  /** C: `int zsocket_fd(void *zocket)`; the file descriptor that signals when `events` changes. */
   zsocket_fd(zocket: RawSocket): number
   /** C: `int zsocket_events(void *zocket)`; what can be done without waiting. */
   zsocket_events(zocket: RawSocket): number

@@ -7,7 +7,7 @@ import { Decisions } from './decisions.ts'
 import { type AuthenticationRequest, requestFrom } from './request.ts'
 import { type Ruling, verdictFrom } from './ruling.ts'
 
-/** Decides about a request that the lists and what is configured have let pass. */
+/** Decides on a request that has passed the address lists and the configuration. */
 export type Handler = (request: AuthenticationRequest) => Ruling | Promise<Ruling>
 
 /** How many decisions the agent may tell before it may go on, and after how many it may. */

@@ -5,8 +5,8 @@ import { CURVE_ALLOW_ANY } from '../../zauth/index.ts'
 import { CertificateStore } from '../certificate-store.ts'
 
 /**
- * Who may come in with CURVE: `'*'` for whoever knows the server's public key; a directory of certificates, by its path or
- * as a store; or certificates or public keys, as they are now.
+ * The allowed CURVE clients: `'*'` for any client that knows the server's public key; a directory of certificates (a path or a
+ * store); or a list of certificates or public keys, which is copied.
  */
 export type CurveClients = Clients | CertificateStore
 

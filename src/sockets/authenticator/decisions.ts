@@ -3,9 +3,9 @@ import { Queue } from '../queue.ts'
 import { Waiter } from '../waiting.ts'
 import type { Mechanism } from './request.ts'
 
-/** What was decided about a client. It has neither passwords nor secret keys. */
+/** The decision on a client. It contains neither passwords nor secret keys. */
 export interface Decision {
-  /** 200: let in, 300: put off, 400: kept out, 500: kept out because the authenticator itself failed. */
+  /** 200: accepted; 300: temporarily refused; 400: rejected; 500: rejected because the authenticator itself failed. */
   readonly status: ZapStatus
   /** A word for people. */
   readonly text: string
@@ -13,17 +13,17 @@ export interface Decision {
   readonly address: string
   /** The ZAP domain of the socket; may be empty. */
   readonly domain: string
-  /** What the client has used. */
+  /** The client's security mechanism. */
   readonly mechanism: Mechanism
-  /** With CURVE the client's public key, 40 characters of Z85, whether it was let in or not; else `null`. */
+  /** With CURVE, the client's public key as 40 characters of Z85, even if it was rejected; otherwise `null`. */
   readonly publicKey: string | null
-  /** The routing id of the socket that the client wants to connect to: libzmq never tells the client's own. May be empty. */
+  /** The routing id of the socket that the client wants to connect to: libzmq never reports the client's own. May be empty. */
   readonly routingId: Buffer
-  /** Who the client is, when it was let in: its user name, its public key, or what the handler says. */
+  /** The identity of an accepted client: its user name, its public key, or the id that the handler returned. */
   readonly userId: string
-  /** What else the application is told about the client. */
+  /** The metadata that the application receives about the client. */
   readonly metadata: Readonly<Record<string, string>>
-  /** What the handler has thrown. */
+  /** The error that the handler threw. */
   error?: unknown
 }
 

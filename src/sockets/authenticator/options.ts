@@ -6,24 +6,24 @@ import type { Authenticator } from '../authenticator.ts'
 import type { Context } from '../context.ts'
 import type { CurveClients } from './clients.ts'
 
-/** How many clients may ask to be let in; those beyond are put off (300), and their sockets try again. */
+/** Limits on authentication requests. Clients beyond a limit are temporarily refused (300), and their sockets retry. */
 export interface AuthenticationLimits {
-  /** How many handlers may be at work at once. Default: 1000. */
+  /** The maximum number of concurrent handler calls. Default: 1000. */
   pending?: number | undefined
   /**
-   * How many times a second each address may ask; as many at once. Of IPv6 all addresses of a `/64` count together, and
-   * by ipc all processes of a user. Default: without limit.
+   * The maximum number of requests per second from each address, which is also the burst size. All IPv6 addresses of a `/64`
+   * count as one, as do all IPC clients of one user. Default: no limit.
    */
   rate?: number | undefined
 }
 
-/** What an {@link Authenticator} is made with; each is a method, too. */
+/** Options of an {@link Authenticator}. Its methods can change the settings later. */
 export interface AuthenticatorOptions {
-  /** Whose clients it authenticates; the shared {@link context} if absent. */
+  /** The context whose clients it authenticates. Default: the shared {@link context}. */
   context?: Context | undefined
-  /** The ZAP domain that `plain` and `curve` are for; all domains if absent. */
+  /** The ZAP domain that `plain` and `curve` are for; all domains by default. */
   domain?: string | undefined
-  /** See {@link Authenticator.allow}; at least one if it is given. */
+  /** See {@link Authenticator.allow}. Must not be empty. */
   allow?: string | Iterable<string> | undefined
   /** See {@link Authenticator.deny}. */
   deny?: string | Iterable<string> | undefined
@@ -35,21 +35,27 @@ export interface AuthenticatorOptions {
   limits?: AuthenticationLimits | undefined
 }
 
-/** For which sockets a setting is. */
+/** Selects the sockets that a setting applies to. */
 export interface DomainOptions {
-  /** The ZAP domain of the sockets; those that have no setting of their own if absent, but for those that `curveServer` makes. */
+  /**
+   * The ZAP domain of the sockets. Default: all domains without a setting of their own, except those that `curveServer`
+   * creates.
+   */
   domain?: string | undefined
 }
 
-/** For which sockets passwords are, and what is put up with in a file of them. */
+/** Options of {@link Authenticator.plain}. */
 export interface PlainOptions extends DomainOptions {
-  /** Take a file although every user of the system can read or change it. Default: false. */
+  /** Accept a file even if every user of the system can read or change it. Default: false. */
   allowExposed?: boolean | undefined
 }
 
 /** How a handler is asked. */
 export interface UseOptions {
-  /** The longest time to wait for it in milliseconds; then the client is put off (300). Default: 5000. */
+  /**
+   * The maximum time to wait for the handler, in milliseconds. After that, the client is temporarily refused (300). Default:
+   * 5000.
+   */
   timeout?: number | undefined
 }
 
@@ -57,17 +63,17 @@ export interface UseOptions {
 export interface AuthenticationCounters {
   /** Let in (200). */
   readonly accepted: number
-  /** Put off (300), because of a limit, or because the handler has said so or took too long. */
+  /** Temporarily refused (300): because of a limit, by the handler's decision, or because the handler timed out. */
   readonly later: number
   /** Kept out (400). */
   readonly refused: number
-  /** Kept out because the handler has failed (500). */
+  /** Rejected because the handler failed (500). */
   readonly failed: number
-  /** Not understood; from something else than libzmq. */
+  /** Malformed requests, which cannot have been sent by libzmq. */
   readonly malformed: number
-  /** Of those put off: because of a limit. */
+  /** The part of `later` that was caused by a limit. */
   readonly limited: number
-  /** Decisions that readers were not told, because they are too slow. */
+  /** Decisions that were dropped because their readers were too slow. */
   readonly missed: number
 }
 

@@ -1,22 +1,22 @@
 import type { Verdict } from '../../zap/reply.ts'
 import type { Credentials, ZapRequest } from '../../zap/request.ts'
 
-/** How a client says who it is. */
+/** A security mechanism. */
 export type Mechanism = 'NULL' | 'PLAIN' | 'CURVE' | 'GSSAPI'
 
-/** What is known about every client. */
+/** The fields of every authentication request. */
 interface CommonRequest {
   /** The ZAP domain of the socket that the client wants to connect to; may be empty. */
   readonly domain: string
   /** The client's IP address. */
   readonly address: string
-  /** The routing id of the socket that the client wants to connect to: libzmq never tells the client's own. May be empty. */
+  /** The routing id of the socket that the client wants to connect to: libzmq never reports the client's own. May be empty. */
   readonly routingId: Buffer
-  /** Whether what is configured lets the client in; `false` when nothing is configured for its mechanism. */
+  /** Whether the configuration accepts the client; `false` if nothing is configured for its mechanism. */
   readonly accepted: boolean
-  /** What the application will be told as `'User-Id'`, unless the handler says something else. */
+  /** The `'User-Id'` that the application will receive, unless the handler overrides it. */
   readonly userId: string
-  /** What the application will be told besides, unless the handler says something else. */
+  /** The metadata that the application will receive, unless the handler overrides it. */
   readonly metadata: Readonly<Record<string, string>>
 }
 
@@ -30,13 +30,13 @@ export interface NullRequest extends CommonRequest {
 export interface PlainRequest extends CommonRequest {
   /** `'PLAIN'`. */
   readonly mechanism: 'PLAIN'
-  /** Who the client says it is. */
+  /** The user name that the client sent. */
   readonly username: string
   /** Shown neither by `console.log` nor in JSON. */
   readonly password: string
 }
 
-/** A client that has proved to have the secret key of a public key. */
+/** A client that has proved that it has the secret key for its public key. */
 export interface CurveRequest extends CommonRequest {
   /** `'CURVE'`. */
   readonly mechanism: 'CURVE'
@@ -44,15 +44,15 @@ export interface CurveRequest extends CommonRequest {
   readonly publicKey: string
 }
 
-/** A client that Kerberos knows. */
+/** A client that Kerberos has authenticated. */
 export interface GssapiRequest extends CommonRequest {
   /** `'GSSAPI'`. */
   readonly mechanism: 'GSSAPI'
-  /** Who Kerberos says it is. */
+  /** The client's Kerberos principal. */
   readonly principal: string
 }
 
-/** What a handler decides about. */
+/** The request that a handler decides on. */
 export type AuthenticationRequest = NullRequest | PlainRequest | CurveRequest | GssapiRequest
 
 /** The request for a handler. */

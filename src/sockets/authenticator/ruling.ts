@@ -9,16 +9,16 @@ import { userIdOf } from './request.ts'
 
 /** What a handler decides. */
 export interface Ruling {
-  /** 200 lets the client in, 300 puts it off, 400 keeps it out, 500 says that this could not be decided. */
+  /** 200 accepts the client, 300 refuses it temporarily, 400 rejects it, and 500 reports an internal error. */
   readonly status: ZapStatus
-  /** What messages of the client tell as `'User-Id'`; what it is called already if absent. */
+  /** The `'User-Id'` of the client's messages. Default: the `userId` of the request. */
   readonly userId?: string | undefined
   /**
-   * What messages of the client tell besides what its certificate says, or in its place. For a name that neither has they
-   * tell what the client claims about itself: so give each name that the application trusts, if need be with `''`.
+   * Metadata for the client's messages, which adds to or overrides that of its certificate. For any other name, messages carry
+   * what the client claims about itself. So set every name that the application trusts, to `''` if necessary.
    */
   readonly metadata?: Readonly<Record<string, string>> | undefined
-  /** A word for people, up to 255 bytes. */
+  /** A human-readable status text, at most 255 bytes. */
   readonly text?: string | undefined
 }
 

@@ -9,17 +9,17 @@ export interface BeaconOptions {
   /** The UDP port, 1 to 65535. All beacons of this host share it. */
   port: number
   /**
-   * The network interface: its name or its address, `'*'` for all. If absent, what `zsys.setInterface` or the
-   * environment variable `ZSYS_INTERFACE` says, else the first that is not the loopback.
+   * The name or address of the network interface, or `'*'` for all. Default: the one set by `zsys.setInterface` or the
+   * environment variable `ZSYS_INTERFACE`, otherwise the first that is not the loopback.
    */
   interface?: string | undefined
-  /** An IPv4 or IPv6 multicast group, for example `'ff02::1'`; IPv4 broadcast if absent. */
+  /** An IPv4 or IPv6 multicast group, for example `'ff02::1'`; IPv4 broadcast by default. */
   group?: string | undefined
 }
 
 /** How a `Beacon` announces. */
 export interface PublishOptions {
-  /** Milliseconds between two announcements; 1000 if absent. */
+  /** Milliseconds between two announcements; 1000 by default. */
   interval?: number | undefined
 }
 

@@ -1,11 +1,11 @@
 import timers from 'node:timers'
 import type { Certificate } from '../certificate.ts'
 
-/** What has happened in a store. */
+/** A change in a store. */
 export interface CertificateChange {
   /** `changed` when a certificate has other metadata than before. */
   readonly type: 'added' | 'changed' | 'removed'
-  /** As it is now; of a removed one, as it was. */
+  /** The current certificate, or the last version of a removed one. */
   readonly certificate: Certificate
 }
 

@@ -8,7 +8,7 @@ import type { SocketOptions } from '../types.ts'
 import { type Writable, writable } from '../writable.ts'
 
 /**
- * A socket of a pipeline that sends to whoever pulls, in turn. It waits while nobody does.
+ * Sends messages round-robin to the connected {@link Pull} sockets. Sending waits while there is no peer.
  *
  * @example
  * ```ts
@@ -21,7 +21,7 @@ import { type Writable, writable } from '../writable.ts'
  * ```
  */
 export class Push extends Socket {
-  /** A socket that is neither bound nor connected; `options` are set at once. */
+  /** A socket that is neither bound nor connected; `options` are applied immediately. */
   constructor(options?: SocketOptions<Push>) {
     super(SocketType.Push, options)
   }
@@ -30,9 +30,9 @@ export interface Push extends Writable, ConflateOption {}
 Object.assign(Push.prototype, writable)
 defineOptions(Push.prototype, ...sending, 'conflate')
 
-/** A socket of a pipeline that receives from all that push, each in its turn. */
+/** Receives messages from all connected {@link Push} sockets, fair-queued. */
 export class Pull extends Socket {
-  /** A socket that is neither bound nor connected; `options` are set at once. */
+  /** A socket that is neither bound nor connected; `options` are applied immediately. */
   constructor(options?: SocketOptions<Pull>) {
     super(SocketType.Pull, options)
   }
@@ -41,9 +41,9 @@ export interface Pull extends Readable, ConflateOption {}
 Object.assign(Pull.prototype, readable)
 defineOptions(Pull.prototype, ...receiving, 'conflate')
 
-/** One of two sockets that have only each other. */
+/** Exchanges messages with exactly one peer of the same type. */
 export class Pair extends Socket {
-  /** A socket that is neither bound nor connected; `options` are set at once. */
+  /** A socket that is neither bound nor connected; `options` are applied immediately. */
   constructor(options?: SocketOptions<Pair>) {
     super(SocketType.Pair, options)
   }

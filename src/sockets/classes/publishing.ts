@@ -23,7 +23,7 @@ import type { SocketOptions } from '../types.ts'
 import { type Writable, writable } from '../writable.ts'
 
 /**
- * Sends each message to all subscribers whose subscriptions it begins with.
+ * Sends each message to all subscribers that have subscribed to a prefix of it.
  *
  * @example
  * ```ts
@@ -35,7 +35,7 @@ import { type Writable, writable } from '../writable.ts'
  * ```
  */
 export class Publisher extends Socket {
-  /** A socket that is neither bound nor connected; `options` are set at once. */
+  /** A socket that is neither bound nor connected; `options` are applied immediately. */
   constructor(options?: SocketOptions<Publisher>) {
     super(SocketType.Publisher, options)
   }
@@ -51,14 +51,14 @@ defineOptions(Publisher.prototype, ...sending, 'conflate', 'invertMatching', 'no
 
 /** Receives the messages that begin with one of its subscriptions. */
 export class Subscriber extends Socket {
-  /** A socket that is neither bound nor connected, without a subscription; `options` are set at once. */
+  /** A socket that is neither bound nor connected, without a subscription; `options` are applied immediately. */
   constructor(options?: SocketOptions<Subscriber>) {
     super(SocketType.Subscriber, options)
   }
 
   /**
-   * Subscribes to the messages whose first frame begins with one of the prefixes; to all messages when there is none.
-   * A prefix that is subscribed to twice has to be unsubscribed from twice.
+   * Subscribes to messages whose first frame begins with one of the prefixes, or to all messages if no prefix is given. If you
+   * subscribe to a prefix twice, you must unsubscribe twice.
    *
    * C: `ZMQ_SUBSCRIBE`
    * @throws TypeError `ERR_INVALID_ARG_TYPE`, {@link CzmqError} `EBADF` when the socket is closed.
@@ -68,7 +68,8 @@ export class Subscriber extends Socket {
   }
 
   /**
-   * Ends subscriptions; the one to all messages when no prefix is given. What has come for them alone is not received any more.
+   * Removes subscriptions; without a prefix, the subscription to all messages. Queued messages that match no other
+   * subscription are discarded.
    *
    * C: `ZMQ_UNSUBSCRIBE`
    * @throws TypeError `ERR_INVALID_ARG_TYPE`, {@link CzmqError} `EBADF` when the socket is closed.
@@ -103,16 +104,16 @@ const VERBOSITY = [null, 'allSubs', 'allSubsUnsubs'] as const
 type Verbosity = (typeof VERBOSITY)[number]
 const verbosities = new WeakMap<XPublisher, Verbosity>()
 
-/** A {@link Publisher} that receives subscriptions: a byte 1 (or 0 for an end) and the prefix. */
+/** A {@link Publisher} that receives subscriptions as messages: the byte 1 (0 to unsubscribe), followed by the prefix. */
 export class XPublisher extends Socket {
-  /** A socket that is neither bound nor connected; `options` are set at once. */
+  /** A socket that is neither bound nor connected; `options` are applied immediately. */
   constructor(options?: SocketOptions<XPublisher>) {
     super(SocketType.XPublisher, options)
   }
 
   /**
-   * Which repeated requests are received: `null` (at first) none, `'allSubs'` subscriptions, `'allSubsUnsubs'` their
-   * ends, too; at once.
+   * Which duplicate requests are received: none with `null` (the default), subscriptions with `'allSubs'`, and also
+   * unsubscriptions with `'allSubsUnsubs'`. Takes effect immediately.
    *
    * C: `ZMQ_XPUB_VERBOSE`, `ZMQ_XPUB_VERBOSER`
    */
@@ -163,19 +164,21 @@ export interface XPublisher
     NoDropOption,
     TopicsCountOption {
   /**
-   * Whether subscriptions are made by the program, which receives the requests, by {@link subscribe}; `false` at first; at once.
+   * Whether the program handles subscription requests itself, by calling {@link subscribe}; `false` by default. Takes effect
+   * immediately.
    *
    * C: `ZMQ_XPUB_MANUAL`
    */
   manual: boolean
   /**
-   * As {@link manual}, and a message goes only to who subscribed last; `false` at first; at once. Draft.
+   * Like {@link manual}, but a message is sent only to the latest subscriber; `false` by default. Takes effect immediately.
+   * Draft.
    *
    * C: `ZMQ_XPUB_MANUAL_LAST_VALUE`
    */
   manualLastValue: boolean
   /**
-   * The message that each new subscriber receives first, if it subscribed to it; `null` at first.
+   * The message that each new subscriber receives first, if it subscribed to it; `null` by default.
    *
    * C: `ZMQ_XPUB_WELCOME_MSG`
    */
@@ -183,7 +186,7 @@ export interface XPublisher
   /** Sets it; see the getter. */
   set welcomeMessage(value: string | Uint8Array | null)
   /**
-   * Whether only the first frame of a received message is a subscription; `false` at first; at once. Draft.
+   * Whether only the first frame of a received message is a subscription; `false` by default. Takes effect immediately. Draft.
    *
    * C: `ZMQ_ONLY_FIRST_SUBSCRIBE`
    */
@@ -203,9 +206,9 @@ defineOptions(
   'onlyFirstSubscribe',
 )
 
-/** A {@link Subscriber} that subscribes by sending a byte 1 (or 0 for an end) and the prefix. */
+/** A {@link Subscriber} that subscribes by sending a message: the byte 1 (0 to unsubscribe), followed by the prefix. */
 export class XSubscriber extends Socket {
-  /** A socket that is neither bound nor connected, without a subscription; `options` are set at once. */
+  /** A socket that is neither bound nor connected, without a subscription; `options` are applied immediately. */
   constructor(options?: SocketOptions<XSubscriber>) {
     super(SocketType.XSubscriber, options)
     if (options?.linger === undefined) lingerWithData(this)
@@ -213,13 +216,14 @@ export class XSubscriber extends Socket {
 }
 export interface XSubscriber extends Readable, Writable, TopicsCountOption {
   /**
-   * Whether only the first frame of a message that is sent is a subscription; `false` at first; at once. Draft.
+   * Whether only the first frame of a message that is sent is a subscription; `false` by default. Takes effect immediately.
+   * Draft.
    *
    * C: `ZMQ_ONLY_FIRST_SUBSCRIBE`
    */
   onlyFirstSubscribe: boolean
   /**
-   * Whether the ends of all subscriptions are passed on, repeated ones, too; `false` at first; at once. Draft.
+   * Whether all unsubscriptions are forwarded, including duplicates; `false` by default. Takes effect immediately. Draft.
    *
    * C: `ZMQ_XSUB_VERBOSE_UNSUBSCRIBE`
    */

@@ -7,7 +7,7 @@ import type { SocketOptions } from '../types.ts'
 import { type Writable, writable } from '../writable.ts'
 
 /**
- * Asks, and waits for the reply.
+ * Sends a request and then receives its reply, in strict alternation.
  *
  * @example
  * ```ts
@@ -21,7 +21,7 @@ import { type Writable, writable } from '../writable.ts'
  * ```
  */
 export class Request extends Socket {
-  /** A socket that is neither bound nor connected; `options` are set at once. */
+  /** A socket that is neither bound nor connected; `options` are applied immediately. */
   constructor(options?: SocketOptions<Request>) {
     super(SocketType.Request, options)
     limitPrefetch(this)
@@ -29,13 +29,14 @@ export class Request extends Socket {
 }
 export interface Request extends Readable, Writable, RoutingIdOptions, ProbeRouterOption {
   /**
-   * Whether replies carry the number of their request, so that a late one is dropped; `false` at first; at once.
+   * Whether replies carry the number of their request, so that a late one is dropped; `false` by default. Takes effect
+   * immediately.
    *
    * C: `ZMQ_REQ_CORRELATE`
    */
   correlate: boolean
   /**
-   * Whether a new request may be sent before the reply came; `false` at first; at once.
+   * Whether a new request may be sent before the reply has arrived; `false` by default. Takes effect immediately.
    *
    * C: `ZMQ_REQ_RELAXED`
    */
@@ -53,9 +54,9 @@ defineOptions(
   'relaxed',
 )
 
-/** Answers requests, one after the other. */
+/** Receives a request and then sends its reply, in strict alternation. */
 export class Reply extends Socket {
-  /** A socket that is neither bound nor connected; `options` are set at once. */
+  /** A socket that is neither bound nor connected; `options` are applied immediately. */
   constructor(options?: SocketOptions<Reply>) {
     super(SocketType.Reply, options)
     limitPrefetch(this)

@@ -16,9 +16,9 @@ import { SocketType } from '../socket-types.ts'
 import type { SocketOptions } from '../types.ts'
 import { type MessageLike, type Writable, writable } from '../writable.ts'
 
-/** Asks and answers without taking turns. */
+/** Sends round-robin and receives fair-queued, in any order: an asynchronous {@link Request}. */
 export class Dealer extends Socket {
-  /** A socket that is neither bound nor connected; `options` are set at once. */
+  /** A socket that is neither bound nor connected; `options` are applied immediately. */
   constructor(options?: SocketOptions<Dealer>) {
     super(SocketType.Dealer, options)
   }
@@ -37,12 +37,12 @@ defineOptions(
 
 /** How {@link Router.connect} connects. */
 export interface RouterConnectOptions {
-  /** What the peer is called here: 1 to 255 bytes, not beginning with a zero byte, and each id once. */
+  /** The routing id for the peer: 1 to 255 bytes, not beginning with a zero byte. Each id can be used only once. */
   routingId?: string | Uint8Array | undefined
 }
 
 /**
- * Puts the id of the peer before each message that it receives, and sends to the peer whose id comes first.
+ * Prefixes each received message with the routing id of its sender. When you send, the first frame selects the peer.
  *
  * @example
  * ```ts
@@ -51,7 +51,7 @@ export interface RouterConnectOptions {
  * ```
  */
 export class Router extends Socket {
-  /** A socket that is neither bound nor connected; `options` are set at once. */
+  /** A socket that is neither bound nor connected; `options` are applied immediately. */
   constructor(options?: SocketOptions<Router>) {
     super(SocketType.Router, options)
   }
@@ -68,20 +68,22 @@ export class Router extends Socket {
 }
 export interface Router extends Readable, Writable, RoutingIdOptions, ProbeRouterOption {
   /**
-   * Whether sending to an unknown peer fails with `EHOSTUNREACH`, and waits for a full one; `false` (at first) drops
-   * the message; at once.
+   * Whether sending fails with `EHOSTUNREACH` if the peer is unknown, and waits if its queue is full; `false` (the default)
+   * drops the message. Takes effect immediately.
    *
    * C: `ZMQ_ROUTER_MANDATORY`
    */
   mandatory: boolean
   /**
-   * Whether a new peer takes the id of one that has it; `false` (at first) refuses it; at once.
+   * Whether a new peer takes over a routing id that is in use; `false` (the default) refuses the new peer. Takes effect
+   * immediately.
    *
    * C: `ZMQ_ROUTER_HANDOVER`
    */
   handover: boolean
   /**
-   * Which events are received as an id and an empty frame, a sum: 1 a peer came, 2 it went; 0 at first. Draft.
+   * Which events are received as an id and an empty frame, as a bit mask: 1 for connect, 2 for disconnect; 0 by default.
+   * Draft.
    *
    * C: `ZMQ_ROUTER_NOTIFY`
    */
@@ -103,9 +105,9 @@ defineOptions(
 /** How {@link Stream.connect} connects. */
 export interface StreamConnectOptions extends RouterConnectOptions {}
 
-/** Talks to TCP peers that do not speak ZMTP: what is sent and received is the id of the connection, and data. */
+/** Communicates with plain TCP peers, without ZMTP. Each message has two frames: the id of the connection, and data. */
 export class Stream extends Socket {
-  /** A socket that is neither bound nor connected; `options` are set at once. */
+  /** A socket that is neither bound nor connected; `options` are applied immediately. */
   constructor(options?: SocketOptions<Stream>) {
     super(SocketType.Stream, options)
   }
@@ -122,7 +124,7 @@ export class Stream extends Socket {
 }
 export interface Stream extends Readable<[Message, Message]>, Writable<[MessageLike, MessageLike]> {
   /**
-   * Whether a connection that comes or goes is told by an empty frame; `true` at first.
+   * Whether an empty frame reports each connect and disconnect; `true` by default.
    *
    * C: `ZMQ_STREAM_NOTIFY`
    */

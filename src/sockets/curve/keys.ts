@@ -8,7 +8,7 @@ import { CzmqError, invalidType, invalidValue } from '../../common/errors.ts'
 import { refuseKey } from '../../zap/sources.ts'
 import { curvePublic } from '../../zmq/curve.ts'
 
-/** Both keys of one end, each as 40 characters of Z85; a `Certificate` is one. */
+/** A public and a secret key, each as 40 characters of Z85. A `Certificate` has this shape. */
 export interface KeyPair {
   /** Known to the peers. */
   readonly publicKey: string
@@ -16,7 +16,7 @@ export interface KeyPair {
   readonly secretKey: string | null
 }
 
-/** The public key of the other end, as 40 characters of Z85; a `Certificate` without its secret key is one. */
+/** A peer's public key, as 40 characters of Z85. A public `Certificate` has this shape. */
 export interface PublicKey {
   /** Known to everybody. */
   readonly publicKey: string
@@ -24,10 +24,13 @@ export interface PublicKey {
   readonly secretKey?: null | undefined
 }
 
-/** Who this end is: a certificate with its secret key, or the path of its files. */
+/** The identity of this socket: a certificate with its secret key, or the path of its files. */
 export type Identity = string | KeyPair
 
-/** Who the server is: its public key as 40 characters of Z85 or 32 bytes, its public certificate, or the path of a file with either. */
+/**
+ * The identity of the server: its public key as 40 characters of Z85 or 32 bytes, its public certificate, or the path of a
+ * file with either.
+ */
 export type ServerKey = string | Uint8Array | PublicKey
 
 /** Both keys of one end. No key is in any error. */

@@ -18,8 +18,8 @@ import { bindUdp, peerAddress, udpEndpoint } from './udp.ts'
 type Datagrams = [address: MessageLike, data: MessageLike]
 
 /**
- * Talks to UDP peers: what is sent and received is an address and data, up to 8192 bytes. It is bound, and never
- * connected. Over IPv4, because libzmq ends the process when it receives IPv6 datagrams. Draft.
+ * Communicates with plain UDP peers. Each message is an address and at most 8192 bytes of data. The socket can bind, but not
+ * connect. It supports only IPv4, because libzmq aborts the process when it receives IPv6 datagrams. Draft.
  *
  * @example
  * ```ts
@@ -30,7 +30,7 @@ type Datagrams = [address: MessageLike, data: MessageLike]
  */
 export class Datagram extends Socket {
   /**
-   * A socket that is not bound; `options` are set at once.
+   * A socket that is not bound; `options` are applied immediately.
    *
    * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL` when the loaded library has no drafts.
    */
@@ -39,10 +39,10 @@ export class Datagram extends Socket {
   }
 
   /**
-   * Takes part in what comes to an address, once: `udp://127.0.0.1:5555`; `*` as port takes a free one. The address may
-   * be `*`, the name of an interface, or a multicast group, with an interface and `;` before it.
+   * Binds the socket to its only address, such as `udp://127.0.0.1:5555`; `*` as port takes a free one. The address may be
+   * `*`, the name of an interface, or a multicast group, with an interface and `;` before it.
    *
-   * @returns The real endpoint.
+   * @returns The actual endpoint.
    * @throws {@link CzmqError} `EADDRINUSE`, `EADDRNOTAVAIL`, `ENODEV`, `EACCES`, `EBUSY` when it is bound already,
    *   `ENOTSUP` when {@link ipv6} is set, `EBADF` when the socket is closed.
    */
@@ -59,7 +59,7 @@ export class Datagram extends Socket {
   }
 
   /**
-   * Not possible: the address of the peer goes with each message.
+   * Not supported: each message contains the address of its peer.
    *
    * @throws {@link CzmqError} `ENOTSUP`
    */
@@ -71,7 +71,7 @@ export class Datagram extends Socket {
   }
 
   /**
-   * Not to be had, because libzmq ends the process over what the namespaces could send.
+   * Not available, because the namespaces could send messages that make libzmq abort the process.
    *
    * @throws {@link CzmqError} `ENOTSUP`
    */

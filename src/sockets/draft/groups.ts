@@ -46,11 +46,11 @@ function write(options: RadioGroupOptions | undefined): Uint8Array {
 const LARGEST_COMMAND = 6 + LARGEST_GROUP
 
 /**
- * Sends each message to the {@link Dish} sockets that have joined its group; who is slow misses some, unless
- * {@link noDrop} is set. Draft.
+ * Sends each message to the {@link Dish} sockets that have joined its group; slow peers miss messages, unless {@link noDrop}
+ * is set. Draft.
  *
- * libzmq ends the process when a peer joins a group whose name is too long. So {@link maxMessageSize}, which limits what
- * peers send, is 261 bytes at first; with CURVE, where every peer is known, set it to 1024.
+ * libzmq aborts the process when a peer joins a group whose name is too long. So {@link maxMessageSize}, which limits what
+ * peers send, is 261 bytes by default; with CURVE, where every peer is known, set it to 1024.
  *
  * @example
  * ```ts
@@ -63,7 +63,7 @@ const LARGEST_COMMAND = 6 + LARGEST_GROUP
  */
 export class Radio extends Socket {
   /**
-   * A socket that is neither bound nor connected; `options` are set at once.
+   * A socket that is neither bound nor connected; `options` are applied immediately.
    *
    * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL` when the loaded library has no drafts.
    */
@@ -81,7 +81,7 @@ defineOptions(Radio.prototype, ...sending, 'noDrop')
 /** Receives what {@link Radio} sockets send to the groups that it has joined. Draft. */
 export class Dish extends Socket {
   /**
-   * A socket that is neither bound nor connected, without a group; `options` are set at once.
+   * A socket that is neither bound nor connected, without a group; `options` are applied immediately.
    *
    * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL` when the loaded library has no drafts.
    */
@@ -101,7 +101,7 @@ export class Dish extends Socket {
   }
 
   /**
-   * Leaves groups. What has come for them is not received any more.
+   * Leaves groups. Their queued messages are discarded.
    *
    * C: `zmq_leave`
    * @throws {@link CzmqError} `EINVAL` for a group that it is not in, `EBADF` when the socket is closed.

@@ -7,14 +7,14 @@ import type { WaitOptions } from '../waiting.ts'
 import { type Writable, writable } from '../writable.ts'
 
 /**
- * Sending and receiving where a message has a label: to the program it is an option and an object behind the frame, to
- * the socket a frame before or behind it.
+ * Sending and receiving where a message has a label: to the program it is an option and an object behind the frame, to the
+ * socket a frame before or after it.
  */
 
-/** What a socket has that receives labelled messages. Memory of the caller and JSON have no room for the label. */
+/** The methods of sockets that receive labelled messages. `receiveInto` and `receiveJson` cannot return a label. */
 export type LabelledReadable<M extends object[]> = Omit<Readable<M>, 'receiveInto' | 'receiveJson'>
 
-/** What a socket has that sends labelled messages. */
+/** The methods of sockets that send labelled messages. */
 export type LabelledWritable<O extends object> = Writable<MessageLike, [O]>
 
 type Labelled<O> = (WaitOptions & O) | undefined

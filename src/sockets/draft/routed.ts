@@ -18,7 +18,7 @@ import { type LabelledReadable, type LabelledWritable, labelledReadable, labelle
 
 /** Which peer a message is from or for. */
 export interface ServerRoutingOptions {
-  /** The number of the peer, from 1 to 4294967295; it is another one when the peer connects again. */
+  /** The routing id of the peer, from 1 to 4294967295. It changes when the peer reconnects. */
   routingId: number
 }
 
@@ -37,8 +37,8 @@ function write(options: ServerRoutingOptions | undefined): Uint8Array {
 }
 
 /**
- * Answers clients by the number that each has. A message for a number that no client has, or not any more, is refused
- * with `EHOSTUNREACH`. Draft.
+ * Replies to clients, which it identifies by numeric routing ids. Sending to an unknown or disconnected client fails with
+ * `EHOSTUNREACH`. Draft.
  *
  * @example
  * ```ts
@@ -49,7 +49,7 @@ function write(options: ServerRoutingOptions | undefined): Uint8Array {
  */
 export class Server extends Socket {
   /**
-   * A socket that is neither bound nor connected; `options` are set at once.
+   * A socket that is neither bound nor connected; `options` are applied immediately.
    *
    * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL` when the loaded library has no drafts.
    */
@@ -63,10 +63,10 @@ export interface Server
 Object.assign(Server.prototype, labelledReadable(read), labelledWritable('routingId', write))
 defineOptions(Server.prototype, ...receiving, ...sending)
 
-/** Talks to peers of its kind by the number that each has, as {@link Server} does. Draft. */
+/** Exchanges messages with other Peer sockets, which it identifies by numeric routing ids, like {@link Server}. Draft. */
 export class Peer extends Socket {
   /**
-   * A socket that is neither bound nor connected; `options` are set at once.
+   * A socket that is neither bound nor connected; `options` are applied immediately.
    *
    * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL` when the loaded library has no drafts.
    */
@@ -78,9 +78,9 @@ export class Peer extends Socket {
    * Connects to an address, as {@link Socket.connect}.
    *
    * C: `zmq_connect_peer`
-   * @returns The number of the peer, at once.
-   * @throws {@link CzmqError} As {@link Socket.connect}; `ENOTSUP` when {@link immediate} is set, because then there is
-   *   no number yet.
+   * @returns The routing id of the peer.
+   * @throws {@link CzmqError} As {@link Socket.connect}; `ENOTSUP` when {@link immediate} is set, because then there is no
+   *   routing id yet.
    */
   override connect(address: string): number {
     const checked = endpoint('address', address)

@@ -9,10 +9,10 @@ import { available } from './available.ts'
 
 /** The draft types whose messages are one frame, and nothing else. */
 
-/** Talks to one or more {@link Server} sockets, in turn, and receives from all of them. Draft. */
+/** Sends round-robin to one or more {@link Server} sockets, and receives from all of them. Draft. */
 export class Client extends Socket {
   /**
-   * A socket that is neither bound nor connected; `options` are set at once.
+   * A socket that is neither bound nor connected; `options` are applied immediately.
    *
    * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL` when the loaded library has no drafts.
    */
@@ -24,10 +24,10 @@ export interface Client extends Readable<[Message]>, Writable<MessageLike> {}
 Object.assign(Client.prototype, readable, writable)
 defineOptions(Client.prototype, ...receiving, ...sending)
 
-/** Receives from all that scatter, each in its turn. Draft. */
+/** Receives messages from all connected {@link Scatter} sockets, fair-queued. Draft. */
 export class Gather extends Socket {
   /**
-   * A socket that is neither bound nor connected; `options` are set at once.
+   * A socket that is neither bound nor connected; `options` are applied immediately.
    *
    * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL` when the loaded library has no drafts.
    */
@@ -39,10 +39,10 @@ export interface Gather extends Readable<[Message]>, ConflateOption {}
 Object.assign(Gather.prototype, readable)
 defineOptions(Gather.prototype, ...receiving, 'conflate')
 
-/** Sends to whoever gathers, in turn. It waits while nobody does. Draft. */
+/** Sends messages round-robin to the connected {@link Gather} sockets. Sending waits while there is no peer. Draft. */
 export class Scatter extends Socket {
   /**
-   * A socket that is neither bound nor connected; `options` are set at once.
+   * A socket that is neither bound nor connected; `options` are applied immediately.
    *
    * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL` when the loaded library has no drafts.
    */
@@ -54,10 +54,10 @@ export interface Scatter extends Writable<MessageLike>, ConflateOption {}
 Object.assign(Scatter.prototype, writable)
 defineOptions(Scatter.prototype, ...sending, 'conflate')
 
-/** One of two sockets that have only each other. Draft. */
+/** Exchanges single-frame messages with exactly one peer of the same type. Draft. */
 export class Channel extends Socket {
   /**
-   * A socket that is neither bound nor connected; `options` are set at once.
+   * A socket that is neither bound nor connected; `options` are applied immediately.
    *
    * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL` when the loaded library has no drafts.
    */

@@ -12,7 +12,7 @@ export type ErrnoError = CzmqError & {
 
 /** A peer was not let in. */
 export interface AuthError extends Error {
-  /** What the authenticator answered: a temporary error, a refusal, an error of its own (RFC 27). */
+  /** The authenticator's status code: a temporary error, a rejection, or an internal error (RFC 27). */
   status: 300 | 400 | 500
 }
 
@@ -41,9 +41,9 @@ export const PROTOCOL_ERRORS = {
   ERR_WS_UNSPECIFIED: zmq.PROTOCOL_ERROR_WS_UNSPECIFIED,
 } as const
 
-/** Two peers, or a socket and its authenticator, do not speak the same language. */
+/** A protocol error between two peers, or between a socket and its authenticator. */
 export interface ProtoError extends Error {
-  /** What was wrong; `ERR_UNKNOWN` for what only a later libzmq knows. */
+  /** The kind of error; `ERR_UNKNOWN` for codes that a later libzmq has added. */
   code: keyof typeof PROTOCOL_ERRORS | 'ERR_UNKNOWN'
 }
 
@@ -73,7 +73,7 @@ export type EventFor<T extends string, D = object> = Expand<
   } & D
 >
 
-/** Something that happened to a socket; `type` tells the members apart. */
+/** A socket event. Distinguish events by `type`. */
 export type Event =
   /** A peer has connected to an endpoint that the socket is bound to. */
   | EventFor<'accept', EventAddress>

@@ -1,19 +1,20 @@
 /** The options of sockets that can receive. */
 export interface ReadableOptions {
   /**
-   * The size of the system's receive buffer: bytes; -1 (at first) as the system has it.
+   * The size of the system's receive buffer, in bytes; -1 (the default) uses the system's setting.
    *
    * C: `ZMQ_RCVBUF`
    */
   receiveBufferSize: number
   /**
-   * How many messages of each peer may wait to be received, 1000 at first; 0 is any number; at once.
+   * The maximum number of queued incoming messages per peer, 1000 by default; 0 means no limit. Takes effect immediately.
    *
    * C: `ZMQ_RCVHWM`
    */
   receiveHighWaterMark: number
   /**
-   * How long a call waits unless it says otherwise: milliseconds; 0 does not wait, -1 (at first) for ever; at once.
+   * The timeout in milliseconds of calls that do not set their own; 0 does not wait, -1 (the default) waits indefinitely.
+   * Takes effect immediately.
    *
    * C: `ZMQ_RCVTIMEO`
    */
@@ -23,25 +24,27 @@ export interface ReadableOptions {
 /** The options of sockets that can send. */
 export interface WritableOptions {
   /**
-   * How many hops multicast packets may travel, at most 255; 1 (at first) is the local network.
+   * How many hops multicast packets may travel, at most 255; 1 (the default) is the local network.
    *
    * C: `ZMQ_MULTICAST_HOPS`
    */
   multicastHops: number
   /**
-   * The size of the system's send buffer: bytes; -1 (at first) as the system has it.
+   * The size of the system's send buffer, in bytes; -1 (the default) uses the system's setting.
    *
    * C: `ZMQ_SNDBUF`
    */
   sendBufferSize: number
   /**
-   * How many messages may wait to be sent to each peer, 1000 at first, with XSubscriber 0, which is any number; at once.
+   * The maximum number of queued outgoing messages per peer, 1000 by default (0 for XSubscriber); 0 means no limit. Takes
+   * effect immediately.
    *
    * C: `ZMQ_SNDHWM`
    */
   sendHighWaterMark: number
   /**
-   * How long a call waits unless it says otherwise: milliseconds; 0 does not wait, -1 (at first) for ever; at once.
+   * The timeout in milliseconds of calls that do not set their own; 0 does not wait, -1 (the default) waits indefinitely.
+   * Takes effect immediately.
    *
    * C: `ZMQ_SNDTIMEO`
    */
@@ -51,8 +54,8 @@ export interface WritableOptions {
 /** The options of sockets that their peers may know by an id. */
 export interface RoutingIdOptions {
   /**
-   * What a Router calls this socket, up to 255 bytes, not beginning with a zero byte; `null` (at first) lets it choose; it
-   * cannot be unset. An id that is not text is told by {@link routingIdBytes}.
+   * The id by which a Router identifies this socket: at most 255 bytes, not beginning with a zero byte. With `null` (the
+   * default), the Router generates one. It cannot be unset. To read a binary id, use {@link routingIdBytes}.
    *
    * C: `ZMQ_ROUTING_ID`
    */
@@ -60,7 +63,7 @@ export interface RoutingIdOptions {
   /** Sets it; see the getter. */
   set routingId(value: string | Uint8Array | null)
   /**
-   * The same as bytes, copied.
+   * A copy of the routing id as bytes.
    *
    * C: `ZMQ_ROUTING_ID`
    */
@@ -69,11 +72,11 @@ export interface RoutingIdOptions {
   set routingIdBytes(value: Uint8Array | null)
 }
 
-/** An option of sockets that can do without all messages but the last. */
+/** An option of sockets that can discard all messages except the last. */
 export interface ConflateOption {
   /**
-   * Whether only the last message is kept, which must have one frame; `false` at first. Sending more frames is refused.
-   * A peer that sends more ends the process of a receiver: `!_more (fq.cpp:112)` in libzmq 4.3.4.
+   * Whether only the last message is kept, which must have one frame; `false` by default. Sending more frames is refused. If a
+   * peer sends more frames, the receiving process aborts: `!_more (fq.cpp:112)` in libzmq 4.3.4.
    *
    * C: `ZMQ_CONFLATE`
    */
@@ -83,7 +86,7 @@ export interface ConflateOption {
 /** An option of sockets that can introduce themselves to a Router. */
 export interface ProbeRouterOption {
   /**
-   * Whether an empty message goes to each new peer, which must be a Router; `false` at first; at once.
+   * Whether an empty message goes to each new peer, which must be a Router; `false` by default. Takes effect immediately.
    *
    * C: `ZMQ_PROBE_ROUTER`
    */
@@ -93,7 +96,8 @@ export interface ProbeRouterOption {
 /** An option of sockets that match subscriptions. */
 export interface InvertMatchingOption {
   /**
-   * Whether a prefix means what does not match it; `false` at first; at once, on both ends.
+   * Whether subscriptions select the messages that do not match their prefix. Set it on both peers; `false` by default. Takes
+   * effect immediately.
    *
    * C: `ZMQ_INVERT_MATCHING`
    */
@@ -103,7 +107,7 @@ export interface InvertMatchingOption {
 /** An option of sockets that publish. */
 export interface NoDropOption {
   /**
-   * Whether sending waits at the high-water mark; `false` (at first) drops messages; at once.
+   * Whether sending waits at the high-water mark; `false` (the default) drops messages. Takes effect immediately.
    *
    * C: `ZMQ_XPUB_NODROP`
    */

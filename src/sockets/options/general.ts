@@ -2,19 +2,20 @@ import type { SecurityOptions } from './security.ts'
 import type { TransportOptions } from './transport.ts'
 
 /**
- * The options of every socket. They are checked when they are set, and take effect at the next bind or connect, but
- * for those that say "at once".
+ * The options of every socket. They are checked when they are set. Unless an option takes effect immediately, it applies from
+ * the next bind or connect.
  */
 export interface GeneralOptions extends SecurityOptions, TransportOptions {
   /**
-   * How long messages are kept for sending when the socket is closed: milliseconds, -1 (the default) without a limit; at once.
-   * For `Subscriber` and `Dish` the default is 0, and for an `XSubscriber` until it has sent a message that is not a subscription.
+   * How long messages are kept for sending when the socket is closed, in milliseconds, -1 (the default) without a limit. Takes
+   * effect immediately. For `Subscriber` and `Dish` the default is 0, and for an `XSubscriber` until it has sent a message
+   * that is not a subscription.
    *
    * C: `ZMQ_LINGER`
    */
   linger: number
   /**
-   * Which I/O threads of the context serve the connections: a bit for each; 0 (at first) is any.
+   * A bit mask of the I/O threads that serve the connections; 0 (the default) means any.
    *
    * C: `ZMQ_AFFINITY`
    */
@@ -22,115 +23,117 @@ export interface GeneralOptions extends SecurityOptions, TransportOptions {
   /** Sets it; see the getter. */
   set affinity(value: number | bigint)
   /**
-   * How many connections may wait to be accepted; 100 at first.
+   * How many connections may wait to be accepted; 100 by default.
    *
    * C: `ZMQ_BACKLOG`
    */
   backlog: number
   /**
-   * Whether messages wait for completed connections only; `false` at first.
+   * Whether messages are queued only for completed connections; `false` by default.
    *
    * C: `ZMQ_IMMEDIATE`
    */
   immediate: boolean
   /**
-   * The largest frame in bytes that a peer may send before it is disconnected; -1 (at first) is any. It means the bytes of
-   * the program, also with CURVE. The handshake must fit in as well: 41 bytes at most without a mechanism, and 259 for a server
-   * of CURVE; `bind` and `connect` refuse less. To that come the peer's `routingId`, its `metadata` and, with PLAIN, its name
-   * and password.
+   * The largest frame in bytes that a peer may send without being disconnected; -1 (the default) means no limit. The overhead
+   * of CURVE does not count. The handshake must also fit: at most 41 bytes without a mechanism, and 259 for a CURVE server;
+   * `bind` and `connect` refuse less. Add to that the peer's `routingId`, its `metadata` and, with PLAIN, its user name and
+   * password.
    *
    * C: `ZMQ_MAXMSGSIZE`
    */
   maxMessageSize: number
   /**
-   * How long to wait before connecting again: milliseconds from 1 on, 100 at first; -1 never does.
+   * The delay before reconnecting, in milliseconds: at least 1, and 100 by default; -1 disables reconnecting.
    *
    * C: `ZMQ_RECONNECT_IVL`
    */
   reconnectInterval: number
   /**
-   * Up to how much that doubles at each attempt: milliseconds; 0 (at first) keeps it as it is.
+   * The maximum delay before reconnecting, in milliseconds. The delay doubles with each attempt up to this value; 0 (the
+   * default) keeps it constant.
    *
    * C: `ZMQ_RECONNECT_IVL_MAX`
    */
   reconnectMaxInterval: number
   /**
-   * When not to connect again, a sum: 1 refused, 2 handshake failed, 4 after disconnect; 0 (at first) always does.
-   * Draft.
+   * When to stop reconnecting, as a bit mask: 1 connection refused, 2 handshake failed, 4 after disconnect; 0 (the default)
+   * never stops. Draft.
    *
    * C: `ZMQ_RECONNECT_STOP`
    */
   reconnectStop: number
   /**
-   * How long connecting may take: milliseconds; 0 (at first) leaves it to the system.
+   * How long connecting may take, in milliseconds; 0 (the default) leaves it to the system.
    *
    * C: `ZMQ_CONNECT_TIMEOUT`
    */
   connectTimeout: number
   /**
-   * How long a handshake may take: milliseconds, 30000 at first; 0 is for ever.
+   * How long a handshake may take, in milliseconds, 30000 by default; 0 means no limit.
    *
    * C: `ZMQ_HANDSHAKE_IVL`
    */
   handshakeInterval: number
   /**
-   * How often ZMTP pings are sent: milliseconds; 0 (at first) is never.
+   * How often ZMTP pings are sent, in milliseconds; 0 (the default) means never.
    *
    * C: `ZMQ_HEARTBEAT_IVL`
    */
   heartbeatInterval: number
   /**
-   * How long the peer waits for the next ping before it disconnects: milliseconds in steps of 100, from 100 to 65535, and longer
-   * than {@link heartbeatInterval}; 0 (at first) is for ever.
+   * How long the peer waits for the next ping before it disconnects, in milliseconds in steps of 100, from 100 to 65535, and
+   * longer than {@link heartbeatInterval}; 0 (the default) means no limit.
    *
    * C: `ZMQ_HEARTBEAT_TTL`
    */
   heartbeatTimeToLive: number
   /**
-   * How long to wait for the answer to a ping: milliseconds; 0 is for ever, -1 (at first) is the interval of the pings.
+   * How long to wait for the reply to a ping, in milliseconds; 0 means no limit, -1 (the default) is the interval of the
+   * pings.
    *
    * C: `ZMQ_HEARTBEAT_TIMEOUT`
    */
   heartbeatTimeout: number
   /**
-   * What peers learn about this socket: `'X-key:value'`; the last one set, `null` at first.
+   * Adds a property that peers can read, as `'X-key:value'`. Reading returns the last one set; `null` by default.
    *
    * C: `ZMQ_METADATA`
    */
   metadata: string | null
   /**
-   * The message that a new peer receives first, copied; `null` at first. Draft.
+   * The message that a new peer receives first, copied; `null` by default. Draft.
    *
    * C: `ZMQ_HELLO_MSG`
    */
   helloMessage: Buffer | null
   /**
-   * The message received when a peer goes away, copied; `null` at first. Draft.
+   * The message received when a peer disconnects, copied; `null` by default. Draft.
    *
    * C: `ZMQ_DISCONNECT_MSG`
    */
   disconnectMessage: Buffer | null
   /**
-   * The message received when a connection is interrupted, copied; `null` at first. Draft.
+   * The message received when a connection is interrupted, copied; `null` by default. Draft.
    *
    * C: `ZMQ_HICCUP_MSG`
    */
   hiccupMessage: Buffer | null
   /**
-   * The priority of the packets of connections made from now on, 0 at first. Linux wants a privilege for more than 6: without
-   * it the option throws `EPERM`. Draft.
+   * The priority of the packets of connections made from now on, 0 by default. Linux requires a privilege for more than 6:
+   * without it the option throws `EPERM`. Draft.
    *
    * C: `ZMQ_PRIORITY`
    */
   priority: number
   /**
-   * Where the socket listens or connects to, the last one; `null` before.
+   * The endpoint that the socket last bound or connected to; `null` if there is none.
    *
    * C: `ZMQ_LAST_ENDPOINT`
    */
   readonly lastEndpoint: string | null
   /**
-   * How peers are authenticated, set by the options of one; `null` is not at all.
+   * The security mechanism, which follows from the security options; `null` if there is none.
    *
    * C: `ZMQ_MECHANISM`
    */

@@ -11,7 +11,7 @@ import type { ReceivedMessage } from '../inbox.ts'
 import type { Internals } from '../internals.ts'
 import type { Receiver } from '../receiver.ts'
 
-/** How much went one way through a proxy. */
+/** The traffic through a proxy in one direction. */
 export interface Traffic {
   /** Whole messages, whatever the number of their frames. */
   messages: number

@@ -8,18 +8,19 @@ import { failureToSend } from './failures.ts'
 import { type AgentApi, type Answer, DEVICES, optionsFrom } from './messages.ts'
 import { Shift } from './shift.ts'
 
-/** How an agent is started: by the options of a daemon of `@czmq/remote`, and by its devices. Times are in ms. */
+/** Options of an agent: those of a daemon of `@czmq/remote`, and its devices. Times are in ms. */
 export interface AgentOptions extends DaemonOptions {
   /** The nameservers by which agents share the devices, and clients find them. */
   nameserver: string | readonly string[]
   /** The devices. All agents that share them have the same ones. */
   devices: Inventory
-  /** What clients are told about a device by `list()` and `watch()`: at most 16,000 characters of JSON. */
+  /** The data about a device that clients get from `list()` and `watch()`: at most 16,000 characters of JSON. */
   facts?: (device: Device) => Promise<Readonly<Record<string, unknown>>>
   /** How often the facts are read; every 5 minutes by default. */
   every?: number
   /**
-   * How long a device stays with an agent that is not heard any more; 15 s by default. An agent that cannot renew this stops sending after two thirds of it.
+   * How long a device stays with an agent that has stopped responding; 15 s by default. An agent that cannot renew this stops
+   * sending after two thirds of it.
    */
   lease?: number
 }
@@ -47,7 +48,7 @@ export class Agent implements AsyncDisposable {
   }
 
   /**
-   * Starts an agent. It takes its devices as soon as a nameserver answers.
+   * Starts an agent. It takes its devices as soon as a nameserver responds.
    *
    * @throws ConfigurationError (rejects with) if anybody could use the devices, and for wrong options
    */

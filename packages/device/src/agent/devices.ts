@@ -14,7 +14,7 @@ export interface Known {
   readonly problem?: string
 }
 
-/** Something that has happened: an agent drives the device now, its facts or its agent have changed, or no agent drives it. */
+/** A change: an agent drives the device now, its facts or its agent have changed, or no agent drives it. */
 export interface KnownChange {
   readonly type: 'registered' | 'changed' | 'gone'
   readonly device: Known
@@ -29,7 +29,7 @@ export interface Devices {
   get(name: string): Device
   /** The devices that are driven now. */
   list(): Promise<Known[]>
-  /** What is there, then what changes, until the loop ends or the signal is aborted. */
+  /** Yields the current devices, then every change, until the loop ends or the signal is aborted. */
   watch(options?: { signal?: AbortSignal }): AsyncIterable<KnownChange>
 }
 

@@ -5,23 +5,23 @@ import { diffSetLines } from './set-lines.ts'
 
 /** How a device is configured: commands, and the form of its configuration. */
 export interface Configuration {
-  /** Shows the configuration that runs. */
+  /** Shows the running configuration. */
   show: string
   /** Keeps the configuration for the next start. */
   save?: string
-  /** Puts the lines into effect, where they are only a candidate before. */
+  /** Commits the candidate configuration, on devices that have one. */
   commit?: string
-  /** The same, but the device takes them back after `%m` minutes, unless `commit` follows. */
+  /** Commits, but the device rolls back after `%m` minutes unless `commit` follows. */
   confirm?: string
   /** Drops the candidate. */
   discard?: string
-  /** Shows what the candidate has already. If that is anything, somebody else is at work, and no line is sent. */
+  /** Shows uncommitted changes. If there are any, another user is editing, and no line is sent. */
   pending?: string
   /** Lines by which the device refuses a line of a configuration, besides those by which it refuses any command. */
   refusals?: readonly RegExp[]
   /** What comments start with; `!` by default. */
   comment?: string
-  /** What removes the line behind it; `no` by default. */
+  /** The prefix that removes a line; `no` by default. */
   negate?: string
   /** Exceptions in a configuration of indented blocks; or `set`, if it consists of `set` lines, as that of Junos. */
   grammar?: Grammar | 'set'

@@ -1,7 +1,7 @@
 import { InvalidTemplate } from '../target/errors.ts'
 import { isEmpty, type Line, type Slot } from './lines.ts'
 
-/** What can stand in a template. A list makes a line for each of its strings; `null` leaves the line out. */
+/** A value for a template. A list makes a line for each of its strings; `null` leaves the line out. */
 export type Value = string | number | boolean | null | readonly string[]
 
 const CONTROL = /\p{Cc}/u

@@ -5,13 +5,13 @@
 export interface Grammar {
   /** Lines, and the blocks that they start, that are not compared: the version, certificates. */
   ignored?: readonly RegExp[]
-  /** Lines that say what is the default of their block anyway. */
+  /** Lines that only state the default of their block. */
   implied?: readonly RegExp[]
   /** Lines that cannot be removed. If they start a block, the lines in it are removed. */
   lasting?: readonly RegExp[]
-  /** Lines that change the meaning of others in their block. If one is added or removed, the block is written anew. */
+  /** Lines that change the meaning of others in their block. If one is added or removed, the block is rewritten. */
   basic?: readonly RegExp[]
-  /** Of these lines there is one in a block for each text that matches: another one replaces it. */
+  /** Lines that occur once per block for each matching text, so that a new one replaces the old one. */
   single?: readonly RegExp[]
   /** Lines that are removed by the text that matches, because the device does not accept the rest. */
   short?: readonly RegExp[]

@@ -7,11 +7,12 @@ import type { Reply } from './reply.ts'
 
 export interface ConfigureOptions extends CommandOptions {
   /**
-   * What a refused line does. `'stop'`, the default: no further line is sent. `'continue'`: the others are sent, and its reply has
-   * `ok: false`. `'discard'`: as `'stop'`, but only on devices with a candidate, which is dropped. Those drop it with `'stop'`, too.
+   * What to do if a line is refused. `'stop'`, the default, sends no further line. `'continue'` sends the others, and the
+   * line's reply has `ok: false`. `'discard'` is like `'stop'`, but requires a device with a candidate configuration. Both
+   * discard the candidate.
    */
   onError?: 'stop' | 'continue' | 'discard'
-  /** The device takes the lines back after so many minutes, unless `configure([])` confirms them. */
+  /** The device rolls the lines back after this many minutes, unless `configure([])` confirms them. */
   confirm?: number
   /** Also keep the configuration for the next start. */
   save?: boolean

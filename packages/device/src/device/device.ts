@@ -16,10 +16,11 @@ export interface Device extends AsyncDisposable {
    * @throws CommandFailed if the device refuses it, or its exit status is not 0
    */
   (command: string, options?: CommandOptions): Promise<string>
-  /** Resolves to all about the command; one that fails is `ok: false`. */
+  /** Resolves to the full reply. A command that fails has `ok: false`. */
   run(command: string, options?: CommandOptions): Promise<Reply>
   /**
-   * Leads to a mode of the driver, by the shortest path: `privileged` or `config`, for example. It is left by entering another one.
+   * Switches to a mode of the driver, by the shortest path: `privileged` or `config`, for example. It is left by entering
+   * another one.
    *
    * @throws ModeUnreachable if the driver has no such mode, or no path to it
    * @throws AuthenticationFailed if the secret for it is wrong
@@ -32,7 +33,10 @@ export interface Device extends AsyncDisposable {
    * @throws InvalidTemplate for a line that cannot be sent, and InvalidDriver for an option that the device does not have; nothing was sent then
    */
   configure(lines: string | readonly string[], options?: ConfigureOptions): Promise<Reply[]>
-  /** Resolves to the lines that lead from the configuration that runs to the wanted one, which has to be complete: what it leaves out is removed. */
+  /**
+   * Resolves to the lines that turn the running configuration into the desired one. That must be complete: anything that it
+   * omits is removed.
+   */
   diff(wanted: string | readonly string[]): Promise<string[]>
   /** Logs in now, and not with the first command. */
   open(): Promise<void>
@@ -42,7 +46,7 @@ export interface Device extends AsyncDisposable {
    * Calls `listener` with each new state of the session: `connecting`, `login`, `learning`, a mode or `closed`; or with all text that
    * the device sends, as soon as it is received: echo, output, prompts, and what it prints by itself. Secrets are hidden in it.
    *
-   * @returns a function that ends it
+   * @returns a function that removes the listener
    */
   on(event: Topic, listener: (text: string) => void): () => void
   /**
@@ -59,15 +63,15 @@ export interface Device extends AsyncDisposable {
    * if it has no modes.
    */
   readonly mode: string | null
-  /** The last host that has let us in, as `user@host:port`: the device, or one on the way to it. It is null before the first login. */
+  /** The last host that accepted the login, as `user@host:port`: the device or a jump host. It is null before the first login. */
   readonly reached: string | null
-  /** What only this device asks; these rules come before those of its driver. */
+  /** Rules for this device only. They take precedence over those of its driver. */
   readonly rules: Map<string, Rule>
 }
 
 /**
- * A device, to which nothing is opened before the first command. Of several targets the last one is meant; the others are the hosts on
- * the way to it, the nearest first.
+ * Creates a device, which connects at its first command. With several targets, the last is the device and the others are jump
+ * hosts, the nearest first.
  *
  * @throws InvalidUrl, UnsupportedProtocol or DriverNotFound
  * @example

@@ -7,14 +7,14 @@ export interface DeviceOptions {
   connectTimeout?: number
   /** The longest silence while a command runs; 30 s by default. */
   timeout?: number
-  /** So long nothing may follow a learned prompt, before it ends a reply; 5 ms by default. */
+  /** How long the device must be silent after a learned prompt for the reply to be complete; 5 ms by default. */
   settle?: number
   /** The largest output of a command, in characters; 64 Mi by default. */
   maxOutput?: number
 }
 
 export interface CommandOptions {
-  /** What to type when the command asks: the first question that the last line matches counts. */
+  /** Answers to the command's questions. The first question that matches the last line applies. */
   answers?: readonly (readonly [question: RegExp, answer: string | Secret])[]
   /** The longest silence in ms. `AbortSignal.timeout()` limits the whole. */
   timeout?: number

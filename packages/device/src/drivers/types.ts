@@ -8,9 +8,9 @@ export interface DriverData {
   name: string
   /** Other names, by which the same platform is known elsewhere. */
   aliases?: readonly string[]
-  /** The driver that has everything else; `common` if absent. */
+  /** The driver that has everything else; `common` by default. */
   extends?: string
-  /** What the device can be in, by name: `exec`, `privileged`, `config`. */
+  /** The modes of the device, by name: `exec`, `privileged`, `config`. */
   modes?: Readonly<Record<string, Mode>>
   /** The mode in which commands run. Without the secrets for it, it is the one that the login leads to. */
   start?: string

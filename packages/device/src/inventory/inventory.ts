@@ -10,7 +10,7 @@ import { type PollOptions, pollsOf } from './poll.ts'
 import { readEntries } from './read.ts'
 import { type Outcome, outcomesOf, type RunOptions, type Work } from './run.ts'
 
-/** What devices have if their inventory says nothing else. */
+/** Values for fields that the inventory does not set. */
 export interface InventoryDefaults extends PlaceDefaults, DeviceOptions {}
 
 /**
@@ -51,7 +51,7 @@ export class Inventory implements Iterable<Entry> {
   }
 
   /**
-   * An inventory of these devices. They are called as their hosts, with the port if there are several at one host.
+   * An inventory of these devices. They are named after their hosts, with the port if there are several at one host.
    *
    * @throws InvalidUrl, UnsupportedProtocol or DriverNotFound
    */

@@ -6,7 +6,7 @@ import { type Secret, secret } from '../target/secret.ts'
 import { type Address, parseUrl } from '../target/url.ts'
 import { type Field, type Fields, isRecord } from './fields.ts'
 
-/** What devices have if their inventory says nothing else. */
+/** Values for fields that the inventory does not set. */
 export interface PlaceDefaults extends Omit<Place, 'url' | 'name'> {
   username?: string
   protocol?: 'ssh' | 'telnet'

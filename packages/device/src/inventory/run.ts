@@ -11,7 +11,7 @@ export interface RunOptions {
   signal?: AbortSignal
 }
 
-/** What one device has returned, or why it has not. */
+/** The result or error of one device. */
 export type Outcome<T> =
   | { readonly device: string; readonly value: T; readonly error?: undefined }
   | { readonly device: string; readonly error: DeviceError; readonly value?: undefined }

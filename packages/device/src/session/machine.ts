@@ -9,9 +9,9 @@ export type Sending = string | { key: string } | { secret: string } | ((line: st
  */
 export type Event = 'silence' | 'end' | `entered ${string}`
 
-/** In these states, when this is the last line on the screen or this happens, do that. */
+/** An action for certain states, triggered by the last line on the screen or by an event. */
 export interface Rule {
-  /** Modes, `login`, `learning`, or states to which rules lead; all if absent. */
+  /** Modes, `login`, `learning`, or states to which rules lead; all by default. */
   in?: string | readonly string[]
   when: RegExp | Event
   send?: Sending

@@ -48,9 +48,9 @@ export class InvalidTemplate extends DeviceError {}
 export class TranscriptFailed extends DeviceError {}
 /** A password or another secret was asked for, and none was given. */
 export class SecretMissing extends DeviceError {}
-/** The host is there, and nothing listens at the port. */
+/** The host is reachable, but nothing listens on the port. */
 export class ConnectionRefused extends DeviceError {}
-/** The name of the host has no address. */
+/** The host name could not be resolved. */
 export class HostNotFound extends DeviceError {}
 /** The host does not respond, or there is no route to it. */
 export class Unreachable extends DeviceError {}

@@ -2,14 +2,14 @@ import { InvalidUrl } from './errors.ts'
 import { type Secret, secret } from './secret.ts'
 import { type Address, parseUrl } from './url.ts'
 
-/** A URL, or one with what URLs cannot say. */
+/** A URL, or an object with a URL and further settings. */
 export type Target = string | Place
 
 /** A device and what is needed to log in there. */
 export interface Place {
   /** `ssh://[user[:password]@]host[:port][/driver]`, of which only the host is needed. The host may be a name of ssh's configuration. */
   url: string
-  /** What errors call the device; its host if absent. */
+  /** The name of the device in errors; its host by default. */
   name?: string
   /** The name of a driver; `common` if neither this nor the URL names one. */
   driver?: string
@@ -34,11 +34,12 @@ export interface Place {
   knownHosts?: string
   /** A file to use instead of the user's configuration of ssh. */
   sshConfig?: string
-  /** The hosts on the way to this one, the nearest first. A list of targets means the same: `device([hop, target])`. */
+  /** The jump hosts, the nearest first. A list of targets means the same: `device([hop, target])`. */
   jump?: Target | readonly Target[]
   /**
-   * How this host leads on to the next one: by forwarding its connection (`'tunnel'`, the default of ssh), or by `ssh` or `telnet` typed
-   * in its shell (`'shell'`, always so behind telnet). In its shell the host can read everything, also the passwords of the next ones.
+   * How this host connects to the next one: by forwarding its connection (`'tunnel'`, the default of ssh), or by `ssh` or
+   * `telnet` typed in its shell (`'shell'`, always so behind telnet). In its shell the host can read everything, also the
+   * passwords of the next ones.
    */
   onward?: 'tunnel' | 'shell'
 }

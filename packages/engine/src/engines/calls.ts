@@ -1,23 +1,26 @@
 import type { AnyFunction } from '../tasks/known.ts'
 
-/** What a task gives, once it is settled. */
+/** The awaited result of a task. */
 export type Result<F extends AnyFunction> = Awaited<ReturnType<F>>
 
-/** An object with the values of variables. Whoever asks for them may give its type, an interface too, which `unknown` would not allow. */
+/**
+ * An object with the values of variables. The caller may specify its type, even as an interface, which `unknown` would not
+ * allow.
+ */
 // biome-ignore lint/suspicious/noExplicitAny: as above
 export type Variables = Record<string, any>
 
-/** How far an engine is away, and how fast it is. */
+/** The latency and CPU speed of an engine. */
 export interface Speed {
-  /** Milliseconds to it and back. */
+  /** The round trip in milliseconds. */
   network: number
-  /** Milliseconds of its processor for a fixed piece of work. */
+  /** Milliseconds of CPU time for a fixed piece of work. */
   processor: number
 }
 
-/** What can be asked of one engine, or of each of several. */
+/** The methods of one engine, or of each of several. */
 export interface Calls {
-  /** Makes values variables of the engine, or gives variables new ones. */
+  /** Creates or updates variables in the engine. */
   set(values: Readonly<Record<string, unknown>>): Promise<void>
   /** The value of a variable. */
   get<T = unknown>(name: string): Promise<T>
@@ -46,15 +49,21 @@ export interface Calls {
   ): Promise<T>
   /** Makes a module a variable, by its own name if no other is given. */
   import(module: string, name?: string): Promise<void>
-  /** Sends source files, which can then be imported: `./fft.js` in JavaScript, `fft` in Python. They are gone when the engine ends. */
+  /**
+   * Sends source files, which can then be imported: `./fft.js` in JavaScript, `fft` in Python. They are removed when the
+   * engine ends.
+   */
   install(...files: (string | URL)[]): Promise<void>
   /** Runs a function there. */
   run<F extends AnyFunction>(task: F, ...args: Parameters<F>): Promise<Result<F>>
-  /** Milliseconds to the engine and back, behind all that it has to do. */
+  /** The round trip to the engine in milliseconds, including the wait for its queued tasks. */
   ping(): Promise<number>
-  /** Measures how far away the engine is, and how fast. */
+  /** Measures the engine's latency and CPU speed. */
   benchmark(): Promise<Speed>
-  /** Interrupts what runs there; its variables stay. What cannot be interrupted is killed after a second. */
+  /**
+   * Interrupts the running task, and keeps the variables. If the task cannot be interrupted, the engine is killed after a
+   * second.
+   */
   interrupt(): Promise<void>
   /** Replaces the engine by a new one without variables. What runs there is lost. */
   restart(): Promise<void>

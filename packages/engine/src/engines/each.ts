@@ -10,7 +10,7 @@ type Method = (...args: never[]) => Promise<unknown>
 type All<T> = Promise<Settled<T>[]>
 type Values = Readonly<Record<string, unknown>>
 
-/** The calls of an engine, on several: each gives a list of what has become of it, in the order of the engines. */
+/** The methods of an engine, applied to several. Each returns a list of outcomes, in the order of the engines. */
 export interface Each {
   set(values: Values): All<void>
   get<T = unknown>(name: string): All<T>

@@ -13,15 +13,15 @@ import { callOf, taskOf } from './composing.ts'
 import { namespaceOf } from './ns.ts'
 import { readSources } from './sources.ts'
 
-/** What an engine has done, and how it is. */
+/** The counters and state of an engine. */
 export interface EngineStatistics {
   /** Tasks, or items of a map, with a result. */
   done: number
   /** Those that have thrown, or died with their engine. */
   failed: number
-  /** So often its process has died. Its end by `restart` or `close` does not count. */
+  /** How often its process has died. Its end by `restart` or `close` does not count. */
   died: number
-  /** Tasks that it has, or that wait for it alone. */
+  /** Tasks that were sent to this engine, or are queued for it specifically. */
   waiting: number
   /** Milliseconds of work. */
   busyTime: number

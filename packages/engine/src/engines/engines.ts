@@ -27,7 +27,7 @@ import { Results } from './results.ts'
 import { checkSsh, type SshOptions, startBySsh } from './ssh.ts'
 import { checkStart, type StartOptions, startLocal } from './start.ts'
 
-/** What engines are looked for by; those are found that have all of it. */
+/** Criteria for selecting engines. All of them must match. */
 export interface EngineSearch {
   name?: string
   group?: string
@@ -67,7 +67,7 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
   #own: Own = newOwn()
   #options: TaskOptions = {}
 
-  /** @param engines of other containers, which go on to belong to these */
+  /** @param engines of other containers, which still own them */
   constructor(engines: Iterable<Engine> = []) {
     this.add(engines)
   }
@@ -104,10 +104,11 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
   }
 
   /**
-   * Uses engines of other machines, whose hosts (`czmq-engine`) nameservers know. Those of hosts that appear later join, also while a `map`
-   * runs, and those of hosts that are gone leave. They end with `close`, unless they belong to a `session`. Until then the program goes on.
+   * Uses engines on other machines, whose hosts (`czmq-engine`) are registered at a nameserver. Engines join and leave with
+   * their hosts, even during a `map`. They end with `close`, unless they belong to a `session`. Until `close`, they keep the
+   * program alive.
    *
-   * @throws Error if no host has let this program in within `connectTimeout`, with what was tried
+   * @throws Error if no host has accepted this program within `connectTimeout`, with what was tried
    * @example
    * ```ts
    * await using engines = await Engines.find({ nameserver: 'tcp://n0:2012#<key>', certificate: 'ada', tags: ['gpu'] })
@@ -139,7 +140,7 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
     return new Engines(this.#present.slice(start, end))
   }
 
-  /** The engines that have all of this. */
+  /** The engines that match all criteria. */
   where(search: EngineSearch): Engines {
     checkNames(search, SEARCH)
     const { name, group, host, language } = search
@@ -161,7 +162,7 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
     this.add(engines)
   }
 
-  /** Adds engines, which take part at once in what is under way. */
+  /** Adds engines, which immediately take part in running work. */
   add(engines: Iterable<Engine>): void {
     for (const engine of engines) {
       if (this.#own.pool.lanes.has(Engine.laneOf(engine))) continue
@@ -199,7 +200,7 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
    * Runs a function for each item, on all engines. Items are taken as results are read, so there may be any number of them. Some are taken in
    * advance, so each must be an object or array of its own: a source must not fill the same one again.
    *
-   * @throws TypeError if the function cannot travel, or no engine has its language
+   * @throws TypeError if the function cannot be sent, or no engine has its language
    * @example
    * ```ts
    * for await (const hash of engines.map(hashFile, files, { progress: console.log })) console.log(hash)
@@ -239,9 +240,9 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
   }
 
   /**
-   * The engines in the order of their speed, the fastest first. Those that do not answer are left out.
+   * The engines in the order of their speed, the fastest first. Those that do not respond are left out.
    *
-   * @param by `'processor'` by default, or how far away they are
+   * @param by `'processor'` by default, or `'network'` for latency
    */
   async fastest(by: keyof Speed = 'processor'): Promise<Engines> {
     if (by !== 'processor' && by !== 'network')

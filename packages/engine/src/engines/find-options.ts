@@ -14,9 +14,9 @@ export interface FindOptions extends StartOptions {
   tags?: readonly string[] | undefined
   /** The name of engines that several programs share. They keep their variables when no program uses them. */
   session?: string | undefined
-  /** Milliseconds in which a first host must let this program in; 5000 by default. */
+  /** How long to wait for the first host to accept this program, in milliseconds; 5000 by default. */
   connectTimeout?: number | undefined
-  /** Milliseconds in which a lost connection must be back, or else the engines of its host count as dead; 1000 by default. */
+  /** The reconnect grace period in milliseconds. After it, the engines of a disconnected host count as dead; 1000 by default. */
   patience?: number | undefined
 }
 

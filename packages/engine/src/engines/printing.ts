@@ -2,7 +2,7 @@ import { Lines, type OutputLine } from '../host/output.ts'
 import { tell } from '../schedule/callbacks.ts'
 import type { Lane } from '../schedule/lane.ts'
 
-/** Where the lines go that engines print. */
+/** The destination of the engines' output. */
 export type Output = 'inherit' | 'ignore' | ((line: OutputLine) => void)
 
 type Streams = Record<OutputLine['stream'], Lines>

@@ -2,7 +2,7 @@ import { inspect } from 'node:util'
 import type { Outcome } from '../schedule/results.ts'
 import { Engine } from './engine.ts'
 
-/** What has become of a task, and where. */
+/** The outcome of a task, and the engine that ran it. */
 export type Settled<T> =
   | { status: 'fulfilled'; engine: Engine; index: number; value: T }
   | { status: 'rejected'; engine: Engine; index: number; reason: unknown }
@@ -24,7 +24,8 @@ type ItemOutcome = Pick<Outcome, 'index' | 'value' | 'failed'>
 /**
  * The results of a map, which begins when they are first asked for. They can be read once, by `for await`, `toArray` or `settled`.
  *
- * `for await` and `toArray` fail with the error of the first item that failed, and the rest is cancelled. So it is when the loop is left.
+ * `for await` and `toArray` fail with the error of the first item that failed, and the rest is cancelled. Leaving the loop
+ * also cancels the rest.
  */
 export class Results<T, S = Settled<T>> implements AsyncIterable<T> {
   readonly #run: ResultRun
@@ -59,7 +60,7 @@ export class Results<T, S = Settled<T>> implements AsyncIterable<T> {
     }
   }
 
-  /** One result for each item, whatever becomes of it. */
+  /** One outcome for each item, whether it succeeded or failed. */
   settled(): AsyncIterableIterator<S> {
     this.#begin(true)
     return new Reader(this.#run, this.#settledOf)

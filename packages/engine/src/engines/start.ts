@@ -9,13 +9,13 @@ import type { Output } from './printing.ts'
 
 /** How engines are started. */
 export interface StartOptions {
-  /** How many; by default one for each processor. */
+  /** The number of engines; by default one for each CPU core. */
   count?: number | undefined
   /** What they run: `'node'` by default. */
   language?: 'node' | 'python' | undefined
   /** The interpreter, that of a virtual environment for instance. By default the Node.js of this process, or `python3`. */
   command?: string | undefined
-  /** Arguments for the interpreter. For Node.js by default those of this process, so a loader for TypeScript goes along. */
+  /** Arguments for the interpreter. For Node.js by default those of this process, so a loader for TypeScript is inherited. */
   args?: readonly string[] | undefined
   /** Variables of the environment, besides those of this process. */
   env?: Readonly<Record<string, string>> | undefined
@@ -23,9 +23,12 @@ export interface StartOptions {
   cwd?: string | undefined
   /** A name by which the engines can be found with `where`. */
   group?: string | undefined
-  /** So many tasks of an engine may overlap while they wait for something; 1 by default. They share its variables. */
+  /** How many tasks of an engine may overlap while they wait for something; 1 by default. They share its variables. */
   concurrency?: number | undefined
-  /** Where the lines go that they print: `'inherit'`, the default, to this process, each after the engine's name. */
+  /**
+   * The destination of their output. `'inherit'`, the default, prints each line in this process, prefixed with the engine's
+   * name.
+   */
   output?: Output | undefined
 }
 

@@ -77,7 +77,7 @@ export class JetStreamQueue implements AsyncDisposable {
    * If a batch with this id exists, the map continues it: it gives the results that there are, and runs what is missing or has failed.
    * If the loop is left, or an item fails, the tasks that no worker has begun are withdrawn.
    *
-   * @throws TypeError if the function cannot travel, or an option is invalid
+   * @throws TypeError if the function cannot be sent, or an option is invalid
    */
   map<Item, F extends ItemTask<Item>>(
     task: F,

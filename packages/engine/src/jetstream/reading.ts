@@ -2,7 +2,7 @@
 
 import { WaitingReaders } from '../schedule/waiting-readers.ts'
 
-/** What has become of an item. */
+/** The outcome of an item. */
 export type SettledItem<T> =
   | { status: 'fulfilled'; index: number; value: T }
   | { status: 'rejected'; index: number; reason: unknown }

@@ -4,9 +4,12 @@
 export interface SshSettings {
   /** The program: `'ssh'` by default. */
   command?: string | undefined
-  /** Its arguments before the host: `['-F', 'my_config']`, or `['-o', 'ServerAliveInterval=60']`. They count more than those of this package. */
+  /**
+   * Its arguments before the host: `['-F', 'my_config']`, or `['-o', 'ServerAliveInterval=60']`. They take precedence over
+   * those of this package.
+   */
   args?: readonly string[] | undefined
-  /** Milliseconds in which a host must have answered; 30 000 by default. */
+  /** Milliseconds in which a host must have responded; 30 000 by default. */
   timeout?: number | undefined
 }
 

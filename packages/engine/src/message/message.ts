@@ -55,7 +55,7 @@ export interface Incoming {
   frames: Buffer[]
 }
 
-/** What an engine says of itself when it has started. */
+/** The information that an engine reports when it starts. */
 export interface EngineInfo {
   /** `'node'` or `'python'`. */
   language: string

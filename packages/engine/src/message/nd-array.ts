@@ -1,4 +1,4 @@
-/** The typed arrays that can travel. */
+/** The typed arrays that can be sent. */
 export type TypedArray =
   | Int8Array
   | Uint8Array

@@ -5,7 +5,7 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 /** Where the runtime of an engine leaves it for the package, of which there may be another copy. */
 const CURRENT = Symbol.for('czmq.engine.task')
 
-/** The task that runs: whether it is still wanted, and how to say how far it is. */
+/** The running task: its abort signal, and a way to report progress. */
 export interface Task {
   /** Aborted when the caller no longer wants the result: by its `signal` or `timeout`, or because it stopped reading. */
   readonly signal: AbortSignal
@@ -14,7 +14,7 @@ export interface Task {
 }
 
 /**
- * The task that this code runs in. In a function that travels by its source it needs no import.
+ * The task that this code runs in. In a function that is sent as source, it needs no import.
  *
  * @throws Error outside of a task
  * @example

@@ -1,6 +1,6 @@
 import type { DeathBody, ErrorBody } from '../message/message.ts'
 
-/** What a task has thrown in its engine. */
+/** An error that a task threw in its engine. */
 export class TaskError extends Error {
   /** The class of the error there: `'ValueError'`. */
   readonly type: string

@@ -4,11 +4,14 @@ import { checkNames, type OptionNames } from './option-names.ts'
 export interface TaskOptions {
   /** Ends the task, and rejects its promise with an `AbortError`. */
   signal?: AbortSignal | undefined
-  /** Milliseconds that it may run; what it waits for an engine does not count. Then it rejects with a `TimeoutError`. */
+  /**
+   * The maximum run time in milliseconds, not counting the wait for an engine. After that, the task rejects with a
+   * `TimeoutError`.
+   */
   timeout?: number | undefined
-  /** So often it may begin again when its engine has died; 0 by default. Set it only for tasks that may run twice. */
+  /** How often the task is retried if its engine dies; 0 by default. Set it only for tasks that may run twice. */
   retries?: number | undefined
-  /** Gets what the task says by `task().report(value)`: how far it is, for instance. */
+  /** Receives the values that the task passes to `task().report(value)`, such as its progress. */
   report?: ((value: unknown) => void) | undefined
 }
 
@@ -26,10 +29,14 @@ export interface Progress {
 
 /** How the items of a map are run. */
 export interface MapOptions extends TaskOptions {
-  /** Whether results come in the order of their items; true by default. With false each comes when it is there. */
+  /**
+   * Whether results are yielded in the order of their items; true by default. With false, each is yielded as soon as it is
+   * ready.
+   */
   ordered?: boolean | undefined
   /**
-   * For each engine so many items are taken whose results are not yet read. By default 64, and more for tasks that take less than 1 ms.
+   * The maximum number of items per engine whose results are not yet read. By default 64, and more for tasks that take less
+   * than 1 ms.
    */
   window?: number | undefined
   /** Milliseconds of work that an engine is given in advance; 10 by default. */

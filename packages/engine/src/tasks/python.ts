@@ -4,7 +4,7 @@ import { type AnyFunction, register } from './known.ts'
 /**
  * A function in Python, for engines that run it.
  *
- * @param source an expression that gives something to be called, or statements: then the function or class counts that they define last
+ * @param source an expression that evaluates to a callable, or statements, whose last function or class is used
  * @example
  * ```ts
  * const area = python<(radius: number) => number>('lambda radius: 3.14159 * radius ** 2')

@@ -20,32 +20,35 @@ import type { NetworkScope } from '../transport/network-scope.ts'
 import type { Heartbeat } from '../transport/server-socket.ts'
 import type { Balance } from './load-balancing.ts'
 
-/** What a client can be told; times are in milliseconds. */
+/** Options of a {@link Context}. Times are in milliseconds. */
 export interface ContextOptions {
   /**
-   * Where names are looked up, with the public key if there is one: `tcp://10.0.0.2:2012#<key>`; several are tried in turn.
-   * `lan#<key>` stands for one that announces itself and has that key, `lan` for one without CURVE.
+   * The address of the nameserver, with its public key if it has one: `tcp://10.0.0.2:2012#<key>`. Several are tried in turn.
+   * `lan#<key>` discovers the nameserver with that key in the local network, and `lan` one without CURVE.
    */
   nameserver?: string | readonly string[]
   /** Where nameservers announce themselves. */
   discovery?: DiscoveryOptions
-  /** The client's certificate, with its secret key; or the path of its files. New keys if absent. */
+  /** The client's certificate, with its secret key; or the path of its files. Default: a new key pair. */
   certificate?: Identity | undefined
-  /** So long an answer is waited for; 5000 if absent, `Infinity` for ever, as for the other times. */
+  /** How long to wait for a reply. Here and for the other times, `Infinity` means no limit. Default: 5000. */
   timeout?: number
-  /** So long a connection is waited for; 5000 if absent. */
+  /** How long to wait for a connection. Default: 5000. */
   connectTimeout?: number
-  /** So long calls that may not be done twice wait for a lost connection; 1000 if absent. */
+  /** The reconnect grace period: how long calls that are not idempotent wait for a lost connection. Default: 1000. */
   patience?: number
-  /** So long a session waits for it; 30 000 if absent. */
+  /** How long a session survives without a connection. Default: 30 000. */
   linger?: number
-  /** Which of several instances gets a call: the one with fewer calls in flight of two, if absent. */
+  /**
+   * How calls are distributed among instances. By default, of two random instances, the one with fewer calls in flight is
+   * chosen.
+   */
   balance?: Balance
-  /** So long what a nameserver has answered is used; 5000 if absent. */
+  /** How long the results of name lookups are cached. Default: 5000. */
   cache?: number
-  /** Whether calls made inside of a call are made with the token of its caller, and with none if that has none. */
+  /** Whether calls made during an incoming call use its caller's token. If that caller has no token, they have none. */
   delegate?: boolean
-  /** What services are told when we connect, and what is done with their answers. Nameservers are services, too. */
+  /** The data to send to each service on connecting, and a check of its reply. This also applies to nameservers. */
   handshake?: ClientHandshake
   heartbeat?: Heartbeat
   /** The context of the sockets. */
@@ -90,28 +93,28 @@ export const CONTEXT_OPTIONS: OptionNames<ContextOptions> = {
   timeout: TIME,
 }
 
-/** What `connect` of a context takes besides. */
+/** Options of {@link Context.connect}. */
 export interface ConnectOptions {
   /** `'1.0'` for a service of PyCOM; it gets plain JSON, one call at a time. */
   version?: '1.0' | '2.0'
   /** The public key of the service; the address can have it, too. */
   key?: string
-  /** The version of the interface that is wanted, as `1` or `1.4`: calls are refused where it is another one. */
+  /** The required version of the interface, such as `1` or `1.4`. Calls are refused if it does not match. */
   wants?: string
   /** Whether the caller has others to call, and so does not wait for a lost connection. @internal */
   elsewhere?: boolean
 }
 
-/** What `locate` of a context takes besides. */
+/** Options of {@link Context.locate}. */
 export interface LocateOptions {
   /** Only this service. */
   service?: string
   /** Only services with all these tags. */
   tags?: readonly string[]
   balance?: Balance
-  /** The version of the interface that is wanted, as `1` or `1.4`: calls are refused where it is another one. */
+  /** The required version of the interface, such as `1` or `1.4`. Calls are refused if it does not match. */
   wants?: string
-  /** So long a service is waited for that nobody has registered; 0 if absent. */
+  /** How long to wait for a service that is not registered yet. Default: 0. */
   lookupDelay?: number
 }
 

@@ -58,7 +58,7 @@ export class Context {
   readonly #token: ClientToken
   readonly #introductions: Introductions
 
-  /** @throws {@link ConfigurationError} for an option that there is not. */
+  /** @throws {@link ConfigurationError} for an option that does not exist. */
   constructor(given: ContextOptions = {}) {
     const options = checkOptions('A context', given, CONTEXT_OPTIONS)
     this.#options = options
@@ -101,7 +101,7 @@ export class Context {
     return this.#channels.get(channelId(endpoint, key))?.failing === true
   }
 
-  /** Adds what is done around every call of an interface; the first is the outermost. */
+  /** Adds a hook that wraps every call of an interface. The first hook is the outermost. */
   use(hook: ClientHook): void {
     this.#hooks.push(hook)
   }
@@ -109,7 +109,7 @@ export class Context {
   /**
    * A proxy of an interface at an address. The connection is made by the first call.
    *
-   * @throws {@link ConfigurationError} for what is no name or no address, and when the context is closed.
+   * @throws {@link ConfigurationError} for an invalid name or address, and when the context is closed.
    */
   connect<T extends object>(address: string, name: string, given: ConnectOptions = {}): Remote<T> {
     this.#checkOpen()
@@ -147,13 +147,13 @@ export class Context {
    * A proxy for a URI:
    *
    * * `com.foo.stock@tcp://10.0.0.2:2013`, or with `#<key>` at its end: the interface at that address;
-   * * `name:com.foo.stock`: whoever provides it; `com.foo.stock@name:/com/foo/stock/1`: that service alone;
-   * * `meta:fast,gpu`: what those provide who have all these tags; if that is more than one interface,
+   * * `name:com.foo.stock`: any service that provides it; `com.foo.stock@name:/com/foo/stock/1`: only that service;
+   * * `meta:fast,gpu`: the interface of the services with all these tags; if they have several, write
    *   `com.foo.stock@meta:fast,gpu`.
    *
    * With `@tcp://10.0.0.1:2012#<key>` at the end that nameserver is asked. Names are looked up by the first call.
    *
-   * @throws {@link ConfigurationError} for what is no URI.
+   * @throws {@link ConfigurationError} for an invalid URI.
    */
   proxy<T extends object>(uri: string): Remote<T> {
     this.#checkOpen()
@@ -214,11 +214,11 @@ export class Context {
   }
 
   /**
-   * A proxy of an interface, of whichever services provide it: calls are shared out among them, and go to another one
-   * when nothing was done. An interface with sessions stays with one.
+   * Returns a proxy that balances calls among all services that provide an interface. A call that was not executed is retried
+   * at another service. If the interface has sessions, all calls go to the same service.
    *
-   * @throws {@link ServiceNotFound} (rejects with) when nobody provides it; {@link ServiceNotAvailable} when no
-   *   nameserver answers; {@link ConfigurationError}.
+   * @throws {@link ServiceNotFound} (rejects with) if no service provides it; {@link ServiceNotAvailable} if no nameserver
+   *   responds; {@link ConfigurationError}.
    */
   async locate<T extends object>(name: string, given: LocateOptions = {}): Promise<Remote<T>> {
     this.#checkOpen()
@@ -246,7 +246,7 @@ export class Context {
     return route(PATIENCE).catch(() => new LazyRoute(group.uri, later, `${name} ${group.label}`))
   }
 
-  /** The token that goes along with all calls, so that services know who calls; null for none. */
+  /** The token that is sent with all calls to identify the caller; null if there is none. */
   get token(): string | null {
     return this.#token.own ?? null
   }
@@ -258,7 +258,7 @@ export class Context {
   /**
    * Gets a token from an authenticator, for all calls from now on.
    *
-   * @param address - Where the authenticator is; the nameserver is asked if absent.
+   * @param address - The address of the authenticator. By default, it is looked up at the nameserver.
    * @throws {@link AccessDenied} (rejects with).
    */
   async authenticate(user: string, credentials: unknown, address?: string): Promise<void> {
@@ -266,7 +266,7 @@ export class Context {
     this.#token.own = (await authenticator.authenticate(user, credentials)).token
   }
 
-  /** Whom the token stands for, as the authenticator says; null without one. */
+  /** The user of the token, according to the authenticator; null without a token. */
   async user(address?: string): Promise<User | null> {
     const { own } = this.#token
     return own === undefined ? null : (await this.#authenticator(address)).validate(own)
@@ -298,7 +298,7 @@ export class Context {
     return this.#locator.lookup(name)
   }
 
-  /** The records of all services that are meant; of all, without a filter. */
+  /** The records of all services that match the filter, or of all services. */
   async list(filter?: NameFilter): Promise<NameRecord[]> {
     return this.#locator.nameservers.ask((nameserver) => nameserver.list(filter))
   }
@@ -309,8 +309,8 @@ export class Context {
   }
 
   /**
-   * What is there, then what changes, whichever nameserver tells it: when one is lost, the next one goes on. It ends when
-   * it is left, with the signal, or with the context.
+   * Yields the existing records, then every change. If a nameserver is lost, it continues with the next one. It ends when you
+   * leave the loop, abort the signal or close the context.
    */
   watch(filter?: NameFilter, options: { signal?: AbortSignal } = {}): AsyncIterableIterator<NameChange> {
     const connect = (address: string): Remote<NameserverApi> => this.connect(address, NAMESERVER)
@@ -351,17 +351,17 @@ export class Context {
     }
   }
 
-  /** Where the nameservers are: the one that is asked first is the first; also those that were found. */
+  /** The addresses of the nameservers, including discovered ones, in the order in which they are asked. */
   get nameservers(): readonly string[] {
     return this.#locator.nameservers.places
   }
 
-  /** The nameserver that is asked first. One that is discovered is there once it was asked for something. */
+  /** The nameserver that is asked first. A discovered nameserver is available only after the first lookup. */
   nameserver(): Remote<NameserverApi> {
     return this.connect<NameserverApi>(this.#locator.nameservers.first, NAMESERVER)
   }
 
-  /** Ends all connections; calls in flight are lost. Again, it does nothing. */
+  /** Ends all connections; calls in flight are lost. Further calls do nothing. */
   async close(): Promise<void> {
     this.#closed = true
     this.#locator.nameservers.close()

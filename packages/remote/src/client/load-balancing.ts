@@ -2,9 +2,9 @@ import { createHash } from 'node:crypto'
 import type { Channel } from './channel.ts'
 
 /**
- * Which of several instances gets a call: of two by chance the one with fewer calls in flight, or with the shorter wait
- * (its round trip, measured now and then, times the calls in flight); by chance; in turn; or for calls with the same key
- * the same instance, as long as it is there.
+ * How to choose an instance for a call. The strategies are: of two random instances, the one with fewer calls in flight, or
+ * with the shorter expected wait (its measured round trip times its calls in flight); random; round-robin; or by key, so that
+ * calls with the same key reach the same instance while it is available.
  */
 export type Balance = 'leastPending' | 'latency' | 'random' | 'roundRobin' | { readonly sticky: string }
 

@@ -111,7 +111,7 @@ const CALL_OPTIONS: OptionNames<CallOptions> = {
 /**
  * The same proxy, or function by reference, with other options: `await call(stock, { timeout: 300 }).price('ZMQ')`.
  *
- * @throws {@link ConfigurationError} for an option that there is not.
+ * @throws {@link ConfigurationError} for an option that does not exist.
  */
 export function call<T extends object>(proxy: T, options: CallOptions): T {
   const given = checkOptions('A call', options, CALL_OPTIONS)
@@ -123,9 +123,9 @@ export function call<T extends object>(proxy: T, options: CallOptions): T {
 }
 
 /**
- * The URI of a proxy, by which {@link Context.proxy} makes another one: also later, and in other programs.
+ * Returns the URI of a proxy. {@link Context.proxy} can create an equivalent proxy from it, later or in another program.
  *
- * @throws TypeError for an object by reference, and where ZeroJSON 1.0 is spoken.
+ * @throws TypeError for an object by reference, and for a proxy that uses ZeroJSON 1.0.
  */
 export function uriOf(proxy: object): string {
   const { uri } = boundOf(proxy).route
@@ -134,9 +134,9 @@ export function uriOf(proxy: object): string {
   return uri
 }
 
-/** What {@link invoke} takes besides. */
+/** Options of {@link invoke}. */
 export interface InvokeOptions extends CallOptions {
-  /** No answer is waited for. */
+  /** Do not wait for a reply. */
   oneway?: boolean
 }
 
@@ -167,7 +167,7 @@ export function isProxy(value: unknown): boolean {
   return bound.has(value as object)
 }
 
-/** What {@link oneway} makes of a proxy, or of a function by reference. */
+/** The result of {@link oneway} for a proxy, or for a function passed by reference. */
 export type Oneway<T> = T extends (...args: never) => unknown
   ? (...args: ArgumentsOf<T>) => void
   : {
@@ -200,20 +200,20 @@ export async function assign<T, Name extends AttributeNames<T>>(
   await route.call(`=${name}`, [value], options).result
 }
 
-/** What an interface has: methods, arguments, attributes. */
+/** Describes an interface: its methods, arguments and attributes. */
 export function introspect(proxy: object): Promise<Introspection> {
   const { route, options } = boundOf(proxy)
   return route.introspect(options)
 }
 
-/** How many milliseconds the other side needs to answer. */
+/** Measures the round trip to the peer, in milliseconds. */
 export function ping(proxy: object, options: CallOptions = {}): Promise<number> {
   const given = checkKnownOptions('ping()', options, CALL_OPTIONS)
   const { route, options: before } = boundOf(proxy)
   return route.ping({ ...before, ...given })
 }
 
-/** Says that a proxy is not used any more: what it stands for may be released at the other side. */
+/** Releases a proxy, so that the peer can free the object after it. */
 export function release(proxy: object): void {
   const { route, origin = proxy } = boundOf(proxy)
   route.release(origin)
@@ -243,16 +243,17 @@ interface Entry {
 }
 
 /**
- * Makes many calls in one message; they are carried out in their order. The results are those of the list that is returned, in its order.
+ * Sends many calls in one message. They are executed in order. Resolves to the results of the calls in the array that the
+ * function returns.
  *
  * @example
  * ```ts
  * const [a, b] = await batch(stock, (each) => [each.price('A'), each.price('B')])
  * ```
- * Of `oneway(stock)` nobody learns how they end: the batch is over when the service has it.
+ * With `oneway(stock)`, no results are reported: the batch resolves when the service has received it.
  *
- * @throws {@link RemoteError} (rejects with) the first that fails, listed or not; calls after it are not made. TypeError, before anything is
- *   sent, for a list with something that is no call of this batch.
+ * @throws {@link RemoteError} (rejects with) the error of the first call that fails, even if it is not in the array; later
+ *   calls are skipped. TypeError, before anything is sent, if the array contains anything other than calls of this batch.
  */
 export async function batch<T extends object, const List extends readonly { readonly result: unknown }[]>(
   proxy: T,
@@ -264,7 +265,7 @@ export async function batch<T extends object, const List extends readonly { read
   return listed.map((index) => entries[index]?.value) as never
 }
 
-/** {@link batch}, which makes all calls and tells of each in the list how it ended. */
+/** Like {@link batch}, but executes all calls, and reports the outcome of each call in the array. */
 export async function batchSettled<T extends object>(
   proxy: T,
   record: (recorder: Recorded<T>) => readonly { readonly result: unknown }[],

@@ -36,7 +36,10 @@ type IsIterable<T> =
 /** The items of what can be iterated. */
 type ItemOf<T> = T extends Iterable<infer Item> ? Item : never
 
-/** What arrives of a value: functions answer promises, objects with methods are remote; `never` for what cannot travel. */
+/**
+ * The type of a value at the receiver: functions return promises, and objects with methods become proxies. It is `never` for
+ * values that cannot be sent.
+ */
 export type Received<T> =
   IsAny<T> extends true
     ? T
@@ -60,7 +63,7 @@ export type Received<T> =
                       ? AsyncIterable<Received<ItemOf<T>>>
                       : Remote<T>
 
-/** What can be an argument; `never` for what cannot travel, also inside of arrays and plain objects. */
+/** The type of an argument. It is `never` for values that cannot be sent, also inside arrays and plain objects. */
 export type Sent<T> =
   IsAny<T> extends true
     ? T
@@ -84,7 +87,7 @@ type Callback<Result> = Result extends Promise<infer Value> ? Value | Result : R
 type ReceivedAll<Args extends readonly unknown[]> = { [Index in keyof Args]: Received<Args[Index]> }
 type SentAll<Args extends readonly unknown[]> = { [Index in keyof Args]: Sent<Args[Index]> }
 
-/** The answer to a call. A stream can be iterated at once; methods of an object can be called before it has arrived. */
+/** The result of a call. You can iterate a stream, or call methods of an object, without awaiting the result first. */
 export type Answer<T> =
   IsAny<T> extends true
     ? Promise<T>
@@ -159,7 +162,7 @@ type IsStuck<T> =
   IsAny<T> extends true ? false : [T] extends [never] ? false : [T] extends [Stuck] ? true : false
 
 /**
- * The remote side of `T`: methods answer promises, generators are streams, attributes are awaited.
+ * A proxy of `T`: methods return promises, generators become streams, and attributes must be awaited.
  *
  * @example
  * ```ts

@@ -20,7 +20,7 @@ export interface OutgoingCall {
   readonly options: CallOptions
 }
 
-/** Something that is done around every call of a client; `next` makes it, or asks the next hook. */
+/** A hook that wraps every call of a client. `next` runs the next hook, or makes the call. */
 export type ClientHook = (call: OutgoingCall, next: () => Promise<unknown>) => Promise<unknown>
 
 /** Where a call goes. */

@@ -1,4 +1,4 @@
-/** The numbers that failures have on the wire; user code may use those from 1000. */
+/** The error codes of the protocol. Applications may use codes from 1000 up. */
 export const CODES = {
   UNKNOWN: 1,
   METHOD_NOT_FOUND: 2,
@@ -17,22 +17,22 @@ export const CODES = {
 
 export const NO_FIELDS: Fields = Object.freeze({})
 
-/** What an error can be given besides its message. */
+/** Options of a {@link RemoteError}. */
 export interface RemoteErrorOptions extends ErrorOptions {
-  /** One of {@link CODES}, or a number of the user's from 1000. */
+  /** One of {@link CODES}, or an application's code from 1000 up. */
   code?: number | undefined
   /** The name of the error's class where it was thrown. */
   type?: string | undefined
-  /** A value that goes with the error; anything that can be an argument. */
+  /** A value that is sent with the error; anything that can be an argument. */
   data?: unknown
-  /** Whatever else the error has: `{ status: 404 }`. */
+  /** Further fields of the error: `{ status: 404 }`. */
   fields?: Readonly<Record<string, unknown>> | undefined
   /** The stack where it was thrown. */
   remoteStack?: string | undefined
 }
 
 /**
- * What a call rejects with. Thrown in a method it arrives with its message, `code`, `data` and `fields`.
+ * The error with which a call rejects. If a method throws one, the caller receives its message, `code`, `data` and `fields`.
  *
  * @example
  * ```ts
@@ -44,18 +44,19 @@ export interface RemoteErrorOptions extends ErrorOptions {
  * ```
  */
 export class RemoteError extends Error {
-  /** One of {@link CODES}, or a number of the user's. */
+  /** One of {@link CODES}, or an application's code. */
   readonly code: number
   /** The name of the error's class where it was thrown: `'TypeError'`. */
   readonly type: string
-  /** The value that the other side has sent with the error. */
+  /** The value that the peer has sent with the error. */
   readonly data: unknown
   /**
-   * The other own fields of the error that was thrown: `fields.code` is `'ENOENT'` when a file was not there. Those whose names are free are
-   * also fields of this error, as `status`. Secrets, and what cannot travel, are replaced by a text in parentheses.
+   * The other own fields of the thrown error: `fields.code` is `'ENOENT'` for a missing file. Fields whose names do not clash,
+   * such as `status`, are also copied to this error. Secrets and values that cannot be sent are replaced by a note in
+   * parentheses.
    */
   readonly fields: Readonly<Record<string, unknown>>
-  /** The stack where it was thrown, if the other side tells. */
+  /** The stack where the error was thrown, if the peer sends it. */
   readonly remoteStack: string | undefined
 
   constructor(message: string, options: RemoteErrorOptions = {}) {
@@ -100,14 +101,14 @@ export class AccessDenied extends RemoteError {
   }
 }
 
-/** The session is not known any more: the daemon was restarted, or nothing was heard for too long. */
+/** The session no longer exists: the daemon was restarted, or the client was silent for too long. */
 export class SessionExpired extends RemoteError {
   constructor(message: string, options: RemoteErrorOptions = {}) {
     super(message, { ...options, code: CODES.SESSION_EXPIRED })
   }
 }
 
-/** There was no answer in time. The method was told to stop. */
+/** No reply arrived in time. The method's signal is aborted. */
 export class Timeout extends RemoteError {
   constructor(message: string, options: RemoteErrorOptions = {}) {
     super(message, { ...options, code: CODES.TIMEOUT })
@@ -121,15 +122,15 @@ export class Cancelled extends RemoteError {
   }
 }
 
-/** What a {@link Busy} can be given besides. */
+/** Options of a {@link Busy}. */
 export interface BusyOptions extends RemoteErrorOptions {
-  /** After so many milliseconds it may go better. */
+  /** The suggested delay before a retry, in milliseconds. */
   retry?: number | undefined
 }
 
-/** The daemon has too many calls in flight; nothing was done. */
+/** The daemon has too many calls in flight; the call was not executed. */
 export class Busy extends RemoteError {
-  /** After so many milliseconds it may go better, if the other side has said so: then callers try again by themselves. */
+  /** The delay in milliseconds that the peer suggests before a retry. If it is set, clients retry automatically. */
   readonly retry: number | undefined
 
   constructor(message: string, options: BusyOptions = {}) {
@@ -159,7 +160,7 @@ export class NameTaken extends RemoteError {
   }
 }
 
-/** The daemon is about to end and takes no new calls; nothing was done. */
+/** The daemon is shutting down and accepts no new calls; the call was not executed. */
 export class Moved extends RemoteError {
   constructor(message: string, options: RemoteErrorOptions = {}) {
     super(message, { ...options, code: CODES.MOVED })
@@ -172,7 +173,7 @@ export class ServiceNotAvailable extends RemoteError {
   readonly delivered: boolean | 'unknown' = false
 }
 
-/** The connection was lost while a call was in flight: nobody knows whether it was done. */
+/** The connection was lost while a call was in flight. The call may or may not have been executed. */
 export class ConnectionLost extends RemoteError {
   /** Whether the request has reached the service. */
   readonly delivered: boolean | 'unknown' = 'unknown'

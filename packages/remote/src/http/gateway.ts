@@ -13,24 +13,27 @@ import { writeFailure } from './response.ts'
 import { Routes } from './routes.ts'
 import { Services } from './services.ts'
 
-/** What a gateway can be told. */
+/** Options of an {@link HttpGateway}. */
 export interface HttpGatewayOptions extends GuardOptions {
-  /** The client that calls. All who use the gateway are this one client; it is not closed with the gateway. */
+  /** The client that makes the calls. All users of the gateway share its identity. It is not closed with the gateway. */
   context: Context
-  /** A free one if absent. */
+  /** A free one by default. */
   port?: number
-  /** The names of the interfaces that are shown; all, if absent, but nameservers and authenticators. */
+  /** The names of the interfaces to expose. Default: all except nameservers and authenticators. */
   names?: RegExp
-  /** The most bytes that the body of a request may have, also when it is decompressed; 1 MiB if absent. */
+  /** The maximum size of a request body in bytes, before and after decompression. Default: 1 MiB. */
   maxBody?: number
-  /** The most requests that are served at once, streams among them; 100 if absent. A request whose body is still arriving does not count. */
+  /**
+   * The maximum number of concurrent requests, including streams. A request whose body is still arriving does not count.
+   * Default: 100.
+   */
   maxConcurrent?: number
   /**
-   * So many milliseconds an answer, or the beginning of a stream, is waited for; 5000 if absent. The body of a request may pause as
-   * long.
+   * How long to wait for a reply or the start of a stream, in milliseconds. It also limits pauses in a request body. Default:
+   * 5000.
    */
   timeout?: number
-  /** So many milliseconds {@link HttpGateway.close} waits for requests that are served; 5000 if absent. */
+  /** How long {@link HttpGateway.close} waits for requests in progress, in milliseconds. Default: 5000. */
   grace?: number
 }
 
@@ -54,7 +57,7 @@ const COMMON = {
 }
 
 /**
- * Lets programs that have nothing but HTTP call services, and people try them out with a browser.
+ * Lets programs call services over HTTP, and lets people try them in a browser.
  *
  * @example
  * ```ts
@@ -99,8 +102,8 @@ export class HttpGateway {
   /**
    * Starts a gateway.
    *
-   * @throws {@link ConfigurationError} (rejects with) when other machines would reach it and there is no key; what
-   *   `listen` of Node fails with.
+   * @throws {@link ConfigurationError} (rejects with) when other machines would reach it and there is no key; the errors of
+   *   `listen` in Node.
    */
   static async start(given: HttpGatewayOptions): Promise<HttpGateway> {
     const options = checkOptions('A gateway', given, OPTIONS)
@@ -154,8 +157,8 @@ export class HttpGateway {
   }
 
   /**
-   * Ends it: no new connections are accepted, requests that are served are finished within the time of `grace`, and what is left of
-   * them then is cut off. Again, it waits for the same.
+   * Stops accepting connections, gives requests in progress the time of `grace` to finish, and then aborts them. Further calls
+   * wait for the same shutdown.
    */
   close(): Promise<void> {
     this.#closed ??= this.#close()

@@ -6,11 +6,14 @@ import { isLoopback, isSameOrigin, originOf } from './host.ts'
 
 /** Who may use a gateway. */
 export interface GuardOptions {
-  /** The address that it listens at; the machine's own if absent. Others want a key. */
+  /** The address to listen on. Default: the loopback address. Any other requires a key. */
   host?: string
-  /** What requests must have as `x-czmq-key`, or as a bearer token; at least 16 characters. */
+  /** The key that requests must send as `x-czmq-key`, or as a bearer token; at least 16 characters. */
   key?: string
-  /** The origins of web pages that may call, as `https://example.org`; `*` for all, if there is a key. None but its own if absent. */
+  /**
+   * The origins of web pages that may call, as `https://example.org`; `*` for all, if there is a key. Default: only the
+   * gateway's own origin.
+   */
   cors?: readonly string[]
 }
 

@@ -8,15 +8,18 @@ import type { TraceContext } from './trace-context.ts'
 
 /** Who has called. */
 export interface Caller {
-  /** The public key of the caller, where CURVE says so. */
+  /** The public key of the caller, if CURVE has authenticated it. */
   readonly key: string | null
-  /** The token of `org.pycom.auth` that came with the call. */
+  /** The token of `org.pycom.auth` that arrived with the call. */
   readonly token: string | null
-  /** From which network address the caller's session began, where it has a key and speaks 2.0: `'10.0.0.2'`. */
+  /**
+   * The network address from which the session was opened, such as `'10.0.0.2'`. Known only for callers that have a key and
+   * use ZeroJSON 2.0.
+   */
   readonly address: string | null
 }
 
-/** Who somebody is, as the authenticator says, or else the daemon's copy of their certificate. */
+/** The identity of a caller, from the authenticator or else from the daemon's copy of the caller's certificate. */
 export interface User {
   readonly name: string
   readonly roles: readonly string[]
@@ -24,7 +27,7 @@ export interface User {
 
 /** What a call sends back besides its result. */
 export interface CallReply {
-  /** By name, values; the caller's option `annotated` is given them. */
+  /** Named values, which are passed to the caller's `annotated` function. */
   readonly annotations: Record<string, unknown>
 }
 
@@ -44,12 +47,12 @@ export function newStore(): Store {
 
 const NOTHING: Readonly<Record<string, unknown>> = Object.freeze({})
 
-/** What a call is told about itself; {@link current} answers it. */
+/** Information about the running call. {@link current} returns it. */
 export class CallContext {
   readonly caller: Caller
-  /** What the caller has sent along: by name, values. */
+  /** Named values that the caller sent with the call. */
   readonly annotations: Readonly<Record<string, unknown>>
-  /** The trace that the call is part of, if its caller has said. */
+  /** The trace that the call is part of, if its caller sent one. */
   readonly trace: TraceContext | undefined
   readonly #store: Store
   readonly #draining: Draining | undefined
@@ -86,7 +89,10 @@ export class CallContext {
     this.#draining = options.draining
   }
 
-  /** When nobody waits any more, as `Date.now()` counts; Infinity without a limit, and when the caller has its answer. */
+  /**
+   * The time at which the caller stops waiting, on the scale of `Date.now()`. It is Infinity without a timeout, and after the
+   * reply was sent.
+   */
   get deadline(): number {
     return this.#deadline
   }
@@ -104,13 +110,13 @@ export class CallContext {
     return this.#isOver
   }
 
-  /** The id that all calls have which came of the same first one. */
+  /** The id shared by all calls that result from the same original call. */
   get correlationId(): string {
     this.#correlationId ??= randomUUID()
     return this.#correlationId
   }
 
-  /** Whom the caller's token stands for, or else whom its certificate in the daemon's `clients` names; null for nobody. */
+  /** The user of the caller's token, or else of its certificate in the daemon's `clients`; null for an anonymous caller. */
   get user(): User | null {
     return this.#user
   }
@@ -120,7 +126,7 @@ export class CallContext {
     this.#user = user
   }
 
-  /** What goes along with the answer, or with the error, to who has called. */
+  /** Data to send to the caller with the result or error. */
   get reply(): CallReply {
     this.#reply ??= { annotations: Object.create(null) as Record<string, unknown> }
     return this.#reply
@@ -132,14 +138,14 @@ export class CallContext {
     return annotations && Object.keys(annotations).length > 0 ? annotations : undefined
   }
 
-  /** The caller's session: values under names, until it ends. */
+  /** Named values that are kept until the caller's session ends. */
   get session(): Map<string, unknown> {
     return this.#store.values
   }
 
   /**
-   * Ends what is kept for the caller, for instance when it logs out: {@link session} is empty, what was tracked is released, and its instances
-   * are disposed of once nothing uses them. The connection stays, and the next call begins anew.
+   * Discards the caller's state, for example on logout: it empties {@link session}, releases tracked resources, and disposes
+   * of the session's instances once they are unused. The connection stays open, and the next call starts with a new state.
    */
   endSession(): void {
     const { values, resources, instances } = this.#store
@@ -149,7 +155,7 @@ export class CallContext {
     for (const each of used) retire(each)
   }
 
-  /** Aborted when the caller cancels, when its time is over, and when it has gone. */
+  /** Aborted when the caller cancels or disconnects, or when the call times out. */
   get signal(): AbortSignal {
     if (this.#controller) return this.#controller.signal
     this.#controller = new AbortController()
@@ -159,7 +165,8 @@ export class CallContext {
   }
 
   /**
-   * Aborted with {@link signal}, and also when the daemon begins to end, which waits for the call: for streams and calls that would go on for ever.
+   * Aborted with {@link signal}, and also when the daemon starts to shut down. Use it in streams and calls that never end by
+   * themselves, because the shutdown waits for them.
    */
   get ending(): AbortSignal {
     // Not `signal` itself: a stream that obeys it would stop early, and look complete
@@ -180,7 +187,7 @@ export class CallContext {
     return Math.max(0, this.#deadline - Date.now())
   }
 
-  /** Has something released when the session ends, unless {@link untrack} is called before. */
+  /** Releases a resource when the session ends, unless {@link untrack} is called before. */
   track(resource: Resource): void {
     this.#store.resources.add(resource)
   }
@@ -278,9 +285,9 @@ export function currentOrNone(): CallContext | undefined {
 }
 
 /**
- * Runs a function as part of no call. What a method begins and others need as well, a cache that is filled for instance, would otherwise end
- * when the caller gives up who came first; so would a job that nobody waits for when its client leaves. What goes on after a call has ended is not
- * limited by it anyway.
+ * Runs a function outside the current call. Use it for shared work, such as filling a cache, and for background jobs.
+ * Otherwise, that work would be cancelled when the caller that started it cancels or disconnects. Work that continues after a
+ * call has ended is not limited by the call in any case.
  *
  * @returns What the function returns.
  */

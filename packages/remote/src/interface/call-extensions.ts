@@ -2,17 +2,17 @@ import type { Header } from '../protocol/messages.ts'
 import { currentOrNone } from './call-context.ts'
 import type { TraceContext } from './trace-context.ts'
 
-/** What goes along with a call besides its arguments. */
+/** Data that is sent with a call, besides its arguments. */
 export interface Along {
-  /** Goes along with the call: `current().annotations` has it. */
+  /** Named values that the method can read from `current().annotations`. */
   annotations?: Readonly<Record<string, unknown>> | undefined
-  /** The token of `org.pycom.auth`; that of {@link Context.authenticate} if absent. */
+  /** The token of `org.pycom.auth`; that of {@link Context.authenticate} by default. */
   token?: string | undefined
-  /** The version of the interface that is wanted, as `1` or `1.4`; another one is refused. */
+  /** The required version of the interface, such as `1` or `1.4`. The call is refused if it does not match. */
   wants?: string | undefined
-  /** The id that it shares with others which belong together; that of the call that makes it if absent. */
+  /** An id shared by related calls. By default, it is inherited from the current incoming call. */
   correlationId?: string | undefined
-  /** The trace that it is part of; that of the call that makes it if absent. */
+  /** The trace that the call belongs to. By default, it is inherited from the current incoming call. */
   trace?: TraceContext | undefined
 }
 

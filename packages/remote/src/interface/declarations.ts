@@ -8,16 +8,16 @@
 import { isPlainPrototype } from '../common/realms.ts'
 import type { MethodSchema } from './schema.ts'
 
-/** How long an instance of a class serves: one for all, one for each session, or one for each call. */
+/** The lifetime of instances of a class: one for all callers, one per session, or one per call. */
 export type InstanceMode = 'single' | 'session' | 'percall'
 
-/** What can be said about a method. A method that overrides another one inherits what it does not say itself. */
+/** Options of a method. An overriding method inherits the options that it does not set. */
 export interface MethodOptions {
-  /** May be done twice: it is sent again when a connection is lost. */
+  /** The method is safe to run twice, so a call is sent again if the connection is lost. */
   idempotent?: boolean
-  /** Nobody waits for it: the caller gets its answer before it runs. */
+  /** The caller does not wait for the method: the reply is sent before it runs. */
   oneway?: boolean
-  /** The names of the arguments, optional ones with `?`. Read from the function if absent. */
+  /** The names of the arguments, optional ones with `?`. By default, they are read from the function. */
   args?: readonly string[]
   /** The names of the results, for peers of ZeroJSON 1.0 and {@link introspect}. */
   results?: readonly string[]
@@ -25,31 +25,31 @@ export interface MethodOptions {
   attachments?: readonly [incoming: string | null, outgoing: string | null]
   /** What the method does, for {@link introspect}. */
   doc?: string
-  /** What the arguments and the result must be: schemas of any library that follows Standard Schema. */
+  /** Schemas for the arguments and the result, from any library that implements Standard Schema. */
   schema?: MethodSchema
-  /** The method takes what was sent as one argument: an array, or an object by names. */
+  /** The method receives all arguments as one value: an array, or an object of named arguments. */
   raw?: boolean
-  /** Is told what the method throws, besides the caller; see {@link callback}. */
+  /** Receives the errors that the method throws, as the caller also does; see {@link callback}. */
   onError?: (error: unknown) => void
 }
 
-/** What {@link provides} can say about an interface. */
+/** Options of {@link provides}. */
 export interface InterfaceOptions {
-  /** Of which version it is, as `1.4` or `1.4.2`: callers can ask for one. */
+  /** The version of the interface, such as `1.4` or `1.4.2`. Callers can require a version. */
   version?: string
-  /** Whether callers must have authenticated: as the daemon says if absent; always; or never. */
+  /** Whether callers must authenticate. Default: the daemon's policy. */
   authentication?: 'required' | 'never'
-  /** Whatever else callers can be told about it, by {@link introspect}. */
+  /** Further data about the interface, which callers can read with {@link introspect}. */
   data?: Readonly<Record<string, unknown>>
 }
 
 /** How the instances of a class are made. */
 export interface BehaviorOptions {
-  /** `single` if absent. */
+  /** `single` by default. */
   instance?: InstanceMode
   /**
-   * Makes an instance, or promises one, for which calls wait; `new` if absent. It is given the class that is provided, which may be one that
-   * extends the class with this option.
+   * Creates an instance, in place of `new`. If it returns a promise, calls wait for it. It receives the provided class, which
+   * may be a subclass of the one with this option.
    */
   create?: (provided: new (...args: unknown[]) => object) => object | Promise<object>
 }

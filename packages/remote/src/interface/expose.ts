@@ -81,23 +81,24 @@ export function onewayMember(value: AnyFunction, context: ClassMethodDecoratorCo
   decorator({ oneway: true })(value, context)
 }
 
-/** Says of an exposed method that it may be done twice, so it is sent again when a connection is lost. */
+/** Marks an exposed method as safe to run twice, so a call is sent again if the connection is lost. */
 export function idempotent(value: AnyFunction, context: ClassMethodDecoratorContext): void {
   checkStandard(context)
   if (!context.static) declareMember(value, context, { idempotent: true })
 }
 
 /**
- * Exposes a method that others call back: `@callback((error) => log(error))`. What it throws goes to the caller, as always,
- * and to the function, because the caller may not care.
+ * Exposes a method as a callback: `@callback((error) => log(error))`. Its errors are sent to the caller as usual. They are
+ * also passed to the function, because the caller may ignore them.
  */
 export function callback(onError: (error: unknown) => void): MemberDecorator {
   return decorator({ onError })
 }
 
 /**
- * Says which interface a class provides: `@provides('com.foo.stock')`, or `@provides('com.foo.stock', { version: '1.2' })`.
- * Its instances travel by reference. Classes that extend it inherit whatever they do not say themselves.
+ * Declares the interface that a class provides: `@provides('com.foo.stock')`, or
+ * `@provides('com.foo.stock', { version: '1.2' })`. Its instances are passed by reference. Subclasses inherit the settings
+ * that they do not override.
  */
 export function provides(
   name: string,
@@ -106,7 +107,7 @@ export function provides(
   return (value) => declareClass(value, { ...options, name: interfaceName(name) })
 }
 
-/** Says how instances of a class, and of classes that extend it, are made: `@behavior({ instance: 'session' })`. */
+/** Declares how instances of a class and its subclasses are created: `@behavior({ instance: 'session' })`. */
 export function behavior(
   options: BehaviorOptions,
 ): (value: AnyClass, context: ClassDecoratorContext) => void {
@@ -163,12 +164,13 @@ function namesIn(object: object): string[] {
   )
 }
 
-/** What can be said about the methods of an object or a class. */
+/** Options for the methods of an object or a class. */
 export type ObjectOptions<T extends object = object> = { [Name in keyof T]?: MethodOptions }
 
 /**
- * Exposes the functions of an object, but for those whose names begin with `_`; it then travels by reference. An instance of a class has
- * its methods from there: those that decorators expose, and those that `methods` names. If it names some, other functions stay hidden.
+ * Exposes the functions of an object, except those whose names begin with `_`. The object is then passed by reference. For an
+ * instance of a class, it exposes the methods that have decorators or are named in `methods`. If `methods` names any, other
+ * functions stay hidden.
  *
  * @returns The same object.
  * @throws {@link ConfigurationError} when it has no functions, and for a name in `methods` that it does not have.

@@ -1,18 +1,18 @@
 import type { ValueDescription } from './json-schema.ts'
 
-/** What is known of an interface: what `introspect` answers. */
+/** The description of an interface that `introspect` returns. */
 export interface Introspection {
   name: string
   /** Null if the interface has none. */
   version: string | null
   docstring: string
-  /** What the interface says about itself besides. */
+  /** Further data that the interface declares. */
   data: Readonly<Record<string, unknown>>
   methods: Record<string, MethodDescription>
   attributes: string[]
 }
 
-/** What {@link Introspection} says about a method. */
+/** The description of a method in an {@link Introspection}. */
 export interface MethodDescription {
   required_arguments: string[]
   optional_arguments: string[]
@@ -21,6 +21,6 @@ export interface MethodDescription {
   attachments: { incoming: string | null; outgoing: string | null }
   oneway: boolean
   idempotent: boolean
-  /** What its schemas say of its arguments and its result; null without any. */
+  /** The schemas of its arguments and result; null if it has none. */
   schema: ValueDescription | null
 }

@@ -1,7 +1,7 @@
 import type { CallContext } from './call-context.ts'
 import type { Arguments } from './invoke.ts'
 
-/** A call that has come in. */
+/** An incoming call. */
 export interface Invocation {
   /** The interface that is called; null for an object or function by reference. */
   readonly interface: string | null
@@ -10,9 +10,9 @@ export interface Invocation {
   readonly context: CallContext
   /** The version of the interface that the caller wants. */
   readonly wants?: string | undefined
-  /** So many items of a stream the caller wants made ahead: for who passes the call on. */
+  /** The number of stream items that the caller wants prefetched. Needed to forward the call. */
   readonly ahead?: number | undefined
 }
 
-/** Something that is done around every call; `next` carries it out, or asks the next hook. */
+/** A hook that wraps every incoming call. `next` runs the next hook, or the method. */
 export type Hook = (call: Invocation, next: () => unknown) => unknown

@@ -3,7 +3,7 @@ import { nearest } from '../common/suggestions.ts'
 import type { Member, Members } from './members.ts'
 import { checkArguments, checkResult } from './schema.ts'
 
-/** Arguments as they came: by position or by name. */
+/** Arguments as they were sent: by position or by name. */
 export type Arguments = readonly unknown[] | Readonly<Record<string, unknown>>
 
 /** The member that a request names: `name`, `.name` to read an attribute, `=name` to set one. */

@@ -4,11 +4,11 @@ import type { Schema } from './schema.ts'
 /** A JSON Schema (2020-12), or a part of one. */
 export type JsonSchema = Readonly<Record<string, unknown>>
 
-/** What a method takes and answers. */
+/** The schemas of a method's arguments and result. */
 export interface ValueDescription {
-  /** Of an object that has the arguments by name. */
+  /** The schema of an object with the named arguments. */
   arguments: JsonSchema
-  /** Null where the service does not say. */
+  /** Null if the service has no schema for the result. */
   result: JsonSchema | null
 }
 

@@ -1,12 +1,12 @@
 import { BadRequest, RemoteError } from '../common/errors.ts'
 
-/** What a value must be: the part of Standard Schema (version 1) that is needed to check one. */
+/** The part of Standard Schema (version 1) that is needed to validate a value. */
 export interface Schema<Value = unknown> {
   readonly '~standard': {
     readonly version: 1
     readonly vendor: string
     validate(value: unknown): SchemaResult<Value> | Promise<SchemaResult<Value>>
-    /** What {@link introspect} tells of it, where the library follows Standard JSON Schema. */
+    /** The description for {@link introspect}, if the library implements Standard JSON Schema. */
     readonly jsonSchema?: {
       readonly input: (options: { readonly target: string }) => Record<string, unknown>
       readonly output: (options: { readonly target: string }) => Record<string, unknown>
@@ -14,20 +14,20 @@ export interface Schema<Value = unknown> {
   }
 }
 
-/** What a {@link Schema} says: the value, as it is to be used, or what is wrong with it. */
+/** The result of a {@link Schema}: the validated value, or its issues. */
 export type SchemaResult<Value> =
   | { readonly value: Value; readonly issues?: undefined }
   | { readonly issues: readonly SchemaIssue[] }
 
-/** Something that is wrong with a value. */
+/** A validation error. */
 export interface SchemaIssue {
   readonly message: string
   readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined
 }
 
-/** What is checked of a method. */
+/** The schemas of a method. */
 export interface MethodSchema {
-  /** Of each argument in its order; null where anything goes. */
+  /** A schema for each argument, in order; null accepts any value. */
   args?: readonly (Schema | null)[]
   result?: Schema
 }

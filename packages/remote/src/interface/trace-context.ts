@@ -57,11 +57,11 @@ function fitting(entries: readonly string[]): string[] {
     return end <= LONGEST_STATE
   })
 }
-/** Where a call stands in a trace, as W3C Trace Context writes it. */
+/** The position of a call in a trace, in the format of W3C Trace Context. */
 
 export interface TraceContext {
   /** `00-<trace>-<parent>-<flags>`. */
   readonly traceparent: string
-  /** What the systems that trace have to say. */
+  /** Vendor-specific trace data. */
   readonly tracestate?: string
 }

@@ -3,25 +3,25 @@ import { type CallContext, currentOrNone } from './call-context.ts'
 import type { Arguments } from './invoke.ts'
 import type { TraceContext } from './trace-context.ts'
 
-/** What subscribers of `tracing:czmq:remote:call:*` are told: a call that this process makes. */
+/** An outgoing call, as published on `tracing:czmq:remote:call:*`. */
 export interface CallEvent {
   readonly interface: string
   readonly method: string
   readonly args: Arguments
-  /** Goes along with the call: a subscriber of `start` may set it. */
+  /** Sent with the call: a subscriber of `start` may set it. */
   trace: TraceContext | undefined
   result?: unknown
   error?: unknown
 }
 
-/** What subscribers of `tracing:czmq:remote:serve:*` are told: a call that this process carries out. */
+/** An incoming call, as published on `tracing:czmq:remote:serve:*`. */
 export interface ServeEvent {
   /** Null for an object or function by reference. */
   readonly interface: string | null
   readonly method: string
   readonly args: Arguments
   readonly context: CallContext
-  /** The trace that has come with the call. */
+  /** The trace that has arrived with the call. */
   readonly trace: TraceContext | undefined
   result?: unknown
   error?: unknown

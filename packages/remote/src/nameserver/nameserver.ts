@@ -15,15 +15,15 @@ import { Registry } from './registry.ts'
 import { Peers, REPLICATION, Replica } from './replication.ts'
 import { MemoryStore, type Store } from './stores/memory.ts'
 
-/** What a nameserver can be told. */
+/** Options of a {@link Nameserver}. */
 export interface NameserverOptions
   extends Omit<DaemonOptions, 'rules' | 'otherwise'>,
     RuleOptions<NameAction> {
-  /** Where records are kept; in memory if absent. */
+  /** Where records are kept; in memory by default. */
   store?: Store
   /**
-   * Other nameservers that know the same: `tcp://10.0.0.3:2012#<key>`. Each names all others. With a certificate, only they
-   * may read what this one knows, and only those with keys are believed.
+   * The nameservers to replicate with: `tcp://10.0.0.3:2012#<key>`. Each must list all the others. With a certificate, only
+   * these peers may replicate the records, and their addresses must have keys.
    */
   peers?: readonly string[]
   /** Whether it announces itself in the local network, and how: clients find it as `lan#<key>`, without CURVE as `lan`. */
@@ -70,10 +70,10 @@ export class Nameserver {
   }
 
   /**
-   * Starts a nameserver. The store is its own from now on, and closed with it; also when it cannot be started.
+   * Starts a nameserver. It takes ownership of the store, and closes it on shutdown or if the start fails.
    *
-   * @throws {@link ConfigurationError} (rejects with) for rules that are none, and peers without keys; what
-   *   {@link Daemon.start} rejects with.
+   * @throws {@link ConfigurationError} (rejects with) for invalid rules, and peers without keys; what {@link Daemon.start}
+   *   rejects with.
    */
   static async start(given: NameserverOptions): Promise<Nameserver> {
     const registry = new Registry(given.store ?? new MemoryStore())
@@ -115,12 +115,12 @@ export class Nameserver {
     return this.#daemon
   }
 
-  /** How many other nameservers there are, and with how many of them there is a connection. */
+  /** The number of peer nameservers, and how many of them are connected. */
   get peers(): { peers: number; heard: number } {
     return this.#peers.state
   }
 
-  /** Ends it, and its store. Again, it does nothing. */
+  /** Closes the nameserver and its store. Further calls do nothing. */
   async close(): Promise<void> {
     this.#beacon?.close()
     await this.#peers.close()

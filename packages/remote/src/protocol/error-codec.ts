@@ -76,7 +76,7 @@ export function ofOwnCall<Made extends RemoteError>(error: Made): Made {
   return error
 }
 
-/** How much callers are told of where an error was thrown: nothing, the stack, or the variables as well. */
+/** What callers learn about where an error was thrown: nothing, the stack, or the stack with its variables. */
 export type Stacks = boolean | 'variables'
 
 const variables = new WeakMap<Error, string>()

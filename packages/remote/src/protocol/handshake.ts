@@ -12,17 +12,17 @@ export interface ServicePlace {
   readonly key: string | undefined
 }
 
-/** What a client and a service tell each other before the first call. */
+/** The data that a client and a service exchange before the first call. */
 export interface ClientHandshake {
-  /** What services are told: any value but functions and remote objects; or a function that makes one for each service. */
+  /** The data to send: any value except functions and remote objects, or a function that returns a value for each service. */
   data?: unknown
-  /** Is given what the service has answered. When it throws, calls fail with that, and none is sent. */
+  /** Checks the service's reply. If it throws, calls fail with that error, and none is sent. */
   check?: (answer: unknown, service: ServicePlace) => void
 }
 
 /**
- * Is given what a client tells when it connects, undefined if it tells nothing, and answers what that is told. When it throws,
- * the client is rejected, and its calls fail with that. `current()` has its key, and the session that begins.
+ * Receives the handshake data of a connecting client (undefined if there is none), and returns the reply. If it throws, the
+ * client is rejected, and its calls fail with that error. `current()` has the client's key and its new session.
  */
 export type ServerHandshake = (data: unknown) => unknown
 

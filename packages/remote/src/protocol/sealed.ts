@@ -4,8 +4,8 @@ export type SealedFrames = readonly Uint8Array[]
 const opened = new WeakMap<object, SealedFrames>()
 
 /**
- * A value that others pass on without reading it: they need to know neither its classes nor its schemas, and take no time for it: the
- * same memory is sent again. Made by {@link seal}.
+ * A value that services forward without decoding it. They need neither its classes nor its schemas, and send the same bytes
+ * again. Created by {@link seal}.
  */
 export class Sealed<T> {
   readonly #open: (frames: SealedFrames) => unknown
@@ -22,15 +22,15 @@ export class Sealed<T> {
   }
 
   /**
-   * The value; a new one each time.
+   * Decodes the value. Each call returns a new copy.
    *
-   * @throws {@link BadRequest} for what no honest peer has sealed.
+   * @throws {@link BadRequest} if the data is malformed.
    */
   open(): T {
     return this.#open(framesOf(this)) as T
   }
 
-  /** Who can have nothing but JSON, by ZeroJSON 1.0 or HTTP, gets the value itself. */
+  /** Clients that use plain JSON, over ZeroJSON 1.0 or HTTP, receive the decoded value. */
   toJSON(): T {
     return this.open()
   }

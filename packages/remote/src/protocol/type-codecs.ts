@@ -6,17 +6,17 @@ export interface References {
   receive(reference: unknown): unknown
 }
 
-/** How values of a class travel. */
+/** Describes how instances of a class are encoded. */
 export interface TypeCodec<T, Plain> {
   /** The same on both sides. */
   name: string
-  /** Whose instances are meant. */
+  /** The class whose instances it encodes. */
   class: abstract new (
     ...args: never
   ) => T
-  /** A value that can travel. */
+  /** Converts an instance to a value that can be sent. */
   encode: (value: T) => Plain
-  /** The instance again; `plain` is from a peer, so check it. */
+  /** Restores the instance. `plain` is from a peer, so validate it. */
   decode: (plain: Plain) => T
 }
 
@@ -37,7 +37,7 @@ const byName = new Map<string, AnyCodec>()
 const byPrototype = new Map<object, AnyCodec>()
 
 /**
- * Has instances of a class travel by value. Both sides must register it.
+ * Registers a class whose instances are sent by value. Both sides must register it.
  *
  * @example
  * ```ts
@@ -56,7 +56,7 @@ export function registerType<T, Plain>(codec: TypeCodec<T, Plain>): void {
   byPrototype.set(codec.class.prototype as object, codec as unknown as AnyCodec)
 }
 
-/** {@link registerType} undone; whether there was such a type. */
+/** Undoes {@link registerType}, and returns whether the type was registered. */
 export function unregisterType(name: string): boolean {
   const codec = byName.get(name)
   if (codec) byPrototype.delete(codec.class.prototype as object)

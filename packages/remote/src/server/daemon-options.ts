@@ -20,44 +20,47 @@ import type { RegistrationOptions } from './registration.ts'
 import type { RuleOptions } from './rules.ts'
 import { AUTHENTICATION, type AuthenticationOptions } from './token-authentication.ts'
 
-/** What a daemon can be told; times are in milliseconds. */
+/** Options of a {@link Daemon}. Times are in milliseconds. */
 export interface DaemonOptions extends ServerSecurity, RegistrationOptions, RuleOptions<'call'> {
-  /** Where it listens: `tcp://127.0.0.1:*`, `ipc://…`, `inproc://…`; several if need be. */
+  /** One or more addresses to listen on: `tcp://127.0.0.1:*`, `ipc://…`, `inproc://…`. */
   address: string | readonly string[]
   /**
-   * A further address, for peers of ZeroJSON 1.0 whose attachments take longer to come than the time-out of the heartbeat: they give no
-   * signs of life meanwhile, and need not here. A nameserver tells it to who asks by 1.0.
+   * An additional address that requires no heartbeats. It is for ZeroJSON 1.0 peers, which send none during an attachment, if
+   * their attachments take longer than the heartbeat timeout. Nameservers return this address to 1.0 clients.
    */
   legacyAddress?: string
   /**
-   * Whether callers are told the stacks of errors; if absent, when nobody else than this machine can call. With `'variables'` they are told
-   * the variables of the functions on the stack, too, to find out what went wrong: the process is slower then, and each error in it
-   * takes some milliseconds. What is named like a secret is hidden wherever it is, but nobody can tell all of them, so let only those call who
-   * may know.
+   * Whether callers receive the stacks of errors. By default, they do if the daemon can be reached only from this machine.
+   * With `'variables'`, they also receive the variables of the functions on the stack, for debugging. That slows the process
+   * down, and each error takes a few milliseconds. Values with names that suggest a secret are hidden, but other secrets are
+   * not, so allow only trusted callers.
    */
   stacks?: Stacks
-  /** So many calls of one connection may run at once, and so many clients may share it behind a proxy; 16 384 if absent. */
+  /**
+   * The maximum number of concurrent calls per connection, and of clients that share a connection behind a proxy. Default: 16
+   * 384.
+   */
   maxInFlight?: number
   /**
-   * So many bytes of answers and streams a client may leave unread; 64 MiB if absent, -1 is no limit. While there are more its calls wait, and are
-   * made when it has read; those that run are answered. Calls of what it has given the service wait, too; when as much again waits, more of them are
-   * refused with `Busy`.
+   * The maximum number of bytes of replies and streams that a client may leave unread; -1 means no limit. Beyond it, the
+   * client's new calls wait until it has read, while running calls still reply. Callbacks to the client wait too, and are
+   * refused with `Busy` once the same amount is waiting again. Default: 64 MiB.
    */
   maxUnread?: number
-  /** So long a client whose connection broke can come back to its session; 30 000 if absent. */
+  /** How long a client can resume its session after its connection broke. Default: 30 000. */
   linger?: number
-  /** So long `daemon.close()` waits for calls that run; 5000 if absent, `Infinity` for ever. */
+  /** How long `daemon.close()` waits for running calls; `Infinity` means no limit. Default: 5000. */
   grace?: number
-  /** 1000 and 3000 if absent. */
+  /** The heartbeat settings. Default: an interval of 1000 and a timeout of 3000. */
   heartbeat?: Heartbeat
   /**
-   * The largest attachment in bytes, and the most bytes of JSON that the values of a call may have where these are more than 3 MiB; -1 is no limit.
-   * If absent, attachments have no limit, and values 64 MiB of JSON.
+   * The maximum size in bytes of an attachment, and of the JSON of a call's values; 3 MiB of JSON are always allowed. -1 means
+   * no limit. By default, attachments have no limit, and JSON is limited to 64 MiB.
    */
   maxMessageSize?: number
-  /** How it finds out who calls, by tokens; without it users are those whom the certificates in `clients` name. */
+  /** Identifies callers by tokens. Without it, users are identified by the certificates in `clients`. */
   authentication?: AuthenticationOptions
-  /** Is asked about each client that connects, with what that tells; see {@link ServerHandshake}. Clients of 1.0 are refused then. */
+  /** Decides on each connecting client; see {@link ServerHandshake}. If it is set, ZeroJSON 1.0 clients are refused. */
   handshake?: ServerHandshake
   /** Whether calls are counted, for `daemon.metrics` and the interface `org.czmq.metrics`. */
   metrics?: boolean

@@ -32,7 +32,7 @@ export type { DaemonOptions } from './daemon-options.ts'
 type AnyClass = abstract new (...args: never) => object
 
 /**
- * A process's server: objects and classes are provided under the names of interfaces, and clients call them.
+ * A server. It provides objects and classes under interface names, and clients call them.
  *
  * @example
  * ```ts
@@ -41,7 +41,7 @@ type AnyClass = abstract new (...args: never) => object
  * ```
  */
 export class Daemon {
-  /** Tells this daemon from others, also from one that was here before. */
+  /** A unique id, which also distinguishes this daemon from an earlier one at the same address. */
   readonly boot: string = randomUUID()
   /** The name of the service: `/com/foo/stock/1`. */
   readonly service: string
@@ -107,8 +107,9 @@ export class Daemon {
   /**
    * Starts a daemon. With a nameserver it is registered there as soon as it provides something.
    *
-   * @throws {@link ConfigurationError} (rejects with) for an option that there is not, when it would be reachable from other machines without CURVE, and
-   *   without a certificate where options or nameservers count on one; what `bind` of `czmq` rejects with.
+   * @throws {@link ConfigurationError} (rejects with) for an option that does not exist, when it would be reachable from other
+   *   machines without CURVE, and without a certificate where options or nameservers require one; the errors of `bind` in
+   *   `czmq`.
    */
   static async start(given: DaemonOptions): Promise<Daemon> {
     const checked = checkOptions('A daemon', given, DAEMON_OPTIONS)
@@ -156,12 +157,12 @@ export class Daemon {
     return metrics
   }
 
-  /** What was counted of each method; nothing, unless the option `metrics` asks for it. */
+  /** The metrics of each method; empty unless the option `metrics` is set. */
   metrics(): MethodMetrics[] {
     return this.#metrics?.read() ?? []
   }
 
-  /** Where it listens: with real ports. */
+  /** The addresses that it listens on, with the actual ports. */
   get addresses(): readonly string[] {
     return this.#socket.addresses
   }
@@ -171,7 +172,7 @@ export class Daemon {
     return this.#socket.addresses[0] ?? ''
   }
 
-  /** That of the option, with the real port. */
+  /** The option `legacyAddress`, with the actual port. */
   get legacyAddress(): string | null {
     return this.#socket.legacyAddress
   }
@@ -181,26 +182,27 @@ export class Daemon {
     return this.#provider.names
   }
 
-  /** What it has to do: sessions, calls that run, and messages that no honest peer sends. */
+  /** The numbers of sessions, running calls and malformed messages. */
   get statistics(): { sessions: number; running: number; malformed: number } {
     return this.#reception.statistics
   }
 
   /**
-   * When its nameservers know of the interfaces that it provides now; at once without a nameserver. As long as none is reached it waits, and a warning
-   * of the process says so; it rejects when they refuse, and when the daemon ends before.
+   * Resolves when the nameservers know the current interfaces, or immediately if there is no nameserver. While none can be
+   * reached, it waits and emits a process warning. It rejects if they refuse the registration, or if the daemon is closed
+   * first.
    */
   get registered(): Promise<void> {
     return this.#registration?.registered ?? Promise.resolve()
   }
 
   /**
-   * Provides a class with `@provides`, or a class or object under a name. Of a plain object its functions are called,
-   * but for those whose names begin with `_`. Calls of a proxy are passed on, so one service can stand before others, or before one of
-   * ZeroJSON 1.0.
+   * Provides a class with `@provides`, or a class or object under a name. A plain object exposes its functions, except those
+   * whose names begin with `_`. If you provide a proxy, calls are forwarded, so one service can be the front end of others,
+   * including ZeroJSON 1.0 services.
    *
-   * @throws {@link ConfigurationError} when the name is taken or no name, when nothing is exposed, and when the interface
-   *   asks for tokens and the daemon cannot tell whether they count.
+   * @throws {@link ConfigurationError} if the name is taken or invalid, if nothing is exposed, or if the interface requires
+   *   tokens that the daemon cannot validate.
    */
   provide(target: AnyClass | object, options?: ProvideOptions): void
   provide<T extends object>(
@@ -219,9 +221,10 @@ export class Daemon {
   }
 
   /**
-   * Takes an interface back: by its name, or as it was given to {@link provide}. New calls are refused with {@link Moved}, so
-   * those of located proxies go to others; those that run are finished, and what they have answered by reference goes on.
-   * Instances that were made here are disposed of when nothing uses them. Nameservers know when {@link registered} resolves.
+   * Withdraws an interface, given by its name or as it was passed to {@link provide}. New calls are refused with
+   * {@link Moved}, so located proxies use other instances. Running calls finish, and references that they returned stay valid.
+   * Instances that the daemon created are disposed of once they are unused. {@link registered} resolves when the nameservers
+   * have been updated.
    *
    * @returns Whether it was provided.
    */
@@ -238,8 +241,8 @@ export class Daemon {
    * The URI of an interface, given by its name or as it was provided: {@link Context.proxy} makes a proxy of it. It has the first address that is
    * advertised, and the public key of the daemon.
    *
-   * @throws {@link ConfigurationError} for what is not provided, and when nobody has said in `advertise` where clients reach a daemon that listens
-   *   on all interfaces.
+   * @throws {@link ConfigurationError} if the interface is not provided, or if the daemon listens on all interfaces and
+   *   `advertise` is not set.
    */
   uriOf(target: string | object): string {
     const name = this.#provider.nameOf(target)
@@ -250,16 +253,17 @@ export class Daemon {
     return uriAt(name, withPortOf(this.address, first), this.#key ?? undefined)
   }
 
-  /** Adds what is done around every call; the first is the outermost. */
+  /** Adds a hook that wraps every call. The first hook is the outermost. */
   use(hook: Hook): void {
     this.#provider.use(hook)
   }
 
   /**
-   * Ends it in good order: the nameserver is told, new calls are refused with {@link Moved}, those that run may finish
-   * within the time of `grace`, clients are told, and instances that it has made are disposed of. Again, it does nothing.
+   * Shuts down gracefully: it unregisters from the nameserver, refuses new calls with {@link Moved}, gives running calls the
+   * time of `grace` to finish, notifies clients, and disposes of the instances that it created. Further calls do nothing.
    *
-   * @returns When that is done. In a call of this daemon already when everything else has finished: the rest is done when that call is answered.
+   * @returns Resolves when the shutdown is complete. Inside a call of this daemon, it resolves when all other calls have
+   *   finished, and the shutdown completes after that call has replied.
    */
   close(): Promise<void> {
     this.#closing ??= outsideCalls(() => this.#close())

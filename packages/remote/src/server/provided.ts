@@ -41,11 +41,11 @@ export interface Provided {
   readonly authentication: InterfaceOptions['authentication']
 }
 
-/** What {@link Provider.provide} takes besides. It comes before what decorators say. */
+/** Options of {@link Provider.provide}. They take precedence over decorators. */
 export interface ProvideOptions<T extends object = object> extends BehaviorOptions, InterfaceOptions {
   /**
-   * What can be said about the methods of an object or a class. What it names can be called, also where a class has no decorators; getters
-   * and fields that it names can be read.
+   * Options for each method. The methods named here are exposed even without decorators, and getters and fields named here can
+   * be read.
    */
   methods?: ObjectOptions<T>
   /** What the interface is for. */

@@ -9,27 +9,30 @@ import type { DiscoveryOptions } from '../transport/discovery.ts'
 
 /** How a daemon is registered; times are in milliseconds. */
 export interface RegistrationOptions {
-  /** Its name; made up if absent. */
+  /** The name of the service. By default, one is generated. */
   service?: string
   /**
-   * The nameservers, with their public keys if they have some: it registers with each. `lan#<key>` stands for one that
-   * announces itself and has that key, `lan` for one without CURVE.
+   * The addresses of the nameservers, with their public keys if they have any. The daemon registers with each. `lan#<key>`
+   * discovers the nameserver with that key in the local network, and `lan` one without CURVE.
    */
   nameserver?: string | readonly string[]
   /** Where nameservers announce themselves. */
   discovery?: DiscoveryOptions
-  /** Under which addresses clients reach it, `*` for the port that it is bound to; those it is bound to, if absent. */
+  /** The addresses that clients connect to; `*` stands for the bound port. Default: the bound addresses. */
   advertise?: string | readonly string[]
   /**
-   * Under which address peers of ZeroJSON 1.0 reach the `legacyAddress` of the daemon, `*` for the port that it is bound to; if absent, with the
-   * first host of `advertise` and that port.
+   * The address at which ZeroJSON 1.0 peers reach `legacyAddress`; `*` stands for the bound port. Default: the first host of
+   * `advertise`, with that port.
    */
   legacyAdvertise?: string
   /** Tags by which it can be found. */
   metadata?: readonly string[]
-  /** What it says about itself to who looks for services: at most 16 KiB of JSON. */
+  /** Data about the service, which lookups return: at most 16 KiB of JSON. */
   data?: NameData
-  /** So long the nameserver keeps a name that is not renewed; 60 000 if absent, a day at most. It is renewed three times as often. */
+  /**
+   * How long the nameserver keeps a name that is not renewed; at most a day. The daemon renews it three times per lease.
+   * Default: 60 000.
+   */
   lease?: number
   /** Also for the connection to the nameserver. */
   certificate?: Identity | undefined

@@ -3,25 +3,25 @@ import type { User } from '../interface/call-context.ts'
 import type { Hook } from '../interface/invocation.ts'
 import { matchesGlob } from './glob.ts'
 
-/** What can be allowed by a nameserver: to register a name, to be told of it, and to change what is another's. */
+/** The actions in a nameserver's rules: registering a name, looking it up, and changing the records of others. */
 export type NameAction = 'register' | 'lookup' | 'manage'
 
 /**
- * Whom something is allowed, or denied: `{ allow: 'register', keys: [key], names: ['/com/foo/*', 'com.foo.*'] }`. Of `keys`,
- * `users` and `roles` one has to match, without them everybody does. Of several rules the first that matches counts.
+ * An access rule: `{ allow: 'register', keys: [key], names: ['/com/foo/*', 'com.foo.*'] }`. The caller must match one of
+ * `keys`, `users` and `roles`; a rule without them matches every caller. The first matching rule applies.
  */
 export interface Rule<Action extends string = string> {
   /** What the rule allows; `'*'` for all. Either this or `deny`. */
   allow?: Action | '*' | readonly (Action | '*')[]
   /** What the rule denies. */
   deny?: Action | '*' | readonly (Action | '*')[]
-  /** Public keys of callers: each as it is, 40 characters of Z85. Nobody without CURVE has one. */
+  /** Public keys of callers, each exactly 40 characters of Z85. Callers without CURVE have no key. */
   keys?: readonly string[]
-  /** Names of users, as an authenticator says, or the certificates in `clients`; `*` stands for any characters. */
+  /** User names, from an authenticator or the certificates in `clients`; `*` matches any characters. */
   users?: readonly string[]
   /** Roles of users, likewise. */
   roles?: readonly string[]
-  /** What it is about, `*` standing for any characters; everything if absent. */
+  /** The names that the rule applies to; `*` matches any characters. Default: all. */
   names?: readonly string[]
 }
 
@@ -31,11 +31,11 @@ export interface Asker {
   readonly user: User | null
 }
 
-/** Rules, and what counts when none of them matches. */
+/** Access rules, and the decision if none matches. */
 export interface RuleOptions<Action extends string> {
-  /** Who may do what; everybody everything if absent. The first rule that matches counts. */
+  /** Access rules; the first that matches applies. Without rules, everything is allowed. */
   rules?: readonly Rule<Action>[]
-  /** What counts when no rule matches; `'deny'` if absent. */
+  /** The decision if no rule matches. Default: `'deny'`. */
   otherwise?: 'allow' | 'deny'
 }
 

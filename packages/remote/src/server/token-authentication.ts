@@ -5,13 +5,16 @@ import type { Hook, Invocation } from '../interface/invocation.ts'
 import { digest } from '../services/authenticator.ts'
 import type { Provider } from './provider.ts'
 
-/** How a daemon finds out who calls, by tokens. */
+/** Options for identifying callers by tokens. */
 export interface AuthenticationOptions {
-  /** Whom a token stands for; null, or an error, for one that does not count: {@link TokenAuthenticator} has it. */
+  /**
+   * Returns the user of a token. For an invalid token, it returns null or throws. {@link TokenAuthenticator} has such a
+   * method.
+   */
   validate: (token: string) => User | null | PromiseLike<User | null>
-  /** Whether all interfaces ask for a token that say nothing about it; `'optional'` if absent. */
+  /** Whether interfaces without a setting of their own require a token. Default: `'optional'`. */
   policy?: 'required' | 'optional'
-  /** So many milliseconds an answer is used; 5000 if absent. So long a token counts that was revoked. */
+  /** How long a validation is cached, in milliseconds. A revoked token stays valid for this time. Default: 5000. */
   cache?: number
 }
 

@@ -1,9 +1,9 @@
 import { method, provides } from '../interface/expose.ts'
 
-/** The interface that every daemon has, for who knows no other of it. */
+/** The interface that every daemon provides, so that clients can find its other interfaces. */
 export const DAEMON = 'org.czmq.daemon'
 
-/** What a daemon says of itself. */
+/** The methods by which a daemon describes itself. */
 export interface DaemonApi {
   /** The name of its service, and the interfaces that it provides. */
   about(): { service: string; interfaces: string[] }

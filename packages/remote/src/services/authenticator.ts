@@ -7,19 +7,19 @@ import { method, provides } from '../interface/expose.ts'
 /** The interface of every authenticator; also of PyCOM's. */
 export const AUTHENTICATOR = 'org.pycom.authenticator'
 
-/** What can be asked of an authenticator. */
+/** The methods of an authenticator. */
 export interface AuthenticatorApi {
-  /** A token, for who can prove to be the user. */
+  /** Returns a token if the credentials are valid for the user. */
   authenticate(user: string, credentials: unknown): Promise<{ token: string }> | { token: string }
-  /** Whom a token stands for. */
+  /** Returns the user of a token. */
   validate(token: string): Promise<User> | User
 }
 
-/** What a {@link TokenAuthenticator} can be told. */
+/** Options of a {@link TokenAuthenticator}. */
 export interface TokenAuthenticatorOptions {
-  /** The user, when the credentials are theirs; null when they are not. Compare secrets in constant time. */
+  /** Returns the user if the credentials are valid, otherwise null. Compare secrets in constant time. */
   verify: (user: string, credentials: unknown) => User | null | PromiseLike<User | null>
-  /** So many milliseconds a token counts; an hour if absent. */
+  /** How long a token is valid, in milliseconds. Default: one hour. */
   lifetime?: number
 }
 
@@ -28,7 +28,7 @@ const HOUR = 3_600_000
 const MOST_TOKENS = 100_000
 
 /**
- * Gives out tokens and knows whom they stand for. They are kept in memory, as digests.
+ * Issues and validates tokens. It keeps only their digests, in memory.
  *
  * @example
  * ```ts
@@ -53,9 +53,9 @@ export class TokenAuthenticator implements AuthenticatorApi {
   }
 
   /**
-   * A token, for who can prove to be the user.
+   * Returns a token if the credentials are valid for the user.
    *
-   * @throws {@link AccessDenied} (rejects with): it does not tell whether there is such a user.
+   * @throws {@link AccessDenied} (rejects with) without revealing whether the user exists.
    */
   @method({ args: ['user', 'credentials'], results: ['token'] })
   async authenticate(user: string, credentials: unknown): Promise<{ token: string }> {
@@ -68,9 +68,9 @@ export class TokenAuthenticator implements AuthenticatorApi {
   }
 
   /**
-   * Whom a token stands for.
+   * Returns the user of a token.
    *
-   * @throws {@link AccessDenied} for one that does not count, or does not any more.
+   * @throws {@link AccessDenied} if the token is invalid, expired or revoked.
    */
   @method({ args: ['token'], results: ['name', 'roles'], idempotent: true })
   validate(token: string): User {
@@ -81,7 +81,7 @@ export class TokenAuthenticator implements AuthenticatorApi {
     return { name, roles: [...roles] }
   }
 
-  /** Takes a token back; whether it has counted. */
+  /** Revokes a token, and returns whether it was valid. */
   @method({ args: ['token'], idempotent: true })
   revoke(token: string): boolean {
     return this.#tokens.delete(digest(String(token)))

@@ -6,9 +6,9 @@ import { textOf } from '../protocol/error-codec.ts'
 export interface CallLogEntry {
   /** When it began: ISO 8601. */
   readonly time: string
-  /** The same for all calls that came of one first call, on whatever machine. */
+  /** The id shared by all calls that result from the same original call, on any machine. */
   readonly correlationId: string
-  /** The `traceparent` that came with it. */
+  /** The `traceparent` that arrived with it. */
   readonly trace?: string
   /** Null for an object or function by reference. */
   readonly interface: string | null
@@ -18,7 +18,7 @@ export interface CallLogEntry {
   readonly milliseconds: number
   /** What went wrong. */
   readonly error?: string
-  /** Where: the stacks of the error and its causes. They are for the log alone, whatever callers are told. */
+  /** The stacks of the error and its causes. They are logged even if callers do not receive them. */
   readonly stack?: string
 }
 
@@ -47,8 +47,8 @@ function stackOf(thrown: unknown): string | undefined {
 }
 
 /**
- * A hook that has each call written down when it has ended: `daemon.use(callLog((entry) => console.log(entry)))`. A call whose stream fails later is
- * written down once more, with the error.
+ * A hook that logs each call when it ends: `daemon.use(callLog((entry) => console.log(entry)))`. If its stream fails later,
+ * the call is logged again, with the error.
  */
 export function callLog(write: (entry: CallLogEntry) => void): Hook {
   return async (call, next) => {

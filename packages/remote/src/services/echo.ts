@@ -28,18 +28,18 @@ export class Demo {
   }
 }
 
-/** What an {@link Echo} can be told. */
+/** Options of an {@link Echo}. */
 export interface EchoOptions {
-  /** Is told what one-way calls bring. */
+  /** Receives the data of one-way calls. */
   note?: (text: string) => void
-  /** Lets callers end the service: ends it. */
+  /** Shuts the service down. Callers can request that only if this is set. */
   shutdown?: () => void
 }
 
 const ECHO_OPTIONS: OptionNames<EchoOptions> = { note: FUNCTION, shutdown: FUNCTION }
 
 /**
- * A service to try things out with: values, errors, streams, calls that take their time.
+ * A service for experiments with values, errors, streams and slow calls.
  *
  * @example
  * ```ts
@@ -64,13 +64,13 @@ export class Echo {
     return value
   }
 
-  /** An error with its data, as users throw them. */
+  /** Throws an application error with data. */
   @method({ args: ['text?'], doc: 'Throws an error with code 1000 and data.' })
   error(text: string = 'this is an error'): never {
     throw new RemoteError(text, { code: 1000, data: { text } })
   }
 
-  /** An error of the language's own. */
+  /** Throws a built-in JavaScript error. */
   @method({ args: [], doc: 'Throws a TypeError.' })
   fault(): never {
     throw new TypeError('this is a fault', { cause: new RangeError('and its cause') })
@@ -82,14 +82,14 @@ export class Echo {
     this.#note(String(text))
   }
 
-  /** Nobody waits for it, though it takes a while. */
+  /** A slow one-way method. */
   @onewayMember
   async onewaySlow(text: string): Promise<void> {
     await pause(100, current().signal)
     this.#note(String(text))
   }
 
-  /** Takes its time; ends at once when the caller cancels. */
+  /** Returns after a delay, or immediately if the caller cancels. */
   @method({ args: ['milliseconds?'], idempotent: true, doc: 'Returns after a delay; can be cancelled.' })
   async slow(milliseconds: number = 1000): Promise<string> {
     await pause(milliseconds, current().signal)
@@ -126,14 +126,14 @@ export class Echo {
     return callback(value)
   }
 
-  /** What the call knows of itself. */
+  /** Returns the identity of the caller, and the correlation id. */
   @method({ args: [], idempotent: true, doc: 'Returns the identity of the caller, and the correlation id.' })
   who(): { key: string | null; user: string | null; correlationId: string } {
     const { caller, user, correlationId } = current()
     return { key: caller.key, user: user?.name ?? null, correlationId }
   }
 
-  /** Ends the service, where it lets callers do that. */
+  /** Shuts the service down, if it allows that. */
   @method({ args: [], doc: 'Shuts the service down, if that was allowed at its start.' })
   shutdown(): void {
     if (!this.#shutdown) throw new RemoteError('This service does not allow callers to shut it down')

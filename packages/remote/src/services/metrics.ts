@@ -6,24 +6,24 @@ import type { Hook, Invocation } from '../interface/invocation.ts'
 /** The interface by which a daemon's metrics are read. */
 export const METRICS = 'org.czmq.metrics'
 
-/** The upper limits of the classes of {@link MethodMetrics.buckets}, in seconds; what takes longer is in one more. */
+/** The upper bounds of {@link MethodMetrics.buckets}, in seconds. One more bucket counts slower calls. */
 export const LATENCY_BUCKETS: readonly number[] = [
   0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10,
 ]
 
-/** What is counted of a method since the daemon began. */
+/** The metrics of a method since the daemon started. */
 export interface MethodMetrics {
   interface: string
   method: string
-  /** Calls that have ended, well or not. */
+  /** Completed calls, including failed ones. */
   calls: number
   /** How many have failed, by code. */
   errors: Record<number, number>
   /** Calls that run. */
   inFlight: number
-  /** How long all calls together took, in seconds: until the answer, or until a stream began. */
+  /** How long all calls together took, in seconds: until the reply, or until a stream began. */
   seconds: number
-  /** How many calls took how long: see {@link LATENCY_BUCKETS}. */
+  /** A histogram of call durations; see {@link LATENCY_BUCKETS}. */
   buckets: number[]
 }
 

@@ -5,66 +5,66 @@ export const NAMESERVER = 'org.pycom.nameserver'
 export const LEASE = 60_000
 export const LONGEST_LEASE: number = 24 * 3_600_000
 
-/** What a service says about itself, by names: values of JSON. */
+/** Named JSON values that describe a service. */
 export type NameData = Readonly<Record<string, unknown>>
 
-/** What a nameserver knows of a service. */
+/** A nameserver's record of a service. */
 export interface NameRecord {
   service: string
-  /** Where it is reached, the best first. */
+  /** The addresses of the service, in order of preference. */
   address: string[]
   /** Where clients of ZeroJSON 1.0 reach it, if that is somewhere else. */
   legacyAddress?: string
   interfaces: string[]
   /** Tags, by which it can be found. */
   metadata: string[]
-  /** Whatever else it says about itself: JSON. */
+  /** Further data about the service, as JSON. */
   data?: NameData
   /** Its public key. */
   key: string | null
-  /** Tells a service from one of the same name that was there before. */
+  /** Distinguishes the service from an earlier one with the same name. */
   boot: string
-  /** When the record ends unless it is renewed, as `Date.now()` counts. */
+  /** When the record expires unless it is renewed, on the scale of `Date.now()`. */
   expires: number
-  /** So many milliseconds it lasts after it was renewed. */
+  /** How long the record lasts after a renewal, in milliseconds. */
   lease: number
-  /** Whether its tags were set at the nameserver, so that renewing does not take that back. */
+  /** Whether its tags were set at the nameserver, so that renewing does not overwrite them. */
   tagged?: boolean
-  /** Tells what nameservers say of the same name later from what they said before. */
+  /** Orders the versions of this record across nameservers. */
   version: NameVersion
 }
 
-/** What a service tells about itself. */
+/** The data with which a service registers. */
 export interface Registering {
   /** Where clients of ZeroJSON 1.0 reach it, if that is somewhere else. */
   legacyAddress?: string | undefined
   metadata?: string[]
   /** At most 16 KiB of JSON. */
   data?: NameData
-  /** The public key of the service; where callers have keys that of the caller counts. */
+  /** The public key of the service. With CURVE, the caller's key is used instead. */
   key?: string | null
   boot?: string
-  /** So many milliseconds the record lasts; 60 000 if absent. */
+  /** How long the record lasts, in milliseconds. Default: 60 000. */
   lease?: number
   /** Refuses with {@link NameTaken} when somebody else has the name, instead of {@link AccessDenied}. */
   safe?: boolean
   /**
-   * Where callers have keys, refuses the name also to another process (`boot`) with the same key, which could move it otherwise. So a name can be a
-   * lock.
+   * With CURVE, also refuses the name to another process (`boot`) with the same key, which could otherwise take it over. This
+   * lets a name serve as a lock.
    */
   exclusive?: boolean
 }
 
-/** Something that has happened at a nameserver. */
+/** A change at a nameserver. */
 export interface NameChange {
   type: 'registered' | 'changed' | 'gone'
   record: NameRecord
 }
 
-/** What {@link NameserverApi.follow} tells: everything, or a change; and `at`, from where one can go on later. */
+/** An item of {@link NameserverApi.follow}: a snapshot or a change, with the position `at` from which to resume. */
 export type NameNews = { at: string } & (NameChange | { type: 'all'; records: NameRecord[] })
 
-/** Which services are meant; without anything, all. */
+/** Selects services. An empty filter selects all. */
 export interface NameFilter {
   /** The beginning of the service's name. */
   prefix?: string
@@ -74,7 +74,7 @@ export interface NameFilter {
   interface?: string
 }
 
-/** What can be asked of a nameserver. Those with `_` in their names are PyCOM's. */
+/** The methods of a nameserver. Those with `_` in their names are PyCOM's. */
 export interface NameserverApi {
   /** `peers` are other nameservers, `heard` those of them with which there is a connection. */
   stat(): { services: number; interfaces: number; uptime: number; peers: number; heard: number }
@@ -85,32 +85,32 @@ export interface NameserverApi {
     service?: string,
   ): { service: string; address: string; interfaces: string[] }[]
   unregister(service: string, boot?: string): boolean
-  /** Removes all services that are meant, and answers their names; those that are another's stay. */
+  /** Removes all matching services, except those of other owners, and returns their names. */
   remove(filter: NameFilter): string[]
   /** The services that provide an interface, or have that name. */
   lookup(name: string): NameRecord[]
-  /** The interface or service that is written most like a name; null if none is near. */
+  /** The interface or service whose name is most similar; null if none is close. */
   nearest(name: string): string | null
   list(filter?: NameFilter): NameRecord[]
   yplookup(tags: { all?: readonly string[]; any?: readonly string[] }): NameRecord[]
   /** Sets the tags of a service, and its data if they are given. */
   set_metadata(service: string, metadata: string[], data?: NameData): NameRecord
-  /** What is there, then what changes. */
+  /** Yields the existing records, then every change. */
   watch(filter?: NameFilter): AsyncIterable<NameChange>
-  /** What has changed after `after`, the `at` of something earlier; everything, if that cannot be told any more. */
+  /** Yields the changes since `after`, the `at` of an earlier item. If they are no longer available, it starts with a snapshot. */
   follow(filter?: NameFilter | null, after?: string): AsyncIterable<NameNews>
   count(): number
 }
 
 /**
- * Orders all that nameservers say of one name: who has taken it last, then how often that was renewed. Each of them has
- * its own idea only of `origin`, which decides when they have done the same at the same time.
+ * Orders the versions of a record across nameservers: first by when the name was last taken, then by how often it was renewed.
+ * `origin` breaks ties.
  */
 export interface NameVersion {
-  /** When the name was taken, as `Date.now()` counts at the nameserver that was asked. */
+  /** When the name was taken, by `Date.now()` of the nameserver that was asked. */
   epoch: number
   /** How often it was renewed or changed since. */
   count: number
-  /** The nameserver that has said so. */
+  /** The nameserver that wrote this version. */
   origin: string
 }

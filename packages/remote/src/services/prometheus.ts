@@ -1,12 +1,12 @@
 import { LATENCY_BUCKETS, type MethodMetrics } from './metrics.ts'
 
-/** The metrics of a service, to be told from those of others. */
+/** The metrics of a service, with its name. */
 export interface ServiceMetrics {
   readonly service: string
   readonly methods: readonly MethodMetrics[]
 }
 
-/** Metrics as Prometheus reads them. */
+/** Formats metrics for Prometheus. */
 export function prometheusText(services: readonly ServiceMetrics[]): string {
   const all = services.flatMap(({ service, methods }) =>
     methods.map((each) => ({ each, labels: { service, interface: each.interface, method: each.method } })),

@@ -15,7 +15,7 @@ import { Reply } from './reply.ts'
 /** So many calls that wait are named when the other side is told which ones are settled. */
 const MOST_EXCEPT = 64
 
-/** Is given what goes along with an answer: by name, values. */
+/** Receives the named values that were sent with a reply. */
 export type Annotated = (annotations: Readonly<Record<string, unknown>>) => void
 
 /** A call that waits for its answer. */

@@ -3,25 +3,25 @@ import type { Introspection } from '../interface/introspection.ts'
 import type { Arguments } from '../interface/invoke.ts'
 import type { Annotated } from './pending-calls.ts'
 
-/** What can be said about calls; times are in milliseconds. */
+/** Options of calls. Times are in milliseconds. */
 export interface CallOptions extends Along {
   /**
-   * So long an answer is waited for, `Infinity` for ever; while a large attachment is sent or arrives, the time begins anew with each part. If nobody says otherwise, 5000; for what a caller has given, functions for instance, as long as
-   * that waits.
+   * How long to wait for a reply; `Infinity` means no limit. Each part of a large attachment restarts the timer. Default:
+   * 5000; for callbacks and other references that a caller passed, as long as that caller waits.
    */
   timeout?: number | undefined
-  /** Cancels the call, also at the other side. */
+  /** Cancels the call, also at the peer. */
   signal?: AbortSignal | undefined
-  /** Says that the calls may be done twice, whatever the interface says. */
+  /** Declares the calls safe to run twice, regardless of the interface's setting. */
   idempotent?: boolean | undefined
-  /** So many times another instance, or the same one, is tried when nothing was done; 2 if absent. */
+  /** How often a call that was not executed is retried, at the same instance or another. Default: 2. */
   retries?: number | undefined
   /**
-   * So many items of a stream may be made before they are asked for; 256 if absent. With 0 a generator goes on when its reader wants the
-   * next item: for jobs, which would otherwise wait for one worker while others have nothing to do.
+   * The number of stream items to prefetch. With 0, a generator continues only when the reader requests the next item. Use
+   * that for jobs, which would otherwise queue at one worker while others are idle. Default: 256.
    */
   ahead?: number | undefined
-  /** Is given what the method has put into `current().reply.annotations`, before the call is settled. */
+  /** Receives what the method has put into `current().reply.annotations`, before the call is settled. */
   annotated?: Annotated | undefined
 }
 

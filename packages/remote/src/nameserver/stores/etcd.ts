@@ -6,13 +6,13 @@ import type { Store } from './memory.ts'
 import { isSame } from './records.ts'
 import { StoreError } from './store-error.ts'
 
-/** Where an etcd is, and what is used of it; times are in milliseconds. */
+/** Options of an {@link EtcdStore}. Times are in milliseconds. */
 export interface EtcdOptions {
-  /** The members of the cluster: `http://127.0.0.1:2379`; the first one that answers is used. */
+  /** The members of the cluster: `http://127.0.0.1:2379`; the first one that responds is used. */
   endpoints: string | readonly string[]
-  /** What the keys begin with; `/czmq/names/` if absent. */
+  /** The prefix of all keys; `/czmq/names/` by default. */
   prefix?: string
-  /** So long an answer is waited for; 3000 if absent. */
+  /** How long to wait for a response. Default: 3000. */
   timeout?: number
 }
 
@@ -38,8 +38,8 @@ const LEAST_LEASE = 75
 const WRITE_AGAIN: number = LONGEST_LEASE / 3
 
 /**
- * Records in etcd (3.4 or later), for several nameservers on several machines: a name is given to one only, whoever asks
- * where. What is read comes from a copy that follows etcd's changes, so names can be looked up while etcd is away.
+ * Stores records in etcd (3.4 or later), for nameservers on several machines. A name has only one owner across all of them.
+ * Reads use a local copy that follows etcd's changes, so lookups work while etcd is unavailable.
  *
  * @example
  * ```ts
@@ -60,9 +60,9 @@ export class EtcdStore implements Store {
   }
 
   /**
-   * Reads what there is, and follows it.
+   * Loads the existing records, and watches for changes.
    *
-   * @throws {@link StoreError} (rejects with) when etcd does not answer: `ECONNREFUSED`, `ETIMEDOUT`, …
+   * @throws {@link StoreError} (rejects with) when etcd does not respond: `ECONNREFUSED`, `ETIMEDOUT`, …
    */
   static async open(options: EtcdOptions): Promise<EtcdStore> {
     const { endpoints, prefix = PREFIX, timeout = TIMEOUT } = options

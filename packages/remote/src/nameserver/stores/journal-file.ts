@@ -9,7 +9,7 @@ const HEADER = 'czmq-names 1\n'
 /** Once the file could not be cleaned of half an entry, or the disk has lost what it had, nothing is written any more. */
 const BROKEN = 'The journal can no longer be written, because of an earlier error'
 
-/** When what was written is known to be on the disk: before it is acknowledged, every so many milliseconds, or never. */
+/** When writes are flushed to disk: before they are acknowledged, at an interval in milliseconds, or never. */
 export type SyncPolicy = 'always' | 'never' | number
 
 interface Entry {

@@ -11,11 +11,11 @@ import { StoreError } from './store-error.ts'
 /** How a journal is kept. */
 export interface JournalOptions {
   /**
-   * When the disk is made to have what was written: `'always'` (if absent) before it is acknowledged, so that it survives
-   * a loss of power; a number for every so many milliseconds, or `'never'`: then it survives the end of the process only.
+   * When writes are flushed to disk. With `'always'`, the default, that happens before they are acknowledged, so they survive
+   * a power loss. With an interval in milliseconds, or `'never'`, they are only sure to survive the exit of the process.
    */
   sync?: SyncPolicy
-  /** The file is written anew when it has so many lines more than twice its records; 1000 if absent. */
+  /** The file is compacted when its lines exceed twice the number of records by this amount. Default: 1000. */
   slack?: number
 }
 
@@ -25,7 +25,7 @@ const OPTIONS: OptionNames<JournalOptions> = { slack: NUMBER, sync: either(oneOf
 const SLACK = 1000
 
 /**
- * Records in a file to which lines are appended: they outlive the process. One process uses it at a time.
+ * Stores records in an append-only file, so that they outlive the process. Only one process can use it at a time.
  *
  * @example
  * ```ts
@@ -54,7 +54,7 @@ export class JournalStore implements Store {
   }
 
   /**
-   * Opens a journal, or begins one. A last line that a crash has torn is cut off.
+   * Opens or creates a journal. A last line that a crash left incomplete is removed.
    *
    * @throws {@link StoreError} (rejects with) `ELOCKED` when another process uses it, `EBADMSG` when the file is something
    *   else, `EACCES`, `ENOENT`, `ENOSPC`, …

@@ -2,35 +2,36 @@ import type { NameChange, NameRecord } from '../../services/nameserver-api.ts'
 import { Records } from './records.ts'
 
 /**
- * Where a nameserver keeps its records. It answers from memory; what it has acknowledged it keeps as well as it can:
- * {@link MemoryStore} until the process ends, {@link JournalStore} in a file, {@link EtcdStore} on several machines.
+ * The storage of a nameserver's records. Reads are served from memory. Acknowledged writes are kept until process exit
+ * ({@link MemoryStore}), in a file ({@link JournalStore}), or on several machines ({@link EtcdStore}).
  */
 export interface Store {
   get(service: string): NameRecord | undefined
   /** All records that have not expired. */
   list(): NameRecord[]
   /**
-   * Keeps a record until it {@link NameRecord.expires}; with `old`, only if that is still what is kept, `null` for nothing.
+   * Stores a record until it {@link NameRecord.expires}. With `old`, only if that is still the current record; `null` means
+   * that there must be none.
    *
-   * @returns Whether it is kept now.
-   * @throws {@link StoreError} (rejects with) when it cannot be kept; then nothing has changed, unless another machine did not
-   *   answer in time (`ETIMEDOUT`): it may have kept it.
+   * @returns Whether the record was stored.
+   * @throws {@link StoreError} (rejects with) if the record cannot be stored. Nothing has changed then, except that after
+   *   `ETIMEDOUT` another machine may have stored it.
    */
   put(record: NameRecord, old?: NameRecord | null): Promise<boolean>
   /**
-   * Forgets a record; with `old`, only if that is still what is kept.
+   * Deletes a record. With `old`, only if that is still the current record.
    *
    * @returns Whether there was one.
    * @throws {@link StoreError} (rejects with), as {@link put}.
    */
   delete(service: string, old?: NameRecord): Promise<boolean>
-  /** Calls back for every change, but not for renewals. Returns how to stop that. */
+  /** Calls the listener for every change except renewals. Returns a function that removes the listener. */
   watch(listener: (change: NameChange) => void): () => void
-  /** Ends it. Again, it does nothing. */
+  /** Closes the store. Further calls do nothing. */
   close(): Promise<void>
 }
 
-/** Records in memory: they end with the process. */
+/** Stores records in memory, until the process exits. */
 export class MemoryStore implements Store {
   readonly #records = new Records()
 

@@ -1,6 +1,6 @@
 import { RemoteError } from '../../common/errors.ts'
 
-/** A store cannot keep what it was given, or cannot be used: nothing has changed. `cause` is what the system says. */
+/** A store cannot be written or used; nothing has changed. `cause` is the system's error. */
 export class StoreError extends RemoteError {
   /** The name of the error: `'ENOSPC'` when the disk is full, `'ELOCKED'` when another process has the file, … */
   readonly reason: string

@@ -39,15 +39,11 @@ describe('a process with proxies, gossip nodes and monitors ends as Node ends it
   for (const wait of WAITS)
     it(`by a signal while it is ${wait}, or lets its listener run`, async () => {
       for (const listener of ['', '1']) {
-        let repeat: NodeJS.Timeout | undefined
         const { code, signal, stdout } = await runChild('agent-exit.ts', {
           args: [wait, 'none', 'the main thread'],
           env: { LISTENER: listener },
-          // Nothing tells when the child has entered the call
-          onOutput: (_, child) => {
-            repeat ??= setInterval(() => child.kill('SIGINT'), 50)
-          },
-        }).finally(() => clearInterval(repeat))
+          interrupt: 'SIGINT',
+        })
         const expected = listener
           ? { code: 5, signal: null, stdout: 'ready\nreturned\n' }
           : { code: null, signal: 'SIGINT', stdout: 'ready\n' }

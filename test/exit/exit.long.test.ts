@@ -40,23 +40,12 @@ function interrupted(ending: Ending): Ending {
 let peer: Zsocket
 let peerAddress = ''
 
-/** The signal is sent until it has an effect: nothing tells when a child has entered a blocking call. */
-async function runEnding(
-  situation: string,
-  place: string,
-  { name, signal, listener }: Ending,
-): Promise<Outcome> {
-  let repeat: NodeJS.Timeout | undefined
-  const outcome = runChild('exit.ts', {
+function runEnding(situation: string, place: string, { name, signal, listener }: Ending): Promise<Outcome> {
+  return runChild('exit.ts', {
     args: [situation, name, place],
     env: { PEER: peerAddress, ...(listener && { LISTENER: '1' }) },
-    onOutput: (_, child) => {
-      if (!signal || repeat) return
-      child.kill(signal)
-      repeat = setInterval(() => child.kill(signal), 50)
-    },
+    ...(signal && { interrupt: signal }),
   })
-  return outcome.finally(() => clearInterval(repeat))
 }
 
 function assertEnds({ code, signal, stdout, stderr }: Outcome, { expected, ...ending }: Ending): void {

@@ -22,6 +22,8 @@ export interface RunOptions {
   execArgv?: string[]
   /** Milliseconds after which the child is killed and the run fails. */
   deadline?: number
+  /** Sent repeatedly between the child's first and second line of output, to hit a blocking call whose start cannot be observed. */
+  interrupt?: NodeJS.Signals
   /** Called when the child has been started. */
   onStart?: (child: ChildProcess) => void
   /** Called with everything that the child has written to stdout so far, whenever there is more. */
@@ -52,7 +54,7 @@ export function program(code: string): string {
 
 async function run(
   args: string[],
-  { env, cwd, deadline = 120_000, onStart, onOutput }: RunOptions,
+  { env, cwd, deadline = 120_000, interrupt, onStart, onOutput }: RunOptions,
 ): Promise<Outcome> {
   const child = spawn(process.execPath, args, {
     env: { ...process.env, ...env },
@@ -68,6 +70,7 @@ async function run(
   child.stderr.setEncoding('utf8').on('data', (chunk: string) => {
     outcome.stderr += chunk
   })
+  if (interrupt) repeatSignal(child, interrupt, () => outcome.stdout.split('\n').length === 2)
   return new Promise((resolve, reject) => {
     const timer = setTimeout(() => {
       child.kill('SIGKILL')
@@ -88,6 +91,13 @@ async function run(
       })
     })
   })
+}
+
+/** One signal too many would kill a child that is slow to exit, because czmq then removes its listeners. */
+function repeatSignal(child: ChildProcess, signal: NodeJS.Signals, isNeeded: () => boolean): void {
+  // Timers run before pending output is read, and setImmediate after
+  const timer = setInterval(() => setImmediate(() => isNeeded() && child.kill(signal)), 20)
+  child.once('close', () => clearInterval(timer))
 }
 
 /** What Node itself prints has the line ends of the system. */

@@ -40,15 +40,11 @@ describeNetwork('a process with beacons ends as Node ends it, and prints nothing
   it('by a signal while it is blocked in zbeacon.recv, or lets its listener run', async () => {
     const args = ['blocked in zbeacon.recv', 'none', 'the main thread']
     for (const listener of ['', '1']) {
-      let repeat: NodeJS.Timeout | undefined
       const { code, signal, stdout } = await runChild('beacon-exit.ts', {
         args,
         env: { LISTENER: listener },
-        // Nothing tells when the child has entered the call
-        onOutput: (_, child) => {
-          repeat ??= setInterval(() => child.kill('SIGINT'), 50)
-        },
-      }).finally(() => clearInterval(repeat))
+        interrupt: 'SIGINT',
+      })
       const expected = listener
         ? { code: 5, signal: null, stdout: 'ready\nreturned\n' }
         : { code: null, signal: 'SIGINT', stdout: 'ready\n' }

@@ -142,16 +142,8 @@ describe('zloop and the collector', () => {
 })
 
 describe('a zloop that is interrupted', () => {
-  /** Sends a signal again and again from the moment when the child says that it is about to wait. */
-  async function signalled(code: string): Promise<Outcome> {
-    let timer: NodeJS.Timeout | undefined
-    const outcome = await runCode(code, {
-      onOutput: (_, child) => {
-        timer ??= setInterval(() => child.kill('SIGTERM'), 20)
-      },
-    })
-    clearInterval(timer)
-    return outcome
+  function signalled(code: string): Promise<Outcome> {
+    return runCode(code, { interrupt: 'SIGTERM' })
   }
   const PRELUDE = `
     import { writeSync } from 'node:fs'

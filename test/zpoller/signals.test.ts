@@ -1,16 +1,8 @@
 import assert from 'node:assert/strict'
 import { type Outcome, runCode } from '../helpers/child.ts'
 
-/** Sends a signal again and again from the moment when the child says that it is about to wait. */
-async function signalled(code: string): Promise<Outcome> {
-  let timer: NodeJS.Timeout | undefined
-  const outcome = await runCode(code, {
-    onOutput: (_, child) => {
-      timer ??= setInterval(() => child.kill('SIGTERM'), 20)
-    },
-  })
-  clearInterval(timer)
-  return outcome
+function signalled(code: string): Promise<Outcome> {
+  return runCode(code, { interrupt: 'SIGTERM' })
 }
 
 describe('a wait for sockets that a signal interrupts', () => {

@@ -30,11 +30,13 @@ class Worker {
     return new Promise((resolve) => setTimeout(() => resolve(process.pid), milliseconds))
   }
 
-  /** Runs until it is told to stop, and remembers that. */
+  /** Runs until its signal is aborted, and remembers that. */
   @method async run(name: string): Promise<void> {
     const { signal } = current()
     if (!signal.aborted) await once(signal, 'abort')
     stopped.push(name)
+    // The daemon's timer can fire before that of a busy client, which would accept a normal result
+    signal.throwIfAborted()
   }
 
   @method stopped(): string[] {

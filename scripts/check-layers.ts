@@ -5,11 +5,11 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { circlesOf } from './check-layers/circles.ts'
+import { circlesOf, readFamilies } from './check-layers/circles.ts'
 import { readEdges } from './check-layers/edges.ts'
-import { readOrders } from './check-layers/order.ts'
+import { type Order, readOrders } from './check-layers/order.ts'
 import { violationsOf } from './check-layers/rules.ts'
-import { readSource, type Violation } from './check-layers/source.ts'
+import { readSource, type Source, type Violation } from './check-layers/source.ts'
 
 const roots = ['src', 'packages', 'examples', 'benchmark']
 const ignored = /(^|\/)(node_modules|dist|build|coverage)\//
@@ -23,7 +23,17 @@ export function checkLayers(root: string): Violation[] {
     violationsOf(source, { edges: edges.named, orders }).sort((left, right) => left.line - right.line),
   )
   const ordered = sources.filter(({ path }) => orders.some(({ folder }) => path.startsWith(`${folder}/`)))
-  return [...edges.violations, ...found, ...circlesOf(ordered)]
+  // One upward import closes many circles, which would only repeat its message
+  const circles = found.length > 0 ? [] : circlesOf(ordered, readFamilies(map))
+  return [...edges.violations, ...missingBlocks(sources, orders), ...found, ...circles]
+}
+
+/** Without a block, nothing in a package would be checked. */
+function missingBlocks(sources: readonly Source[], orders: readonly Order[]): Violation[] {
+  const folders = new Set(sources.flatMap(({ path }) => /^(?:packages\/[^/]+\/)?src(?=\/)/.exec(path) ?? []))
+  return [...folders]
+    .filter((folder) => !orders.some((order) => order.folder === folder))
+    .map((folder) => ({ file: 'ARCHITECTURE.md', line: 1, message: `has no block "layers ${folder}"` }))
 }
 
 function sourceFiles(root: string): string[] {

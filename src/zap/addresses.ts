@@ -1,5 +1,5 @@
 import { BlockList, isIP } from 'node:net'
-import { unmapped, unmappedRange } from './ip.ts'
+import { type Range, unmapped, unmappedRange } from './ip.ts'
 
 /** IP addresses, ranges of them (`10.0.0.0/8`, `2001:db8::/32`), and other text, which must be the same letter by letter. */
 export class Addresses {
@@ -35,13 +35,6 @@ export class Addresses {
     const family = familyOf(version)
     return this.#lists[family].check(plain, family)
   }
-}
-
-/** A range of IP addresses; a single address has a prefix of all bits. */
-export interface Range {
-  readonly network: string
-  readonly prefix: number
-  readonly family: 'ipv4' | 'ipv6'
 }
 
 /**

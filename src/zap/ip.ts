@@ -1,5 +1,11 @@
 import { isIPv6 } from 'node:net'
-import type { Range } from './addresses.ts'
+
+/** A range of IP addresses; a single address has a prefix of all bits. */
+export interface Range {
+  readonly network: string
+  readonly prefix: number
+  readonly family: 'ipv4' | 'ipv6'
+}
 
 /** The bits before the IPv4 address in an IPv6 address that stands for it. */
 const MAPPED_BITS = 96

@@ -55,6 +55,8 @@ const good: Record<string, string> = {
       'common/',
       '```',
     ],
+    ...['```layers packages/remote/src', 'index.ts', 'service.ts', '```'],
+    ...['```circles', 'src/sockets/', '```'],
     ...['```layers src/raw', 'index.ts', 'library/ generated/', 'types.ts', '```'],
     ...['```layers packages/engine/src', 'jetstream.ts index.ts', 'cli/ jetstream/', 'engines/  # the tasks'],
     ...['tasks/', 'message/', '```', ''],
@@ -253,7 +255,7 @@ describe('layer check', () => {
       'files of a package that import each other',
       'packages/engine/src/engines/each.ts',
       "import { Engine } from './engine.ts'",
-      'packages/engine/src/engines/each.ts:1: imports itself by way of packages/engine/src/engines/engine.ts',
+      'packages/engine/src/engines/engine.ts:1: imports itself by way of packages/engine/src/engines/each.ts',
     ],
     [
       'a package importing a part of czmq',
@@ -310,9 +312,21 @@ describe('layer check', () => {
       'src/zctx/index.ts:1: export * instead of a list',
     ],
     [
+      'a package without a block',
+      'packages/new/src/index.ts',
+      'export {}',
+      'ARCHITECTURE.md:1: has no block "layers packages/new/src"',
+    ],
+    [
+      'a circle that a type closes',
+      'src/zctx/new.ts',
+      "import type { Zctx } from './index.ts'",
+      'src/zctx/index.ts:1: imports itself by way of src/zctx/new.ts',
+    ],
+    [
       'an edge that cannot be read',
       'ARCHITECTURE.md',
-      '```edges\nzsocket -> zctx\nzsocket, zctx\n```',
+      ['```edges\nzsocket -> zctx\nzsocket, zctx\n```', good['ARCHITECTURE.md']].join('\n'),
       'ARCHITECTURE.md:3: not of the form "a -> b": zsocket, zctx',
     ],
   ]
@@ -321,17 +335,22 @@ describe('layer check', () => {
     it(`reports ${title}`, () => assert.deepEqual(check({ [path]: text }), [expected]))
   }
 
-  it('takes an absent ARCHITECTURE.md for one without an order', () => {
+  it('reports every block as missing if there is no ARCHITECTURE.md', () => {
     check({})
     rmSync(join(root, 'ARCHITECTURE.md'))
-    assert.deepEqual(checkLayers(root), [])
+    assert.deepEqual(
+      checkLayers(root).map(({ message }) => message),
+      ['packages/engine/src', 'packages/remote/src', 'src'].map((each) => `has no block "layers ${each}"`),
+    )
   })
 
-  it('lets classes of one folder name each other', () => {
-    assert.deepEqual(
-      check({ 'packages/engine/src/engines/each.ts': "import type { Engine } from './engine.ts'" }),
-      [],
-    )
+  it('allows a listed family a circle of types, but not of values, also through a subfolder', () => {
+    const checkPart = (text: string) =>
+      check({ 'src/sockets/push.ts': "import './push/part.ts'", 'src/sockets/push/part.ts': text })
+    assert.deepEqual(checkPart("import type { Push } from '../push.ts'"), [])
+    assert.deepEqual(checkPart("import { Push } from '../push.ts'"), [
+      'src/sockets/push.ts:1: imports itself by way of src/sockets/push/part.ts',
+    ])
   })
 
   it('ignores words in texts and comments that look like imports', () => {

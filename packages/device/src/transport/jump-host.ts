@@ -10,19 +10,10 @@ import {
 import { originOf, type Secret } from '../target/secret.ts'
 import { theKeeper } from './keeper.ts'
 import { type OpenSshTarget, openSsh } from './openssh.ts'
+import type { Jump, Passage } from './passage.ts'
 import { sharedConfig } from './ssh-config.ts'
 import { failureOf } from './ssh-failures.ts'
 import type { SshProcess } from './ssh-process.ts'
-
-/** An open way through a jump host. */
-export interface Passage {
-  /** The configuration with which `ssh -W` leads through it. */
-  readonly config: string
-  /** The cause of a failure behind the jump host, as far as the jump host knows it. */
-  explain(failure: DeviceError, log: string): Promise<DeviceError>
-  /** Resolves when the connection has ended, if this was the last one to use it. */
-  leave(): Promise<void>
-}
 
 /** Connections to jump hosts, by all that makes them different. */
 const connections = new Map<string, Connection>()
@@ -42,7 +33,7 @@ export function holdJumpHosts(): () => Promise<void> {
 }
 
 /** A host that leads on to others. All devices behind it share one connection, which the first one opens. */
-export class JumpHost {
+export class JumpHost implements Jump {
   readonly #target: OpenSshTarget
   readonly #reached: () => void
   readonly key: string

@@ -3,7 +3,7 @@ import { type Circumstances, DeviceError } from '../target/errors.ts'
 import type { Secret } from '../target/secret.ts'
 import type { Address } from '../target/url.ts'
 import { answerQuestions } from './askpass.ts'
-import type { JumpHost } from './jump-host.ts'
+import type { Jump } from './passage.ts'
 import { type SshOptions, sshConfig } from './ssh-config.ts'
 import { hasSpoken } from './ssh-failures.ts'
 import { SshProcess } from './ssh-process.ts'
@@ -17,7 +17,7 @@ export interface OpenSshTarget extends SshOptions {
   secrets: readonly Secret[]
   about: Circumstances
   /** The last host on the way to this one. */
-  jump: JumpHost | null
+  jump: Jump | null
 }
 
 /**
@@ -56,7 +56,7 @@ export function openSsh(target: OpenSshTarget, socket?: string): SshProcess {
 interface TunnelTarget extends Pick<OpenSshTarget, 'secrets' | 'about' | 'connectTimeout'> {
   host: string
   port: number
-  jump: JumpHost
+  jump: Jump
 }
 
 /** A connection that begins at a jump host. */

@@ -9,8 +9,8 @@ import type { Secret } from '../target/secret.ts'
 import { environmentWithout } from './environment.ts'
 import { Gate } from './gate.ts'
 import { change } from './handles.ts'
-import type { JumpHost, Passage } from './jump-host.ts'
 import { theKeeper } from './keeper.ts'
+import type { Jump, Passage } from './passage.ts'
 import { failureOf, hasSpoken, silenceOf } from './ssh-failures.ts'
 import type { Stream } from './stream.ts'
 
@@ -26,7 +26,7 @@ export interface Start {
 
 export interface SshProcessOptions {
   /** The last host on the way, if there are any. */
-  jump: JumpHost | null
+  jump: Jump | null
   /** They are kept from the environment. */
   secrets: readonly Secret[]
   /** The longest silence until the host lets us in, in ms. */

@@ -5,18 +5,23 @@ import type { Context, NameChange } from '@czmq/remote'
 import { ENGINES } from '../host/service-api.ts'
 import { RemoteHost } from '../links/remote-host.ts'
 import { Engine } from './engine.ts'
-import type { Engines } from './engines.ts'
 import type { FindOptions } from './find-options.ts'
 import { nothingFound, problemOf } from './find-problem.ts'
 import { KnownHost } from './known-host.ts'
 import { startEngines } from './start.ts'
+
+/** The container that engines join and leave. */
+interface Container {
+  add(engines: Iterable<Engine>): void
+  remove(engines: Iterable<Engine>): void
+}
 
 const CONNECT_TIMEOUT = 5000
 const PATIENCE = 1000
 
 export class HostSearch {
   readonly #options: FindOptions
-  readonly #engines: Engines
+  readonly #engines: Container
   readonly #context: Context
   readonly #connectTimeout: number
   readonly #known = new Map<string, KnownHost>()
@@ -29,7 +34,7 @@ export class HostSearch {
   #first: { resolve(): void; reject(reason: Error): void } | null = null
   #isLate = false
 
-  private constructor(options: FindOptions, engines: Engines, context: Context) {
+  private constructor(options: FindOptions, engines: Container, context: Context) {
     this.#options = options
     this.#engines = engines
     this.#context = context
@@ -42,7 +47,7 @@ export class HostSearch {
    * @param engines the container that their engines join
    * @returns when the first ones have joined
    */
-  static async start(options: FindOptions, engines: Engines): Promise<HostSearch> {
+  static async start(options: FindOptions, engines: Container): Promise<HostSearch> {
     // Only programs that use other machines need the C library of ZeroMQ
     const { Context } = await import('@czmq/remote')
     const { nameserver, certificate, connectTimeout = CONNECT_TIMEOUT, patience = PATIENCE } = options

@@ -2,16 +2,9 @@
 
 import { hostname } from 'node:os'
 import { TravelError } from '../message/encode.ts'
-import type { DeathBody, ErrorBody } from '../message/message.ts'
+import type { ErrorBody } from '../message/message.ts'
 import { EngineDied, type Origin, TaskError } from '../schedule/errors.ts'
-import type { TaskBody } from './payload.ts'
-
-type Death = Omit<DeathBody, 'final' | 'begun'>
-
-export type Failure =
-  | { kind: 'thrown'; engine: string; error: ErrorBody }
-  | { kind: 'died'; engine: string; name: string; death: Death }
-  | { kind: 'travel' | 'range' | 'timeout'; message: string }
+import type { Failure, TaskBody } from './payload.ts'
 
 /** What is known of a task when it fails. */
 interface Attempt {

@@ -3,12 +3,22 @@
 import { decodeBody } from '../message/decode.ts'
 import type { Definition } from '../message/definition.ts'
 import { encode } from '../message/encode.ts'
-import { type Incoming, KIND } from '../message/message.ts'
+import { type DeathBody, type ErrorBody, type Incoming, KIND } from '../message/message.ts'
 import { MessageReader } from '../message/reader.ts'
 import { pack } from '../message/writer.ts'
 import type { KnownFunction } from '../tasks/known.ts'
-import type { Failure } from './failure.ts'
-import type { WorkerName } from './turn.ts'
+
+export type Failure =
+  | { kind: 'thrown'; engine: string; error: ErrorBody }
+  | { kind: 'died'; engine: string; name: string; death: Omit<DeathBody, 'final' | 'begun'> }
+  | { kind: 'travel' | 'range' | 'timeout'; message: string }
+
+export interface WorkerName {
+  /** Different for each worker. */
+  id: string
+  /** How errors name its engines. */
+  place: string
+}
 
 /** A function and one item for it. */
 export interface TaskBody {

@@ -3,9 +3,9 @@
 // record also shows when a message is delivered twice, as nats-server 2.9 does after a worker was killed.
 
 import type { JsMsg } from '@nats-io/jetstream'
-import type { Failure } from './failure.ts'
 import { placeOf } from './names.ts'
 import {
+  type Failure,
   packBegun,
   packFailure,
   packValue,
@@ -13,6 +13,7 @@ import {
   type TaskRecord,
   unpackRecord,
   unpackTask,
+  type WorkerName,
 } from './payload.ts'
 import type { Store } from './store.ts'
 
@@ -21,13 +22,6 @@ import type { Store } from './store.ts'
  * or give up, because all attempts are `spent`.
  */
 export type Decision = 'run' | 'done' | 'taken' | 'spent'
-
-export interface WorkerName {
-  /** Different for each worker. */
-  id: string
-  /** How errors name its engines. */
-  place: string
-}
 
 export class Turn {
   readonly task: TaskBody

@@ -11,10 +11,11 @@ import { noEngine, speaks } from '../schedule/languages.ts'
 import { Capacity } from './capacity.ts'
 import { deathOf, failureOf, lossOf } from './failure.ts'
 import { DEFAULTS, type ServeOptions } from './options.ts'
+import type { WorkerName } from './payload.ts'
 import { checkSize } from './payload.ts'
 import { remoteFunction } from './remote-function.ts'
 import type { Store } from './store.ts'
-import { Turn, type WorkerName } from './turn.ts'
+import { Turn } from './turn.ts'
 
 /** Milliseconds that a request for a task stands. */
 const EXPIRES = 10_000

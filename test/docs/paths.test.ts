@@ -1,73 +1,94 @@
 import assert from 'node:assert/strict'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
-import { anchorsOf, pages, pageText } from './blocks.ts'
+import { join, posix } from 'node:path'
+import { anchorsOf } from './blocks.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
-const INTERNALS = 'docs/internals'
-const PAGES = [
-  'ARCHITECTURE.md',
-  'CONTRIBUTING.md',
-  ...readdirSync(join(ROOT, INTERNALS)).map((page) => `${INTERNALS}/${page}`),
+const FOLDERS = [
+  '.ci',
+  '.github',
+  'benchmark',
+  'docs',
+  'examples',
+  'native',
+  'packages',
+  'scripts',
+  'src',
+  'test',
 ]
-const FOLDERS = ['benchmark', 'docs', 'examples', 'native', 'packages', 'scripts', 'src', 'test']
+const NOT_SOURCES = /^(?:node_modules|dist(?:\.\w+)?|build|LICENSES|__pycache__)$/
 
 const PATH = /^[\w@./-]+$/
-const IN_REPOSITORY = new RegExp(`^(?:${FOLDERS.join('|')})/`)
 const SOURCE = /\.(?:c|h|json|md|mjs|py|ts)$/
 /** They are absent before a build. */
 const BUILT = /\.node$|\.d\.ts$/
+/** These pages name sources by the end of their paths. On other pages, such names are the reader's own files. */
+const FOR_CONTRIBUTORS = /^(?:ARCHITECTURE|CONTRIBUTING|docs\/internals\/)/
 
-/** The paths of all files and folders, each between a slash and the end of a line. */
-function everything(): string {
-  const inside = FOLDERS.flatMap((folder) =>
-    readdirSync(join(ROOT, folder), { recursive: true, encoding: 'utf8' }).map((path) => `${folder}/${path}`),
-  )
-  return [...readdirSync(ROOT), ...inside].map((path) => `/${path.replaceAll('\\', '/')}\n`).join('')
+const files = [...readdirSync(ROOT), ...FOLDERS.flatMap(filesBelow)]
+const pages = files.filter((file) => file.endsWith('.md'))
+
+function filesBelow(folder: string): string[] {
+  return readdirSync(join(ROOT, folder), { withFileTypes: true })
+    .filter(({ name }) => !NOT_SOURCES.test(name))
+    .flatMap((entry) =>
+      entry.isDirectory() ? filesBelow(`${folder}/${entry.name}`) : `${folder}/${entry.name}`,
+    )
 }
 
-/** What a page names as code: sources, and whatever begins with a folder of the repository. */
-function pathsOf(text: string): string[] {
-  const prose = text.replace(/^```[\s\S]*?^```$/gm, '')
-  return [...prose.matchAll(/`([^`\n]+)`/g)]
+/** A page without its code blocks. */
+function proseOf(page: string): string {
+  return readFileSync(join(ROOT, page), 'utf8').replace(/^```[\s\S]*?^```$/gm, '')
+}
+
+function pathsOf(page: string): string[] {
+  return [...proseOf(page).matchAll(/`([^`\n]+)`/g)]
     .flatMap(([, code = '']) => code.split(' '))
-    .filter((each) => PATH.test(each) && !BUILT.test(each) && (IN_REPOSITORY.test(each) || SOURCE.test(each)))
+    .filter((each) => PATH.test(each) && !BUILT.test(each))
 }
 
-describe('the pages for contributors', () => {
-  const texts = PAGES.map((page) => [page, readFileSync(join(ROOT, page), 'utf8')] as const)
+/** A path may start at the root of the repository, or at that of the page's package. */
+function isMissing(page: string, path: string): boolean {
+  const [ownPackage = ''] = /^packages\/[^/]+/.exec(page) ?? []
+  if (FOLDERS.some((folder) => path.startsWith(`${folder}/`)))
+    return !existsSync(join(ROOT, path)) && !existsSync(join(ROOT, ownPackage, path))
+  return (
+    FOR_CONTRIBUTORS.test(page) && SOURCE.test(path) && !files.some((file) => `/${file}`.endsWith(`/${path}`))
+  )
+}
+
+function linksOf(page: string): string[] {
+  return [...proseOf(page).matchAll(/\]\((?!https?:)([^)\s]+)\)/g)].map(([, link = '']) => link)
+}
+
+function isBroken(page: string, link: string): boolean {
+  const [file, anchor] = link.split('#')
+  const target = file ? posix.join(posix.dirname(page), file) : page
+  if (!existsSync(join(ROOT, target))) return true
+  return anchor !== undefined && !anchorsOf(proseOf(target)).includes(anchor)
+}
+
+describe('all Markdown pages', () => {
+  it('are found', () => {
+    for (const page of ['README.md', 'docs/guide/sockets.md', 'packages/device/docs/login.md'])
+      assert.ok(pages.includes(page), page)
+  })
 
   it('name files and folders that exist', () => {
-    const existing = everything()
-    const exists = (path: string): boolean =>
-      IN_REPOSITORY.test(path) ? existsSync(join(ROOT, path)) : existing.includes(`/${path}\n`)
-    const missing = texts.flatMap(([page, text]) =>
-      pathsOf(text)
-        .filter((path) => !exists(path))
+    const missing = pages.flatMap((page) =>
+      pathsOf(page)
+        .filter((path) => isMissing(page, path))
         .map((path) => `${page}: ${path}`),
     )
     assert.deepEqual(missing, [])
   })
 
   it('link to files and headings that exist', () => {
-    for (const [page, text] of texts)
-      for (const [, link = ''] of text.matchAll(/\]\(([^)\s]+)\)/g)) {
-        if (/^https?:/.test(link)) continue
-        const [file = '', anchor] = link.split('#')
-        const target = file === '' ? join(ROOT, page) : join(ROOT, dirname(page), file)
-        assert.ok(existsSync(target), `${page}: ${link}`)
-        if (anchor) assert.ok(anchorsOf(readFileSync(target, 'utf8')).includes(anchor), `${page}: ${link}`)
-      }
-  })
-})
-
-describe('the pages of the guide', () => {
-  it('name files and folders of the repository that exist', () => {
-    const missing = pages().flatMap((page) =>
-      pathsOf(pageText(page))
-        .filter((path) => IN_REPOSITORY.test(path) && !existsSync(join(ROOT, path)))
-        .map((path) => `${page}: ${path}`),
+    const broken = pages.flatMap((page) =>
+      linksOf(page)
+        .filter((link) => isBroken(page, link))
+        .map((link) => `${page}: ${link}`),
     )
-    assert.deepEqual(missing, [])
+    assert.deepEqual(broken, [])
   })
 })

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { existsSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Outcome, runExample } from './pipeline-process.ts'
 
@@ -33,12 +33,6 @@ describe('the README', () => {
       Object.keys(sayings),
     )
     assert.equal(readme.split('```ts').length - 1, programs.length)
-  })
-
-  it('refers to files that are there', () => {
-    const files = [...readme.matchAll(/\]\(([^):]+)\)/g)].map(([, file = '']) => file)
-    assert.ok(files.length > 0)
-    for (const file of files) assert.ok(existsSync(join(ROOT, file)), file)
   })
 
   for (const { name, text } of programs) {

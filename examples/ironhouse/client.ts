@@ -1,11 +1,11 @@
-/** Asks for a greeting: `client ADDRESS SERVER CERTIFICATE NAME`. Exit code 1 when it is not let in. */
+/** Asks for a greeting: `client ADDRESS SERVER CERTIFICATE NAME`. Exit code 1 when it is rejected. */
 import { curveClient, Request } from 'czmq'
 
 const [address = '', serverKey = '', certificate = '', name = ''] = process.argv.slice(2)
 const client = new Request({ linger: 0 })
 curveClient(client, { serverKey, certificate })
 client.events.once('handshake:error:auth', ({ error }) => {
-  console.log(`${name}: not let in (${error.status})`)
+  console.log(`${name}: rejected (${error.status})`)
   process.exitCode = 1
   client.close()
 })

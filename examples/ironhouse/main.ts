@@ -1,6 +1,6 @@
 /**
  * The Ironhouse: a service that only clients with a certificate can use, and nobody can listen to. This program issues
- * certificates, starts the service and some clients, each a process, and takes a certificate back while the service runs.
+ * certificates, starts the service and some clients, each a process, and revokes a certificate while the service runs.
  *
  *     node build/examples/ironhouse/main.js
  */
@@ -21,7 +21,7 @@ try {
   const service = await startService(house)
   for (const name of ['Ada', 'Bob', 'Mallory']) await run(house, service.address, name)
   await revoke(house, 'Bob')
-  console.log("Bob's certificate was taken back")
+  console.log("Bob's certificate was revoked")
   for (const name of ['Bob', 'Ada']) await run(house, service.address, name)
   await service.stop()
 } finally {

@@ -16,7 +16,7 @@ await serve()
 
 async function tellOfRefusals(): Promise<void> {
   for await (const { status, address } of doorkeeper) {
-    if (status !== 200) console.log(`service: somebody from ${address} was kept out`)
+    if (status !== 200) console.log(`service: rejected a client from ${address}`)
   }
 }
 

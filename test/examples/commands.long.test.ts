@@ -11,8 +11,9 @@ const EXAMPLES = join(ROOT, 'examples')
 /** Commands, perhaps what is typed then, and lines that are printed, among others. */
 const SHOWN = /^```sh\n(.*?)^```\n+(?:Type `(.*?)`:\n+)?```text\n(.*?)^```$/ms
 
-const shown = readdirSync(EXAMPLES, { recursive: true, encoding: 'utf8' })
-  .filter((each) => each.endsWith('README.md'))
+const folders = readdirSync(EXAMPLES, { withFileTypes: true }).filter((each) => each.isDirectory())
+const shown = folders
+  .map(({ name }) => `${name}/README.md`)
   .flatMap((page) => {
     const [, commands, typed = '', lines] = SHOWN.exec(readFileSync(join(EXAMPLES, page), 'utf8')) ?? []
     return commands && lines ? [{ page, commands, typed, lines: lines.trimEnd().split('\n') }] : []
@@ -20,8 +21,8 @@ const shown = readdirSync(EXAMPLES, { recursive: true, encoding: 'utf8' })
 
 /** Runs commands until they have printed these lines, in a network of their own, where their ports are free. */
 async function prints(commands: string, typed: string, lines: string[]): Promise<void> {
-  // The tests have built the examples
-  const script = `ip link set lo up\n${commands.replace('npm run build\n', '')}wait`
+  // The tests have built the examples. The shell stays, so that its process group exists when it is killed
+  const script = `ip link set lo up\n${commands.replace('npm run build\n', '')}wait\nexec sleep infinity >&-`
   const shell = spawn('unshare', ['--net', 'bash', '-c', script], { cwd: ROOT, detached: true })
   const ended = once(shell, 'close')
   shell.stdin.write(`${typed}\n`)
@@ -43,5 +44,5 @@ describeNetwork('the commands on the pages of the examples', () => {
   for (const { page, commands, typed, lines } of shown)
     it(`print what ${page} says`, () => prints(commands, typed, lines))
 
-  it('are there', () => assert.ok(shown.length >= 9))
+  it('are shown with their output for every example', () => assert.equal(shown.length, folders.length))
 })

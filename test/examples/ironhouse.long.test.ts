@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { runExample } from './pipeline-process.ts'
 
 describe('the ironhouse example', () => {
-  it('lets in who has a certificate, and nobody whose certificate was taken back', async () => {
+  it('accepts clients with a certificate, until it is revoked', async () => {
     const { code, stdout, stderr } = await runExample('ironhouse/main.js')
     assert.deepEqual({ code, stderr }, { code: 0, stderr: '' })
     const lines = stdout.trim().split('\n')
@@ -12,14 +12,14 @@ describe('the ironhouse example', () => {
     assert.deepEqual(said, [
       'Ada: hello, Ada',
       'Bob: hello, Bob',
-      'Mallory: not let in (400)',
-      "Bob's certificate was taken back",
-      'Bob: not let in (400)',
+      'Mallory: rejected (400)',
+      "Bob's certificate was revoked",
+      'Bob: rejected (400)',
       'Ada: hello, Ada',
     ])
     assert.deepEqual(
       lines.filter((each) => each.startsWith('service:')),
-      ['service: somebody from 127.0.0.1 was kept out', 'service: somebody from 127.0.0.1 was kept out'],
+      ['service: rejected a client from 127.0.0.1', 'service: rejected a client from 127.0.0.1'],
     )
   })
 

@@ -28,7 +28,10 @@ export const descriptions: Readonly<Record<OptionName, Description>> = {
   out_batch_size: ['how much is sent to the system at once', 'bytes, 8192 by default'],
   in_batch_size: ['how much is received from the system at once', 'bytes, 8192 by default'],
   socks_password: ['the password for the SOCKS proxy', 'a string, empty by default'],
-  socks_username: ['the user name for the SOCKS proxy', 'text; empty (the default) is without authentication'],
+  socks_username: [
+    'the user name for the SOCKS proxy',
+    'text; empty (the default) is without authentication',
+  ],
   xpub_manual_last_value: [
     'whether a manual XPUB sends what is sent next to the newest subscriber only',
     'off by default; switches `xpub_manual` on',
@@ -42,7 +45,10 @@ export const descriptions: Readonly<Record<OptionName, Description>> = {
     'a property that is sent to peers in the handshake',
     'text like `X-key:value`; once for each property',
   ],
-  loopback_fastpath: ['whether TCP within the machine uses the loopback fast path of Windows', 'off by default'],
+  loopback_fastpath: [
+    'whether TCP within the machine uses the loopback fast path of Windows',
+    'off by default',
+  ],
   zap_enforce_domain: [
     'whether clients are rejected when no authenticator decides',
     'off by default; a server needs a ZAP domain for it',
@@ -82,7 +88,10 @@ export const descriptions: Readonly<Record<OptionName, Description>> = {
     'whether messages go to subscribers whose subscription does not match',
     'off by default; to be set at both ends',
   ],
-  xpub_verboser: ['whether an XPUB receives repeated subscriptions and unsubscriptions, too', 'off by default'],
+  xpub_verboser: [
+    'whether an XPUB receives repeated subscriptions and unsubscriptions, too',
+    'off by default',
+  ],
   connect_timeout: ['how long connecting may take', 'milliseconds; 0 (the default) leaves it to the system'],
   tcp_maxrt: [
     'how long TCP may go without an acknowledgement',
@@ -133,8 +142,14 @@ export const descriptions: Readonly<Record<OptionName, Description>> = {
   zap_domain: ['the ZAP domain that is passed to the authenticator', 'a string, empty by default'],
   mechanism: ['how peers are authenticated', '`zmq.NULL`, `zmq.PLAIN`, `zmq.CURVE` or `zmq.GSSAPI`'],
   plain_server: ['whether this socket checks names and passwords (PLAIN)', 'off by default'],
-  plain_username: ['the user name for PLAIN', 'a string, empty by default; setting it makes this socket a client'],
-  plain_password: ['the password for PLAIN', 'a string, empty by default; setting it makes this socket a client'],
+  plain_username: [
+    'the user name for PLAIN',
+    'a string, empty by default; setting it makes this socket a client',
+  ],
+  plain_password: [
+    'the password for PLAIN',
+    'a string, empty by default; setting it makes this socket a client',
+  ],
   curve_server: ['whether this socket is a CURVE server', 'off by default'],
   curve_publickey: ["this socket's public CURVE key", '40 characters of Z85'],
   curve_secretkey: ["this socket's secret CURVE key", '40 characters of Z85'],
@@ -151,8 +166,14 @@ export const descriptions: Readonly<Record<OptionName, Description>> = {
     'whether messages wait for completed connections only',
     'off by default: they go to every endpoint',
   ],
-  sndhwm: ['the maximum number of messages that wait to be sent to a peer', '0 means no limit, 1000 by default'],
-  rcvhwm: ['the maximum number of messages that wait to be received from a peer', '0 means no limit, 1000 by default'],
+  sndhwm: [
+    'the maximum number of messages that wait to be sent to a peer',
+    '0 means no limit, 1000 by default',
+  ],
+  rcvhwm: [
+    'the maximum number of messages that wait to be received from a peer',
+    '0 means no limit, 1000 by default',
+  ],
   maxmsgsize: [
     'the size of the largest frame accepted; a peer that sends more is disconnected',
     'bytes, also with CURVE; -1 (the default) means no limit; the handshake must fit in',
@@ -211,8 +232,14 @@ export const descriptions: Readonly<Record<OptionName, Description>> = {
   mcast_loop: ['the multicast loop-back of libzmq 2', 'libzmq 4 has `multicast_loop`'],
   rcvtimeo: ['how long receiving waits', 'milliseconds; 0 not at all, -1 (the default) indefinitely'],
   sndtimeo: ['how long sending waits', 'milliseconds; 0 not at all, -1 (the default) indefinitely'],
-  sndbuf: ["the size of the system's send buffer", `bytes; -1 (the default) leaves it to the system, ${BEFORE}`],
-  rcvbuf: ["the size of the system's receive buffer", `bytes; -1 (the default) leaves it to the system, ${BEFORE}`],
+  sndbuf: [
+    "the size of the system's send buffer",
+    `bytes; -1 (the default) leaves it to the system, ${BEFORE}`,
+  ],
+  rcvbuf: [
+    "the size of the system's receive buffer",
+    `bytes; -1 (the default) leaves it to the system, ${BEFORE}`,
+  ],
   linger: [
     'how long messages may wait to be sent after closing',
     'milliseconds; 0 drops them, -1 means no limit',

@@ -43,7 +43,10 @@ describe('JetStreamQueue.open', () => {
 
   it('refuses names and options that NATS cannot have', async () => {
     for (const name of ['', 'a b', 'a.b', 'a*', '>', 'a'.repeat(101)])
-      await rejects(JetStreamQueue.open({ name }), { name: 'TypeError', message: /^The name of a queue must have/ })
+      await rejects(JetStreamQueue.open({ name }), {
+        name: 'TypeError',
+        message: /^The name of a queue must have/,
+      })
     await rejects(
       JetStreamQueue.open({ name: 'a', ackWait: 1 }),
       /^RangeError: ackWait must be a whole number/,

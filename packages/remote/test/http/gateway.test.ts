@@ -155,10 +155,7 @@ describe('the gateway for HTTP', () => {
   it('has GET for attributes and what is idempotent, and POST for what may have effects', async () => {
     const answer = await fetch(`${gateway.url}call/com.foo.shop/sell?count=2`)
     assert.deepEqual([answer.status, answer.headers.get('allow')], [405, 'POST, OPTIONS'])
-    assert.match(
-      String(((await answer.json()) as { error: string }).error),
-      /use POST, .*'sell' idempotent/,
-    )
+    assert.match(String(((await answer.json()) as { error: string }).error), /use POST, .*'sell' idempotent/)
     const oneway = { headers: { 'x-czmq-options': 'oneway' } }
     assert.equal((await fetch(`${gateway.url}call/com.foo.shop/sell`, oneway)).status, 405)
     assert.deepEqual(happened, [])

@@ -235,7 +235,7 @@ describe('what cannot be provided', () => {
     const refused: [target: unknown, why: RegExp][] = [
       [add, /Put it in an object: \{ add \}/],
       [function old() {}, /object: \{ old \}/],
-      [async () => 1, /as \{ run \}/],
+      [async () => 1, /object: \{ run \}/],
       [undefined, /undefined cannot be provided/],
       [null, /null cannot be provided/],
       [Promise.resolve({ add }), /await it/],

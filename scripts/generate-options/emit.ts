@@ -126,7 +126,7 @@ function readFailures({ type, successor, unreadable, optional }: SocketOption): 
 function writeFailures({ sockets, successor, optional }: SocketOption): string {
   if (successor) return `@throws {@link CzmqError} \`ENOTSUP\`, always: use ${successor}.`
   const codes = [
-    sockets ? `\`ERR_CZMQ_SOCKET_TYPE\` unless the socket is a ${sockets.join(', ')}` : '',
+    sockets ? `\`ERR_CZMQ_SOCKET_TYPE\` unless the socket type is ${sockets.join(' or ')}` : '',
     optional ? '`ENOTSUP` when the loaded libzmq does not have it' : '',
   ].filter((each) => each !== '')
   return codes.length > 0 ? `@throws {@link CzmqError} ${codes.join('; ')}.` : ''

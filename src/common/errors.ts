@@ -17,13 +17,13 @@ export type CzmqCode =
   | 'ERR_CZMQ_SYMBOL'
   /** The object was destroyed, or its owner was. */
   | 'ERR_CZMQ_DESTROYED'
-  /** The message or frame was sent, appended or pushed: it belongs to someone else now. */
+  /** The message or frame was sent, appended or pushed: it can no longer be used. */
   | 'ERR_CZMQ_TAKEN'
   /** The object belongs to another one, which alone may give it away or destroy it. */
   | 'ERR_CZMQ_BORROWED'
-  /** The option or function does not fit this socket's type. */
+  /** The option or function does not apply to this socket's type. */
   | 'ERR_CZMQ_SOCKET_TYPE'
-  /** A message came that is not what was asked for; it is in the error's `frames`. */
+  /** A received message does not match the picture; it is in the error's `frames`. */
   | 'ERR_CZMQ_PICTURE'
   /** What was received is not JSON; it is in the error's `frames`. */
   | 'ERR_CZMQ_JSON'

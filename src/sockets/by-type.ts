@@ -5,47 +5,47 @@ import { SocketType } from './socket-types.ts'
 
 /** The classes by name. */
 export interface SocketClasses {
-  /** Of `ZMQ_PAIR` sockets. */
+  /** The class of `ZMQ_PAIR` sockets. */
   Pair: typeof classes.Pair
-  /** Of `ZMQ_PUB` sockets. */
+  /** The class of `ZMQ_PUB` sockets. */
   Publisher: typeof classes.Publisher
-  /** Of `ZMQ_SUB` sockets. */
+  /** The class of `ZMQ_SUB` sockets. */
   Subscriber: typeof classes.Subscriber
-  /** Of `ZMQ_REQ` sockets. */
+  /** The class of `ZMQ_REQ` sockets. */
   Request: typeof classes.Request
-  /** Of `ZMQ_REP` sockets. */
+  /** The class of `ZMQ_REP` sockets. */
   Reply: typeof classes.Reply
-  /** Of `ZMQ_DEALER` sockets. */
+  /** The class of `ZMQ_DEALER` sockets. */
   Dealer: typeof classes.Dealer
-  /** Of `ZMQ_ROUTER` sockets. */
+  /** The class of `ZMQ_ROUTER` sockets. */
   Router: typeof classes.Router
-  /** Of `ZMQ_PULL` sockets. */
+  /** The class of `ZMQ_PULL` sockets. */
   Pull: typeof classes.Pull
-  /** Of `ZMQ_PUSH` sockets. */
+  /** The class of `ZMQ_PUSH` sockets. */
   Push: typeof classes.Push
-  /** Of `ZMQ_XPUB` sockets. */
+  /** The class of `ZMQ_XPUB` sockets. */
   XPublisher: typeof classes.XPublisher
-  /** Of `ZMQ_XSUB` sockets. */
+  /** The class of `ZMQ_XSUB` sockets. */
   XSubscriber: typeof classes.XSubscriber
-  /** Of `ZMQ_STREAM` sockets. */
+  /** The class of `ZMQ_STREAM` sockets. */
   Stream: typeof classes.Stream
-  /** Of `ZMQ_SERVER` sockets. */
+  /** The class of `ZMQ_SERVER` sockets. */
   Server: typeof draft.Server
-  /** Of `ZMQ_CLIENT` sockets. */
+  /** The class of `ZMQ_CLIENT` sockets. */
   Client: typeof draft.Client
-  /** Of `ZMQ_RADIO` sockets. */
+  /** The class of `ZMQ_RADIO` sockets. */
   Radio: typeof draft.Radio
-  /** Of `ZMQ_DISH` sockets. */
+  /** The class of `ZMQ_DISH` sockets. */
   Dish: typeof draft.Dish
-  /** Of `ZMQ_GATHER` sockets. */
+  /** The class of `ZMQ_GATHER` sockets. */
   Gather: typeof draft.Gather
-  /** Of `ZMQ_SCATTER` sockets. */
+  /** The class of `ZMQ_SCATTER` sockets. */
   Scatter: typeof draft.Scatter
-  /** Of `ZMQ_DGRAM` sockets. */
+  /** The class of `ZMQ_DGRAM` sockets. */
   Datagram: typeof draft.Datagram
-  /** Of `ZMQ_PEER` sockets. */
+  /** The class of `ZMQ_PEER` sockets. */
   Peer: typeof draft.Peer
-  /** Of `ZMQ_CHANNEL` sockets. */
+  /** The class of `ZMQ_CHANNEL` sockets. */
   Channel: typeof draft.Channel
 }
 

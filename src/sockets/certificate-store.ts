@@ -24,7 +24,7 @@ export interface CertificateAddOptions {
 export interface CertificateChangesOptions {
   /** The polling interval in milliseconds. Default: 1000. */
   interval?: number | undefined
-  /** Ends it: the iteration rejects with the signal's reason. */
+  /** Aborts the iteration, which rejects with the signal's reason. */
   signal?: AbortSignal | undefined
 }
 

@@ -23,7 +23,7 @@ export interface AddressTrace extends SocketTrace {
   readonly address: string
 }
 
-/** What is told on `czmq:socket:bind`. */
+/** The data of `czmq:socket:bind`. */
 export interface BindTrace extends AddressTrace {
   /** The actual endpoint: `'tcp://127.0.0.1:49152'`. */
   readonly endpoint: string
@@ -35,19 +35,19 @@ export interface PeerTrace extends SocketTrace {
   readonly address: string
 }
 
-/** What is told on `czmq:socket:send`. */
+/** The data of `czmq:socket:send`. */
 export interface SendTrace extends SocketTrace {
   /** Its frames: copies. A draft socket has its routing id or group among them. */
   readonly message: readonly (Uint8Array | string)[]
 }
 
-/** What is told on `czmq:socket:receive`. */
+/** The data of `czmq:socket:receive`. */
 export interface ReceiveTrace extends SocketTrace {
   /** Its frames, the same that the program gets. A draft socket has its routing id or group among them. */
   readonly message: readonly Uint8Array[]
 }
 
-/** What is told on `czmq:socket:error`. */
+/** The data of `czmq:socket:error`. */
 export interface ErrorTrace extends SocketTrace {
   /** The error that the program receives. Its `syscall` names the function that failed. */
   readonly error: CzmqError

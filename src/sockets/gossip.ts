@@ -34,7 +34,7 @@ export interface GossipConnectOptions {
 export interface GossipTuple {
   /** Its name. */
   key: string
-  /** What it is now. */
+  /** The current value. */
   value: string
 }
 

@@ -9,9 +9,9 @@ export type { AddonOrigin, LibraryOrigin }
 
 /** Versions as a string, such as `'4.2.1'`. */
 export interface LibraryVersions {
-  /** Of libczmq. */
+  /** The version of libczmq. */
   readonly czmq: string
-  /** Of libzmq. */
+  /** The version of libzmq. */
   readonly zmq: string
 }
 

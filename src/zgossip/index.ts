@@ -38,7 +38,7 @@ export { create as new }
 export interface ZgossipTuple {
   /** Its name. */
   key: string
-  /** What it is now. */
+  /** The current value. */
   value: string
 }
 

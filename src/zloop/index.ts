@@ -69,7 +69,7 @@ export function destroy(self: Zloop): void {
 }
 
 /**
- * Calls the handlers. Blocks until a handler ends the loop, a signal with a listener comes, CZMQ is interrupted
+ * Calls the handlers. Blocks until a handler ends the loop, a signal with a listener arrives, CZMQ is interrupted
  * (`zsys.interrupted`), the context of a socket is ending, or neither sockets nor timers are left. It can be started again;
  * then the delays of timers restart.
  *

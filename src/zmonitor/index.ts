@@ -2,7 +2,7 @@
  * A monitor reports the events of a socket, mainly its connections. You receive them from the monitor as from a socket. Only
  * `tcp://` and `ipc://` connections have events.
  *
- * It is not CZMQ's actor, which makes the socket hang when nobody receives the events: here they wait without limit.
+ * Unread events are queued without limit. CZMQ's actor is not used, because it blocks the socket if its events are not read.
  *
  * @example
  * ```ts

@@ -7,7 +7,7 @@ import { z85 } from './z85.ts'
 export interface CurveKeypair {
   /** Known to the peers. */
   publicKey: string
-  /** Known to nobody else. */
+  /** Known only to its owner. */
   secretKey: string
 }
 

@@ -86,7 +86,8 @@ export function setBindtodevice(self: Zsock, bindtodevice: string): void {
  * Sets whether only the last message is kept: off by default; before `bind` or `connect`, without frames.
  *
  * C: `zsock_set_conflate`
- * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a PUSH, PULL, PUB, SUB, DEALER.
+ * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket type is PUSH or PULL or PUB or SUB or
+ *   DEALER.
  */
 export function setConflate(self: Zsock, conflate: boolean | 0 | 1): void {
   setOption(pointer(self), 'conflate', conflate)
@@ -98,7 +99,7 @@ export function setConflate(self: Zsock, conflate: boolean | 0 | 1): void {
  *
  * C: `zsock_set_connect_rid`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` outside of 1 to 255 bytes.
- * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a ROUTER, STREAM.
+ * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket type is ROUTER or STREAM.
  */
 export function setConnectRid(self: Zsock, connectRid: string | Uint8Array): void {
   setRoutingId(self, pointer(self), connectRid)
@@ -108,7 +109,7 @@ export function setConnectRid(self: Zsock, connectRid: string | Uint8Array): voi
  * Sets the routing id of the peer that is connected to next: as {@link setConnectRid}, from bytes only.
  *
  * C: `zsock_set_connect_rid_bin`
- * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a ROUTER, STREAM.
+ * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket type is ROUTER or STREAM.
  */
 export function setConnectRidBin(self: Zsock, connectRid: Uint8Array): void {
   setRoutingIdBin(self, pointer(self), connectRid)
@@ -525,7 +526,7 @@ export function identity(self: Zsock): string {
  *
  * C: `zsock_set_identity`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` outside of 1 to 255 bytes.
- * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a REQ, REP, DEALER, ROUTER.
+ * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket type is REQ or REP or DEALER or ROUTER.
  */
 export function setIdentity(self: Zsock, identity: string | Uint8Array): void {
   setOption(pointer(self), 'identity', identity)
@@ -585,7 +586,7 @@ export function invertMatching(self: Zsock): number {
  * both ends.
  *
  * C: `zsock_set_invert_matching`
- * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a XPUB, PUB, SUB.
+ * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket type is XPUB or PUB or SUB.
  */
 export function setInvertMatching(self: Zsock, invertMatching: boolean | 0 | 1): void {
   setOption(pointer(self), 'invert_matching', invertMatching)
@@ -808,8 +809,8 @@ export function setMulticastMaxtpdu(self: Zsock, multicastMaxtpdu: number): void
  * byte 1 or 0 subscribes or unsubscribes.
  *
  * C: `zsock_set_only_first_subscribe`
- * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a XPUB, XSUB; `ENOTSUP` when the
- *   loaded libzmq does not have it.
+ * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket type is XPUB or XSUB; `ENOTSUP` when
+ *   the loaded libzmq does not have it.
  */
 export function setOnlyFirstSubscribe(self: Zsock, onlyFirstSubscribe: boolean | 0 | 1): void {
   setOption(pointer(self), 'only_first_subscribe', onlyFirstSubscribe)
@@ -919,7 +920,7 @@ export function setPriority(self: Zsock, priority: number): void {
  * Sets whether each new peer is sent an empty message: off by default.
  *
  * C: `zsock_set_probe_router`
- * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a ROUTER, DEALER, REQ.
+ * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket type is ROUTER or DEALER or REQ.
  */
 export function setProbeRouter(self: Zsock, probeRouter: boolean | 0 | 1): void {
   setOption(pointer(self), 'probe_router', probeRouter)
@@ -1118,7 +1119,7 @@ export function setRecoveryIvlMsec(self: Zsock, recoveryIvlMsec: number): void {
  * Sets whether a REQ drops replies to earlier requests: off by default.
  *
  * C: `zsock_set_req_correlate`
- * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a REQ.
+ * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket type is REQ.
  */
 export function setReqCorrelate(self: Zsock, reqCorrelate: boolean | 0 | 1): void {
   setOption(pointer(self), 'req_correlate', reqCorrelate)
@@ -1128,7 +1129,7 @@ export function setReqCorrelate(self: Zsock, reqCorrelate: boolean | 0 | 1): voi
  * Sets whether a REQ may send again before it has received: off by default.
  *
  * C: `zsock_set_req_relaxed`
- * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a REQ.
+ * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket type is REQ.
  */
 export function setReqRelaxed(self: Zsock, reqRelaxed: boolean | 0 | 1): void {
   setOption(pointer(self), 'req_relaxed', reqRelaxed)
@@ -1138,7 +1139,7 @@ export function setReqRelaxed(self: Zsock, reqRelaxed: boolean | 0 | 1): void {
  * Sets whether a new peer takes over the routing id of an older one: off by default: the new one is ignored.
  *
  * C: `zsock_set_router_handover`
- * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a ROUTER.
+ * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket type is ROUTER.
  */
 export function setRouterHandover(self: Zsock, routerHandover: boolean | 0 | 1): void {
   setOption(pointer(self), 'router_handover', routerHandover)
@@ -1148,7 +1149,7 @@ export function setRouterHandover(self: Zsock, routerHandover: boolean | 0 | 1):
  * Sets whether sending to an unknown peer fails with `EHOSTUNREACH`: off by default: the message is dropped.
  *
  * C: `zsock_set_router_mandatory`
- * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a ROUTER.
+ * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket type is ROUTER.
  */
 export function setRouterMandatory(self: Zsock, routerMandatory: boolean | 0 | 1): void {
   setOption(pointer(self), 'router_mandatory', routerMandatory)
@@ -1181,7 +1182,7 @@ export function setRouterNotify(self: Zsock, routerNotify: number): void {
  * Sets whether a ROUTER speaks plain TCP: off by default; before `bind` or `connect`.
  *
  * C: `zsock_set_router_raw`
- * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a ROUTER.
+ * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket type is ROUTER.
  */
 export function setRouterRaw(self: Zsock, routerRaw: boolean | 0 | 1): void {
   setOption(pointer(self), 'router_raw', routerRaw)
@@ -1313,7 +1314,7 @@ export function setSocksUsername(self: Zsock, socksUsername: string): void {
  * Sets whether connecting and disconnecting is received as an empty message: on by default.
  *
  * C: `zsock_set_stream_notify`
- * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a STREAM.
+ * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket type is STREAM.
  */
 export function setStreamNotify(self: Zsock, streamNotify: boolean | 0 | 1): void {
   setOption(pointer(self), 'stream_notify', streamNotify)
@@ -1325,7 +1326,7 @@ export function setStreamNotify(self: Zsock, streamNotify: boolean | 0 | 1): voi
  *
  * C: `zsock_set_subscribe`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` outside of 0 to 65535 bytes.
- * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a SUB, XPUB.
+ * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket type is SUB or XPUB.
  */
 export function setSubscribe(self: Zsock, subscribe: string | Uint8Array): void {
   setOption(pointer(self), 'subscribe', subscribe)
@@ -1513,7 +1514,7 @@ export function type(self: Zsock): number {
  *
  * C: `zsock_set_unsubscribe`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` outside of 0 to 65535 bytes.
- * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a SUB, XPUB.
+ * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket type is SUB or XPUB.
  */
 export function setUnsubscribe(self: Zsock, unsubscribe: string | Uint8Array): void {
   setOption(pointer(self), 'unsubscribe', unsubscribe)
@@ -1676,7 +1677,7 @@ export function setWssTrustSystem(self: Zsock, wssTrustSystem: boolean | 0 | 1):
  * Sets whether subscriptions of an XPUB are left to the program: off by default.
  *
  * C: `zsock_set_xpub_manual`
- * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a XPUB.
+ * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket type is XPUB.
  */
 export function setXpubManual(self: Zsock, xpubManual: boolean | 0 | 1): void {
   setOption(pointer(self), 'xpub_manual', xpubManual)
@@ -1687,7 +1688,7 @@ export function setXpubManual(self: Zsock, xpubManual: boolean | 0 | 1): void {
  * `xpub_manual` on.
  *
  * C: `zsock_set_xpub_manual_last_value`
- * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a XPUB; `ENOTSUP` when the loaded
+ * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket type is XPUB; `ENOTSUP` when the loaded
  *   libzmq does not have it.
  */
 export function setXpubManualLastValue(self: Zsock, xpubManualLastValue: boolean | 0 | 1): void {
@@ -1698,7 +1699,7 @@ export function setXpubManualLastValue(self: Zsock, xpubManualLastValue: boolean
  * Sets whether sending fails or blocks at the high-water mark: off by default: messages are dropped.
  *
  * C: `zsock_set_xpub_nodrop`
- * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a XPUB, PUB.
+ * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket type is XPUB or PUB.
  */
 export function setXpubNodrop(self: Zsock, xpubNodrop: boolean | 0 | 1): void {
   setOption(pointer(self), 'xpub_nodrop', xpubNodrop)
@@ -1708,7 +1709,7 @@ export function setXpubNodrop(self: Zsock, xpubNodrop: boolean | 0 | 1): void {
  * Sets whether an XPUB receives repeated subscriptions, too: off by default.
  *
  * C: `zsock_set_xpub_verbose`
- * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a XPUB.
+ * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket type is XPUB.
  */
 export function setXpubVerbose(self: Zsock, xpubVerbose: boolean | 0 | 1): void {
   setOption(pointer(self), 'xpub_verbose', xpubVerbose)
@@ -1718,7 +1719,7 @@ export function setXpubVerbose(self: Zsock, xpubVerbose: boolean | 0 | 1): void 
  * Sets whether an XPUB receives repeated subscriptions and unsubscriptions, too: off by default.
  *
  * C: `zsock_set_xpub_verboser`
- * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a XPUB.
+ * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket type is XPUB.
  */
 export function setXpubVerboser(self: Zsock, xpubVerboser: boolean | 0 | 1): void {
   setOption(pointer(self), 'xpub_verboser', xpubVerboser)
@@ -1729,7 +1730,7 @@ export function setXpubVerboser(self: Zsock, xpubVerboser: boolean | 0 | 1): voi
  * none.
  *
  * C: `zsock_set_xpub_welcome_msg`
- * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a XPUB.
+ * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket type is XPUB.
  */
 export function setXpubWelcomeMsg(self: Zsock, xpubWelcomeMsg: string | Uint8Array): void {
   setOption(pointer(self), 'xpub_welcome_msg', xpubWelcomeMsg)

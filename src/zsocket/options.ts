@@ -84,7 +84,8 @@ export function setBindtodevice(socket: Zsocket, bindtodevice: string): void {
  * Sets whether only the last message is kept: off by default; before `bind` or `connect`, without frames.
  *
  * C: `zsocket_set_conflate`
- * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a PUSH, PULL, PUB, SUB, DEALER.
+ * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket type is PUSH or PULL or PUB or SUB or
+ *   DEALER.
  */
 export function setConflate(socket: Zsocket, conflate: boolean | 0 | 1): void {
   setOption(pointer(socket), 'conflate', conflate)
@@ -96,7 +97,7 @@ export function setConflate(socket: Zsocket, conflate: boolean | 0 | 1): void {
  *
  * C: `zsocket_set_connect_rid`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` outside of 1 to 255 bytes.
- * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a ROUTER, STREAM.
+ * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket type is ROUTER or STREAM.
  */
 export function setConnectRid(socket: Zsocket, connectRid: string | Uint8Array): void {
   setRoutingId(socket, pointer(socket), connectRid)
@@ -106,7 +107,7 @@ export function setConnectRid(socket: Zsocket, connectRid: string | Uint8Array):
  * Sets the routing id of the peer that is connected to next: as {@link setConnectRid}, from bytes only.
  *
  * C: `zsocket_set_connect_rid_bin`
- * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a ROUTER, STREAM.
+ * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket type is ROUTER or STREAM.
  */
 export function setConnectRidBin(socket: Zsocket, connectRid: Uint8Array): void {
   setRoutingIdBin(socket, pointer(socket), connectRid)
@@ -526,7 +527,7 @@ export function identity(socket: Zsocket): string {
  *
  * C: `zsocket_set_identity`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` outside of 1 to 255 bytes.
- * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a REQ, REP, DEALER, ROUTER.
+ * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket type is REQ or REP or DEALER or ROUTER.
  */
 export function setIdentity(socket: Zsocket, identity: string | Uint8Array): void {
   setOption(pointer(socket), 'identity', identity)
@@ -586,7 +587,7 @@ export function invertMatching(socket: Zsocket): number {
  * both ends.
  *
  * C: `zsocket_set_invert_matching`
- * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a XPUB, PUB, SUB.
+ * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket type is XPUB or PUB or SUB.
  */
 export function setInvertMatching(socket: Zsocket, invertMatching: boolean | 0 | 1): void {
   setOption(pointer(socket), 'invert_matching', invertMatching)
@@ -809,8 +810,8 @@ export function setMulticastMaxtpdu(socket: Zsocket, multicastMaxtpdu: number): 
  * byte 1 or 0 subscribes or unsubscribes.
  *
  * C: `zsocket_set_only_first_subscribe`
- * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a XPUB, XSUB; `ENOTSUP` when the
- *   loaded libzmq does not have it.
+ * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket type is XPUB or XSUB; `ENOTSUP` when
+ *   the loaded libzmq does not have it.
  */
 export function setOnlyFirstSubscribe(socket: Zsocket, onlyFirstSubscribe: boolean | 0 | 1): void {
   setOption(pointer(socket), 'only_first_subscribe', onlyFirstSubscribe)
@@ -920,7 +921,7 @@ export function setPriority(socket: Zsocket, priority: number): void {
  * Sets whether each new peer is sent an empty message: off by default.
  *
  * C: `zsocket_set_probe_router`
- * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a ROUTER, DEALER, REQ.
+ * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket type is ROUTER or DEALER or REQ.
  */
 export function setProbeRouter(socket: Zsocket, probeRouter: boolean | 0 | 1): void {
   setOption(pointer(socket), 'probe_router', probeRouter)
@@ -1119,7 +1120,7 @@ export function setRecoveryIvlMsec(socket: Zsocket, recoveryIvlMsec: number): vo
  * Sets whether a REQ drops replies to earlier requests: off by default.
  *
  * C: `zsocket_set_req_correlate`
- * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a REQ.
+ * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket type is REQ.
  */
 export function setReqCorrelate(socket: Zsocket, reqCorrelate: boolean | 0 | 1): void {
   setOption(pointer(socket), 'req_correlate', reqCorrelate)
@@ -1129,7 +1130,7 @@ export function setReqCorrelate(socket: Zsocket, reqCorrelate: boolean | 0 | 1):
  * Sets whether a REQ may send again before it has received: off by default.
  *
  * C: `zsocket_set_req_relaxed`
- * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a REQ.
+ * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket type is REQ.
  */
 export function setReqRelaxed(socket: Zsocket, reqRelaxed: boolean | 0 | 1): void {
   setOption(pointer(socket), 'req_relaxed', reqRelaxed)
@@ -1139,7 +1140,7 @@ export function setReqRelaxed(socket: Zsocket, reqRelaxed: boolean | 0 | 1): voi
  * Sets whether a new peer takes over the routing id of an older one: off by default: the new one is ignored.
  *
  * C: `zsocket_set_router_handover`
- * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a ROUTER.
+ * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket type is ROUTER.
  */
 export function setRouterHandover(socket: Zsocket, routerHandover: boolean | 0 | 1): void {
   setOption(pointer(socket), 'router_handover', routerHandover)
@@ -1149,7 +1150,7 @@ export function setRouterHandover(socket: Zsocket, routerHandover: boolean | 0 |
  * Sets whether sending to an unknown peer fails with `EHOSTUNREACH`: off by default: the message is dropped.
  *
  * C: `zsocket_set_router_mandatory`
- * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a ROUTER.
+ * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket type is ROUTER.
  */
 export function setRouterMandatory(socket: Zsocket, routerMandatory: boolean | 0 | 1): void {
   setOption(pointer(socket), 'router_mandatory', routerMandatory)
@@ -1182,7 +1183,7 @@ export function setRouterNotify(socket: Zsocket, routerNotify: number): void {
  * Sets whether a ROUTER speaks plain TCP: off by default; before `bind` or `connect`.
  *
  * C: `zsocket_set_router_raw`
- * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a ROUTER.
+ * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket type is ROUTER.
  */
 export function setRouterRaw(socket: Zsocket, routerRaw: boolean | 0 | 1): void {
   setOption(pointer(socket), 'router_raw', routerRaw)
@@ -1314,7 +1315,7 @@ export function setSocksUsername(socket: Zsocket, socksUsername: string): void {
  * Sets whether connecting and disconnecting is received as an empty message: on by default.
  *
  * C: `zsocket_set_stream_notify`
- * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a STREAM.
+ * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket type is STREAM.
  */
 export function setStreamNotify(socket: Zsocket, streamNotify: boolean | 0 | 1): void {
   setOption(pointer(socket), 'stream_notify', streamNotify)
@@ -1326,7 +1327,7 @@ export function setStreamNotify(socket: Zsocket, streamNotify: boolean | 0 | 1):
  *
  * C: `zsocket_set_subscribe`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` outside of 0 to 65535 bytes.
- * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a SUB, XPUB.
+ * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket type is SUB or XPUB.
  */
 export function setSubscribe(socket: Zsocket, subscribe: string | Uint8Array): void {
   setOption(pointer(socket), 'subscribe', subscribe)
@@ -1514,7 +1515,7 @@ export function type(socket: Zsocket): number {
  *
  * C: `zsocket_set_unsubscribe`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` outside of 0 to 65535 bytes.
- * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a SUB, XPUB.
+ * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket type is SUB or XPUB.
  */
 export function setUnsubscribe(socket: Zsocket, unsubscribe: string | Uint8Array): void {
   setOption(pointer(socket), 'unsubscribe', unsubscribe)
@@ -1677,7 +1678,7 @@ export function setWssTrustSystem(socket: Zsocket, wssTrustSystem: boolean | 0 |
  * Sets whether subscriptions of an XPUB are left to the program: off by default.
  *
  * C: `zsocket_set_xpub_manual`
- * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a XPUB.
+ * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket type is XPUB.
  */
 export function setXpubManual(socket: Zsocket, xpubManual: boolean | 0 | 1): void {
   setOption(pointer(socket), 'xpub_manual', xpubManual)
@@ -1688,7 +1689,7 @@ export function setXpubManual(socket: Zsocket, xpubManual: boolean | 0 | 1): voi
  * `xpub_manual` on.
  *
  * C: `zsocket_set_xpub_manual_last_value`
- * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a XPUB; `ENOTSUP` when the loaded
+ * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket type is XPUB; `ENOTSUP` when the loaded
  *   libzmq does not have it.
  */
 export function setXpubManualLastValue(socket: Zsocket, xpubManualLastValue: boolean | 0 | 1): void {
@@ -1699,7 +1700,7 @@ export function setXpubManualLastValue(socket: Zsocket, xpubManualLastValue: boo
  * Sets whether sending fails or blocks at the high-water mark: off by default: messages are dropped.
  *
  * C: `zsocket_set_xpub_nodrop`
- * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a XPUB, PUB.
+ * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket type is XPUB or PUB.
  */
 export function setXpubNodrop(socket: Zsocket, xpubNodrop: boolean | 0 | 1): void {
   setOption(pointer(socket), 'xpub_nodrop', xpubNodrop)
@@ -1709,7 +1710,7 @@ export function setXpubNodrop(socket: Zsocket, xpubNodrop: boolean | 0 | 1): voi
  * Sets whether an XPUB receives repeated subscriptions, too: off by default.
  *
  * C: `zsocket_set_xpub_verbose`
- * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a XPUB.
+ * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket type is XPUB.
  */
 export function setXpubVerbose(socket: Zsocket, xpubVerbose: boolean | 0 | 1): void {
   setOption(pointer(socket), 'xpub_verbose', xpubVerbose)
@@ -1719,7 +1720,7 @@ export function setXpubVerbose(socket: Zsocket, xpubVerbose: boolean | 0 | 1): v
  * Sets whether an XPUB receives repeated subscriptions and unsubscriptions, too: off by default.
  *
  * C: `zsocket_set_xpub_verboser`
- * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a XPUB.
+ * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket type is XPUB.
  */
 export function setXpubVerboser(socket: Zsocket, xpubVerboser: boolean | 0 | 1): void {
   setOption(pointer(socket), 'xpub_verboser', xpubVerboser)
@@ -1730,7 +1731,7 @@ export function setXpubVerboser(socket: Zsocket, xpubVerboser: boolean | 0 | 1):
  * none.
  *
  * C: `zsocket_set_xpub_welcome_msg`
- * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket is a XPUB.
+ * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket type is XPUB.
  */
 export function setXpubWelcomeMsg(socket: Zsocket, xpubWelcomeMsg: string | Uint8Array): void {
   setOption(pointer(socket), 'xpub_welcome_msg', xpubWelcomeMsg)

@@ -11,7 +11,7 @@ export function interrupted(): boolean {
 }
 
 /**
- * Tells CZMQ to stop, in all threads, or to go on: until it is unset, `zpoller.wait` and loops return at once.
+ * Sets or clears CZMQ's interrupt flag, for all threads. While it is set, `zpoller.wait` and loops return immediately.
  *
  * C: `zsys_interrupted`, `zctx_interrupted`
  */

@@ -13,7 +13,7 @@ worker.provide('com.foo.repeat', {
   },
 })
 
-// Knows neither jobs nor answers, and takes no time to read them
+// Forwards jobs and results without decoding them
 await using inside = new Context()
 await using broker = await Daemon.start({ address: 'tcp://127.0.0.1:*' })
 broker.provide('com.foo.jobs', {

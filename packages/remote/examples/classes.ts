@@ -23,7 +23,7 @@ class Gifts extends Basket {
   }
 }
 
-// Has no decorators, as classes of libraries and of plain JavaScript
+// No decorators, like a class from a library or in plain JavaScript
 class Clock {
   time(place: string, format: string = '24 h'): string {
     return `noon in ${place} (${format})`

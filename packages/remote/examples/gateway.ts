@@ -14,7 +14,7 @@ const adder = {
     for (let each = 1; each <= to; each++) yield each
   },
 }
-// GET is for what may be done twice; for anything else there is POST
+// GET is only for idempotent methods; use POST for all others
 const methods = { add: { idempotent: true }, count: { idempotent: true } }
 daemon.provide('com.foo.adder', adder, { methods })
 await daemon.registered

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { AccessDenied, Context, Daemon, JournalStore, Nameserver, type Rule } from '@czmq/remote'
 import { Certificate } from 'czmq'
 
-// Two nameservers know the same, each keeps it in a file, and only the stock's key may register its names.
+// Two nameservers replicate their names, each stores them in a file, and only the stock's key may register its names.
 const [one, two, stock, ada] = [
   Certificate.generate(),
   Certificate.generate(),

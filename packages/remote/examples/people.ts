@@ -1,7 +1,7 @@
 import { Context, call, current, Daemon, TokenAuthenticator } from '@czmq/remote'
 
 const people = new TokenAuthenticator({
-  // Compare digests in constant time where passwords are real
+  // With real passwords, compare digests in constant time
   verify: (name, password) => (password === 'enchantress' ? { name, roles: ['trader'] } : null),
 })
 await using daemon = await Daemon.start({

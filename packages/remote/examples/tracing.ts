@@ -1,7 +1,7 @@
 import { tracingChannel } from 'node:diagnostics_channel'
 import { type CallEvent, Context, callLog, current, Daemon } from '@czmq/remote'
 
-// What an exporter of OpenTelemetry would do: begin a span, and have its context go along with the call
+// Like an OpenTelemetry exporter: start a span, and send its context with the call
 tracingChannel<unknown, CallEvent>('czmq:remote:call').start.subscribe((event) => {
   const call = event as CallEvent
   call.trace ??= { traceparent: '00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01' }

@@ -17,9 +17,9 @@ import type { NameChange, NameRecord } from './services/nameserver-api.ts'
 
 /** Options of a {@link TestBed}. */
 export interface TestBedOptions {
-  /** Of its first daemon. */
+  /** Options of its first daemon. */
   daemon?: Partial<DaemonOptions>
-  /** Of its client. */
+  /** Options of its client. */
   context?: ContextOptions
 }
 
@@ -44,7 +44,7 @@ export class TestBed {
   readonly #daemons: Daemon[]
   /** The first daemon. */
   readonly daemon: Daemon
-  /** Where names are. */
+  /** The nameserver. */
   readonly nameserver: Nameserver
   /** The client. */
   readonly context: Context

@@ -56,20 +56,8 @@ describe('the README of @czmq/remote', () => {
     const service = run('service', ...args.service)
     assert.equal(await service.says(), 'the service is ready')
     const client = run('client', ...args.client)
-    const expected = [
-      'price 42',
-      'quote 42',
-      'quote 43',
-      'quote 44',
-      'told 100',
-      'watched 1',
-      'order a ZMQ is 42',
-      'bytes 1000000',
-      'batch [ 14, 28 ]',
-      'in time 14',
-      'error ServiceNotAvailable',
-    ]
-    for (const line of expected) assert.equal(await client.says(), line)
+    const [, printed = ''] = /The client prints:\n\n```text\n(.*?)\n```/s.exec(readme) ?? []
+    for (const line of printed.split('\n')) assert.equal(await client.says(), line)
     assert.equal(await service.says(), 'a client says: goodbye')
     assert.equal(await client.exit(), 0)
     service.process.kill('SIGTERM')

@@ -50,7 +50,7 @@ export interface PlainOptions extends DomainOptions {
   allowExposed?: boolean | undefined
 }
 
-/** How a handler is asked. */
+/** Options of {@link Authenticator.use}. */
 export interface UseOptions {
   /**
    * The maximum time to wait for the handler, in milliseconds. After that, the client is temporarily refused (300). Default:
@@ -61,11 +61,11 @@ export interface UseOptions {
 
 /** How many requests were decided since the authenticator was made. */
 export interface AuthenticationCounters {
-  /** Let in (200). */
+  /** Accepted (200). */
   readonly accepted: number
   /** Temporarily refused (300): because of a limit, by the handler's decision, or because the handler timed out. */
   readonly later: number
-  /** Kept out (400). */
+  /** Rejected (400). */
   readonly refused: number
   /** Rejected because the handler failed (500). */
   readonly failed: number

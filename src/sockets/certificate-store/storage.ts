@@ -2,7 +2,7 @@ import type { Certificate } from '../certificate.ts'
 
 /** A file that should be a certificate, and is not valid. */
 export interface CertificateProblem {
-  /** Of the file. */
+  /** The path of the file. */
   readonly path: string
   /** What is wrong with it. */
   readonly error: Error

@@ -12,7 +12,7 @@ import { curvePublic } from '../../zmq/curve.ts'
 export interface KeyPair {
   /** Known to the peers. */
   readonly publicKey: string
-  /** Known to nobody else. */
+  /** Known only to its owner. */
   readonly secretKey: string | null
 }
 

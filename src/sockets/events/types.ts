@@ -10,7 +10,7 @@ export type ErrnoError = CzmqError & {
   errno: number
 }
 
-/** A peer was not let in. */
+/** Authentication rejected a peer. */
 export interface AuthError extends Error {
   /** The authenticator's status code: a temporary error, a rejection, or an internal error (RFC 27). */
   status: 300 | 400 | 500
@@ -94,12 +94,12 @@ export type Event =
   | EventFor<'disconnect', EventAddress>
   /** The last event: the socket was closed. */
   | EventFor<'end'>
-  /** The peers have agreed: messages can flow. */
+  /** The handshake has succeeded: messages can flow. */
   | EventFor<'handshake', EventAddress>
   | EventFor<'handshake:error:protocol', EventAddress & EventError<ProtoError>>
   | EventFor<'handshake:error:auth', EventAddress & EventError<AuthError>>
   | EventFor<'handshake:error:other', EventAddress & EventError>
-  /** One that only a later libzmq knows. */
+  /** An event that a later libzmq has added. */
   | EventFor<'unknown'>
 
 /** The types of events. */

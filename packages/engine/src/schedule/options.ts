@@ -15,7 +15,7 @@ export interface TaskOptions {
   report?: ((value: unknown) => void) | undefined
 }
 
-/** How far a map is. */
+/** The progress of a map. */
 export interface Progress {
   /** Items with a result. */
   done: number

@@ -4,7 +4,7 @@ import { ConfigurationError } from '../common/errors.ts'
 import { HttpFailure } from './failure.ts'
 import { isLoopback, isSameOrigin, originOf } from './host.ts'
 
-/** Who may use a gateway. */
+/** Access control of a gateway. */
 export interface GuardOptions {
   /** The address to listen on. Default: the loopback address. Any other requires a key. */
   host?: string

@@ -6,7 +6,7 @@ import type { Draining } from './draining.ts'
 import { retire } from './instance-lifetime.ts'
 import type { TraceContext } from './trace-context.ts'
 
-/** Who has called. */
+/** The identity of a caller. */
 export interface Caller {
   /** The public key of the caller, if CURVE has authenticated it. */
   readonly key: string | null

@@ -5,7 +5,7 @@ import { errorFromJson } from './error-codec.ts'
 import { type Frame, type Packet, pack } from './messages.ts'
 import type { References } from './type-codecs.ts'
 
-/** Where a service is. */
+/** The location of a service. */
 export interface ServicePlace {
   readonly endpoint: string
   /** Its public key, where it has one. */

@@ -13,7 +13,7 @@ export interface CallLogEntry {
   /** Null for an object or function by reference. */
   readonly interface: string | null
   readonly method: string
-  /** Who called: the name behind the token, or else the public key. */
+  /** The user name of the caller's token, or else its public key. */
   readonly caller: string | null
   readonly milliseconds: number
   /** What went wrong. */

@@ -76,7 +76,7 @@ export class Echo {
     throw new TypeError('this is a fault', { cause: new RangeError('and its cause') })
   }
 
-  /** Nobody waits for it. */
+  /** A one-way method. */
   @onewayMember
   onewayEcho(text: string): void {
     this.#note(String(text))

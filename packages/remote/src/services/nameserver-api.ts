@@ -46,7 +46,7 @@ export interface Registering {
   boot?: string
   /** How long the record lasts, in milliseconds. Default: 60 000. */
   lease?: number
-  /** Refuses with {@link NameTaken} when somebody else has the name, instead of {@link AccessDenied}. */
+  /** Refuses with {@link NameTaken} when another owner has the name, instead of {@link AccessDenied}. */
   safe?: boolean
   /**
    * With CURVE, also refuses the name to another process (`boot`) with the same key, which could otherwise take it over. This

@@ -8,7 +8,7 @@ import type { Store } from './memory.ts'
 import { Records } from './records.ts'
 import { StoreError } from './store-error.ts'
 
-/** How a journal is kept. */
+/** Options of a {@link JournalStore}. */
 export interface JournalOptions {
   /**
    * When writes are flushed to disk. With `'always'`, the default, that happens before they are acknowledged, so they survive

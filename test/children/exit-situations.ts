@@ -100,7 +100,7 @@ export const situations: Record<string, Situation> = {
   'a socket in the global context': ({ zctx, zsocket }) => zsocket.new(zctx.global(), PUSH),
   'a message to be dropped': pending(PEER, 0),
   'a message for an absent peer': pending(ABSENT, 300),
-  'a message that lingers': pending(PEER, 200),
+  'a message that lingers': pending(PEER, 30_000),
   'a message that lingers for ever': pending(PEER, -1),
   'a raw zsock': ({ C }) => C.zsock_new(PUSH),
   'a raw actor': ({ C }) => C.zactor_new(C.zproxy, null),

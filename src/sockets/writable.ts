@@ -18,24 +18,24 @@ export type JsonOptions<O extends object[]> = O extends [infer Needed]
   ? [options: Needed & WaitOptions]
   : [options?: JsonSendOptions]
 
-/** What {@link Writable.sendJson} can be told. */
+/** The options of {@link Writable.sendJson}. */
 export interface JsonSendOptions extends WaitOptions {
   /** Frames before the JSON. */
   frames?: MessageLike[]
 }
 
-/** What sockets have that can send. */
+/** The methods of sockets that can send. */
 export interface Writable<
   M extends MessageLike | MessageLike[] = MessageLike | MessageLike[],
   O extends object[] = [],
 > extends WritableOptions {
   /**
-   * Sends a message: a frame, or an array of frames. At the high-water mark it waits, behind those that wait already;
-   * memory may be reused as soon as the call has returned.
+   * Sends a message: a frame, or an array of frames. At the high-water mark it waits, behind earlier calls. The message is
+   * copied, so you can reuse its memory as soon as the call has returned.
    *
-   * @throws {@link CzmqError} (rejects with) `EAGAIN` when the time is over or the socket was closed meanwhile, `EBADF`
-   *   when it was before, `EHOSTUNREACH`, `EFSM` when it is not this side's turn, `ETERM`; or with the signal's reason.
-   *   Then nothing was sent.
+   * @throws {@link CzmqError} (rejects with) `EAGAIN` after a timeout or if the socket was closed while the call waited,
+   *   `EBADF` if it was closed before, `EHOSTUNREACH`, `EFSM` if this socket must receive first, `ETERM`; or the signal's
+   *   reason. In all these cases, nothing was sent.
    */
   send(message: M, ...options: SendOptions<O>): Promise<void>
   /**
@@ -46,14 +46,14 @@ export interface Writable<
    */
   trySend(message: M, ...options: O): boolean
   /**
-   * Sends messages in their order. `timeout` is for each of them; with an async iterable it begins when the message is asked
-   * for. What ends the call ends it while the iterable is silent, too; the iterator is then told by `return`.
+   * Sends messages in order. `timeout` applies to each message; with an async iterable it starts when the message is requested.
+   * A timeout, the signal or `close` also ends the call while it waits for the iterable, and calls the iterator's `return`.
    *
-   * @returns When all were sent.
-   * @throws {@link CzmqError} (rejects) as {@link Writable.send} for the first that was not sent; none after it was.
+   * @returns A promise that resolves when all messages were sent.
+   * @throws {@link CzmqError} (rejects) as {@link Writable.send}, for the first message that failed. Later ones are not sent.
    */
   sendMany(messages: Iterable<M> | AsyncIterable<M>, ...options: SendOptions<O>): Promise<void>
-  /** Sends a value as JSON, in one frame; `frames` go before it. Else as {@link Writable.send}. */
+  /** Sends a value as JSON, in one frame; `frames` go before it. Otherwise like {@link Writable.send}. */
   sendJson(value: unknown, ...options: JsonOptions<O>): Promise<void>
 }
 

@@ -1,5 +1,6 @@
 import { setTimeout } from 'node:timers'
-import { type Addon, addon } from '../raw/library/addon.ts'
+import { addon } from '../raw/library/addon.ts'
+import type { Addon } from '../raw/library/addon-interface.ts'
 import type { EventLoop, Watcher } from './watcher.ts'
 
 /** uv_poll by the addon; null where there is none for this platform and it was not built. */

@@ -1,4 +1,5 @@
-import { bindDeclared, type Callable, isDeclared, isExported } from './binding/bind.ts'
+import { bindDeclared, isDeclared, isExported } from './binding/bind.ts'
+import type { Callable } from './binding/declaration.ts'
 import { bindLibc, isLibc, type LibcFunctions } from './binding/libc.ts'
 import { bindComposed, type ComposedFunctions, isComposed } from './compat/index.ts'
 import type { NativeFunctions } from './generated/index.ts'

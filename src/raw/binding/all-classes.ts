@@ -1,7 +1,7 @@
 // A file of its own, so that a program that only uses sockets does not load the prototypes of all classes.
 
 import { classes } from '../generated/index.ts'
-import type { VariadicKind } from './variadic.ts'
+import type { VariadicKind } from './declaration.ts'
 
 /** What the header of a class declares. */
 export interface GeneratedClass {

@@ -1,7 +1,7 @@
 import { constants as system } from 'node:os'
 import { DONTWAIT } from '../generated/constants.ts'
 import { lastErrno, setErrno } from '../library/errno.ts'
-import type { Callable } from './bind.ts'
+import type { Callable } from './declaration.ts'
 
 /**
  * The one place that repeats calls of libzmq which a signal has interrupted, for all calls that do not wait. (Those that wait go on by

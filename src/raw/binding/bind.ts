@@ -6,12 +6,9 @@ import { library } from '../library/library.ts'
 import { allClasses, type GeneratedClass } from './all-classes.ts'
 import { uninterrupted } from './at-once.ts'
 import { callbacksOf, callsBack, rememberAddress, withCallbacks } from './callbacks.ts'
-import type { Declaration } from './parameters.ts'
+import type { Callable, Declaration, VariadicKind } from './declaration.ts'
 import { pollItem, withOwnStrings } from './structs.ts'
-import { type VariadicKind, variadic } from './variadic.ts'
-
-// biome-ignore lint/suspicious/noExplicitAny: what a function takes and returns, its prototype says
-export type Callable = (...args: any[]) => any
+import { variadic } from './variadic.ts'
 
 /** The classes that asynchronous sockets call. */
 const common: GeneratedClass[] = [zmq, zsock, zsys]

@@ -3,7 +3,7 @@ import { callbackParameters, callbackTypes } from '../generated/callbacks.ts'
 import { koffi, type TypeObject } from '../library/koffi.ts'
 import { library } from '../library/library.ts'
 import type { Pointer, PollItem, Ref } from '../types.ts'
-import type { Callable } from './bind.ts'
+import type { Callable } from './declaration.ts'
 import { pollItem } from './structs.ts'
 
 /**

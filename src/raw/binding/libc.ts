@@ -2,7 +2,7 @@ import { platform } from '../../common/platform.ts'
 import { koffi } from '../library/koffi.ts'
 import { library } from '../library/library.ts'
 import type { Memory, Pointer, Ref } from '../types.ts'
-import type { Callable } from './bind.ts'
+import type { Callable } from './declaration.ts'
 
 /** What CZMQ's `FILE *` parameters and fresh memory need from the C library. */
 export interface LibcFunctions {

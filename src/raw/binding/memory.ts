@@ -2,7 +2,7 @@ import { platform } from '../../common/platform.ts'
 import { koffi } from '../library/koffi.ts'
 import { library } from '../library/library.ts'
 import type { Pointer } from '../types.ts'
-import type { Callable } from './bind.ts'
+import type { Callable } from './declaration.ts'
 
 /** The pointer that C wrote into a cell; NULL is `null`. */
 export function readPointer(cell: BigUint64Array): Pointer | null {

@@ -1,5 +1,6 @@
 import type { NativeFunctions } from '../generated/index.ts'
-import { bindDeclared, type Callable } from './bind.ts'
+import { bindDeclared } from './bind.ts'
+import type { Callable } from './declaration.ts'
 
 /** The functions that compositions are made of, bound when first used. Not `C` itself: that is above. */
 export const native: NativeFunctions = Object.create(new Proxy({}, { get: bindOnAccess })) as NativeFunctions

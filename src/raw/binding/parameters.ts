@@ -2,8 +2,7 @@ import { types } from 'node:util'
 import { sizeOf } from '../../common/arguments.ts'
 import { invalidType, invalidValue, outOfRange } from '../../common/errors.ts'
 import { MSG_T_SIZE, type PollItem } from '../types.ts'
-import type { Callable } from './bind.ts'
-import type { VariadicKind } from './variadic.ts'
+import type { Callable, Declaration } from './declaration.ts'
 
 /**
  * What can be known of an argument before C is entered. koffi takes a number or a text for a pointer, and `undefined` for
@@ -165,15 +164,6 @@ function refuseMore(name: string, most: number): never {
   throw invalidValue(`arguments[${most}]`, `is one too many for ${name}`)
 }
 
-/** How a function is declared. */
-export interface Declaration {
-  readonly name: string
-  readonly prototype: string
-  /** Which parameters are functions that C calls. */
-  readonly callbacks: readonly number[]
-  readonly variadic: VariadicKind | undefined
-}
-
 /** C must not go beyond the end of an array. */
 function checkSize({ name, bytes }: Parameter, value: unknown, next: unknown): void {
   if (typeof value !== 'object' || value === null) return
@@ -184,7 +174,7 @@ function checkSize({ name, bytes }: Parameter, value: unknown, next: unknown): v
   }
   const size = isList(next) ? next[0] : next
   if (isNumber(size) && (size as number) > there)
-    throw outOfRange('size', `at most the ${there} bytes that there are`, size)
+    throw outOfRange('size', `at most ${there}, the size of the buffer`, size)
 }
 
 /** How many bytes C may use of a view. */

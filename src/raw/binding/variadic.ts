@@ -2,7 +2,7 @@ import { invalidType, invalidValue } from '../../common/errors.ts'
 import { koffi } from '../library/koffi.ts'
 import { library } from '../library/library.ts'
 import type { Pointer, Ref, Variadic } from '../types.ts'
-import type { Callable } from './bind.ts'
+import type { Callable, VariadicKind } from './declaration.ts'
 import { free, freeString, readPointer } from './memory.ts'
 import { checkPairs } from './parameters.ts'
 
@@ -10,18 +10,6 @@ import { checkPairs } from './parameters.ts'
  * Variable arguments. koffi needs the type of each: a printf format or a picture gives them, and a list of strings or pointers ends with NULL.
  * A format that does not match its arguments is refused, and so is `%n`, because in C both would corrupt memory.
  */
-
-/** How a function's variable arguments are read, as the notes of the generator name it. */
-export type VariadicKind =
-  | 'format'
-  | 'strings'
-  | 'string-refs'
-  | 'matches'
-  | 'pointers'
-  | 'send'
-  | 'recv'
-  | 'bsend'
-  | 'brecv'
 
 type Pairs = unknown[]
 

@@ -1,5 +1,4 @@
-import type { Callable } from '../binding/bind.ts'
-import type { VariadicKind } from '../binding/variadic.ts'
+import type { Callable, VariadicKind } from '../binding/declaration.ts'
 
 /** A function of CZMQ 2 or 3. */
 export interface Composition {

@@ -1,4 +1,5 @@
-import { bind, type Callable, isExported } from '../binding/bind.ts'
+import { bind, isExported } from '../binding/bind.ts'
+import type { Callable } from '../binding/declaration.ts'
 import { allCompositions } from './all-classes.ts'
 import type { Composition } from './composition.ts'
 import { type VaListFunctions, vaLists } from './va-lists.ts'

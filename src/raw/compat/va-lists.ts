@@ -1,4 +1,5 @@
-import { bindDeclared, type Callable } from '../binding/bind.ts'
+import { bindDeclared } from '../binding/bind.ts'
+import type { Callable } from '../binding/declaration.ts'
 import type { Pointer, RawSocket, Variadic } from '../types.ts'
 import type { Composition } from './composition.ts'
 

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { platform } from '../../common/platform.ts'
-import type { Callable } from '../binding/bind.ts'
+import type { Callable } from '../binding/declaration.ts'
 import { native } from '../binding/native.ts'
 import * as zmq from '../generated/constants.ts'
 import { moreFollows, receiveBytes, receiveText, sendBytes } from '../io/messages.ts'

@@ -1,6 +1,6 @@
 import os from 'node:os'
 import { platform } from '../../common/platform.ts'
-import type { Callable } from '../binding/bind.ts'
+import type { Callable } from '../binding/declaration.ts'
 import { native } from '../binding/native.ts'
 import { lastErrno } from '../library/errno.ts'
 import { koffi } from '../library/koffi.ts'

@@ -1,7 +1,7 @@
 import { constants as system } from 'node:os'
 import { isMainThread } from 'node:worker_threads'
 import { atOnce } from '../binding/at-once.ts'
-import type { Callable } from '../binding/bind.ts'
+import type { Callable } from '../binding/declaration.ts'
 import { DONTWAIT } from '../generated/constants.ts'
 import { lastErrno, setErrno } from '../library/errno.ts'
 import { library } from '../library/library.ts'

@@ -1,4 +1,4 @@
-import type { Callable } from '../binding/bind.ts'
+import type { Callable } from '../binding/declaration.ts'
 import { library } from '../library/library.ts'
 
 /** What `zmq_msg_recv` answers for all messages that are as large or larger. */

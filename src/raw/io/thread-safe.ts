@@ -1,4 +1,4 @@
-import type { Callable } from '../binding/bind.ts'
+import type { Callable } from '../binding/declaration.ts'
 import { allocate } from '../binding/memory.ts'
 import { POLLIN } from '../generated/constants.ts'
 import { lastErrno, setErrno } from '../library/errno.ts'

@@ -1,5 +1,5 @@
 import { dirname, resolve } from 'node:path'
-import type { Addon } from './addon.ts'
+import type { Addon } from './addon-interface.ts'
 import { ownRequire } from './own-file.ts'
 import { selfContained } from './self-contained.ts'
 

@@ -1,6 +1,6 @@
 import { constants } from 'node:fs'
 import { platform } from '../../common/platform.ts'
-import type { Callable } from '../binding/bind.ts'
+import type { Callable } from '../binding/declaration.ts'
 import { koffi } from '../library/koffi.ts'
 
 /** What waiting for descriptors without an addon needs of the system. */

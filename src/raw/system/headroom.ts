@@ -1,7 +1,7 @@
 import { constants } from 'node:os'
 import { isMainThread } from 'node:worker_threads'
 import { platform } from '../../common/platform.ts'
-import type { Callable } from '../binding/bind.ts'
+import type { Callable } from '../binding/declaration.ts'
 import { allocate, free } from '../binding/memory.ts'
 import { addon } from '../library/addon.ts'
 import { lastErrno, setErrno } from '../library/errno.ts'

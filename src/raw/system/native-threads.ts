@@ -1,5 +1,5 @@
 import { platform } from '../../common/platform.ts'
-import type { Callable } from '../binding/bind.ts'
+import type { Callable } from '../binding/declaration.ts'
 import { library } from '../library/library.ts'
 import type { Pointer } from '../types.ts'
 import { windowsThreads } from './windows-threads.ts'

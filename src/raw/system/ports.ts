@@ -1,6 +1,6 @@
 import { constants, networkInterfaces } from 'node:os'
 import { platform } from '../../common/platform.ts'
-import type { Callable } from '../binding/bind.ts'
+import type { Callable } from '../binding/declaration.ts'
 import { lastErrno } from '../library/errno.ts'
 import { koffi, type LibraryHandle } from '../library/koffi.ts'
 

@@ -1,5 +1,5 @@
 import { platform } from '../../common/platform.ts'
-import type { Callable } from '../binding/bind.ts'
+import type { Callable } from '../binding/declaration.ts'
 import { lastErrno } from '../library/errno.ts'
 import { koffi } from '../library/koffi.ts'
 

@@ -1,4 +1,4 @@
-import type { Callable } from '../binding/bind.ts'
+import type { Callable } from '../binding/declaration.ts'
 import { koffi } from '../library/koffi.ts'
 import type { Pointer } from '../types.ts'
 

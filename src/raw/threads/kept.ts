@@ -1,6 +1,7 @@
 import { isMainThread } from 'node:worker_threads'
 import { native } from '../binding/native.ts'
-import { type Addon, addon, KEPT, unconfigured } from '../library/addon.ts'
+import { addon, unconfigured } from '../library/addon.ts'
+import { type Addon, KEPT } from '../library/addon-interface.ts'
 import { setErrno } from '../library/errno.ts'
 import { cast, type Pointer } from '../types.ts'
 import { closeEarly } from './thread-end.ts'

@@ -1,5 +1,5 @@
 import { getEnvironmentData, isMainThread, setEnvironmentData } from 'node:worker_threads'
-import type { Callable } from '../binding/bind.ts'
+import type { Callable } from '../binding/declaration.ts'
 import { allocate } from '../binding/memory.ts'
 import { addon } from '../library/addon.ts'
 import { koffi } from '../library/koffi.ts'

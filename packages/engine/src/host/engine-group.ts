@@ -3,8 +3,7 @@
 import { type DeathBody, type Incoming, KIND, type Outgoing } from '../message/message.ts'
 import { Host } from './host.ts'
 import type { EngineOptions } from './options.ts'
-import { Program } from './program.ts'
-import { type EngineStatus, SharedEngine } from './shared-engine.ts'
+import { type EngineStatus, type EngineUser, SharedEngine } from './shared-engine.ts'
 
 export interface GroupOptions {
   /** Whether several programs use them, and they stay when none does. */
@@ -33,17 +32,8 @@ export class EngineGroup {
     return [...this.#engines.values()].flatMap(({ status }) => status ?? [])
   }
 
-  /**
-   * Lets a program use engines.
-   *
-   * @param write sends bytes to the program, in order
-   */
-  join(write: (pieces: Buffer[]) => void): Program {
-    return new Program(this, write)
-  }
-
   /** An engine that the program does not use yet: one that is there, or else a new one. */
-  engineFor(program: Program, options: EngineOptions): SharedEngine {
+  engineFor(program: EngineUser, options: EngineOptions): SharedEngine {
     const wanted = JSON.stringify(options)
     for (const engine of this.#engines.values())
       if (!engine.isUsedBy(program) && JSON.stringify(engine.options) === wanted) return engine
@@ -66,13 +56,13 @@ export class EngineGroup {
   }
 
   /** A program has closed an engine. If nobody else can use it, the engine ends, which its program is told. */
-  stop(program: Program, engine: SharedEngine): void {
+  stop(program: EngineUser, engine: SharedEngine): void {
     if (this.#isShared) this.leave(program, engine)
     else void this.#host.stop(engine.number)
   }
 
   /** A program no longer uses an engine. What has begun goes on if the engine stays. */
-  leave(program: Program, engine: SharedEngine): void {
+  leave(program: EngineUser, engine: SharedEngine): void {
     for (const task of engine.leave(program))
       this.#host.send({ kind: KIND.CANCEL, task, body: 'null', engine: engine.number })
     if (!this.#isShared) void this.#host.stop(engine.number)

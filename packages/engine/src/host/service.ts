@@ -8,7 +8,7 @@ import { type Access, checkAccess, privately } from './access.ts'
 import { EngineGroup } from './engine-group.ts'
 import { findLanguages, memoryOf } from './machine.ts'
 import { listeningAt } from './places.ts'
-import type { Program } from './program.ts'
+import { Program } from './program.ts'
 import { type AttachOptions, ENGINES, type HostData, type HostStatus } from './service-api.ts'
 
 export interface ServiceOptions
@@ -82,7 +82,7 @@ export class EngineService implements AsyncDisposable {
     this.#uses.get(id)?.end()
     const group = this.#groupFor(session)
     const answers = new ByteStream(() => use.end())
-    const program = group.join((pieces) => answers.write(pieces))
+    const program = new Program(group, (pieces) => answers.write(pieces))
     const { user, caller } = current()
     const name = `${user?.name ?? caller.key ?? 'a program'}${session && ` (session ${session})`}`
     const use: Use = {

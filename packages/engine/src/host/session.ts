@@ -1,7 +1,7 @@
 // Serves engines of this machine to one program elsewhere, by a stream of bytes in each direction.
 
 import { EngineGroup } from './engine-group.ts'
-import type { Program } from './program.ts'
+import { Program } from './program.ts'
 
 export class HostSession {
   readonly #engines = new EngineGroup({ isShared: false, most: Number.POSITIVE_INFINITY })
@@ -9,7 +9,7 @@ export class HostSession {
 
   /** @param write sends bytes to the program, in order */
   constructor(write: (pieces: Buffer[]) => void) {
-    this.#program = this.#engines.join(write)
+    this.#program = new Program(this.#engines, write)
   }
 
   /** Bytes have come from the program. */

@@ -1,12 +1,17 @@
 // One engine of a host, as the programs see it that use it. Each has numbers of its own for engines, tasks and functions.
 
-import { type DeathBody, type Incoming, KIND } from '../message/message.ts'
+import { type DeathBody, type Incoming, KIND, type Outgoing } from '../message/message.ts'
 import type { EngineOptions } from './options.ts'
-import type { Program } from './program.ts'
+
+/** What an engine needs of a program that uses it. */
+export interface EngineUser {
+  say(message: Outgoing): void
+  died(engine: number, death: DeathBody): void
+}
 
 /** A task without an answer. */
 interface Asked {
-  readonly program: Program
+  readonly program: EngineUser
   /** Its number there. */
   readonly task: number
 }
@@ -28,7 +33,7 @@ export class SharedEngine {
   readonly number: number
   readonly options: EngineOptions
   /** Its programs, with their numbers for it. */
-  readonly #programs = new Map<Program, number>()
+  readonly #programs = new Map<EngineUser, number>()
   /** In the order in which they were sent. */
   readonly #asked = new Map<number, Asked>()
   /** The body of READY, while it is that. */
@@ -48,12 +53,12 @@ export class SharedEngine {
     return { language, version, pid, done: this.#done, waiting: this.#asked.size }
   }
 
-  isUsedBy(program: Program): boolean {
+  isUsedBy(program: EngineUser): boolean {
     return this.#programs.has(program)
   }
 
   /** @param own the program's number for it */
-  join(program: Program, own: number): void {
+  join(program: EngineUser, own: number): void {
     this.#programs.set(program, own)
     if (this.#info !== null) program.say({ kind: KIND.READY, task: 0, body: this.#info, engine: own })
   }
@@ -63,7 +68,7 @@ export class SharedEngine {
    *
    * @returns its tasks that have not begun
    */
-  leave(program: Program): number[] {
+  leave(program: EngineUser): number[] {
     const isOwn = ([, asked]: [number, Asked]) => asked.program === program
     const tasks = [...this.#asked]
     const begun = tasks.slice(0, this.options.concurrency).filter(isOwn)
@@ -80,19 +85,19 @@ export class SharedEngine {
   }
 
   /** Whether it works for another program, which an interrupt must not hit. */
-  worksForOthers(program: Program): boolean {
+  worksForOthers(program: EngineUser): boolean {
     const running = [...this.#asked.values()].slice(0, this.options.concurrency)
     return running.some((asked) => asked.program !== program && this.#programs.has(asked.program))
   }
 
   /** @returns the number of a task for the host */
-  ask(program: Program, task: number): number {
+  ask(program: EngineUser, task: number): number {
     this.#asked.set(++this.#lastTask, { program, task })
     return this.#lastTask
   }
 
   /** @returns the number that the host knows a task by; undefined if it was answered */
-  asked(program: Program, task: number): number | undefined {
+  asked(program: EngineUser, task: number): number | undefined {
     for (const [number, asked] of this.#asked)
       if (asked.program === program && asked.task === task) return number
     return undefined

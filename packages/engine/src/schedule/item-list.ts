@@ -4,8 +4,7 @@ import { decodeBody } from '../message/decode.ts'
 import { encode } from '../message/encode.ts'
 import { type DeathBody, type ErrorBody, type Incoming, KIND } from '../message/message.ts'
 import type { KnownFunction } from '../tasks/known.ts'
-import type { Job } from './job.ts'
-import type { Lane } from './lane.ts'
+import type { Job, Lane } from './lane.ts'
 import { learn } from './task.ts'
 
 /** What a map does with what becomes of its items. */

@@ -1,7 +1,6 @@
 // Engines that share work. They may come and go while it is done.
 
-import type { Work } from './job.ts'
-import type { Lane } from './lane.ts'
+import type { Lane, Work } from './lane.ts'
 
 export class Pool {
   readonly #lanes = new Set<Lane>()

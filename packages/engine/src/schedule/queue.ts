@@ -1,7 +1,6 @@
 // Tasks that wait for an engine, the first one first.
 
-import type { Job, Work } from './job.ts'
-import type { Lane } from './lane.ts'
+import type { Job, Lane, Work } from './lane.ts'
 import { canRun, noEngine } from './languages.ts'
 import { onAbort } from './on-abort.ts'
 import type { Pool } from './pool.ts'

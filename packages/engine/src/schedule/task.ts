@@ -6,8 +6,7 @@ import { type DeathBody, type ErrorBody, type Incoming, KIND } from '../message/
 import type { KnownFunction } from '../tasks/known.ts'
 import { tell } from './callbacks.ts'
 import { calledFrom, countOpen, EngineDied, type Origin, TaskError } from './errors.ts'
-import type { Job } from './job.ts'
-import type { Lane } from './lane.ts'
+import type { Job, Lane } from './lane.ts'
 import type { TaskOptions } from './options.ts'
 
 /** What a task is made of. */

@@ -1,6 +1,7 @@
 import { deepEqual, equal } from 'node:assert/strict'
 import { EngineGroup } from '../../src/host/engine-group.ts'
 import type { EngineOptions } from '../../src/host/options.ts'
+import { Program as HostedProgram } from '../../src/host/program.ts'
 import { type DeathBody, type Incoming, KIND } from '../../src/message/message.ts'
 import { MessageReader } from '../../src/message/reader.ts'
 import { pack } from '../../src/message/writer.ts'
@@ -9,13 +10,13 @@ import { HAS_PYTHON } from '../started.ts'
 
 /** A program that uses engine 1 of a group, and numbers its tasks and functions from 1, as all programs do. */
 class Program {
-  readonly #program: ReturnType<EngineGroup['join']>
+  readonly #program: HostedProgram
   readonly #reader = new MessageReader()
   readonly #said: Incoming[] = []
   #changed: () => void = () => {}
 
   constructor(group: EngineGroup, options: EngineOptions) {
-    this.#program = group.join((pieces) => {
+    this.#program = new HostedProgram(group, (pieces) => {
       for (const piece of pieces) this.#said.push(...this.#reader.read(piece))
       this.#changed()
     })

@@ -158,7 +158,7 @@ NAPI_MODULE_INIT ()
     const export_t *const exported [] = {
         s_exports, watcher_exports, receive_exports, send_exports, room_exports,
         kept_exports, ending_exports, actor_exports, owners_exports, notes_exports, koffi_exports,
-        signals_exports, lent_exports,
+        signals_exports, lent_exports, direct_exports,
     };
     for (size_t index = 0; index < sizeof (exported) / sizeof (exported [0]); index++)
         for (const export_t *each = exported [index]; each->name; each++) {

@@ -15,6 +15,7 @@
 //      koffi.c         faults of koffi in workers
 //      signals.c       whether a signal has come
 //      imports.h       replaces functions that another file imports
+//      direct.h        TCP and IPC sockets without libzmq, for @czmq/remote
 //      system.h        what differs between systems: posix.c and windows.c
 //
 //  Nothing of ZeroMQ is linked: configure() is given the addresses of the functions, so this serves whichever library
@@ -157,7 +158,7 @@ typedef struct {
 extern const export_t
     watcher_exports [], receive_exports [], send_exports [], room_exports [],
     kept_exports [], ending_exports [], actor_exports [], owners_exports [],
-    notes_exports [], koffi_exports [], signals_exports [], lent_exports [];
+    notes_exports [], koffi_exports [], signals_exports [], lent_exports [], direct_exports [];
 
 //  --------------------------------------------------------------------------
 //  Once a process, before anything else of these files; false when the system refuses

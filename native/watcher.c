@@ -2,6 +2,8 @@
 //
 //      watch (descriptor: number, callback: () => void)             a watcher, stopped and unreferenced
 //      start, stop, reference, unreference, close (watcher)
+//
+//  After an error of the descriptor, libuv stops the watcher, and the callback gets true.
 
 #include "addon.h"
 #include <stdlib.h>
@@ -59,17 +61,17 @@ s_close (watcher_t *self)
 static void
 s_on_ready (uv_poll_t *handle, int status, int events)
 {
-    (void) status;                      //  An error of the descriptor shows when the socket is used
     (void) events;
     watcher_t *self = (watcher_t *) handle->data;
     napi_env env = self->instance->env;
     napi_handle_scope scope;
     if (self->closing || napi_open_handle_scope (env, &scope) != napi_ok)
         return;
-    napi_value callback, receiver, result;
+    napi_value callback, receiver, result, failed = NULL;
     if (napi_get_reference_value (env, self->callback, &callback) == napi_ok
     &&  napi_get_global (env, &receiver) == napi_ok
-    &&  napi_make_callback (env, self->context, receiver, callback, 0, NULL, &result) == napi_pending_exception) {
+    &&  (status >= 0 || napi_get_boolean (env, true, &failed) == napi_ok)
+    &&  napi_make_callback (env, self->context, receiver, callback, status < 0, &failed, &result) == napi_pending_exception) {
         napi_value error;
         if (napi_get_and_clear_last_exception (env, &error) == napi_ok)
             napi_fatal_exception (env, error);

@@ -1,0 +1,393 @@
+//  The standby thread does for direct sockets what programs expect of libzmq's I/O thread, also while JavaScript is busy: it accepts
+//  and greets peers, exchanges heartbeats, sends what is queued, and reads ahead. A message does not wake it. It looks for unread input
+//  at each tick instead, and waits only for connections that are behind.
+
+#if defined (__linux__)
+#include "direct.h"
+#include "system.h"
+#include <errno.h>
+#include <poll.h>
+#include <stdatomic.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/epoll.h>
+#include <sys/eventfd.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+//  In milliseconds: between two ticks, and until output that is held back is sent.
+enum { TICK = 50, FLUSH_DELAY = 5 };
+enum { AT_ONCE = 64 };
+
+static pthread_mutex_t s_lock = PTHREAD_MUTEX_INITIALIZER;
+static direct_t **s_sockets;            //  By descriptor. An event may be of an earlier socket with that number, which does no harm.
+static struct epoll_event *s_unread;    //  Room for an event of each
+static int s_capacity;
+static size_t s_served;                 //  The number of listeners and connections
+static int s_awaited = -1;              //  The epoll set for which the thread waits
+static int s_inputs = -1;               //  The epoll set of all input, for ticks
+static int s_wakeup = -1;
+static bool s_started;
+static bool s_ticking;
+static atomic_bool s_holding;           //  Output was held back since the thread last flushed
+
+uint64_t
+standby_now (void)
+{
+    return uv_hrtime () / 1000000;
+}
+
+static bool
+s_watch (int set, int operation, int descriptor, uint32_t events)
+{
+    return epoll_ctl (set, operation, descriptor, &(struct epoll_event) { events, { .fd = descriptor } }) == 0;
+}
+
+void
+standby_await (direct_t *self)
+{
+    uint32_t events = (self->blocked? EPOLLOUT: 0) | (self->input.size > 0 && stream_wants_input (self)? EPOLLIN: 0);
+    if (events && !s_watch (s_awaited, EPOLL_CTL_MOD, self->descriptor, events | EPOLLONESHOT))
+        if (!s_watch (s_awaited, EPOLL_CTL_ADD, self->descriptor, events | EPOLLONESHOT))
+            shutdown (self->descriptor, SHUT_RDWR);
+}
+
+void
+standby_flush_soon (void)
+{
+    if (!s_holding && !atomic_exchange (&s_holding, true))
+        eventfd_write (s_wakeup, 1);
+}
+
+//  --------------------------------------------------------------------------
+//  The table of sockets
+
+static bool
+s_make_room (int descriptor)
+{
+    if (descriptor < s_capacity)
+        return true;
+    size_t capacity = (size_t) descriptor + 256;
+    struct epoll_event *unread = (struct epoll_event *) realloc (s_unread, capacity * sizeof (*unread));
+    if (!unread)
+        return false;
+    s_unread = unread;
+    direct_t **sockets = (direct_t **) realloc (s_sockets, capacity * sizeof (*sockets));
+    if (!sockets)
+        return false;
+    memset (sockets + s_capacity, 0, (capacity - (size_t) s_capacity) * sizeof (*sockets));
+    s_sockets = sockets;
+    s_capacity = (int) capacity;
+    return true;
+}
+
+static direct_t *
+s_add (direct_kind_t kind, int descriptor, direct_t *notifier, const settings_t *settings)
+{
+    if (!s_make_room (descriptor)
+    ||  (kind != NOTIFIER && !s_watch (s_inputs, EPOLL_CTL_ADD, descriptor, EPOLLIN)))
+        return NULL;
+    direct_t *self = (direct_t *) malloc (sizeof (direct_t));
+    if (!self)
+        return NULL;
+    *self = (direct_t) { .kind = kind, .descriptor = descriptor, .settings = *settings, .notifier = notifier };
+    pthread_mutex_init (&self->lock, NULL);
+    s_served += kind != NOTIFIER;
+    return s_sockets [descriptor] = self;
+}
+
+static direct_t *
+s_take (direct_t *listener)
+{
+    direct_t *self = listener->accepted;
+    if (self)
+        listener->accepted = self->accepted;
+    return self;
+}
+
+static void
+s_destroy (direct_t *self)
+{
+    while (self->kind == LISTENER && self->accepted)
+        s_destroy (s_take (self));
+    for (int index = 0; self->kind == NOTIFIER && index < s_capacity; index++)
+        if (s_sockets [index] && s_sockets [index]->notifier == self)
+            s_sockets [index]->notifier = NULL;
+    s_sockets [self->descriptor] = NULL;
+    s_served -= self->kind != NOTIFIER;
+    close (self->descriptor);
+    queue_take (&self->input, NULL, SIZE_MAX);
+    queue_take (&self->output, NULL, SIZE_MAX);
+    pthread_mutex_destroy (&self->lock);
+    free (self);
+}
+
+static direct_t *
+s_connection (int descriptor)
+{
+    direct_t *self = s_sockets [descriptor];
+    return self && self->kind == CONNECTION? self: NULL;
+}
+
+//  --------------------------------------------------------------------------
+//  The thread
+
+static void
+s_notify (direct_t *self)
+{
+    if (!self->has_news && self->notifier)
+        eventfd_write (self->notifier->descriptor, 1);
+    self->has_news = true;
+}
+
+//  NULL, with errno, if there is no peer or no room for it.
+static direct_t *
+s_accept (direct_t *listener)
+{
+    int descriptor = address_accept (listener->descriptor);
+    if (descriptor < 0)
+        return NULL;
+    direct_t *self = s_add (CONNECTION, descriptor, listener->notifier, &listener->settings);
+    if (!self) {
+        close (descriptor);
+        errno = ENOMEM;
+        return NULL;
+    }
+    stream_read_ahead (self);
+    stream_greet (self);
+    return self;
+}
+
+static void
+s_accept_ahead (direct_t *listener)
+{
+    direct_t *self;
+    for (int count = 0; count < SOMAXCONN && (self = s_accept (listener)); count++) {
+        (listener->accepted? listener->last_accepted: listener)->accepted = self;
+        listener->last_accepted = self;
+        s_notify (listener);
+    }
+}
+
+//  JavaScript does not have a closed connection any more, so its own lock is not needed.
+static void
+s_linger (direct_t *self)
+{
+    if (stream_finish (self) || standby_now () >= self->closes_at)
+        s_destroy (self);
+}
+
+static void
+s_on_ready (direct_t *self)
+{
+    uint64_t received = self->received;
+    stream_flush (self);
+    if (self->input.size > 0) {
+        stream_read_ahead (self);
+        standby_await (self);
+    }
+    self->owes_pong |= self->received > received;
+}
+
+static void
+s_on_unread (direct_t *self)
+{
+    self->expires_at = 0;
+    self->owes_pong = true;
+    if (self->caught_up)
+        return;
+    if (stream_read_ahead (self))
+        s_notify (self);
+    standby_await (self);
+}
+
+static void
+s_dispatch (const struct epoll_event *events, int count, void (*serve) (direct_t *))
+{
+    for (int index = 0; index < count; index++) {
+        int descriptor = events [index].data.fd;
+        direct_t *self = descriptor < s_capacity? s_sockets [descriptor]: NULL;
+        if (!self || self->kind != CONNECTION)
+            continue;
+        if (self->closes_at) {
+            s_linger (self);
+            continue;
+        }
+        pthread_mutex_lock (&self->lock);
+        serve (self);
+        pthread_mutex_unlock (&self->lock);
+    }
+}
+
+//  Input comes first: after this process was stopped, it shows which peers are alive.
+static void
+s_tick (uint64_t now)
+{
+    s_ticking = queue_trim () || s_served > 0;
+    int count = epoll_wait (s_inputs, s_unread, s_capacity, 0);
+    s_dispatch (s_unread, count, s_on_unread);
+    for (int index = 0; index < count; index++) {
+        direct_t *self = s_sockets [s_unread [index].data.fd];
+        if (self && self->kind == LISTENER)
+            s_accept_ahead (self);
+    }
+    for (int descriptor = 0; descriptor < s_capacity; descriptor++) {
+        direct_t *self = s_connection (descriptor);
+        if (self && self->closes_at)
+            s_linger (self);
+        else
+        if (self) {
+            pthread_mutex_lock (&self->lock);
+            self->caught_up = false;
+            stream_beat (self, now);
+            pthread_mutex_unlock (&self->lock);
+        }
+    }
+}
+
+static void
+s_flush_held (void)
+{
+    s_holding = false;
+    for (int descriptor = 0; descriptor < s_capacity; descriptor++) {
+        direct_t *self = s_connection (descriptor);
+        if (!self)
+            continue;
+        pthread_mutex_lock (&self->lock);
+        if (!self->blocked)
+            stream_flush (self);
+        pthread_mutex_unlock (&self->lock);
+    }
+}
+
+static void *
+s_run (void *unused)
+{
+    uint64_t tick_at = 0, flush_at = UINT64_MAX;
+    for (int timeout = 0;;) {
+        struct epoll_event events [AT_ONCE];
+        int count = epoll_wait (s_awaited, events, AT_ONCE, timeout);
+        pthread_mutex_lock (&s_lock);
+        s_dispatch (events, count, s_on_ready);
+        uint64_t now = standby_now ();
+        if (now >= flush_at) {
+            s_flush_held ();
+            flush_at = UINT64_MAX;
+        }
+        if (s_holding && flush_at == UINT64_MAX)
+            flush_at = now + FLUSH_DELAY;
+        if (now >= tick_at) {
+            s_tick (now);
+            tick_at = now + TICK;
+        }
+        timeout = s_ticking? (int) ((flush_at < tick_at? flush_at: tick_at) - now): -1;
+        pthread_mutex_unlock (&s_lock);
+    }
+    return unused;
+}
+
+//  Sends what is queued, for as long as each connection may linger.
+static void
+s_at_exit (void)
+{
+    pthread_mutex_lock (&s_lock);
+    uint64_t start = standby_now ();
+    for (bool waits = true; waits;) {
+        waits = false;
+        for (int descriptor = 0; descriptor < s_capacity; descriptor++) {
+            direct_t *self = s_connection (descriptor);
+            if (!self)
+                continue;
+            uint64_t end = self->closes_at? self->closes_at: start + (uint64_t) self->settings.linger;
+            pthread_mutex_lock (&self->lock);
+            waits |= self->received > 0 && !stream_finish (self) && standby_now () < end;
+            pthread_mutex_unlock (&self->lock);
+        }
+        if (waits)
+            poll (NULL, 0, 1);
+    }
+    pthread_mutex_unlock (&s_lock);
+}
+
+//  What could be opened stays for the next attempt.
+static bool
+s_start (void)
+{
+    if ((s_awaited < 0 && (s_awaited = epoll_create1 (EPOLL_CLOEXEC)) < 0)
+    ||  (s_inputs < 0 && (s_inputs = epoll_create1 (EPOLL_CLOEXEC)) < 0)
+    ||  (s_wakeup < 0 && (s_wakeup = eventfd (0, EFD_NONBLOCK | EFD_CLOEXEC)) < 0)
+    ||  (!s_watch (s_awaited, EPOLL_CTL_ADD, s_wakeup, EPOLLIN | EPOLLET) && errno != EEXIST))
+        return false;
+    s_started = system_at_exit (s_at_exit) && system_start_thread (s_run, NULL);
+    if (!s_started)
+        errno = ENOMEM;
+    return s_started;
+}
+
+//  --------------------------------------------------------------------------
+//  For the threads of JavaScript
+
+direct_t *
+standby_open (direct_kind_t kind, int descriptor, direct_t *notifier, const settings_t *settings)
+{
+    pthread_mutex_lock (&s_lock);
+    direct_t *self = s_started || s_start ()? s_add (kind, descriptor, notifier, settings): NULL;
+    int reason = errno;
+    if (!self)
+        close (descriptor);
+    else
+    if (kind == CONNECTION)
+        stream_greet (self);
+    if (self && !s_ticking) {
+        eventfd_write (s_wakeup, 1);
+        s_ticking = true;
+    }
+    pthread_mutex_unlock (&s_lock);
+    errno = reason;
+    return self;
+}
+
+void
+standby_close (direct_t *self, int32_t linger)
+{
+    pthread_mutex_lock (&s_lock);
+    self->notifier = NULL;
+    self->closes_at = standby_now () + (uint64_t) linger;
+    if (self->kind == CONNECTION)
+        s_linger (self);
+    else
+        s_destroy (self);
+    pthread_mutex_unlock (&s_lock);
+}
+
+direct_t *
+standby_take (direct_t *listener)
+{
+    pthread_mutex_lock (&s_lock);
+    direct_t *self = listener->accepted? s_take (listener): s_accept (listener);
+    int reason = errno;
+    pthread_mutex_unlock (&s_lock);
+    errno = reason;
+    return self;
+}
+
+size_t
+standby_news (direct_t *notifier, int32_t *descriptors, size_t most)
+{
+    size_t count = 0;
+    eventfd_t ignored;
+    pthread_mutex_lock (&s_lock);
+    for (int descriptor = 0; descriptor < s_capacity && count < most; descriptor++) {
+        direct_t *self = s_sockets [descriptor];
+        if (self && self->has_news && self->notifier == notifier) {
+            self->has_news = false;
+            descriptors [count++] = descriptor;
+        }
+    }
+    if (count < most)                   //  Otherwise it stays readable, for the rest
+        eventfd_read (notifier->descriptor, &ignored);
+    pthread_mutex_unlock (&s_lock);
+    return count;
+}
+
+#endif

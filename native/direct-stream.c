@@ -1,0 +1,250 @@
+//  One direct connection. Of ZMTP it knows only what must continue while JavaScript is busy: the greeting, PING and PONG. It parses no
+//  frames. Output is queued in whole messages, so a heartbeat can always be appended. None of the system calls blocks.
+
+#if defined (__linux__)
+#include "direct.h"
+#include <errno.h>
+#include <sys/ioctl.h>
+#include <sys/socket.h>
+#include <uv.h>
+
+enum { SIGNATURE_SIZE = 10, VERSION_SIZE = 11, GREETING_SIZE = 64 };
+//  A message that follows another within this many nanoseconds is held back, up to this many bytes, to share a system call.
+enum { BURST_TIME = 200000, BURST_SIZE = 16384 };
+//  Beyond this many bytes that JavaScript has not read, the peer has to wait.
+enum { MOST_AHEAD = 64 << 20 };
+//  The work for one connection before others have their turn.
+enum { CHUNKS_AT_ONCE = 16 };
+//  SIOCOUTQNSD, which the headers of musl do not have.
+enum { UNSENT_BYTES = 0x894B };
+
+//  Input stays readable: it may have the peer's last messages.
+static void
+s_fail (direct_t *self, int reason)
+{
+    if (!self->error)
+        self->error = reason;
+    self->blocked = false;
+    self->sent += queue_take (&self->output, NULL, SIZE_MAX);
+    shutdown (self->descriptor, SHUT_RDWR);
+}
+
+static size_t
+s_send (direct_t *self, struct iovec *parts, size_t count)
+{
+    struct msghdr message = { .msg_iov = parts, .msg_iovlen = count < UIO_MAXIOV? count: UIO_MAXIOV };
+    ssize_t size = sendmsg (self->descriptor, &message, MSG_NOSIGNAL);
+    if (size < 0 && errno != EAGAIN && errno != EINTR)
+        s_fail (self, errno);
+    if (size <= 0)
+        return 0;
+    self->sent += (size_t) size;
+    return (size_t) size;
+}
+
+static void
+s_leave_rest_to_standby (direct_t *self)
+{
+    self->blocked = self->output.size > 0;
+    if (self->blocked)
+        standby_await (self);
+}
+
+void
+stream_flush (direct_t *self)
+{
+    if (self->output.size == 0)
+        return;
+    struct iovec parts [CHUNKS_AT_ONCE];
+    size_t size = s_send (self, parts, queue_peek (&self->output, parts, CHUNKS_AT_ONCE));
+    queue_take (&self->output, NULL, size);
+    if (size > 0 && self->blocked)
+        self->expires_at = 0;           //  The peer reads, and our PING may be far behind
+    s_leave_rest_to_standby (self);
+}
+
+static void
+s_enqueue (direct_t *self, const struct iovec *parts, size_t count, size_t skipped)
+{
+    for (const struct iovec *part = parts; part < parts + count && !self->error; part++) {
+        size_t start = skipped < part->iov_len? skipped: part->iov_len;
+        skipped -= start;
+        if (!queue_append (&self->output, (uint8_t *) part->iov_base + start, part->iov_len - start))
+            s_fail (self, ENOMEM);
+    }
+}
+
+//  Only what the system does not take is copied.
+static void
+s_write_now (direct_t *self, struct iovec *parts, size_t count)
+{
+    if (!self->blocked)
+        stream_flush (self);
+    if (self->blocked || self->error) {
+        s_enqueue (self, parts, count, 0);
+        return;
+    }
+    s_enqueue (self, parts, count, s_send (self, parts, count));
+    s_leave_rest_to_standby (self);
+}
+
+static void
+s_write_bytes (direct_t *self, uint8_t *bytes, size_t size)
+{
+    s_write_now (self, &(struct iovec) { bytes, size }, 1);
+}
+
+bool
+stream_write (direct_t *self, struct iovec *parts, size_t count)
+{
+    if (self->blocked || count != 1 || parts->iov_len >= BURST_SIZE) {
+        s_write_now (self, parts, count);
+        return false;
+    }
+    s_enqueue (self, parts, count, 0);
+    if (self->output.size < BURST_SIZE && uv_hrtime () - self->flushed_at < BURST_TIME) {
+        standby_flush_soon ();
+        return true;
+    }
+    stream_flush (self);
+    self->flushed_at = uv_hrtime ();
+    return false;
+}
+
+//  Peers of ZMTP 1.0 get only the signature, and peers of 2.0 the major version, too. JavaScript sends them the rest.
+void
+stream_greet (direct_t *self)
+{
+    const uint8_t *peer = self->peer_version;
+    bool has_version = peer [0] == 0xFF && (peer [SIGNATURE_SIZE - 1] & 1);
+    bool is_current = has_version && peer [SIGNATURE_SIZE] >= 3;
+    size_t due = has_version? VERSION_SIZE: SIGNATURE_SIZE;
+    if (self->settings.awaited == 0 || (is_current && self->received >= (uint64_t) self->settings.awaited))
+        due = self->settings.opening_size;
+    if (due > self->greeted) {
+        s_write_bytes (self, self->settings.opening + self->greeted, due - self->greeted);
+        self->greeted = due;
+    }
+    //  libzmq takes a heartbeat for a fault until it has sent its READY
+    if (is_current && self->received > GREETING_SIZE)
+        self->next_ping = standby_now () + (uint64_t) self->settings.interval;
+}
+
+static size_t
+s_receive (direct_t *self, uint8_t *target, size_t size)
+{
+    ssize_t count = self->input_ended? 0: recv (self->descriptor, target, size, 0);
+    if (count < 0 && (errno == EAGAIN || errno == EINTR))
+        return 0;
+    if (count <= 0) {
+        if (!self->input_ended)
+            s_fail (self, count < 0? errno: EPIPE);
+        self->input_ended = true;
+        return 0;
+    }
+    for (size_t index = 0; index < (size_t) count && self->received + index < sizeof (self->peer_version); index++)
+        self->peer_version [self->received + index] = target [index];
+    self->received += (size_t) count;
+    self->expires_at = 0;
+    if (!self->next_ping)
+        stream_greet (self);
+    return (size_t) count;
+}
+
+ssize_t
+stream_read (direct_t *self, uint8_t *target, size_t size)
+{
+    size_t count = queue_take (&self->input, target, size);
+    if (count < size)
+        count += s_receive (self, target + count, size - count);
+    if (count < size)
+        self->caught_up = true;
+    self->flushed_at = 0;               //  The peer may be waiting for the next message
+    return count == 0 && self->input_ended? -self->error: (ssize_t) count;
+}
+
+bool
+stream_wants_input (const direct_t *self)
+{
+    return !self->input_ended && self->input.size < MOST_AHEAD;
+}
+
+bool
+stream_read_ahead (direct_t *self)
+{
+    size_t before = self->input.size;
+    for (int turn = 0; turn < CHUNKS_AT_ONCE && stream_wants_input (self); turn++) {
+        struct iovec space = queue_reserve (&self->input);
+        if (space.iov_len == 0) {
+            s_fail (self, ENOMEM);
+            self->input_ended = true;
+            break;
+        }
+        size_t count = s_receive (self, (uint8_t *) space.iov_base, space.iov_len);
+        queue_commit (&self->input, count);
+        if (count < space.iov_len)
+            break;
+    }
+    return before == 0 && self->input.size > 0;
+}
+
+//  The connection ends at the earliest of all deadlines.
+static void
+s_expect_input (direct_t *self, uint64_t deadline)
+{
+    if (!self->expires_at || deadline < self->expires_at)
+        self->expires_at = deadline;
+}
+
+bool
+stream_pinged (direct_t *self, uint32_t time_to_live)
+{
+    self->peer_pings = true;
+    if (time_to_live > 0 && self->input.size == 0)
+        s_expect_input (self, standby_now () + time_to_live);
+    return !self->blocked;
+}
+
+static void
+s_ping (direct_t *self, uint64_t now)
+{
+    int tenths = self->settings.time_to_live / 100;
+    uint8_t ping [] = { 4, 7, 4, 'P', 'I', 'N', 'G', (uint8_t) (tenths >> 8), (uint8_t) tenths };
+    self->next_ping = now + (uint64_t) self->settings.interval;
+    if (!self->blocked)
+        s_write_bytes (self, ping, sizeof (ping));
+    //  A peer that reads slowly, and has no heartbeats of its own, has no reason to send anything
+    if (self->settings.timeout > 0 && (!self->blocked || self->peer_pings))
+        s_expect_input (self, now + (uint64_t) self->settings.timeout);
+}
+
+void
+stream_beat (direct_t *self, uint64_t now)
+{
+    uint8_t pong [] = { 4, 5, 4, 'P', 'O', 'N', 'G' };
+    if (!self->next_ping || self->error)
+        return;
+    if (self->settings.interval > 0 && now >= self->next_ping)
+        s_ping (self, now);
+    //  Some peers of ZMTP 3.0 know no heartbeats. Unless PINGs are in use, they get no PONG either.
+    bool knows_pong = self->peer_version [VERSION_SIZE] > 0 || self->peer_pings || self->settings.interval > 0;
+    //  Unread input may have a PING. In ZMTP any traffic counts as a reply, so it need not be found.
+    if (self->owes_pong && knows_pong && !self->blocked)
+        s_write_bytes (self, pong, sizeof (pong));
+    self->owes_pong = false;
+    if (self->expires_at && now >= self->expires_at)
+        s_fail (self, ETIMEDOUT);
+}
+
+//  Input for a closed descriptor resets the connection, and then the system discards what it has not sent. So that counts, too.
+bool
+stream_finish (direct_t *self)
+{
+    stream_flush (self);
+    stream_read_ahead (self);
+    queue_take (&self->input, NULL, SIZE_MAX);
+    int unsent = 0;
+    return self->error || (self->output.size == 0 && (ioctl (self->descriptor, UNSENT_BYTES, &unsent) != 0 || unsent == 0));
+}
+
+#endif

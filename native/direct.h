@@ -1,0 +1,186 @@
+//  Direct sockets: TCP and IPC sockets that JavaScript reads and writes in its own thread. @czmq/remote speaks ZMTP on them, and
+//  docs/internals/remote.md says why. Linux only.
+//
+//      direct.c            the functions for JavaScript
+//      direct-address.c    listening, connecting, and the addresses of peers
+//      direct-stream.c     one connection: its bytes, its greeting and its heartbeats
+//      direct-queue.c      bytes that wait
+//      direct-standby.c    all sockets of the process, and the thread that serves them while JavaScript is busy or has ended
+//
+//  The standby thread has one lock for all sockets, and each connection has its own. They are taken in that order. JavaScript needs only
+//  the second to read and write.
+
+#ifndef DIRECT_H_INCLUDED
+#define DIRECT_H_INCLUDED
+
+#include <pthread.h>
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <sys/types.h>
+#include <sys/uio.h>
+
+typedef struct chunk_s chunk_t;
+
+typedef struct {
+    chunk_t *first;
+    chunk_t *last;
+    size_t size;
+} queue_t;
+
+//  Times are in milliseconds; 0 means none.
+typedef struct {
+    int32_t interval;                   //  Between two PINGs
+    int32_t timeout;                    //  For anything to arrive after a PING
+    int32_t time_to_live;               //  What PINGs announce
+    int32_t linger;                     //  For unsent bytes after the socket is closed
+    int32_t awaited;                    //  Bytes of the peer's greeting that must arrive before all of ours is sent
+    size_t opening_size;
+    uint8_t opening [128];              //  Our greeting and READY
+} settings_t;
+
+//  A notifier is an eventfd by which the standby thread wakes one thread of JavaScript.
+typedef enum { NOTIFIER, LISTENER, CONNECTION } direct_kind_t;
+
+typedef struct direct_s direct_t;
+struct direct_s {
+    direct_kind_t kind;
+    int descriptor;
+    settings_t settings;
+
+    //  Under the lock of the standby thread
+    direct_t *notifier;
+    bool has_news;                      //  Connections or bytes wait here, which the descriptor does not show
+    direct_t *accepted;                 //  Of a listener: the first connection that JavaScript has not taken; of that: the next
+    direct_t *last_accepted;
+    uint64_t closes_at;                 //  0 while it is open
+
+    //  Under its own lock
+    pthread_mutex_t lock;
+    queue_t input;
+    queue_t output;
+    uint64_t received;                  //  Bytes
+    uint64_t sent;
+    uint8_t peer_version [12];          //  The peer's greeting, up to the minor version
+    size_t greeted;                     //  Bytes of the opening that were written
+    int error;                          //  Why nothing can be sent any more
+    bool input_ended;
+    bool blocked;                       //  The system takes no more output
+    bool caught_up;                     //  Since the last tick JavaScript has read all that had arrived
+    bool owes_pong;
+    bool peer_pings;
+    uint64_t flushed_at;                //  In nanoseconds; 0 after reading
+    uint64_t next_ping;                 //  0 until the handshake is over
+    uint64_t expires_at;                //  0 unless the peer has to send something
+};
+
+//  --------------------------------------------------------------------------
+//  direct-queue.c
+
+//  Free space at the end, of which queue_commit adds what was filled. It is empty if there is no memory.
+struct iovec
+    queue_reserve (queue_t *self);
+void
+    queue_commit (queue_t *self, size_t size);
+
+//  False if there is no memory.
+bool
+    queue_append (queue_t *self, const void *bytes, size_t size);
+
+//  Describes the first bytes, and returns the number of parts.
+size_t
+    queue_peek (const queue_t *self, struct iovec *parts, size_t most);
+
+//  Removes at most `size` bytes, copies them unless `target` is NULL, and returns their number.
+size_t
+    queue_take (queue_t *self, uint8_t *target, size_t size);
+
+//  Frees a part of the memory that is kept for reuse; false if there is none.
+bool
+    queue_trim (void);
+
+//  --------------------------------------------------------------------------
+//  direct-address.c. A host is an IP address, or a path if the port is negative. The first two return a descriptor, or -errno.
+
+int
+    address_listen (const char *host, int port);
+int
+    address_connect (const char *host, int port);
+
+//  A descriptor; or -1, with errno.
+int
+    address_accept (int listener);
+int
+    address_local_port (int descriptor);
+
+//  As libzmq's Peer-Address; empty if it is unknown.
+void
+    address_of_peer (int descriptor, char *text, size_t size);
+
+//  --------------------------------------------------------------------------
+//  direct-stream.c. The caller has the lock of the connection.
+
+//  Sends as much of the opening as the peer's greeting allows so far.
+void
+    stream_greet (direct_t *self);
+
+//  Returns the number of bytes, which is less than `size` if no more have arrived; -errno at the end.
+ssize_t
+    stream_read (direct_t *self, uint8_t *target, size_t size);
+
+//  Takes a whole message. True if it is held back for more to follow: then the caller flushes soon.
+bool
+    stream_write (direct_t *self, struct iovec *parts, size_t count);
+void
+    stream_flush (direct_t *self);
+
+//  Moves what has arrived to the input queue. True if JavaScript must be notified.
+bool
+    stream_read_ahead (direct_t *self);
+bool
+    stream_wants_input (const direct_t *self);
+
+//  JavaScript has read a PING. True if a PONG is needed: otherwise output is waiting, which counts as one.
+bool
+    stream_pinged (direct_t *self, uint32_t time_to_live);
+
+//  Sends the heartbeats that are due, and ends the connection if the peer's are missing.
+void
+    stream_beat (direct_t *self, uint64_t now);
+
+//  Of a closed connection: discards input and sends output. True if nothing is left to send.
+bool
+    stream_finish (direct_t *self);
+
+//  --------------------------------------------------------------------------
+//  direct-standby.c
+
+//  In milliseconds.
+uint64_t
+    standby_now (void);
+
+//  Takes the descriptor. NULL, with errno, if the system refuses.
+direct_t *
+    standby_open (direct_kind_t kind, int descriptor, direct_t *notifier, const settings_t *settings);
+
+//  Takes the socket, and frees it when its output is sent or `linger` is over.
+void
+    standby_close (direct_t *self, int32_t linger);
+
+//  The next connection of a listener; or NULL, with errno.
+direct_t *
+    standby_take (direct_t *listener);
+
+//  Lists descriptors of sockets that have news, and returns their number.
+size_t
+    standby_news (direct_t *notifier, int32_t *descriptors, size_t most);
+
+//  Has the thread continue when a connection is ready for what it waits for. The caller has the lock of the connection.
+void
+    standby_await (direct_t *self);
+
+//  Has the thread send output that is held back, in case JavaScript does not get to it.
+void
+    standby_flush_soon (void);
+
+#endif

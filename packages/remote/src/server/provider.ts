@@ -32,6 +32,8 @@ export class Provider {
   /** The names of interfaces that were taken back. */
   readonly #withdrawn = new Set<string>()
   readonly #hooks: Hook[] = []
+  /** Kept until the interfaces change: every client that connects gets it. */
+  #meta: Record<string, Special> | null = null
 
   /** The names of all interfaces but the daemon's own, which all have. */
   get names(): string[] {
@@ -58,6 +60,7 @@ export class Provider {
         `${provided.name} requires authentication: set the option authentication of the daemon`,
       )
     this.#interfaces.set(provided.name, provided)
+    this.#meta = null
     this.#withdrawn.delete(provided.name)
     return provided
   }
@@ -72,6 +75,7 @@ export class Provider {
   withdraw(name: string, sessions: Iterable<Instances>): void {
     const own = this.#interfaces.get(name)?.own === true
     this.#interfaces.delete(name)
+    this.#meta = null
     this.#withdrawn.add(name)
     for (const instances of [this.#singles, ...sessions]) {
       const instance = instances.get(name)
@@ -142,8 +146,12 @@ export class Provider {
 
   /** What callers are told beforehand: which methods may be called again, and which interfaces have sessions. */
   meta(): Record<string, Special> {
+    if (this.#meta) return this.#meta
     const all = this.names.map((name): [string, Special] => [name, this.special(name)])
-    return Object.fromEntries(all.filter(([, { idempotent, session }]) => idempotent.length > 0 || session))
+    this.#meta = Object.fromEntries(
+      all.filter(([, { idempotent, session }]) => idempotent.length > 0 || session),
+    )
+    return this.#meta
   }
 
   /** What callers are told of one interface. */

@@ -23,7 +23,12 @@ export function runSanitized(machine, addon) {
   const tests = run(
     machine,
     process.execPath,
-    ['scripts/test.mjs', '--mocha-only', 'test/native/addon.test.ts'],
+    [
+      'scripts/test.mjs',
+      '--mocha-only',
+      'test/native/addon.test.ts',
+      'packages/remote/test/transport/direct/sockets.test.ts',
+    ],
     env,
   )
   const wrong = []

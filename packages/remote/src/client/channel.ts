@@ -17,11 +17,13 @@ import { Load } from '../session/connection-load.ts'
 import type { Host } from '../session/incoming-call.ts'
 import { Link, type LinkOptions } from '../session/link.ts'
 import {
-  ClientSocket,
+  type ClientSocket,
   type ClientSocketEvents,
   type ClientSocketOptions,
+  FULL,
 } from '../transport/client-socket.ts'
 import { scopeOf } from '../transport/network-scope.ts'
+import { createClientSocket } from '../transport/sockets.ts'
 import type { Introductions } from './introductions.ts'
 import { stubFor } from './stubs.ts'
 
@@ -62,9 +64,7 @@ const PAUSE = 100
 /** So long a call waits for a new connection that others can answer. */
 const SOON = 1000
 
-/** Errors of a process that can open no more files or sockets. */
-const FULL: ReadonlySet<unknown> = new Set(['EMFILE', 'ENFILE', 'ENOBUFS', 'ENOMEM'])
-/** So many milliseconds later it may have closed some. */
+/** Milliseconds after which a process that could open no more sockets may have closed some. */
 const FULL_FOR = 1000
 let fullUntil = 0
 
@@ -200,7 +200,7 @@ export class Channel {
 
   #newConnection(events: ClientSocketEvents): ClientSocket {
     try {
-      return new ClientSocket(this.#options, events)
+      return createClientSocket(this.#options, events)
     } catch (error) {
       throw this.#notOpened(error)
     }
@@ -428,7 +428,7 @@ export class Channel {
     const text = `${this.endpoint} does not speak ZeroJSON ${VERSION}: ${error ?? 'no session'}`
     const failure: RemoteError = new ServiceNotAvailable(text)
     this.#disconnect()
-    this.#link.calls.end(failure, failure)
+    this.#link.calls.end(() => failure)
   }
 
   /** The daemon has ended in good order. */

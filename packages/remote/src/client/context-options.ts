@@ -16,8 +16,8 @@ import {
 } from '../common/options.ts'
 import type { ClientHandshake } from '../protocol/handshake.ts'
 import type { DiscoveryOptions } from '../transport/discovery.ts'
+import type { Heartbeat } from '../transport/heartbeat.ts'
 import type { NetworkScope } from '../transport/network-scope.ts'
-import type { Heartbeat } from '../transport/server-socket.ts'
 import type { Balance } from './load-balancing.ts'
 
 /** Options of a {@link Context}. Times are in milliseconds. */
@@ -51,7 +51,7 @@ export interface ContextOptions {
   /** The data to send to each service on connecting, and a check of its reply. This also applies to nameservers. */
   handshake?: ClientHandshake
   heartbeat?: Heartbeat
-  /** The context of the sockets. */
+  /** The context of the sockets. If it is set, all connections use libzmq, also those that could be direct. */
   context?: SocketContext
   /** Where those are who name the services: it connects to none that they would not reach. @internal */
   reach?: NetworkScope

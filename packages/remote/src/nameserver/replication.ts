@@ -5,7 +5,7 @@ import { AccessDenied, ConfigurationError } from '../common/errors.ts'
 import { current } from '../interface/call-context.ts'
 import { method } from '../interface/expose.ts'
 import { splitKey } from '../transport/curve.ts'
-import type { Heartbeat } from '../transport/server-socket.ts'
+import type { Heartbeat } from '../transport/heartbeat.ts'
 import { ChangeLogReader } from './change-log.ts'
 import type { NameEntry, Registry } from './registry.ts'
 

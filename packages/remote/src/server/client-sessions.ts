@@ -57,10 +57,8 @@ export class Session {
   /** It will not come back. */
   end(): void {
     this.park()
-    this.link.end(
-      new ConnectionLost('The client has disconnected'),
-      new ConnectionLost('The client has disconnected'),
-    )
+    const error = this.link.pending > 0 ? new ConnectionLost('The client has disconnected') : undefined
+    this.link.end(error, error)
     for (const each of this.instances.values()) void disposeOf(each).catch(() => undefined)
     this.instances.clear()
   }

@@ -15,7 +15,7 @@ import {
 import type { Stacks } from '../protocol/error-codec.ts'
 import type { ServerHandshake } from '../protocol/handshake.ts'
 import type { ServerSecurity } from '../transport/curve.ts'
-import type { Heartbeat } from '../transport/server-socket.ts'
+import type { Heartbeat } from '../transport/heartbeat.ts'
 import type { RegistrationOptions } from './registration.ts'
 import type { RuleOptions } from './rules.ts'
 import { AUTHENTICATION, type AuthenticationOptions } from './token-authentication.ts'
@@ -64,7 +64,7 @@ export interface DaemonOptions extends ServerSecurity, RegistrationOptions, Rule
   handshake?: ServerHandshake
   /** Whether calls are counted, for `daemon.metrics` and the interface `org.czmq.metrics`. */
   metrics?: boolean
-  /** The context of the sockets. */
+  /** The context of the sockets. If it is set, all connections use libzmq, also those that could be direct. */
   context?: SocketContext
 }
 

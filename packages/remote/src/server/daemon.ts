@@ -11,8 +11,10 @@ import { About } from '../services/about.ts'
 import { type MethodMetrics, Metrics } from '../services/metrics.ts'
 import { checkForms, checkNameservers, checkReachable, isLocal, publicKeyOf } from '../transport/curve.ts'
 import { LARGEST_FRAME, MOST_VALUES } from '../transport/fragmentation.ts'
+import { HEARTBEAT } from '../transport/heartbeat.ts'
 import type { NetworkScope } from '../transport/network-scope.ts'
-import { HEARTBEAT, ServerSocket } from '../transport/server-socket.ts'
+import type { ServerSocket } from '../transport/server-socket.ts'
+import { bindServerSocket } from '../transport/sockets.ts'
 import { uriAt } from '../transport/uri.ts'
 import { CertificateUsers, listed } from './certificate-users.ts'
 import { DAEMON_OPTIONS, type DaemonOptions } from './daemon-options.ts'
@@ -132,14 +134,16 @@ export class Daemon {
     const key = await publicKeyOf(options.certificate)
     const forgetVariables = await outsideCalls(() => variablesFor(options.stacks))
     try {
-      const socket = await ServerSocket.bind({
-        ...options,
-        addresses,
-        legacyAddress,
-        heartbeat,
-        maxMessageSize,
-        context,
-      })
+      const socket = await outsideCalls(() =>
+        bindServerSocket({
+          ...options,
+          addresses,
+          legacyAddress,
+          heartbeat,
+          maxMessageSize,
+          context,
+        }),
+      )
       return outsideCalls(() => new Daemon(socket, options, { rules, key, forgetVariables }))
     } catch (error) {
       forgetVariables()

@@ -23,7 +23,6 @@ import {
   VERSION,
 } from '../protocol/messages.ts'
 import type { Host } from '../session/incoming-call.ts'
-import { FlushMarker } from '../transport/flush-marker.ts'
 import { scopeOf } from '../transport/network-scope.ts'
 import { AT_ONCE, type Incoming, type ServerSocket } from '../transport/server-socket.ts'
 import { Admission } from './admission.ts'
@@ -305,10 +304,9 @@ export class Reception {
 
   #say(address: Buffer[], frames: Frame[]): boolean {
     const { sessionless } = this.#sessions.loads.of(address)
-    const marker = sessionless.wantsMarker ? new FlushMarker() : null
-    const sent = marker
-      ? this.#socket.sendMarked(marker, address, frames)
-      : this.#socket.send(addressed(address, frames))
+    const { wantsMarker } = sessionless
+    const marker = wantsMarker ? this.#socket.sendMarked(address, frames) : null
+    const sent = wantsMarker ? marker !== null : this.#socket.send(addressed(address, frames))
     if (sent) sessionless.sent(frames, marker)
     return sent
   }

@@ -1,5 +1,5 @@
 import { type Frame, sizeOf } from '../protocol/messages.ts'
-import type { FlushMarker } from '../transport/flush-marker.ts'
+import type { FlushMarker } from '../transport/server-socket.ts'
 
 /** What one connection has a daemon do. Who sends can make up what return addresses are behind it, but not its own. */
 export class Load {
@@ -19,17 +19,17 @@ export class Load {
   }
 }
 
-/** So many bytes are sent without asking libzmq what has become of them. */
+/** So many bytes are sent without asking the socket what has become of them. */
 const UNMARKED = 64 * 1024
 /** So many bytes are forgotten at each sweep of who is silent, ... */
 const FORGOTTEN = 256
 /** ... and all after so many: who waits that long could have connected anew as well. */
 const MOST_SWEEPS = 600
-/** Delay in milliseconds before a marker is checked again: libzmq does not report when it has passed it on. */
+/** Delay in milliseconds before a marker is checked again: the socket does not report when it has passed it on. */
 const PAUSE = 10
 
 /**
- * What a connection was sent outside of sessions: there nobody can be asked how far it has read, but libzmq knows what it has
+ * What a connection was sent outside of sessions: there nobody can be asked how far it has read, but the socket knows what it has
  * passed on. About twice as much as is allowed can wait there, because what was sent behind a {@link FlushMarker} does not count any more
  * when that is passed.
  */

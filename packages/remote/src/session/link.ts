@@ -527,15 +527,16 @@ export class Link implements ReferencePort {
   }
 
   /** There will be no connection any more; `unsent` is for calls that were never sent. */
-  end(
-    unsent: RemoteError = new ServiceNotAvailable('The connection was closed'),
-    sent: RemoteError = new ConnectionLost('The connection was lost while the call was in flight'),
-  ): void {
+  end(unsent?: RemoteError, sent?: RemoteError): void {
     if (this.#ended) return
     this.#ended = true
     clearTimeout(this.#telling)
     this.#outgoing.reset()
-    this.calls.end(unsent, sent)
+    this.calls.end((wasSent) =>
+      wasSent
+        ? (sent ?? new ConnectionLost('The connection was lost while the call was in flight'))
+        : (unsent ?? new ServiceNotAvailable('The connection was closed')),
+    )
     this.running.end()
     this.table.end()
     this.#releases.clear()

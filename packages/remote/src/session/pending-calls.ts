@@ -264,8 +264,8 @@ export class PendingCalls {
   }
 
   /** The connection will not come back. */
-  end(unsent: RemoteError, sent: RemoteError): void {
-    for (const each of this.#calls.inOrder()) this.#fail(each, copyOf(each.sent ? sent : unsent))
+  end(errorFor: (wasSent: boolean) => RemoteError): void {
+    for (const each of this.#calls.inOrder()) this.#fail(each, copyOf(errorFor(each.sent)))
     this.#schedule(Number.POSITIVE_INFINITY)
   }
 

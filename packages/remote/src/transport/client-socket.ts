@@ -1,10 +1,8 @@
-import { setTimeout } from 'node:timers/promises'
-import { Dealer, type Identity, type Observer, type Context as SocketContext } from 'czmq'
+import type { Identity, Context as SocketContext } from 'czmq'
 import { AccessDenied, type RemoteError, ServiceNotAvailable } from '../common/errors.ts'
 import type { Frame } from '../protocol/messages.ts'
-import { isIpv6, secureClient } from './curve.ts'
-import { type NetworkScope, resolveElsewhere } from './network-scope.ts'
-import { type Heartbeat, heartbeatOptions } from './server-socket.ts'
+import type { Heartbeat } from './heartbeat.ts'
+import type { NetworkScope } from './network-scope.ts'
 
 /** How a connection is made. */
 export interface ClientSocketOptions {
@@ -31,156 +29,39 @@ export interface ClientSocketEvents {
   refused(connection: ClientSocket, error: RemoteError): void
 }
 
-/** Between two times that a name is looked up. */
-const RETRY = 100
-/** What is said last is sent within that time. */
-const LINGER = 250
-
-/**
- * One connection to a daemon. When it breaks, its socket is read until it is empty: the event `disconnect` can overtake the last messages, which are
- * valid. The socket must not be `immediate`: libzmq 4.3.4 then drops unread messages when the connection ends, and one of six BYE messages of daemons
- * was lost. So nothing is sent before the event `handshake`, and the socket is not used again when the connection breaks.
- */
-export class ClientSocket {
-  readonly #options: ClientSocketOptions
-  readonly #events: ClientSocketEvents
-  readonly #dealer: Dealer
-  #observer: Observer | null = null
-  /** Whether it has come about: until then libzmq tries on by itself. */
-  #ready = false
-  #closed = false
-  /** Whether somebody is there who ends connections before they have come about, as for a wrong key. */
-  turnedAway = false
-
-  constructor(options: ClientSocketOptions, events: ClientSocketEvents) {
-    const { context, heartbeat } = options
-    this.#options = options
-    this.#events = events
-    this.#dealer = new Dealer({
-      context,
-      ...(isIpv6(options.endpoint) && { ipv6: true }),
-      linger: 0,
-      sendHighWaterMark: 0,
-      receiveHighWaterMark: 0,
-      ...heartbeatOptions(heartbeat),
-    })
-  }
-
+/** One connection to a daemon. It is not used again after it has broken. */
+export interface ClientSocket {
+  /** Whether a peer has closed connections during their handshake, as it does for a wrong key. */
+  readonly turnedAway: boolean
   /** Begins to connect. */
-  begin(): void {
-    const { endpoint, key, certificate, reach } = this.#options
-    secureClient(this.#dealer, key, certificate)
-    const isInside = endpoint.startsWith('inproc:')
-    if (!isInside) this.#observe()
-    if (reach === 'anywhere') void this.#connectAway(endpoint)
-    else this.#dealer.connect(endpoint)
-    void this.#receiveAll()
-    // Inside the process there are no events
-    if (isInside) this.#becomeReady()
-  }
+  begin(): void
+  /** Returns whether the message was accepted for sending. */
+  send(frames: Frame[]): boolean
+  /** Sends a last message, and closes. */
+  endWith(frames: Frame[]): void
+  /** Closes at once. Calling it again does nothing. */
+  close(): void
+}
 
-  /** Names are looked up here, or else one could lead to what is known on this machine alone. */
-  async #connectAway(endpoint: string): Promise<void> {
-    while (!this.#closed) {
-      try {
-        const address = await resolveElsewhere(endpoint)
-        if (!this.#closed) this.#dealer.connect(address)
-        return
-      } catch (error) {
-        if (error instanceof AccessDenied) {
-          this.#refused(error)
-          return
-        }
-      }
-      // As libzmq does with names that it does not find
-      await setTimeout(RETRY, undefined, { ref: false })
-    }
-  }
+/** Milliseconds between two attempts to connect. */
+export const RETRY = 100
+/** Milliseconds within which the last messages are sent. */
+export const LINGER = 250
+/** Errors of a process that can open no more files or sockets. */
+export const FULL: ReadonlySet<unknown> = new Set(['EMFILE', 'ENFILE', 'ENOBUFS', 'ENOMEM'])
 
-  #observe(): void {
-    this.#observer = this.#dealer.events
-    this.#observer.on('handshake', () => this.#becomeReady())
-    this.#observer.on('disconnect', () => {
-      if (this.#ready) setImmediate(() => this.#drained())
-    })
-    this.#observer.on('connect:retry', () => {
-      if (!this.#closed) this.#events.failed(this)
-    })
-    this.#observer.on('handshake:error:auth', () =>
-      this.#refused(
-        new AccessDenied(
-          `${this.#options.endpoint} rejected this client's key. Use a certificate that is among the clients of that service`,
-        ),
-      ),
-    )
-    this.#observer.on('handshake:error:protocol', ({ error }) => {
-      if (error.code === 'ERR_ZMTP_MECHANISM_MISMATCH') this.#refused(this.#mismatch())
-    })
-    this.#observer.on('handshake:error:other', () => {
-      this.turnedAway = true
-    })
-  }
+/** The error for a client that the daemon has rejected. */
+export function rejectedKey({ endpoint }: ClientSocketOptions): RemoteError {
+  return new AccessDenied(
+    `${endpoint} rejected this client's key. Use a certificate that is among the clients of that service`,
+  )
+}
 
-  #refused(error: RemoteError): void {
-    if (!this.#closed) this.#events.refused(this, error)
-  }
-
-  #mismatch(): RemoteError {
-    const { endpoint, key } = this.#options
-    return new ServiceNotAvailable(
-      key === undefined
-        ? `${endpoint} has a certificate, so its key is needed: ${endpoint}#<key>`
-        : `${endpoint} has no certificate, although it is to have a key`,
-    )
-  }
-
-  #becomeReady(): void {
-    if (this.#ready || this.#closed) return
-    this.#ready = true
-    this.#events.ready(this)
-  }
-
-  /** What has come before the connection broke counts. */
-  #drained(): void {
-    if (this.#closed) return
-    if (this.#dealer.readable) setImmediate(() => this.#drained())
-    else this.#events.lost(this)
-  }
-
-  async #receiveAll(): Promise<void> {
-    try {
-      await this.#dealer.consume((messages) => {
-        for (const frames of messages) this.#received(frames)
-      })
-    } catch {
-      if (!this.#closed) this.#events.lost(this)
-    }
-  }
-
-  #received(frames: Buffer[]): void {
-    if (!this.#closed) this.#events.received(this, frames)
-  }
-
-  /** Whether a message was sent. */
-  send(frames: Frame[]): boolean {
-    try {
-      return !this.#closed && this.#dealer.trySend(frames)
-    } catch {
-      return false
-    }
-  }
-
-  /** Sends a last message, and ends. */
-  endWith(frames: Frame[]): void {
-    if (this.send(frames)) this.#dealer.linger = LINGER
-    this.close()
-  }
-
-  /** Ends at once. Again, it does nothing. */
-  close(): void {
-    if (this.#closed) return
-    this.#closed = true
-    this.#observer?.close()
-    this.#dealer.close()
-  }
+/** The error if only one end uses CURVE. */
+export function mechanismMismatch({ endpoint, key }: ClientSocketOptions): RemoteError {
+  return new ServiceNotAvailable(
+    key === undefined
+      ? `${endpoint} has a certificate, so its key is needed: ${endpoint}#<key>`
+      : `${endpoint} has no certificate, although it is to have a key`,
+  )
 }

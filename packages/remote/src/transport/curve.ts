@@ -43,11 +43,16 @@ export function isLocal(address: string): boolean {
  *   may come in, and could not keep out anybody.
  */
 export function secureServer(socket: Socket, addresses: readonly string[], security: ServerSecurity): void {
-  const { certificate, clients = '*', insecure } = security
-  if (certificate !== undefined) {
-    curveServer(socket, { certificate, allow: clients })
-    return
-  }
+  const { certificate, clients = '*' } = security
+  if (certificate === undefined) checkUnsecured(addresses, security)
+  else curveServer(socket, { certificate, allow: clients })
+}
+
+/** The checks of {@link secureServer} for a daemon without a certificate. */
+export function checkUnsecured(
+  addresses: readonly string[],
+  { clients = '*', insecure }: ServerSecurity,
+): void {
   if (clients !== '*')
     throw new ConfigurationError(
       'Only a daemon with a certificate can tell clients from others: give it one, or it would let everybody in',

@@ -1,4 +1,5 @@
 import { C, type Router, zmq } from 'czmq'
+import type { FlushMarker } from '../server-socket.ts'
 
 type Counter = ReturnType<typeof C.zmq_atomic_counter_new>
 
@@ -12,7 +13,7 @@ const message = Buffer.alloc(zmq.MSG_T_SIZE)
  * with the connection. The function that frees the frame is one of libzmq, `zmq_atomic_counter_inc`, so this works with any transport, and no
  * JavaScript runs in the I/O thread.
  */
-export class FlushMarker {
+export class MarkerFrame implements FlushMarker {
   /** libzmq's thread counts it up when it frees the frame, which owns no other memory. */
   readonly #counter: Counter = free.pop() ?? C.zmq_atomic_counter_new()
   #isPassed = false

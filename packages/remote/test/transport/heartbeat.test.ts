@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { Dealer } from 'czmq'
-import { heartbeatOptions } from '../../src/transport/server-socket.ts'
+import { heartbeatOptions } from '../../src/transport/heartbeat.ts'
 
 describe('the heartbeat of a socket', () => {
   for (const [what, heartbeat, timeToLive] of [

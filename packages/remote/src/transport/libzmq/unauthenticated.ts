@@ -1,5 +1,5 @@
-import { AccessDenied } from '../common/errors.ts'
-import { addressed, type Frame, pack, parseHeader, reply10, splitAddress } from '../protocol/messages.ts'
+import { AccessDenied } from '../../common/errors.ts'
+import { addressed, type Frame, pack, parseHeader, reply10, splitAddress } from '../../protocol/messages.ts'
 
 const TEXT = 'The daemon has a certificate, and the caller has no key: nobody has by inproc'
 

@@ -1,0 +1,48 @@
+/** The endpoints that direct sockets serve. All other forms, also invalid ones, are left to libzmq. */
+
+import { isIPv4, isIPv6 } from 'node:net'
+
+/** An endpoint in parts. */
+export interface Endpoint {
+  kind: 'path' | 'ipv4' | 'ipv6' | 'name'
+  host: string
+  /** 0 for any port, -1 for a path. */
+  port: number
+}
+
+const TCP = /^tcp:\/\/(?:\[([\da-fA-F:]+)\]|([\w.-]+|\*)):([1-9]\d*|0|\*)$/
+/** Neither abstract names nor wildcards. */
+const IPC = /^ipc:\/\/([^@*\0][^\0]*)$/
+const LONGEST_PATH = 107
+
+function parse(address: string): Endpoint | null {
+  const path = IPC.exec(address)?.[1]
+  if (path !== undefined)
+    return Buffer.byteLength(path) > LONGEST_PATH ? null : { kind: 'path', host: path, port: -1 }
+  const [, six, host = '', digits] = TCP.exec(address) ?? []
+  const port = digits === '*' ? 0 : Number(digits)
+  if (digits === undefined || port > 0xffff) return null
+  if (six !== undefined) return isIPv6(six) ? { kind: 'ipv6', host: six, port } : null
+  return { kind: isIPv4(host) ? 'ipv4' : 'name', host, port }
+}
+
+/** The endpoint to connect to, or null. */
+export function remoteEndpoint(address: string): Endpoint | null {
+  const endpoint = parse(address)
+  if (endpoint?.kind === 'name' && !/^[a-z\d]/i.test(endpoint.host)) return null
+  return endpoint?.port === 0 ? null : endpoint
+}
+
+/** The endpoints to listen at, or null. A name would be a network interface, and libzmq maps IPv4 addresses to IPv6 if a socket has both. */
+export function localEndpoints(addresses: readonly string[]): Endpoint[] | null {
+  const endpoints = addresses.flatMap((each) => parse(each.replace(/^tcp:\/\/\*:/, 'tcp://0.0.0.0:')) ?? [])
+  const kinds = new Set(endpoints.map(({ kind }) => kind))
+  if (kinds.has('name') || (kinds.has('ipv4') && kinds.has('ipv6'))) return null
+  return endpoints.length === addresses.length ? endpoints : null
+}
+
+/** An endpoint as ZeroMQ writes it. */
+export function formatEndpoint({ kind, host, port }: Endpoint): string {
+  if (kind === 'path') return `ipc://${host}`
+  return `tcp://${kind === 'ipv6' ? new URL(`tcp://[${host}]`).host : host}:${port}`
+}

@@ -1,0 +1,155 @@
+import { Context, Router, types, zsocket } from 'czmq'
+import type { Frame } from '../../protocol/messages.ts'
+import { isIpv6, secureServer } from '../curve.ts'
+import { heartbeatOptions } from '../heartbeat.ts'
+import {
+  AT_ONCE,
+  type FlushMarker,
+  type Incoming,
+  LINGER,
+  largestFrame,
+  type Received,
+  ServerSocket,
+  type ServerSocketOptions,
+} from '../server-socket.ts'
+import { MarkerFrame } from './marker-frame.ts'
+import { refusal } from './unauthenticated.ts'
+
+/** Behind the client's id and the delimiter. */
+const HELLO_AT = 2
+const HELLO = Buffer.from('HELLO')
+
+/** A daemon's ROUTER of libzmq. */
+export class LibzmqServerSocket extends ServerSocket {
+  readonly #router: Router
+  readonly #own: Context | null
+  readonly #hasKeys: boolean
+
+  private constructor(
+    router: Router,
+    own: Context | null,
+    hasKeys: boolean,
+    { places, legacyAddress }: { places: readonly string[]; legacyAddress: string | null },
+  ) {
+    super(places, legacyAddress)
+    this.#router = router
+    this.#own = own
+    this.#hasKeys = hasKeys
+  }
+
+  /** Binds; what cannot be bound leaves nothing behind. */
+  static async listen(options: ServerSocketOptions): Promise<ServerSocket> {
+    // Authentication is of a context, so who authenticates has one alone
+    const own = options.certificate !== undefined && !options.context ? new Context() : null
+    const router = routerOf(options, own ?? options.context)
+    try {
+      const { addresses, legacyAddress, certificate } = options
+      secureServer(router, legacyAddress === undefined ? addresses : [...addresses, legacyAddress], options)
+      const places: string[] = []
+      for (const each of addresses) places.push(plainly(await router.bind(each)))
+      const legacy = legacyAddress === undefined ? null : await bindPatiently(router, legacyAddress)
+      if (legacy !== null) places.push(legacy)
+      return new LibzmqServerSocket(router, own, certificate !== undefined, { places, legacyAddress: legacy })
+    } catch (error) {
+      router.close()
+      own?.close()
+      throw error
+    }
+  }
+
+  /** Hands out messages until it is closed. */
+  async serve(received: Received): Promise<void> {
+    while (!this.#router.closed) {
+      try {
+        await (this.#hasKeys || this.needsPeers ? this.#withPeers(received) : this.#plainly(received))
+      } catch {
+        if (!this.#router.closed) this.close()
+      }
+    }
+  }
+
+  #plainly(received: Received): Promise<void> {
+    return this.#router.consume((messages) => received(messages.map((frames) => ({ frames, key: null }))))
+  }
+
+  /** What libzmq knows of who has sent a message takes longer to receive. */
+  async #withPeers(received: Received): Promise<void> {
+    while (!this.#router.closed) {
+      const messages: Incoming[] = []
+      do {
+        using message = await types.Message.recv(this.#router)
+        const frames = message.contents
+        if (frames[0] && frames[HELLO_AT]?.equals(HELLO))
+          this.peers.set(frames[0], message.metadata('Peer-Address') ?? '')
+        if (this.#hasKeys) this.#admit(frames, message.metadata('User-Id') || null, messages)
+        else messages.push({ frames, key: null })
+      } while (messages.length < AT_ONCE && !this.#router.closed && this.#router.readable)
+      received(messages)
+    }
+  }
+
+  /** Where keys count nobody is heard without one. */
+  #admit(frames: Buffer[], key: string | null, messages: Incoming[]): void {
+    if (key !== null) {
+      messages.push({ frames, key })
+      return
+    }
+    const answer = refusal(frames)
+    if (answer) this.send(answer)
+  }
+
+  /** Sends a message whose first frame is a client; false when that cannot be reached. */
+  send(frames: (Uint8Array | string)[]): boolean {
+    try {
+      return !this.#router.closed && this.#router.trySend(frames)
+    } catch {
+      return false
+    }
+  }
+
+  /** The marker is sent as the delimiter. */
+  sendMarked(address: readonly Buffer[], [, ...rest]: readonly Frame[]): FlushMarker | null {
+    if (this.#router.closed) return null
+    const marker = new MarkerFrame()
+    return marker.send(this.#router, address.slice(0, -1)) && this.send(rest) ? marker : null
+  }
+
+  close(): void {
+    // Names inside of the process would be free some time later only: who starts the service anew takes them at once
+    if (!this.#router.closed)
+      for (const each of this.places) if (each.startsWith('inproc:')) this.#router.unbindSync(each)
+    this.#router.close()
+    this.#own?.close()
+  }
+}
+
+/**
+ * Binds `legacyAddress`, where peers of ZeroJSON 1.0 connect, which do not answer heartbeats. It belongs to the same socket: libzmq gives a bound
+ * endpoint the options of that moment, so the heartbeat is turned off before. Asking no client for heartbeats, and letting clients say how long they
+ * stay valid (`ZMQ_HEARTBEAT_TTL`), would not work: any message ends that time, so a client that stops right after one would never be missed.
+ */
+async function bindPatiently(router: Router, address: string): Promise<string> {
+  // The option of the socket would warn that it has no effect on what is bound already, as it is meant to be
+  zsocket.setHeartbeatIvl(router.handle, 0)
+  return plainly(await router.bind(address))
+}
+
+/** An address of IPv4 as clients know it, also where the socket has some of IPv6. */
+function plainly(address: string): string {
+  return address.replace(/^tcp:\/\/\[::ffff:([\d.]+)\]/, 'tcp://$1')
+}
+
+function routerOf(options: ServerSocketOptions, context: Context | undefined): Router {
+  const { addresses, legacyAddress = '', heartbeat } = options
+  return new Router({
+    context,
+    ...([...addresses, legacyAddress].some(isIpv6) && { ipv6: true }),
+    linger: LINGER,
+    mandatory: true,
+    // Calls in flight and credits limit what is on its way; a client that reads nothing must not hold up others
+    sendHighWaterMark: 0,
+    receiveHighWaterMark: 0,
+    maxMessageSize: largestFrame(options),
+    ...heartbeatOptions(heartbeat),
+  })
+}

@@ -1,0 +1,178 @@
+import { MOST_ATTACHMENTS } from '../../protocol/messages.ts'
+import {
+  COMMAND,
+  checkedIdentity,
+  type Greeting,
+  LONG,
+  MORE,
+  type Ping,
+  ProtocolError,
+  parseCommand,
+  parseGreeting,
+  parsePing,
+  parseReady,
+  type Role,
+} from './handshake.ts'
+
+const EMPTY: Buffer = Buffer.alloc(0)
+const NO_MEMORY = EMPTY.buffer
+/** The limit for commands, and for any frame before the handshake is over. */
+const LARGEST_COMMAND = 65_536
+/** Frames from this size on have memory of their own, because programs get them without a copy. */
+const OWN_MEMORY = 16_384
+/** Further frames of a message are discarded. Enough remain for the message to be refused as too large. */
+export const MOST_FRAMES: number = 2 * MOST_ATTACHMENTS
+
+type BufferClass = new (memory: ArrayBufferLike, offset: number, size: number) => Buffer
+/** The class of Node's Buffers. It makes a view without the checks of `subarray`. */
+const FastBuffer = Reflect.get(Buffer, Symbol.species) as BufferClass
+
+/** Parses what a peer sends, in whichever pieces it arrives. The results are in its fields. */
+export class ZmtpDecoder {
+  greeting: Greeting | null = null
+  /** The identity that the peer has chosen, in Latin-1, or ''. Null until the handshake is over. */
+  identity: string | null = null
+  /** Complete messages, for the caller to take. */
+  messages: Buffer[][] = []
+  /** The latest PING, for the caller to take. Whatever follows it ends its time to live. */
+  ping: Ping | null = null
+  /** A frame that has arrived in part. The caller may write to it from {@link filled} on, and then calls {@link advance}. */
+  partial: Buffer | null = null
+  filled = 0
+  readonly #role: Role
+  readonly #largest: number
+  /** An incomplete greeting or header. */
+  #rest = EMPTY
+  #frames: Buffer[] = []
+  /** The memory of the bytes that are being parsed, and where they begin in it. */
+  #memory = NO_MEMORY
+  #offset = 0
+  #flags = 0
+  #size = 0
+
+  /** @param largest - The maximum size of a frame in bytes; -1 means no limit. */
+  constructor(role: Role, largest: number) {
+    this.#role = role
+    this.#largest = largest < 0 ? Number.POSITIVE_INFINITY : largest
+  }
+
+  /**
+   * Parses the next bytes, and keeps them: small frames are views of them.
+   *
+   * @throws {@link ProtocolError}; messages before the fault are valid.
+   */
+  push(bytes: Buffer, start: number, end: number): void {
+    if (this.#rest.length > 0) {
+      const joined = Buffer.concat([this.#rest, bytes.subarray(start, end)])
+      this.#rest = EMPTY
+      this.push(joined, 0, joined.length)
+      return
+    }
+    this.#memory = bytes.buffer
+    this.#offset = bytes.byteOffset
+    this.#parse(bytes, start, end)
+    this.#memory = NO_MEMORY
+  }
+
+  #parse(bytes: Buffer, start: number, end: number): void {
+    for (let at = start; at < end; ) {
+      if (this.ping) this.ping.timeToLive = 0
+      const next = this.#step(bytes, at, end)
+      if (next < 0) {
+        this.#rest = Buffer.from(bytes.subarray(at, end))
+        return
+      }
+      at = next
+    }
+  }
+
+  /** Counts bytes that were written to {@link partial}. */
+  advance(count: number): void {
+    this.filled += count
+    const frame = this.partial
+    if (!frame || this.filled < frame.length) return
+    this.partial = null
+    this.filled = 0
+    this.#take(frame)
+  }
+
+  /** Returns where to continue, or -1 if more bytes are needed. So do the functions for headers. */
+  #step(bytes: Buffer, at: number, end: number): number {
+    if (this.partial) {
+      const count = bytes.copy(this.partial, this.filled, at, end)
+      this.advance(count)
+      return at + count
+    }
+    if (!this.greeting) {
+      this.greeting = parseGreeting(bytes.subarray(at, end))
+      return this.greeting ? at + this.greeting.size : -1
+    }
+    const body = this.greeting.version === 1 ? this.#header1(bytes, at, end) : this.#header(bytes, at, end)
+    return body < 0 ? -1 : this.#body(body, end)
+  }
+
+  #header(bytes: Buffer, at: number, end: number): number {
+    this.#flags = bytes[at] ?? 0
+    const body = at + (this.#flags & LONG ? 9 : 2)
+    if (body > end) return -1
+    this.#size = this.#flags & LONG ? readLong(bytes, at + 1) : (bytes[at + 1] ?? 0)
+    return body
+  }
+
+  #header1(bytes: Buffer, at: number, end: number): number {
+    const first = bytes[at] ?? 0
+    const body = at + (first === 0xff ? 10 : 2)
+    if (body > end) return -1
+    this.#size = (first === 0xff ? readLong(bytes, at + 1) : first) - 1
+    this.#flags = (bytes[body - 1] ?? 0) & MORE
+    return body
+  }
+
+  #body(at: number, end: number): number {
+    const size = this.#size
+    const largest = this.identity === null || this.#flags & COMMAND ? LARGEST_COMMAND : this.#largest
+    if (size < 0 || size > largest) throw new ProtocolError(`A frame has ${size} bytes`)
+    if (size >= OWN_MEMORY || at + size > end) {
+      this.partial = allocate(size)
+      return at
+    }
+    this.#take(size === 0 ? EMPTY : new FastBuffer(this.#memory, this.#offset + at, size))
+    return at + size
+  }
+
+  #take(frame: Buffer): void {
+    if (this.identity === null) this.identity = this.#identityIn(frame)
+    else if (this.#flags & COMMAND) this.#command(frame)
+    else {
+      if (this.#frames.length < MOST_FRAMES) this.#frames.push(frame)
+      if (this.#flags & MORE) return
+      this.messages.push(this.#frames)
+      this.#frames = []
+    }
+  }
+
+  #identityIn(frame: Buffer): string {
+    return this.greeting?.version === 3
+      ? parseReady(frame, this.#role)
+      : checkedIdentity(frame.toString('latin1'))
+  }
+
+  /** libzmq sends commands between the frames of a message, too. Unknown ones are ignored. */
+  #command(frame: Buffer): void {
+    const { name, data } = parseCommand(frame)
+    if (name === 'PING') this.ping = parsePing(data)
+  }
+}
+
+function readLong(bytes: Buffer, at: number): number {
+  return bytes.readUInt32BE(at) * 2 ** 32 + bytes.readUInt32BE(at + 4)
+}
+
+/** The system provides memory only when it is written to, so a peer cannot use it up by announcing a size. */
+function allocate(size: number): Buffer {
+  try {
+    return Buffer.allocUnsafe(size)
+  } catch {
+    throw new ProtocolError(`There is no memory for a frame of ${size} bytes`)
+  }
+}

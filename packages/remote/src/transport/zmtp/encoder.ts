@@ -1,0 +1,78 @@
+import type { Frame } from '../../protocol/messages.ts'
+import { LONG, MORE, type Version } from './handshake.ts'
+
+const LONGEST_HEADER = 10
+/** Up to this length, a loop copies text faster than a call of `Buffer#write`. */
+const SHORT_TEXT = 16
+const MOST_BYTES_PER_CHARACTER = 3
+
+/** Returns where the body of the frame begins. */
+function writeHeader(target: Buffer, at: number, size: number, flags: number): number {
+  if (size <= 0xff) {
+    target[at] = flags
+    target[at + 1] = size
+    return at + 2
+  }
+  target[at] = flags | LONG
+  return writeLong(target, at + 1, size)
+}
+
+/** In ZMTP 1.0 the flags follow the size, and count as a part of it. */
+function writeHeader1(target: Buffer, at: number, size: number, flags: number): number {
+  target[at] = Math.min(size + 1, 0xff)
+  return target.writeUInt8(flags, size + 1 < 0xff ? at + 1 : writeLong(target, at + 1, size + 1))
+}
+
+function writeLong(target: Buffer, at: number, size: number): number {
+  return target.writeUIntBE(size, target.writeUInt16BE(0, at), 6)
+}
+
+/** Returns the number of bytes. */
+function writeText(target: Buffer, at: number, text: string): number {
+  if (text.length > SHORT_TEXT) return target.write(text, at)
+  for (let index = 0; index < text.length; index++) {
+    const code = text.charCodeAt(index)
+    if (code > 0x7f) return target.write(text, at)
+    target[at + index] = code
+  }
+  return text.length
+}
+
+/** Writes the frames from `first` on as a message of ZMTP 2.0 or later. Returns its size, or -1 if it might not fit. */
+export function encodeInto(target: Buffer, frames: readonly Frame[], first: number): number {
+  let at = 0
+  for (let index = first; index < frames.length; index++) {
+    const frame = frames[index] as Frame
+    if (at + LONGEST_HEADER + frame.length * MOST_BYTES_PER_CHARACTER > target.length) return -1
+    const flags = index < frames.length - 1 ? MORE : 0
+    if (typeof frame === 'string') at = writeTextFrame(target, at, frame, flags)
+    else {
+      at = writeHeader(target, at, frame.length, flags)
+      if (frame.length > 0) target.set(frame, at)
+      at += frame.length
+    }
+  }
+  return at
+}
+
+/** The text is written before its size in bytes is known. Rarely, it has to move for a long header. */
+function writeTextFrame(target: Buffer, at: number, text: string, flags: number): number {
+  const start = at + (text.length > 0xff ? 9 : 2)
+  const size = writeText(target, start, text)
+  if (size > 0xff && text.length <= 0xff) target.copyWithin(at + 9, start, start + size)
+  return writeHeader(target, at, size, flags) + size
+}
+
+/** A message of any size as headers and bodies. Binary frames are not copied. */
+export function encodeParts(frames: readonly Frame[], version: Version): Uint8Array[] {
+  const write = version === 1 ? writeHeader1 : writeHeader
+  const headers = Buffer.allocUnsafe(frames.length * LONGEST_HEADER)
+  const parts: Uint8Array[] = []
+  for (const [index, frame] of frames.entries()) {
+    const body = typeof frame === 'string' ? Buffer.from(frame) : frame
+    const at = index * LONGEST_HEADER
+    parts.push(headers.subarray(at, write(headers, at, body.length, index < frames.length - 1 ? MORE : 0)))
+    if (body.length > 0) parts.push(body)
+  }
+  return parts
+}

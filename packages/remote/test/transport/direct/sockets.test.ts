@@ -1,0 +1,332 @@
+import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
+import { randomBytes } from 'node:crypto'
+import { once } from 'node:events'
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
+import { Worker } from 'node:worker_threads'
+import { Dealer, library, Router, context as shared } from 'czmq'
+import fc from 'fast-check'
+import { DirectClientSocket } from '../../../src/transport/direct/client.ts'
+import { Connection } from '../../../src/transport/direct/connection.ts'
+import { formatEndpoint, localEndpoints, remoteEndpoint } from '../../../src/transport/direct/endpoint.ts'
+import { findReactor } from '../../../src/transport/direct/native.ts'
+import { DirectServerSocket } from '../../../src/transport/direct/server.ts'
+import { heartbeatOptions } from '../../../src/transport/heartbeat.ts'
+import type { ServerSocketOptions } from '../../../src/transport/server-socket.ts'
+import { bindServerSocket, createClientSocket } from '../../../src/transport/sockets.ts'
+import { encodeParts } from '../../../src/transport/zmtp/encoder.ts'
+import { command, DEALER, ROUTER } from '../../../src/transport/zmtp/handshake.ts'
+import { block } from '../../helpers/block.ts'
+import { portOf } from '../../helpers/cable.ts'
+import { freshFolder } from '../../helpers/folder.ts'
+import { opened, until } from '../../helpers/opened.ts'
+import { Program } from '../../helpers/programs.ts'
+import { asBuffers, bytesOf, message, OPENINGS } from '../../helpers/zmtp.ts'
+
+const TCP = 'tcp://127.0.0.1:*'
+const NONE = { interval: 0, timeout: 0 }
+const QUICK = { interval: 100, timeout: 1500 }
+const LIBZMQ = { linger: 0, sendHighWaterMark: 0, receiveHighWaterMark: 0 }
+/** More than the system's buffers take. */
+const LARGE = Buffer.alloc(12 * 2 ** 20, randomBytes(1021))
+const MESSAGES = [
+  ...fc.sample(message, { seed: 37, numRuns: 300 }),
+  [LARGE, 'x'],
+  Array<string>(9000).fill('many frames'),
+  ['last'],
+]
+const isSupported =
+  process.platform === 'linux' && process.env.CZMQ_EVENT_LOOP !== 'poll' && library.addon !== null
+const suite = isSupported ? describe : describe.skip
+
+/** Waits without letting the event loop run. */
+function busyUntil(condition: () => boolean): void {
+  for (const end = Date.now() + 30_000; !condition(); block(5)) assert.ok(Date.now() < end, String(condition))
+}
+
+suite('direct sockets', () => {
+  const { also, context, daemon } = opened()
+  const folder = freshFolder()
+
+  async function echoServer(address = TCP, options: Partial<ServerSocketOptions> = {}) {
+    const defaults = { legacyAddress: undefined, heartbeat: NONE, maxMessageSize: -1, context: undefined }
+    const socket = also(await bindServerSocket({ addresses: [address], ...defaults, ...options }))
+    assert.equal(socket instanceof DirectServerSocket, options.context === undefined)
+    void socket.serve((messages) => {
+      for (const { frames } of messages) socket.send(frames)
+    })
+    return socket.addresses[0] ?? ''
+  }
+
+  function client(endpoint: string) {
+    const events: string[] = []
+    const messages: Buffer[][] = []
+    const socket = createClientSocket(
+      {
+        endpoint,
+        key: undefined,
+        certificate: undefined,
+        context: undefined,
+        heartbeat: NONE,
+        reach: 'process',
+      },
+      {
+        ready: () => events.push('ready'),
+        received: (_, frames) => messages.push(frames),
+        lost: () => events.push('lost'),
+        failed: () => events.push('failed'),
+        refused: () => events.push('refused'),
+      },
+    )
+    assert.ok(also(socket) instanceof DirectClientSocket)
+    socket.begin()
+    return { socket, events, messages, ready: () => until(() => events.includes('ready')) }
+  }
+
+  function recorded(socket: Socket) {
+    const peer = { socket, bytes: Buffer.alloc(0), close: () => socket.destroy() }
+    socket.on('error', () => undefined)
+    socket.on('data', (more: Buffer) => {
+      peer.bytes = Buffer.concat([peer.bytes, more])
+    })
+    return also(peer)
+  }
+
+  function plainPeer(address: string, ...sent: Buffer[]) {
+    const peer = recorded(connect(portOf(address), '127.0.0.1'))
+    peer.socket.write(Buffer.concat(sent))
+    return peer
+  }
+
+  async function plainServer(opening: Buffer) {
+    const peers: ReturnType<typeof recorded>[] = []
+    const server = also(
+      createServer((socket) => {
+        peers.push(recorded(socket))
+        socket.write(opening)
+      }),
+    )
+    await once(server.listen(0, '127.0.0.1'), 'listening')
+    return { peers, address: `tcp://127.0.0.1:${(server.address() as AddressInfo).port}` }
+  }
+
+  for (const transport of ['TCP', 'IPC']) {
+    const local = (): string => (transport === 'TCP' ? TCP : `ipc://${folder()}/socket`)
+
+    it(`exchange messages with a DEALER of libzmq over ${transport}`, async () => {
+      const dealer = also(new Dealer({ ...LIBZMQ, heartbeatInterval: 1, heartbeatTimeout: 60_000 }))
+      dealer.connect(await echoServer(local(), { heartbeat: { interval: 50, timeout: 60_000 } }))
+      for (const each of MESSAGES) await dealer.send(each)
+      for (const each of MESSAGES) assert.deepEqual(await dealer.receive(), asBuffers(each))
+    })
+
+    it(`exchange messages with a ROUTER of libzmq over ${transport}`, async () => {
+      const heartbeat = { interval: 1, timeout: 60_000 }
+      const { socket, messages, ready } = client(await echoServer(local(), { context: shared, heartbeat }))
+      await ready()
+      for (const each of MESSAGES) socket.send(each)
+      await until(() => messages.length === MESSAGES.length)
+      assert.deepEqual(messages, MESSAGES.map(asBuffers))
+    })
+
+    it(`send what is queued or held back while JavaScript is busy, over ${transport}`, async () => {
+      const router = also(new Router(LIBZMQ))
+      const { socket, ready } = client(await router.bind(local()))
+      await ready()
+      for (const burst of [Array<Buffer>(50).fill(bytesOf('small')), [LARGE]]) {
+        for (const each of burst) {
+          const reused = Buffer.from(each)
+          socket.send([reused])
+          reused.fill(0)
+        }
+        for (const each of burst) busyUntil(() => router.tryReceive()?.[1]?.equals(each) === true)
+      }
+    })
+
+    it(`accept a peer and read ahead while JavaScript is busy, over ${transport}`, async () => {
+      const options = { legacyAddress: undefined, heartbeat: NONE, maxMessageSize: -1, context: undefined }
+      const server = also(await bindServerSocket({ addresses: [local()], ...options }))
+      const received: Buffer[] = []
+      void server.serve((messages) => received.push(...messages.flatMap(({ frames }) => frames.slice(1))))
+      // The program exits when the system has taken its message
+      const program = `const dealer = new (require('czmq').Dealer)({ linger: -1 })
+        dealer.connect(process.argv[1])
+        dealer.trySend(require('node:fs').readFileSync(0))`
+      execFileSync(process.execPath, ['-e', program, ...server.addresses], {
+        input: LARGE,
+        timeout: 60_000,
+        stdio: 'pipe',
+      })
+      await until(() => received.length > 0)
+      assert.ok(received[0]?.equals(LARGE))
+    })
+  }
+
+  for (const { name, version, opening } of OPENINGS)
+    it(`send a peer of ZMTP ${name} the same bytes as libzmq does`, async () => {
+      const sent = Buffer.concat(
+        encodeParts(['', 'x'.repeat(253), 'y'.repeat(254), 'z'.repeat(256)], version),
+      )
+      const replies: Buffer[] = []
+      for (const options of [{}, { context: shared }]) {
+        const peer = plainPeer(await echoServer(TCP, options), opening)
+        await until(() => version < 3 || peer.bytes.includes('READY'))
+        peer.socket.write(sent)
+        await until(() => peer.bytes.includes(sent))
+        replies.push(peer.bytes)
+      }
+      assert.deepEqual(replies[0], replies[1])
+    })
+
+  it('connect to a peer of ZMTP 2.0 at the second attempt', async () => {
+    const start = '\xff\0\0\0\0\0\0\0\x01\x7f'
+    const { peers, address } = await plainServer(bytesOf(`${start}\x01\x06\0\0`))
+    const { socket, ready } = client(address)
+    await ready()
+    socket.send(['hi'])
+    await until(() => peers[1]?.bytes.includes('hi') === true)
+    assert.deepEqual(peers[1]?.bytes, bytesOf(`${start}\x03\x05\0\0\0\x02hi`))
+  })
+
+  it("reply to libzmq's heartbeats while JavaScript is busy from the handshake on", async () => {
+    const dealer = also(new Dealer({ ...LIBZMQ, ...heartbeatOptions(QUICK), reconnectInterval: -1 }))
+    const [ours, theirs] = [await echoServer(), await echoServer(TCP, { context: shared, heartbeat: QUICK })]
+    dealer.connect(ours)
+    const { socket, messages, events, ready } = client(theirs)
+    block(QUICK.timeout + 700)
+    await ready()
+    socket.send(['alive'])
+    await dealer.send('alive')
+    assert.equal(String(await dealer.receive()), 'alive')
+    await until(() => messages.length > 0)
+    assert.deepEqual(events, ['ready'])
+  })
+
+  it('disconnect a peer that does not reply to heartbeats', async () => {
+    const peer = plainPeer(
+      await echoServer(TCP, { heartbeat: { interval: 50, timeout: 200 } }),
+      DEALER.opening,
+    )
+    await until(() => peer.socket.closed)
+    assert.ok(peer.bytes.includes(command('PING', '\0\x02')))
+  })
+
+  it("repeat the context of a PING, and disconnect after the peer's time to live", async () => {
+    const peer = plainPeer(await echoServer(), DEALER.opening, command('PING', '\0\x02abc'))
+    await until(() => peer.socket.closed)
+    assert.ok(peer.bytes.includes(command('PONG', 'abc')))
+  })
+
+  it('disconnect a peer whose frame exceeds the limit', async () => {
+    const peer = plainPeer(
+      await echoServer(TCP, { maxMessageSize: 1 }),
+      DEALER.opening,
+      bytesOf('\x02\0\0\0\0\x01\0\0\0'),
+    )
+    await until(() => peer.socket.closed)
+  })
+
+  it('disconnect a peer that does not finish its handshake in time', async () => {
+    const { address } = await plainServer(ROUTER.opening.subarray(0, 70))
+    const reactor = findReactor()
+    const settings = { ...heartbeatOptions(NONE), linger: 0, awaited: 0 }
+    const socket = reactor?.native.connect(
+      reactor.notifier,
+      '127.0.0.1',
+      portOf(address),
+      DEALER.opening,
+      settings,
+    )
+    assert.ok(reactor && typeof socket === 'object')
+    const first = await new Promise((resolve) => {
+      const listeners = { ready: resolve, received: resolve, ended: resolve }
+      also(new Connection(reactor, socket, { role: DEALER, largest: -1, handshakeTimeout: 50, ...listeners }))
+    })
+    assert.match(String(first), /handshake has timed out/)
+  })
+
+  it('leave a routing id to the peer that had it first', async () => {
+    const address = await echoServer()
+    const first = plainPeer(address, bytesOf('\x03\0me\x04\0one'))
+    await until(() => first.bytes.includes('one'))
+    const second = plainPeer(address, bytesOf('\x03\0me\x04\0two'))
+    await until(() => second.socket.closed)
+    first.socket.write('\x04\0end')
+    await until(() => first.bytes.includes('one\x04\0end'))
+  })
+
+  it('receive the last message before a reset, and then report the loss', async () => {
+    const { peers, address } = await plainServer(ROUTER.opening)
+    const { events, messages, ready } = client(address)
+    await ready()
+    peers[0]?.socket.setNoDelay().write('\0\x03bye')
+    peers[0]?.socket.resetAndDestroy()
+    await until(() => events.includes('lost'))
+    assert.equal(String(messages), 'bye')
+  })
+
+  it('keep trying until the daemon listens', async () => {
+    const address = `ipc://${folder()}/later`
+    const { events, ready } = client(address)
+    await until(() => events.includes('failed'))
+    await echoServer(address)
+    await ready()
+  })
+
+  it('look up the name of a host', () =>
+    echoServer().then((address) => client(`tcp://localhost:${portOf(address)}`).ready()))
+
+  it('reject with the error of czmq if a port is taken', async () => {
+    await assert.rejects(daemon({ address: await echoServer() }), { name: 'CzmqError', code: 'EADDRINUSE' })
+  })
+
+  it('send the last calls of a process that exits', async () => {
+    const service = await daemon()
+    let count = 0
+    service.provide('com.foo.counter', { add: () => ++count })
+    const program = `const { Context, oneway } = require('@czmq/remote')
+      const counter = new Context({ timeout: 60000, connectTimeout: 60000 }).connect(process.argv[1], 'com.foo.counter')
+      counter.add().then(() => {
+        for (let left = 499; left > 0; left--) oneway(counter).add()
+        process.exit(0)
+      })`
+    assert.equal(await also(new Program(process.execPath, ['-e', program, service.address])).exit(), 0)
+    await until(() => count === 500)
+  })
+
+  it('are closed with a worker thread that is terminated', async () => {
+    const program = `require('@czmq/remote').Daemon.start({ address: '${TCP}' }).then((daemon) => {
+      const { parentPort } = require('node:worker_threads')
+      daemon.provide('com.foo.busy', { spin() { parentPort.postMessage(''); for (;;); } })
+      parentPort.postMessage(daemon.address)
+    })`
+    const worker = new Worker(program, { eval: true, execArgv: [] })
+    also({ close: () => worker.terminate() })
+    const [address] = await once(worker, 'message')
+    const busy = context({ patience: 0 }).connect<{ spin(): void }>(address, 'com.foo.busy')
+    const lost = assert.rejects(async () => busy.spin(), { name: 'ConnectionLost' })
+    await once(worker, 'message')
+    await worker.terminate()
+    await lost
+  })
+
+  it('leave unusual and invalid endpoints to libzmq', () => {
+    for (const each of [
+      'inproc://a',
+      'ipc://@a',
+      'ipc://*',
+      `ipc://${'a'.repeat(108)}`,
+      'tcp://127.0.0.1:65536',
+      'tcp://lo;127.0.0.1:1',
+    ])
+      assert.deepEqual([remoteEndpoint(each), localEndpoints([TCP, each])], [null, null], each)
+    assert.deepEqual(
+      [localEndpoints(['tcp://lo:1']), localEndpoints([TCP, 'tcp://[::1]:1']), remoteEndpoint('tcp://*:1')],
+      [null, null, null],
+    )
+    assert.deepEqual(localEndpoints(['tcp://[0:0::1]:1', 'ipc://a'])?.map(formatEndpoint), [
+      'tcp://[::1]:1',
+      'ipc://a',
+    ])
+  })
+})

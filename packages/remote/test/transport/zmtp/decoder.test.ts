@@ -1,0 +1,122 @@
+import assert from 'node:assert/strict'
+import fc from 'fast-check'
+import { MOST_FRAMES, ZmtpDecoder } from '../../../src/transport/zmtp/decoder.ts'
+import { encodeInto, encodeParts } from '../../../src/transport/zmtp/encoder.ts'
+import { command, DEALER, ProtocolError, ROUTER } from '../../../src/transport/zmtp/handshake.ts'
+import { asBuffers, bytesOf, message, OPENINGS } from '../../helpers/zmtp.ts'
+
+const RUNS = { numRuns: 200, seed: 37 }
+const pieces = fc.array(fc.oneof(fc.integer({ min: 1, max: 12 }), fc.integer({ min: 1, max: 70_000 })), {
+  minLength: 1,
+})
+const GREETING = DEALER.opening.subarray(0, 64)
+
+function decode(parts: Uint8Array[], sizes = [Number.POSITIVE_INFINITY], largest = 100_000) {
+  const bytes = Buffer.concat(parts)
+  const decoder = new ZmtpDecoder(ROUTER, largest)
+  let error: ProtocolError | null = null
+  try {
+    for (let at = 0, turn = 0; at < bytes.length; turn++) {
+      const end = Math.min(at + (sizes[turn % sizes.length] ?? 1), bytes.length)
+      decoder.push(bytes, at, end)
+      at = end
+    }
+  } catch (thrown) {
+    if (!(thrown instanceof ProtocolError)) throw thrown
+    error = thrown
+  }
+  const { identity, messages, ping } = decoder
+  return { identity, messages, ping, fault: error?.kind }
+}
+
+describe('the decoder of ZMTP', () => {
+  it('returns the messages of every version, in whichever pieces they arrive', () => {
+    fc.assert(
+      fc.property(
+        fc.constantFrom(...OPENINGS),
+        fc.array(message, { maxLength: 3 }),
+        pieces,
+        ({ opening, version }, sent, sizes) => {
+          const found = decode([opening, ...sent.flatMap((each) => encodeParts(each, version))], sizes)
+          assert.deepEqual(found, {
+            identity: 'me',
+            messages: sent.map(asBuffers),
+            ping: null,
+            fault: undefined,
+          })
+        },
+      ),
+      RUNS,
+    )
+  })
+
+  it('gets the same bytes from both encoders', () => {
+    const target = Buffer.alloc(2 ** 20)
+    fc.assert(
+      fc.property(message, (frames) => {
+        const size = encodeInto(target, ['skipped', ...frames], 1)
+        assert.deepEqual(target.subarray(0, size), Buffer.concat(encodeParts(frames, 3)))
+        assert.equal(encodeInto(target.subarray(0, size - 1), frames, 0), -1)
+      }),
+      RUNS,
+    )
+  })
+
+  it('has the same result for damaged input in any pieces, and throws only its own error', () => {
+    const damage = fc.array(fc.tuple(fc.nat(130), fc.nat(255)), { maxLength: 3 })
+    fc.assert(
+      fc.property(
+        fc.constantFrom(...OPENINGS),
+        damage,
+        fc.uint8Array(),
+        pieces,
+        ({ opening, version }, changes, tail, sizes) => {
+          const bytes = Buffer.concat([
+            opening,
+            ...encodeParts(['', 'a'], version),
+            command('PING', '\0\x01'),
+            tail,
+          ])
+          for (const [at, value] of changes) bytes[at % bytes.length] = value
+          assert.deepEqual(decode([bytes], sizes), decode([bytes]))
+        },
+      ),
+      { ...RUNS, numRuns: 3000 },
+    )
+  })
+
+  it('finds a PING between two frames, and ends its time to live with the next', () => {
+    const start = [DEALER.opening, bytesOf('\x01\x01a'), command('PING', '\0\x1eabc')]
+    assert.deepEqual(decode(start).ping, { timeToLive: 3000, context: 'abc' })
+    const { ping, messages } = decode([...start, bytesOf('\0\x01b')])
+    assert.deepEqual([ping?.timeToLive, messages], [0, [asBuffers(['a', 'b'])]])
+  })
+
+  it('accepts a frame at the limit, and refuses a larger one by its header', () => {
+    const { messages, fault } = decode([DEALER.opening, bytesOf('\0\x03abc\0\x04')], [1], 3)
+    assert.deepEqual([messages, fault], [[asBuffers(['abc'])], 'malformed'])
+  })
+
+  it('keeps a limited number of frames of one message', () => {
+    const { messages } = decode([DEALER.opening, bytesOf(`${'\x01\0'.repeat(2 * MOST_FRAMES)}\0\0\0\0`)])
+    assert.deepEqual(
+      messages.map((each) => each.length),
+      [MOST_FRAMES, 1],
+    )
+  })
+
+  const faults: [string, Buffer[], string][] = [
+    ['another mechanism', [Buffer.from(GREETING).fill('CURVE', 12, 17)], 'mechanism'],
+    ['an ERROR', [GREETING, command('ERROR', '\x03400')], 'denied'],
+    ['a PING before READY', [GREETING, command('PING', '\0\0')], 'malformed'],
+    ['an incompatible type', [GREETING, command('READY', '\x0bSocket-Type\0\0\0\x03PUB')], 'malformed'],
+    ['a truncated property', [GREETING, command('READY', '\x01a\0\0\0\x02b')], 'malformed'],
+    ['a large frame in the handshake', [GREETING, bytesOf('\x02\0\0\0\0\0\x10\0\0')], 'malformed'],
+    ['a long identity', [Buffer.concat(encodeParts(['x'.repeat(256)], 1))], 'malformed'],
+    ['an empty command', [DEALER.opening, bytesOf('\x04\0')], 'malformed'],
+    ['a truncated PING', [DEALER.opening, command('PING', '\0')], 'malformed'],
+    ['a size that no buffer can have', [DEALER.opening, bytesOf(`\x02${'\xff'.repeat(8)}`)], 'malformed'],
+  ]
+  for (const [what, parts, kind] of faults)
+    it(`refuses ${what}`, () => assert.equal(decode(parts, [7], -1).fault, kind))
+})

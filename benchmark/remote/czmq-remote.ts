@@ -38,12 +38,15 @@ function makeBench(): Bench {
   }
 }
 
+type Options = Pick<Remote.ContextOptions, 'context'>
+
 class RemoteClient implements Client {
-  readonly #com = new Context({ timeout: 60_000 })
+  readonly #com: Remote.Context
   readonly #address: string
   readonly #bench: Remote.Remote<Bench>
 
-  constructor(address: string) {
+  constructor(address: string, options: Options) {
+    this.#com = new Context({ timeout: 60_000, ...options })
     this.#address = address
     this.#bench = this.#com.connect<Bench>(address, 'bench')
   }
@@ -87,14 +90,17 @@ class RemoteClient implements Client {
   }
 }
 
-/** The layer under test. */
-export const contestant: Contestant = {
+/** Both ends, with the same options. */
+export const contestantWith = (options: Options): Contestant => ({
   async serve(address) {
-    const daemon = await Daemon.start({ address })
+    const daemon = await Daemon.start({ address, ...options })
     daemon.provide('bench', makeBench())
     for (let each = 0; each < PROXIES; each++)
       daemon.provide(`many.m${each}`, { add: (a: number, b: number) => a + b })
     return daemon.address
   },
-  connect: async (address) => new RemoteClient(address),
-}
+  connect: async (address) => new RemoteClient(address, options),
+})
+
+/** The layer under test. */
+export const contestant: Contestant = contestantWith({})

@@ -23,23 +23,22 @@ const atLeast = (title: string, measurement: string, rate: number, unit: string)
   shown: (value) => `${whole(value)} ${unit}`,
 })
 
+const times = (title: string, measurement: string, other: string, ratio: number): Goal => ({
+  title,
+  measurement,
+  other,
+  value: (rate, others) => rate / others,
+  is: (value) => value >= ratio,
+  shown: (value) => `${value.toFixed(2)} times`,
+})
+
 const GOALS: readonly Goal[] = [
-  {
-    title: 'one call after the other: at most 25 µs more than sockets alone',
-    measurement: 'sequential',
-    other: 'raw',
-    value: (rate, raw) => 1e6 / rate - 1e6 / raw,
-    is: (value) => value <= 25,
-    shown: (value) => `${value.toFixed(1)} µs more`,
-  },
-  {
-    title: '64 calls in flight: at least twice as many as gRPC',
-    measurement: 'in-flight',
-    other: 'grpc',
-    value: (rate, grpc) => rate / grpc,
-    is: (value) => value >= 2,
-    shown: (value) => `${value.toFixed(1)} times`,
-  },
+  times("one call after the other: ahead of Cap'n Web", 'sequential', 'capnweb', 1),
+  times('one call after the other: ahead of sockets alone', 'sequential', 'raw', 1),
+  times('connecting: at least 0.8 of sockets alone', 'connect', 'raw', 0.8),
+  times('connecting: ahead of gRPC', 'connect', 'grpc', 1),
+  times("connecting: ahead of Cap'n Web", 'connect', 'capnweb', 1),
+  times('64 calls in flight: at least twice as many as gRPC', 'in-flight', 'grpc', 2),
   atLeast('batches: at least 300,000 calls a second', 'batch', 300_000, 'calls/s'),
   atLeast('calls without an answer: at least 200,000 a second', 'oneway', 200_000, 'calls/s'),
   atLeast('streams: at least 300,000 items a second', 'stream', 300_000, 'items/s'),

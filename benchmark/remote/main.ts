@@ -8,10 +8,11 @@ import { median, type Program, start, table, whole } from '../measure.ts'
 import { judged, type Rates } from './goals.ts'
 import { type Measurement, measurements, warmUp } from './measurements.ts'
 
-/** By the names of their files. */
+/** By the names of their files. `remote-libzmq` runs only if `--only` names it. */
 const CONTESTANTS: Record<string, string> = {
   raw: 'sockets alone',
   'czmq-remote': '@czmq/remote',
+  'remote-libzmq': '@czmq/remote on libzmq',
   grpc: 'gRPC',
   capnweb: "Cap'n Web",
 }
@@ -116,7 +117,7 @@ async function main(): Promise<void> {
   })
   install()
   const contestants = Object.keys(CONTESTANTS).filter(
-    (each) => values.only?.split(',').includes(each) ?? true,
+    (each) => values.only?.split(',').includes(each) ?? each !== 'remote-libzmq',
   )
   const names = positionals.length > 0 ? positionals : Object.keys(measurements)
   const samples = new Map<string, Sample[]>()

@@ -3,8 +3,8 @@ import { Dealer, Router } from 'czmq'
 import type { Client, Contestant } from './contestant.ts'
 
 /** As long as what @czmq/remote sends for the same call. */
-const CALL = '{"id":100000,"interface":"bench","method":"add","ttl":60000,"args":[1,2]}'
-const ANSWER = '{"id":100000,"code":0,"result":3}'
+export const CALL = '{"id":100000,"interface":"bench","method":"add","ttl":60000,"args":[1,2]}'
+export const ANSWER = '{"id":100000,"code":0,"result":3}'
 const CAST = '{"interface":"bench","method":"fire","ttl":60000,"args":[]}'
 
 /** The frames of @czmq/remote over the same sockets: nothing is parsed, and answers are taken in their order. */

@@ -1,0 +1,82 @@
+// What a call and a connection cost the system, client and server together: `node --import tsx benchmark/remote/counts.ts [CONTESTANT…]`.
+// It needs Linux and strace. This process is the client. System calls are counted in a round of their own, because strace slows them down.
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { createInterface } from 'node:readline'
+import { start, table } from '../measure.ts'
+import { type Contestant, load } from './contestant.ts'
+
+type Work = () => Promise<unknown>
+
+async function repeat(work: Work, count: number): Promise<void> {
+  for (let done = 0; done < count; done++) await work()
+}
+
+/** Microseconds of CPU time and context switches so far, of all threads. */
+function usage(pids: string[]): { time: number; switches: number } {
+  const sum = { time: 0, switches: 0 }
+  for (const pid of pids)
+    for (const thread of readdirSync(`/proc/${pid}/task`)) {
+      const [time, , switches] = readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'utf8').split(' ')
+      sum.time += Number(time) / 1000
+      sum.switches += Number(switches)
+    }
+  return sum
+}
+
+async function systemCalls(pids: string[], work: Work): Promise<number> {
+  const strace = spawn('strace', ['-c', '-f', '-U', 'calls', '-p', pids.join()])
+  let attached = 0
+  for await (const line of createInterface({ input: strace.stderr })) {
+    if (line.endsWith(' total')) {
+      await once(strace, 'close')
+      return Number.parseInt(line, 10)
+    }
+    if (!line.includes(' attached') || ++attached !== pids.length) continue
+    await work()
+    strace.kill('SIGINT')
+  }
+  throw new Error('strace could not attach to the processes')
+}
+
+async function costs(pids: string[], work: Work, count: number): Promise<string[]> {
+  await repeat(work, 2 * count)
+  const before = usage(pids)
+  await repeat(work, count)
+  const after = usage(pids)
+  const calls = 10 * (await systemCalls(pids, () => repeat(work, count / 10)))
+  return [calls, after.switches - before.switches, after.time - before.time].map((each) =>
+    (each / count).toFixed(1),
+  )
+}
+
+async function rowOf(name: string): Promise<string[]> {
+  const { contestant } = await load<{ contestant: Contestant }>(`./${name}.ts`)
+  const program = [join(import.meta.dirname, 'peer.ts'), name, 'serve', 'tcp://127.0.0.1:*']
+  const server = start({ command: process.execPath, args: [...process.execArgv, ...program] })
+  const [pid = '', address = ''] = (await server.line()).split(' ')
+  const pids = [pid, String(process.pid)]
+  const client = await contestant.connect(address)
+  const ofCall = await costs(pids, () => client.add(1, 2), 5000)
+  await client.close()
+  const visit = async (): Promise<void> => {
+    const another = await contestant.connect(address)
+    await another.add(1, 2)
+    await another.close()
+  }
+  const ofConnection = await costs(pids, visit, 200)
+  server.finish()
+  await server.ended
+  return [name, ...ofCall, ...ofConnection]
+}
+
+const names =
+  process.argv.length > 2
+    ? process.argv.slice(2)
+    : ['raw', 'remote-libzmq', 'node-net', 'czmq-remote', 'capnweb']
+const rows: string[][] = []
+for (const name of names) rows.push(await rowOf(name))
+const columns = (what: string): string[] => [`${what}: system calls`, 'context switches', 'µs of CPU time']
+console.log(table(['', ...columns('a call'), ...columns('connecting')], rows))

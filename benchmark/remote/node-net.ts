@@ -1,0 +1,40 @@
+import { once } from 'node:events'
+import { type AddressInfo, connect, createServer } from 'node:net'
+import type { Contestant } from './contestant.ts'
+import { ANSWER, CALL } from './raw.ts'
+
+/** A message of short frames, as ZMTP has it. */
+function encode(frames: string[]): Buffer {
+  const header = (frame: string, index: number): string =>
+    String.fromCharCode(index < frames.length - 1 ? 1 : 0, frame.length)
+  return Buffer.from(frames.map((frame, index) => header(frame, index) + frame).join(''), 'latin1')
+}
+
+/**
+ * The frames of a call on `node:net`, one call at a time, without handshake, heartbeats or parsing: the least that a transport on Node's own
+ * sockets would cost. Only `counts.ts` uses it.
+ */
+export const contestant: Contestant = {
+  async serve() {
+    const server = createServer({ noDelay: true }, (socket) =>
+      socket.on('data', () => socket.write(encode(['', 'OK', ANSWER]))),
+    )
+    await once(server.listen(0, '127.0.0.1'), 'listening')
+    return String((server.address() as AddressInfo).port)
+  },
+  async connect(port) {
+    const socket = connect({ host: '127.0.0.1', port: Number(port), noDelay: true })
+    await once(socket, 'connect')
+    let answered = (_: number): void => undefined
+    socket.on('data', () => answered(3))
+    return {
+      add: () =>
+        new Promise((resolve) => {
+          answered = resolve
+          socket.write(encode(['', 'CALL', CALL]))
+        }),
+      size: () => Promise.reject(new Error('This contestant sends no attachments')),
+      close: () => socket.destroy(),
+    }
+  },
+}

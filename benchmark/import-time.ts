@@ -40,8 +40,12 @@ function installed(): string | null {
 const socket = (from: string) => `import { Push } from '${from}'; new Push()`
 const namespace = (from: string) =>
   `import { zctx, zmq, zsocket } from '${from}'; zsocket.new(zctx.new(), zmq.PUSH)`
+
 /** A module that is imported earlier ends the process when all are compiled, before czmq runs. */
-const COMPILED = "import 'data:text/javascript,process.exit()'; import 'czmq'"
+function compileTime(): () => number {
+  writeFileSync(join(BUILD, 'exit.mjs'), 'process.exit()')
+  return processTime("import './exit.mjs'; import 'czmq'")
+}
 
 /** What importing the package adds to the start of a program. */
 export async function importTime(runs: number): Promise<string> {
@@ -52,7 +56,7 @@ export async function importTime(runs: number): Promise<string> {
     ...(project && { 'czmq: the same, with the native package': processTime(socket('czmq'), project) }),
     "czmq: the same, with the system's library": processTime(socket('czmq')),
     'czmq: import alone': processTime("import 'czmq'"),
-    'czmq: only finding, reading and compiling `index.js`': processTime(COMPILED),
+    'czmq: only finding, reading and compiling `index.js`': compileTime(),
     'czmq: import and a first `zsocket.new`': processTime(namespace('czmq')),
     ...(base && {
       'base: import and a first `new Push()`': processTime(socket(base)),

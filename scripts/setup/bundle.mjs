@@ -1,6 +1,6 @@
 // Bundles src/index.ts into the folder given: `node scripts/setup/bundle.mjs FOLDER`. Node takes about 0.4 ms for each
-// module that it loads, and the package has over a hundred; and 3 ms to compile 100 KB. So index.js has what asynchronous
-// sockets need, and everything else is in later.cjs, which is loaded when it is first used.
+// module that it loads, and the package has over a hundred; and 3 ms to compile 100 KB. So index.js has what a first
+// socket needs, and everything else is in later.cjs, which is loaded when it is first used.
 
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'

@@ -45,7 +45,7 @@ describe('the bundle', () => {
   })
 
   it('binds, connects, sends, receives, fails and closes without loading the rest', () => {
-    const code = `import { Dealer, Router, Subscriber } from 'czmq'
+    const code = `import { Dealer, Router, Subscriber, zctx, zmq, zsocket, zstr } from 'czmq'
       import { createRequire } from 'node:module'
       const [dealer, router] = [new Dealer({ linger: 0, routingId: 'ada' }), new Router()]
       const address = await router.bind('tcp://127.0.0.1:*')
@@ -55,6 +55,11 @@ describe('the bundle', () => {
       const code = await dealer.bind(address).catch((error) => error.code)
       new Subscriber().subscribe('sky')
       dealer.close()
+      const blocking = zsocket.new(zctx.new(), zmq.DEALER)
+      zsocket.setSndhwm(blocking, 10)
+      zsocket.bind(blocking, 'inproc://self')
+      zsocket.connect(blocking, address)
+      zstr.send(blocking, 'hello')
       const files = Object.keys(createRequire(import.meta.url).cache)
       console.log(JSON.stringify([String(message), code, files.filter((each) => /later/.test(each))]))`
     assert.deepEqual(evaluate(code), ['ada,hello', 'EADDRINUSE', []])

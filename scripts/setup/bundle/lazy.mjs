@@ -25,7 +25,7 @@ import { missingBeside } from './raw/library/missing-file.ts'
 
 let loaded, values
 const standIns = []
-// Faster than Object.defineProperty, and there are a thousand names
+// Faster than Object.defineProperty, and there are hundreds of names
 const defineGetter = Object.prototype.__defineGetter__
 
 export function share(list) {

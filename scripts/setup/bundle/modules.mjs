@@ -21,10 +21,25 @@ export const builtins = {
       contents: [
         `const all = /* @__PURE__ */ (() => process.getBuiltinModule('${path}'))()`,
         'export default all',
-        membersOf(Object.keys(require(path)), (name) => `all.${name}`),
+        membersOf(Object.keys(require(path)), (name) => builtinMember(path, name)),
       ].join('\n'),
     }))
   },
+}
+
+/** These take 6 ms together, so they are loaded by the first call. Their classes can be constructed, but not extended. */
+const SLOW_TO_LOAD = ['node:crypto', 'node:dgram', 'node:net']
+
+/**
+ * @param {string} path
+ * @param {string} name
+ */
+function builtinMember(path, name) {
+  if (!SLOW_TO_LOAD.includes(path)) return `all.${name}`
+  const member = `process.getBuiltinModule('${path}').${name}`
+  const { value } = Object.getOwnPropertyDescriptor(require(path), name) ?? {}
+  if (typeof value !== 'function' && name !== 'BlockList') return member
+  return `function (...args) { return new.target ? new (${member})(...args) : ${member}(...args) }`
 }
 
 /**

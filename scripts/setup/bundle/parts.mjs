@@ -14,18 +14,18 @@ import { lazyLoading } from './lazy.mjs'
 
 const ENTRY = 'src/index.ts'
 /**
- * Modules that asynchronous sockets do not need to bind, connect, send, receive, fail and close. What only these import goes with them.
+ * Modules that sockets do not need to bind, connect, send, receive, fail and close. What only these import goes with them.
  * Other modules may import their functions and classes; importing a constant fails the build. A module that prepares something for
  * worker threads when it is imported must not be here.
  */
 const LATE = [
-  /^src\/z\w+\/index\.ts$/,
+  /^src\/(?!(zctx|zmq|zsocket|zstr)\/)z\w+\/index\.ts$/,
   /^src\/sockets\/(authenticator|beacon|certificate|certificate-store|curve|gossip|proxy)\.ts$/,
   /^src\/sockets\/(from-handle|object-types|observer|poll|streams|web-streams|draft\/udp)\.ts$/,
   /^src\/sockets\/events\/(decode|monitor)\.ts$/,
   /^src\/raw\/binding\/(all-classes|parameters|variadic)\.ts$/,
-  /^src\/raw\/io\/(known-peers|labelled-frames|messages|thread-safe)\.ts$/,
-  /^src\/(raw\/system\/privileges|guards\/accept-filter|zmq\/curve)\.ts$/,
+  /^src\/raw\/io\/(known-peers|labelled-frames|thread-safe)\.ts$/,
+  /^src\/(raw\/system\/privileges|guards\/accept-filter)\.ts$/,
   /^src\/raw\/compat\/(all-classes|zsocket-options)\.ts$/,
   /^src\/event-loop\/poll\.ts$/,
 ]

@@ -68,6 +68,8 @@ const FRAME_DONTWAIT = 4
 
 /** What `printf` makes of a format; without arguments and `%` it is text. */
 export function formatted(format: string, args: Variadic[]): string {
+  // The namespaces always call it like this, and need not load what reads formats
+  if (format === '%s' && args.length === 1 && typeof args[0] === 'string') return args[0]
   return args.length === 0 && !format.includes('%') ? format : (native.zsys_sprintf(format, ...args) ?? '')
 }
 

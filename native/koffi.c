@@ -96,6 +96,36 @@ s_close_escapable_handle_scope (napi_env env, napi_escapable_handle_scope scope)
     return env? napi_close_escapable_handle_scope (env, scope): napi_ok;
 }
 
+//  koffi uses the results of these even if they were refused. N-API rejects NULL, but crashes over what happened to be on the stack.
+
+static napi_status
+s_create_function (napi_env env, const char *name, size_t size, napi_callback callback, void *data, napi_value *result)
+{
+    *result = NULL;
+    return napi_create_function (env, name, size, callback, data, result);
+}
+
+static napi_status
+s_get_element (napi_env env, napi_value object, uint32_t key, napi_value *result)
+{
+    *result = NULL;
+    return napi_get_element (env, object, key, result);
+}
+
+static napi_status
+s_get_property (napi_env env, napi_value object, napi_value key, napi_value *result)
+{
+    *result = NULL;
+    return napi_get_property (env, object, key, result);
+}
+
+static napi_status
+s_get_named_property (napi_env env, napi_value object, const char *key, napi_value *result)
+{
+    *result = NULL;
+    return napi_get_named_property (env, object, key, result);
+}
+
 static void
 s_remember (void *address, size_t size)
 {
@@ -168,6 +198,10 @@ s_release (mapping_t mapping)
 #endif
 
 static const replacement_t s_functions [] = {
+    { "napi_create_function", (uintptr_t) s_create_function },
+    { "napi_get_element", (uintptr_t) s_get_element },
+    { "napi_get_property", (uintptr_t) s_get_property },
+    { "napi_get_named_property", (uintptr_t) s_get_named_property },
     { "napi_throw", (uintptr_t) s_throw },
     { "napi_get_last_error_info", (uintptr_t) s_get_last_error_info },
     { "napi_is_exception_pending", (uintptr_t) s_is_exception_pending },

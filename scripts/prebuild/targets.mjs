@@ -3,7 +3,7 @@
 import { SetupError } from '../setup/machine.mjs'
 import { gcc, mingw } from './compilers/debian.mjs'
 import { glibc } from './systems/glibc.mjs'
-import { windows } from './systems/windows.mjs'
+import { additions, windows } from './systems/windows.mjs'
 
 /** @typedef {import('./job.mjs').Job} Job */
 /**
@@ -49,7 +49,7 @@ const onGlibc = {
 const onWindows = {
   compiler: mingw,
   system: windows,
-  recipe: [`${systems}/windows.mjs`, 'packages/native/node-functions.c', 'packages/native/windows-zsys.c'],
+  recipe: [`${systems}/windows.mjs`, 'packages/native/node-functions.c', ...additions],
 }
 
 /** @type {Target[]} */

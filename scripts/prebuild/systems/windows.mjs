@@ -6,6 +6,8 @@ import { must, toolOf } from '../job.mjs'
 
 /** @typedef {import('../job.mjs').Job} Job */
 
+/** Sources that make the libraries behave as on other systems. */
+export const additions = ['packages/native/windows-zsys.c', 'packages/native/windows-udp.c']
 const systemLibraries = ['ws2_32', 'iphlpapi', 'rpcrt4', 'advapi32']
 
 /** @type {import('../targets.mjs').System} */
@@ -31,16 +33,9 @@ export const windows = {
     const output = `${job.folder}/czmq.node`
     must(job, toolOf(job, 'c++'), [
       ...['-shared', '-static', '-s', '-o', output, ...objects, compileFunctionsOfNode(job, objects)],
-      ...[
-        '-O2',
-        '-isystem',
-        String(job.machine.nodeHeaders),
-        '-xc',
-        'packages/native/windows-zsys.c',
-        '-xnone',
-      ],
+      ...['-O2', '-isystem', String(job.machine.nodeHeaders), '-xc', ...additions, '-xnone'],
       ...[exportsOf(job, whole), '-Wl,--whole-archive', ...whole, '-Wl,--no-whole-archive', ...others],
-      ...['-Wl,--gc-sections', '-Wl,--no-insert-timestamp'],
+      ...['-Wl,--gc-sections', '-Wl,--no-insert-timestamp', '-Wl,--wrap=__imp_recvfrom'],
       ...systemLibraries.map((name) => `-l${name}`),
     ])
     return output

@@ -7,12 +7,12 @@ import {
   linkSync,
   lstatSync,
   openSync,
-  renameSync,
   rmSync,
   writeFileSync,
 } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileFailure } from './file.ts'
+import { replaceFileSync } from './replace-file.ts'
 
 /** A file to be written. */
 export interface NewFile {
@@ -65,11 +65,11 @@ function placeAll(temporary: ReadonlyMap<NewFile, string>): void {
   const before = new Map<string, string | null>()
   try {
     for (const [{ path }] of files.slice(0, -1)) before.set(path, keepOld(path))
-    for (const [{ path }, whole] of files) renameSync(whole, path)
+    for (const [{ path }, whole] of files) replaceFileSync(whole, path)
   } catch (error) {
     for (const [path, old] of before) {
       if (old === null) rmSync(path, { force: true })
-      else renameSync(old, path)
+      else replaceFileSync(old, path)
     }
     throw error
   } finally {

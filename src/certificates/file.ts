@@ -1,6 +1,6 @@
 import { closeSync, constants, fstatSync, openSync, readFileSync, type Stats } from 'node:fs'
 import { boundedText, flag } from '../common/arguments.ts'
-import { CzmqError, type ErrorCode, invalidType, invalidValue } from '../common/errors.ts'
+import { CzmqError, type ErrorCode, errnoOf, invalidType, invalidValue } from '../common/errors.ts'
 import { platform } from '../common/platform.ts'
 import { decodeText } from '../common/text.ts'
 import { isKey, mayHoldKey } from './curve-keys.ts'
@@ -190,7 +190,7 @@ function withCode(code: ErrorCode): Error {
 /** The error for one of Node's, which says the same in C's terms. */
 export function fileFailure(cause: NodeJS.ErrnoException, path: string): CzmqError {
   const code = (cause.code ?? 'UNKNOWN') as ErrorCode
-  const number = cause.errno === undefined ? {} : { errno: Math.abs(cause.errno) }
+  const number = errnoOf(cause)
   const syscall = cause.syscall === undefined ? {} : { syscall: cause.syscall }
   // A key that was given in the place of a path is shown nowhere, not in the cause either
   if (mayHoldKey(path)) {

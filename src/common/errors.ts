@@ -122,6 +122,14 @@ export function errnoName(errno: number): ErrorCode {
   return SYSTEM_ERRNO.get(errno) ?? ZMQ_ERRNO[errno] ?? 'UNKNOWN'
 }
 
+/** The errno value of an error of Node, if it has one. Its own `errno` is libuv's, which on Windows is not C's. */
+export function errnoOf({ code = '', errno }: { code?: string | undefined; errno?: number | undefined }): {
+  errno?: number
+} {
+  const numbers: Record<string, number> = constants.errno
+  return errno === undefined ? {} : { errno: numbers[code] ?? Math.abs(errno) }
+}
+
 /** Misuse, made to look like Node's own errors: `TypeError [ERR_INVALID_ARG_TYPE]: …`. */
 function misuse<E extends Error>(error: E, code: MisuseCode): E & { code: MisuseCode } {
   return Object.assign(error, { code })

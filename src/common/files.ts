@@ -1,6 +1,6 @@
 import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs'
 import { text } from './arguments.ts'
-import { CzmqError, type ErrorCode } from './errors.ts'
+import { CzmqError, type ErrorCode, errnoOf } from './errors.ts'
 
 /** Files of namespaces whose C functions take a path or a `FILE *`: the same work, with errors that say what failed. */
 
@@ -36,9 +36,9 @@ export function withFile<Result>(
 
 /** The system's error, as this library throws it; others as they are. */
 export function fileFailure(cause: NodeJS.ErrnoException, syscall: string, path: string): unknown {
-  const { code, errno } = cause
+  const { code } = cause
   if (cause instanceof CzmqError || code === undefined || code.startsWith('ERR_')) return cause
-  const number = errno === undefined ? {} : { errno: Math.abs(errno) }
+  const number = errnoOf(cause)
   return new CzmqError(code as ErrorCode, `${code}: ${syscall} '${path}'`, { syscall, cause, ...number })
 }
 

@@ -15,7 +15,7 @@ const NOT_BUILT =
 const NOT_NODE = 'The addon works only in Node.js; in this runtime, sockets use poll(2)'
 
 const ON_WINDOWS =
-  'On Windows, asynchronous sockets need the addon. It is in the package @czmq/native-win32-x64, which npm installs with czmq.'
+  'On Windows, asynchronous sockets need Node.js and the addon. The addon is in the package @czmq/native-win32-x64, which npm installs with czmq.'
 const NO_POLL = "CZMQ_EVENT_LOOP is 'poll', but Windows has no poll(2). Unset it."
 
 let chosen: EventLoop | undefined
@@ -33,9 +33,10 @@ export function eventLoop(): EventLoop {
 }
 
 function choose(way: string | undefined): EventLoop {
+  if (way && way !== 'addon' && way !== 'poll')
+    throw invalidVariable('CZMQ_EVENT_LOOP', "'addon' or 'poll'", way)
   if (platform.isWindows) return chooseOnWindows(way)
   if (way === 'poll') return pollLoop()
-  if (way && way !== 'addon') throw invalidVariable('CZMQ_EVENT_LOOP', "'addon' or 'poll'", way)
   const loop = addonLoop()
   if (!loop && way === 'addon') throw new CzmqError('ERR_CZMQ_ADDON', hasLibuv() ? NOT_BUILT : NOT_NODE)
   return loop ?? pollLoop()

@@ -1,4 +1,5 @@
 import { CzmqError, type ErrorDetails, errnoName } from '../common/errors.ts'
+import { platform } from '../common/platform.ts'
 import { C } from '../raw/index.ts'
 import { lastErrno } from '../raw/library/errno.ts'
 import type { Pointer } from '../raw/types.ts'
@@ -38,6 +39,8 @@ function explained(errno: number, syscall: string, details: ErrorDetails, reason
 /** What is wrong with an address where libzmq says only that it is; empty when nobody knows. */
 function addressReason(errno: number, syscall: string, address: string): string {
   const code = errnoName(errno)
+  if (platform.isWindows && code === 'EPROTONOSUPPORT' && address.startsWith('ipc:'))
+    return 'ipc:// does not work on Windows; use tcp://127.0.0.1'
   const [, host, port] = /^(?:tcp|udp|wss?):\/\/([^/]*?)(?::(\d+|\*))?(?:\/.*)?$/i.exec(address) ?? []
   if (host === undefined) return ''
   if (code === 'ENODEV' && syscall.endsWith('bind'))

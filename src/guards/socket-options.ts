@@ -148,11 +148,13 @@ function refused(syscall: string, name: OptionName): CzmqError {
 /**
  * Refuses to bind a socket whose `use_fd` is not a listening socket of the system: libzmq ends the process for it.
  *
- * @throws {@link CzmqError} `EBADF`, `ENOTSOCK`, or `EINVAL` for a socket that does not listen.
+ * @throws {@link CzmqError} `EBADF`, `ENOTSOCK`, or `EINVAL` for a socket that does not listen; `ENOTSUP` on Windows.
  */
 export function refuseUnusableFd(socket: Pointer): void {
   const fd = readInteger(socket, socketOptions.use_fd.number) ?? -1
-  if (fd === -1 || platform.isWindows) return
+  if (fd === -1) return
+  if (platform.isWindows)
+    throw new CzmqError('ENOTSUP', 'useFd does not work on Windows. Let the socket bind the port itself.')
   const { SOL_SOCKET, SO_ACCEPTCONN } = platform.constants
   const listens = new Uint8Array(4)
   if (C.getsockopt(fd, SOL_SOCKET, SO_ACCEPTCONN, listens, [4]) === -1)

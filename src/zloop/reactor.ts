@@ -4,6 +4,7 @@ import { failure } from '../guards/failure.ts'
 import { C } from '../raw/index.ts'
 import { waitPatiently } from '../raw/io/patience.ts'
 import { poll } from '../raw/io/poll.ts'
+import { isCtrlCPending } from '../raw/io/signals.ts'
 import { isHopeless, type Source, Sources } from './sources.ts'
 import { type ScheduledCall, TimerHeap } from './timer-heap.ts'
 
@@ -72,7 +73,7 @@ export class Reactor {
     if (this.#interrupted || (this.sources.empty && this.schedule.size === 0)) return 0
     const sources = this.sources.all
     if (this.#wait(sources) === -1) return stopped()
-    if (this.#interrupted) return 0
+    if (this.#interrupted || isCtrlCPending()) return 0
     return this.#callTimers() ?? this.#callSources(sources)
   }
 

@@ -1,5 +1,6 @@
 import { integer, milliseconds } from '../common/arguments.ts'
-import { invalidType, invalidValue, outOfRange } from '../common/errors.ts'
+import { CzmqError, invalidType, invalidValue, outOfRange } from '../common/errors.ts'
+import { platform } from '../common/platform.ts'
 import { failure } from '../guards/failure.ts'
 import { socketOf } from '../handles/handle.ts'
 import type { AnySocket } from '../handles/socket-kinds.ts'
@@ -44,6 +45,7 @@ type Snapshot = Omit<Pollable, 'revents'>
  * An item for {@link poll}. It waits for `POLLIN` unless `events` says otherwise.
  *
  * C: `zmq_pollitem_t`
+ * @throws {@link CzmqError} `ENOTSUP` for a descriptor on Windows.
  */
 export function pollitem(request: PollRequest): Pollable {
   if (typeof request !== 'object' || request === null) throw invalidType('request', 'an object', request)
@@ -62,12 +64,16 @@ function snapshot(item: Pollable, name: string): Snapshot {
 
 /** The item as C wants it. */
 function native({ socket, fd, events }: Snapshot, name: string): PollItem {
-  return {
+  const item = {
     socket: socket === null ? null : socketOf(socket, `${name}.socket`),
     fd: integer(`${name}.fd`, fd, 0),
     events: integer(`${name}.events`, events, 0, ALL_EVENTS),
     revents: 0,
   }
+  // Node's descriptors are not sockets there, and libzmq aborts the process over anything else
+  if (socket === null && platform.isWindows)
+    throw new CzmqError('ENOTSUP', 'File descriptors cannot be polled on Windows, only ZeroMQ sockets')
+  return item
 }
 
 /**

@@ -1,6 +1,6 @@
 import { closeSync, constants, fstatSync, openSync, readFileSync, writeFileSync } from 'node:fs'
 import { text } from '../common/arguments.ts'
-import { CzmqError, type ErrorCode } from '../common/errors.ts'
+import { CzmqError, type ErrorCode, errnoOf } from '../common/errors.ts'
 import type { Zmsg } from '../handles/message-kinds.ts'
 import { contentOf } from '../zframe/content.ts'
 import { assemble, type Visit } from './assemble.ts'
@@ -91,6 +91,6 @@ function withFile<Result>(
 function fileFailure(cause: NodeJS.ErrnoException, syscall: string, path: string): unknown {
   const code = cause.code === 'ERR_FS_FILE_TOO_LARGE' ? 'EFBIG' : cause.code
   if (code === undefined || code.startsWith('ERR_')) return cause
-  const number = cause.errno === undefined ? {} : { errno: Math.abs(cause.errno) }
+  const number = errnoOf(cause)
   return new CzmqError(code as ErrorCode, `${code}: ${syscall} '${path}'`, { syscall, cause, ...number })
 }

@@ -10,12 +10,14 @@
  * zpoller.destroy(poller)
  * ```
  */
+
 import { flag, milliseconds } from '../common/arguments.ts'
 import { invalidValue } from '../common/errors.ts'
 import { adopt, destroyHandle, type Handle, onDestroy, pointerOf, socketOf } from '../handles/handle.ts'
 import type { AnySocket } from '../handles/socket-kinds.ts'
 import { C } from '../raw/index.ts'
 import { waitPatiently } from '../raw/io/patience.ts'
+import { isCtrlCPending } from '../raw/io/signals.ts'
 import { cast, type Pointer } from '../raw/types.ts'
 import { type Zpoller, zpollerKind } from './kind.ts'
 import { checkPollable, Readers } from './readers.ts'
@@ -110,6 +112,7 @@ export function wait(self: Zpoller, timeout: number): AnySocket | null {
     throw invalidValue('timeout', 'must not be -1 for a poller without readers')
   const waitFor = (slice: number) => C.zpoller_wait(poller, slice)
   const socket = waitPatiently(checked, waitFor, (found) => found === null && C.zpoller_expired(poller))
+  mine.wasInterrupted = socket === null && isCtrlCPending()
   return socket && mine.get(socket)
 }
 
@@ -119,7 +122,7 @@ export function wait(self: Zpoller, timeout: number): AnySocket | null {
  * C: `zpoller_expired`
  */
 export function expired(self: Zpoller): boolean {
-  return C.zpoller_expired(pointer(self))
+  return C.zpoller_expired(pointer(self)) && !readers(self).wasInterrupted
 }
 
 /**
@@ -128,7 +131,7 @@ export function expired(self: Zpoller): boolean {
  * C: `zpoller_terminated`
  */
 export function terminated(self: Zpoller): boolean {
-  return C.zpoller_terminated(pointer(self))
+  return C.zpoller_terminated(pointer(self)) || readers(self).wasInterrupted
 }
 
 /**

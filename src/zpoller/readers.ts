@@ -16,6 +16,8 @@ export class Readers {
   readonly #poller: Pointer<'zpoller_t'>
   readonly #handles = new Map<Pointer, AnySocket>()
   readonly #watches = new Map<Pointer, () => void>()
+  /** Whether Ctrl-C on Windows ended the last wait for them, which libczmq takes for a timeout. */
+  wasInterrupted = false
 
   /** The readers of this poller: none yet. */
   constructor(poller: Pointer<'zpoller_t'>) {

@@ -2,7 +2,8 @@ import { writeSync } from 'node:fs'
 import { isMainThread } from 'node:worker_threads'
 import { allocate, free } from '../binding/memory.ts'
 import { native } from '../binding/native.ts'
-import { SLICE } from '../io/patience.ts'
+import { isInterruptible, SLICE } from '../io/patience.ts'
+import { isCtrlCPending } from '../io/signals.ts'
 import { hasDescriptors, hasRoomFor } from '../system/headroom.ts'
 import { bindThreads, join, joinWithin, runDetached, runJoinable } from '../system/native-threads.ts'
 import { closeSocket as closeKept, endContext, keepContext, setKeptLinger } from '../threads/kept.ts'
@@ -150,7 +151,7 @@ function dismantle(self: Pointer<'zctx_t'>): Rest | null {
  * Worker; then a native thread waits alone.
  */
 function terminate(underlying: Pointer<'void'>): void {
-  if (!isMainThread && terminatePatiently(underlying)) return
+  if (!isInterruptible && terminatePatiently(underlying)) return
   while (native.zmq_ctx_term(underlying) === -1 && native.zmq_errno() === EINTR) {
     if (runDetached('zmq_ctx_term', underlying)) return
   }
@@ -166,7 +167,7 @@ function terminatePatiently(underlying: Pointer<'void'>): boolean {
   }
   const thread = runJoinable('zmq_ctx_term', underlying)
   if (thread === null) return false
-  while (!joinWithin(thread, SLICE));
+  while (!joinWithin(thread, SLICE) && !isCtrlCPending());
   return true
 }
 

@@ -9,7 +9,7 @@ import { lastErrno } from '../library/errno.ts'
 import { koffi } from '../library/koffi.ts'
 import { library } from '../library/library.ts'
 import { MSG_T_SIZE, type Pointer } from '../types.ts'
-import { bindPatience, patient, patiently } from './patience.ts'
+import { bindPatience, isInterruptible, patient, patiently } from './patience.ts'
 import { bindReceive } from './receive.ts'
 
 /**
@@ -44,7 +44,7 @@ function bound(): Calls {
   calls = {
     send: patient(handle.func('int zmq_send(void * s, void * buf, size_t len, int flags)'), 0, SNDTIMEO),
     sendText: patient(handle.func('zmq_send', 'int', ['void *', 'str', 'size_t', 'int']), 0, SNDTIMEO),
-    sendString: isMainThread ? handle.func('int zstr_send(void *, const char *)') : null,
+    sendString: isInterruptible ? handle.func('int zstr_send(void *, const char *)') : null,
     receive: patient(bindReceive(), 1, RCVTIMEO),
     data: handle.func('void * zmq_msg_data(void * msg)'),
     more: handle.func('int zmq_msg_more(void * msg)'),

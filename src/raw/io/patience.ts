@@ -1,17 +1,19 @@
 import { constants as system } from 'node:os'
 import { isMainThread } from 'node:worker_threads'
+import { platform } from '../../common/platform.ts'
 import { atOnce } from '../binding/at-once.ts'
 import type { Callable } from '../binding/declaration.ts'
 import { DONTWAIT } from '../generated/constants.ts'
 import { lastErrno, setErrno } from '../library/errno.ts'
 import { library } from '../library/library.ts'
 import type { Pointer } from '../types.ts'
-import { isSignalled } from './signals.ts'
+import { isCtrlCPending, isSignalled } from './signals.ts'
 
 /**
  * Blocking calls in Worker threads. Node ends a Worker (`worker.terminate()`, `process.exit()` of the main thread)
  * only between two steps of JavaScript and waits for that, so a Worker blocked in C would hang the whole process.
- * There every wait is cut into slices. The main thread needs none: a signal interrupts its calls.
+ * There every wait is cut into slices. The main thread needs none: a signal interrupts its calls. On Windows nothing
+ * does, so there it waits in slices too, and checks for Ctrl-C between them.
  *
  * Signals also interrupt calls when nobody listens to them: those of a profiler, a thousand in a second, and that of a child
  * which has ended. Then a call goes on. Its time begins anew with the first of them, because to look at the clock before
@@ -20,7 +22,9 @@ import { isSignalled } from './signals.ts'
 
 /** Milliseconds until a blocked Worker notices that it shall end. */
 export const SLICE = 50
-const LONGEST = isMainThread ? Number.POSITIVE_INFINITY : SLICE
+/** Whether this thread may wait in one call of C, because a signal interrupts it. */
+export const isInterruptible: boolean = isMainThread && !platform.isWindows
+const LONGEST = isInterruptible ? Number.POSITIVE_INFINITY : SLICE
 const { EAGAIN, EINTR } = system.errno
 
 interface Options {
@@ -54,11 +58,11 @@ export function bindPatience(): void {
  */
 export function patient(call: Callable, socketAt: number, option: number): Callable {
   const now = atOnce(call)
-  const isToWait = isMainThread ? goesOn : wouldBlock
+  const isToWait = isInterruptible ? goesOn : wouldBlock
   return (...args) => {
     const flags = args.at(-1) as number
     if (flags & DONTWAIT) return now(...args)
-    const result: unknown = isMainThread ? call(...args) : now(...args.slice(0, -1), flags | DONTWAIT)
+    const result: unknown = isInterruptible ? call(...args) : now(...args.slice(0, -1), flags | DONTWAIT)
     return isToWait(result) ? sliced(() => call(...args), args[socketAt] as Pointer, option) : result
   }
 }
@@ -69,7 +73,7 @@ export function patient(call: Callable, socketAt: number, option: number): Calla
  * @param option - The socket's timeout: `RCVTIMEO` or `SNDTIMEO`.
  */
 export function patiently<Result>(call: () => Result, socket: Pointer, option: number): Result {
-  if (!isMainThread) return sliced(call, socket, option)
+  if (!isInterruptible) return sliced(call, socket, option)
   const result = call()
   return goesOn(result) ? sliced(call, socket, option) : result
 }
@@ -86,7 +90,7 @@ export function waitPatiently<Result>(
   wait: (milliseconds: number) => Result,
   isNothing: (result: Result) => boolean,
 ): Result {
-  if (isMainThread) {
+  if (isInterruptible) {
     // What only finds nothing leaves errno as it was
     setErrno(0)
     const result = wait(milliseconds)
@@ -96,8 +100,15 @@ export function waitPatiently<Result>(
   let result: Result
   do {
     result = wait(sliceUntil(deadline))
-  } while (goesOn(result) || (!isMainThread && isNothing(result) && performance.now() < deadline))
+  } while (goesOn(result) || (!isInterruptible && isNothing(result) && mayWaitUntil(deadline)))
   return result
+}
+
+/** Whether another slice follows. After Ctrl-C none does, and errno is EINTR. */
+function mayWaitUntil(deadline: number): boolean {
+  if (!isCtrlCPending()) return performance.now() < deadline
+  setErrno(EINTR)
+  return false
 }
 
 function deadlineIn(milliseconds: number): number {
@@ -130,7 +141,7 @@ function sliced<Result>(attempt: () => Result, socket: Pointer, option: number):
   do {
     setTimeoutOf(socket, option, sliceUntil(deadline))
     result = attempt()
-  } while (goesOn(result) || (wouldBlock(result) && performance.now() < deadline))
+  } while (goesOn(result) || (wouldBlock(result) && mayWaitUntil(deadline)))
   const errno = lastErrno()
   setTimeoutOf(socket, option, timeout)
   setErrno(errno)

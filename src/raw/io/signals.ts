@@ -1,3 +1,4 @@
+import { platform } from '../../common/platform.ts'
 import { addon } from '../library/addon.ts'
 import { dataProperty } from '../library/data-symbols.ts'
 
@@ -11,6 +12,11 @@ export function isSignalled(): boolean {
   if (interrupted.get?.() !== 0) return true
   const found = process.env.CZMQ_EVENT_LOOP === 'poll' ? null : addon()
   return found ? found.signalled() : process.eventNames().some(isListenedTo)
+}
+
+/** Whether a listener for Ctrl-C is still to be called on Windows, where no call of C reports that. */
+export function isCtrlCPending(): boolean {
+  return platform.isWindows && addon()?.signalled() === true
 }
 
 function isListenedTo(name: string | symbol): boolean {

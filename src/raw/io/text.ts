@@ -1,12 +1,12 @@
 import { constants } from 'node:buffer'
 import { constants as system } from 'node:os'
-import { isMainThread } from 'node:worker_threads'
 import { DONTWAIT } from '../generated/constants.ts'
 import { addon } from '../library/addon.ts'
 import type { Addon } from '../library/addon-interface.ts'
 import { setErrno } from '../library/errno.ts'
 import type { Pointer } from '../types.ts'
 import { receiveText as receiveByKoffi, sendText as sendByKoffi, tooLong } from './messages.ts'
+import { isInterruptible } from './patience.ts'
 import { isSignalled } from './signals.ts'
 
 /**
@@ -50,8 +50,8 @@ function newLine(socket: Pointer): Line | null {
   return made
 }
 
-/** In a Worker a wait must be cut into slices (patience.ts), so a call of the addon may not wait there. */
-const WAIT = isMainThread ? 0 : DONTWAIT
+/** In a Worker and on Windows a wait must be cut into slices (patience.ts), so a call of the addon may not wait there. */
+const WAIT = isInterruptible ? 0 : DONTWAIT
 
 /** Sends one frame; -1 when it failed, and errno says why. `text` must not contain NUL. */
 export function sendText(socket: Pointer, text: string, flags: number): number {
@@ -82,7 +82,7 @@ export function receiveText(socket: Pointer, flags: number): string | null {
 
 /** Whether it failed only because this thread must wait in another way, or of a signal that nobody listens to. */
 function mayWait(errno: number, flags: number): boolean {
-  if (isMainThread) return errno === system.errno.EINTR && !isSignalled()
+  if (isInterruptible) return errno === system.errno.EINTR && !isSignalled()
   return (flags & DONTWAIT) === 0 && errno === system.errno.EAGAIN
 }
 

@@ -1,5 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { platform } from '../../common/platform.ts'
+import type { Callable } from '../binding/declaration.ts'
+import { koffi } from '../library/koffi.ts'
 
 /** What libzmq does not report: when it has bound a UDP port. */
 
@@ -7,15 +9,30 @@ const SOCKETS = '/proc/net/udp'
 
 /** How many sockets are bound to an IPv4 address and port; null where the system does not say so. */
 export function countUdpSockets(address: string, port: number): number | null {
-  if (!platform.isLinux) return null
   // As the kernel prints it: the number that the bytes of the address are in memory
   const [number = 0] = new Uint32Array(Uint8Array.from(address.split('.').map(Number)).buffer)
+  if (platform.isWindows) return countOnWindows(number, port)
+  if (!platform.isLinux) return null
   const place = `: ${hexadecimal(number, 8)}:${hexadecimal(port, 4)} `
   try {
     return readFileSync(SOCKETS, 'latin1').split(place).length - 1
   } catch {
     return null
   }
+}
+
+const ERROR_INSUFFICIENT_BUFFER = 122
+let getTable: Callable | undefined
+
+/** A `MIB_UDPTABLE` has the number of rows, and then 8 bytes for each: address and port, in network byte order. */
+function countOnWindows(address: number, port: number, size = 4096): number | null {
+  getTable ??= koffi.load('iphlpapi.dll').func('int GetUdpTable(void *, void *, int)') as Callable
+  const table = Buffer.alloc(size)
+  const error = getTable(table, Uint32Array.of(size), 0)
+  if (error === ERROR_INSUFFICIENT_BUFFER) return countOnWindows(address, port, 4 * size)
+  if (error !== 0) return null
+  const rows = Array.from({ length: table.readUInt32LE() }, (_, index) => 4 + 8 * index)
+  return rows.filter((at) => table.readUInt32LE(at) === address && table.readUInt16BE(at + 4) === port).length
 }
 
 function hexadecimal(value: number, digits: number): string {

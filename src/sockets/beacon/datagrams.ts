@@ -1,6 +1,6 @@
 import { createSocket, type RemoteInfo, type Socket } from 'node:dgram'
 import { isIPv4 } from 'node:net'
-import { CzmqError, type ErrorCode } from '../../common/errors.ts'
+import { CzmqError, type ErrorCode, errnoOf } from '../../common/errors.ts'
 import type { Link } from './links.ts'
 
 /** UDP sockets of a beacon. None of them keeps the process alive unless it is told to. */
@@ -20,7 +20,7 @@ function open(address: string, reuseAddr: boolean, onError: (error: Error) => vo
 /** What a beacon is told by Node. */
 export function asCzmqError(error: NodeJS.ErrnoException): CzmqError {
   const { code = 'UNKNOWN', errno, syscall, message } = error
-  const details = { ...(errno !== undefined && { errno: Math.abs(errno) }), ...(syscall && { syscall }) }
+  const details = { ...errnoOf({ code, errno }), ...(syscall && { syscall }) }
   return new CzmqError(code as ErrorCode, message, { ...details, cause: error })
 }
 

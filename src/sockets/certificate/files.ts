@@ -10,6 +10,7 @@ import {
   SECRET,
   withoutSecret,
 } from '../../certificates/file.ts'
+import { replaceFile } from '../../certificates/replace-file.ts'
 import type { CertificateContent } from '../../certificates/text.ts'
 import type { CzmqError } from '../../common/errors.ts'
 
@@ -52,7 +53,7 @@ type Place = (temporary: string, path: string) => Promise<void>
 
 /** As `writeFiles` of the layer below. */
 export async function writeFiles(files: readonly NewFile[]): Promise<void> {
-  await writeAndPlace(files, fs.promises.rename)
+  await writeAndPlace(files, replaceFile)
 }
 
 /** Writes files where there are none, all or none of them; `EEXIST` if there is one. */
@@ -91,7 +92,7 @@ async function placeAll(temporary: ReadonlyMap<NewFile, string>, place: Place): 
   } catch (error) {
     for (const [path, old] of before) {
       if (old === null) await fs.promises.rm(path, { force: true })
-      else await fs.promises.rename(old, path)
+      else await replaceFile(old, path)
     }
     throw error
   } finally {

@@ -1,7 +1,8 @@
 import { ConfigurationError, type DaemonOptions } from '@czmq/remote'
+import { isWindows } from '../target/platform.ts'
 
-/** Sockets that are files, which belong to their user. Names that begin with @ do not. */
-const PRIVATE = /^(?:ipc:\/\/(?!@)|inproc:)/
+/** Sockets that are files, which belong to their user. Names that begin with @ do not, and on Windows no mode protects the file. */
+const PRIVATE = isWindows ? /^inproc:/ : /^(?:ipc:\/\/(?!@)|inproc:)/
 
 /**
  * Checks that only known programs can use the devices: an agent logs in for its callers. Other users of the machine could connect to

@@ -4,6 +4,7 @@ import type { Redactor } from '../session/redact.ts'
 import type { Transport } from '../session/transport.ts'
 import { InvalidUrl } from '../target/errors.ts'
 import type { Destination, Route } from '../target/place.ts'
+import { isWindows } from '../target/platform.ts'
 import type { Secret } from '../target/secret.ts'
 import { JumpHost } from '../transport/jump-host.ts'
 import { Local } from '../transport/local.ts'
@@ -79,7 +80,7 @@ function direct(stop: Stop, way: Way, traveller: Traveller): Transport {
     const to = { host, port, connectTimeout, about }
     return jump === null ? new Tcp(to) : tunnel({ ...to, secrets, jump })
   }
-  if (address.protocol === 'ssh' && stop.to.transport === 'ssh2')
+  if (address.protocol === 'ssh' && (stop.to.transport === 'ssh2' || isWindows))
     return new Ssh2({ ...{ ...sshTarget(stop, traveller), secrets }, connect })
   if (address.protocol === 'ssh') return openSsh({ ...sshTarget(stop, traveller), ...way })
   if (address.protocol === 'replay') return new Replay({ file: address.host, about, keyring: stop.keyring })

@@ -1,14 +1,18 @@
 import { existsSync, readdirSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, parse, sep } from 'node:path'
 
 /**
  * The files that an absolute path with wildcards of glob(7) means, in lexical order. Node.js has this only since version 22.
  */
 export function filesLike(path: string): string[] {
-  const parts = path.split('/').filter((part) => part !== '')
+  const { root } = parse(path)
+  const parts = path
+    .slice(root.length)
+    .split(sep)
+    .filter((part) => part !== '')
   const found = parts.reduce(
     (folders, part) => folders.flatMap((folder) => namesLike(folder, part).map((name) => join(folder, name))),
-    ['/'],
+    [root],
   )
   return found.filter((file) => existsSync(file)).sort()
 }

@@ -1,4 +1,5 @@
 import { InvalidUrl } from './errors.ts'
+import { isWindows } from './platform.ts'
 import { type Secret, secret } from './secret.ts'
 import { type Address, parseUrl } from './url.ts'
 
@@ -17,7 +18,7 @@ export interface Place {
   /** Other secrets, by the names that drivers use: `code` for a second factor, `passphrase` for a key file, `su`. */
   secrets?: Readonly<Record<string, Secret>>
   /**
-   * What happens with a host key that is not known yet: it is kept (`'new'`, the default), it is refused (`'known'`), or it is accepted
+   * What happens with a host key that is not known yet: it is kept (`'new'`, the default except on Windows), it is refused (`'known'`), or it is accepted
    * only if it has this fingerprint. A key that has changed is always refused.
    */
   hostKey?: 'new' | 'known' | `SHA256:${string}`
@@ -67,9 +68,20 @@ export function routeOf(targets: Target | readonly Target[]): Route {
   const far = [...hops, target].findIndex(({ address }, index) => index > 0 && isHere(address))
   if (far > 0)
     throw new InvalidUrl(`Target ${far + 1} is on this machine, so it cannot be behind a jump host`)
+  if (isWindows) checkForWindows({ hops, target })
   if (hops.some(({ transport }) => transport === 'ssh2'))
     throw new InvalidUrl("transport 'ssh2' cannot forward connections. Use 'openssh' for jump hosts.")
   return { hops, target }
+}
+
+function checkForWindows({ hops, target }: Route): void {
+  const advice = 'Use the Windows Subsystem for Linux, or an agent on another machine.'
+  if ([...hops, target].some(({ address }) => address.protocol === 'local'))
+    throw new InvalidUrl(`local:// does not work on Windows. ${advice}`)
+  if (hops[0]?.address.protocol === 'ssh')
+    throw new InvalidUrl(`ssh jump hosts do not work on Windows. ${advice}`)
+  if (target.transport === 'openssh')
+    throw new InvalidUrl("transport 'openssh' does not work on Windows. Use 'ssh2', the default there.")
 }
 
 function isHere({ protocol }: Pick<Address, 'protocol'>): boolean {

@@ -1,4 +1,4 @@
-import { execFile } from 'node:child_process'
+import { exec } from 'node:child_process'
 import { readFile } from 'node:fs/promises'
 import { promisify } from 'node:util'
 import { SecretMissing } from './errors.ts'
@@ -106,7 +106,7 @@ function variable(name: string): string {
 async function outputOf(line: string): Promise<string> {
   try {
     const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !variables.has(name)))
-    const { stdout } = await promisify(execFile)('/bin/sh', ['-c', line], { encoding: 'utf8', env })
+    const { stdout } = await promisify(exec)(line, { encoding: 'utf8', env })
     return withoutBreak(stdout)
   } catch (error) {
     // The message of the error has the whole command, which may have a secret itself

@@ -48,8 +48,6 @@ export function checkStart(
   options: StartOptions,
   names: Readonly<Record<string, true>> = START_OPTIONS,
 ): void {
-  if (process.platform === 'win32')
-    throw new Error('Engines run on Linux and macOS. On Windows, use the Windows Subsystem for Linux')
   checkRecord('options', options)
   checkNames(options, names)
   const { count = 1, language = 'node', concurrency = 1, output } = options

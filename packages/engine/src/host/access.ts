@@ -1,5 +1,6 @@
 import { ConfigurationError } from '@czmq/remote'
 import type { CurveClients, Identity } from 'czmq'
+import { isWindows } from './platform.ts'
 
 /** Who may use engines, and so do whatever the user of their host may do. */
 export interface Access {
@@ -13,9 +14,9 @@ export interface Access {
 
 /**
  * IPC sockets are files that only their user can open. Abstract ones (`ipc://@name`) are open to all users of the machine, so they need a
- * certificate, as TCP does.
+ * certificate, as TCP does. So do all IPC sockets on Windows, where `umask` does not protect them.
  */
-const PRIVATE = /^(?:ipc:\/\/(?!@)|inproc:)/
+const PRIVATE = isWindows ? /^inproc:/ : /^(?:ipc:\/\/(?!@)|inproc:)/
 
 /**
  * Checks that only known programs can run code here. Other users of the machine could connect to 127.0.0.1, too.

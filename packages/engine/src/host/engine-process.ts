@@ -6,6 +6,7 @@ import type { Command } from './command.ts'
 import { keep, release } from './keeper.ts'
 import type { EngineOptions } from './options.ts'
 import { PatientTimer } from './patient-timer.ts'
+import { APART, isWindows, NO_PYTHON } from './platform.ts'
 
 /** How a process has ended. */
 export interface End {
@@ -66,9 +67,10 @@ export class EngineProcess {
     this.#pipe(CONTROL)?.write(record)
   }
 
+  /** Does nothing on Windows, where every signal kills. */
   interrupt(): void {
     const pid = this.#alive()
-    if (pid !== undefined) process.kill(pid, 'SIGINT')
+    if (pid !== undefined && !isWindows) process.kill(pid, 'SIGINT')
   }
 
   /** Ends it at once, and the programs that its tasks have started. */
@@ -77,7 +79,8 @@ export class EngineProcess {
     if (pid === undefined) return
     this.#wasKilled = true
     this.#setHeld(true)
-    killGroup(pid)
+    if (isWindows) this.#process?.kill('SIGKILL')
+    else killGroup(pid)
   }
 
   /** Only an engine that has something to do keeps the program running, or one whose end is awaited. */
@@ -128,7 +131,7 @@ export class EngineProcess {
     child.on('error', () => {})
     child.on('exit', () => {
       release(pid)
-      killGroup(pid)
+      if (!isWindows) killGroup(pid)
       const end = new PatientTimer(LONGEST_END, () => this.#destroyPipes())
       child.on('close', () => end.clear())
     })
@@ -143,10 +146,11 @@ export class EngineProcess {
 /** @returns null if Node.js refuses to start it, which the listener learns later, as it does of what the system refuses */
 function start(command: Command, options: EngineOptions, listener: ProcessListener): ChildProcess | null {
   try {
+    if (options.language === 'python' && NO_PYTHON !== null) throw new Error(NO_PYTHON)
     return spawn(command.program, command.args, {
       stdio: ['ignore', 'pipe', 'pipe', 'pipe', 'pipe', 'pipe'],
-      // A process group of its own: Ctrl-C in a terminal is for the program, which decides what becomes of its engines
-      detached: true,
+      // Ctrl-C in a terminal is for the program, which decides what becomes of its engines
+      ...APART,
       env: { ...process.env, ...options.env },
       cwd: options.cwd,
     })

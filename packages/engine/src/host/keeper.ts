@@ -1,10 +1,11 @@
 // Ends what a killed program leaves behind. Engines end by themselves when their program has ended, but not while they compute; so a
-// shell holds a list of them, and kills those that are left when its standard input ends.
+// shell holds a list of them, and kills those that are left when its standard input ends. Windows needs no shell: see platform.ts.
 
 import { type ChildProcess, spawn } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { isWindows } from './platform.ts'
 
 /**
  * Lines are `+ PID` or `- PID`: a process that has ended must leave the list, because its number can be given to another one. What is
@@ -18,7 +19,7 @@ done
 rm -rf "$1"`
 
 interface Keeper {
-  shell: ChildProcess
+  shell: ChildProcess | null
   folder: string
 }
 
@@ -31,6 +32,12 @@ function ready(): Keeper {
 
 function start(): Keeper {
   const folder = mkdtempSync(join(tmpdir(), 'czmq-engine-'))
+  if (!isWindows) return { shell: startShell(folder), folder }
+  process.once('exit', () => remove(folder))
+  return { shell: null, folder }
+}
+
+function startShell(folder: string): ChildProcess {
   const shell = spawn('/bin/sh', ['-c', SCRIPT, 'czmq-engine-keeper', folder], {
     stdio: ['pipe', 'ignore', 'ignore'],
     // Ctrl-C in a terminal is not for it
@@ -40,17 +47,17 @@ function start(): Keeper {
   shell.stdin?.on('error', () => {})
   shell.unref()
   ;(shell.stdin as unknown as { unref(): void } | null)?.unref()
-  return { shell, folder }
+  return shell
 }
 
 /** The process is killed when this one has ended. */
 export function keep(pid: number): void {
-  ready().shell.stdin?.write(`+ ${pid}\n`)
+  ready().shell?.stdin?.write(`+ ${pid}\n`)
 }
 
 /** The process has ended. */
 export function release(pid: number): void {
-  keeper?.shell.stdin?.write(`- ${pid}\n`)
+  keeper?.shell?.stdin?.write(`- ${pid}\n`)
 }
 
 /** Where an engine may write source files; removed when this process has ended. */
@@ -59,5 +66,13 @@ export function folderFor(engine: string): string {
 }
 
 export function removeFolder(engine: string): void {
-  if (keeper !== null) rmSync(join(keeper.folder, engine), { recursive: true, force: true })
+  if (keeper !== null) remove(join(keeper.folder, engine))
+}
+
+function remove(folder: string): void {
+  try {
+    rmSync(folder, { recursive: true, force: true })
+  } catch {
+    // Windows refuses while another program, such as a virus scanner, has a file open
+  }
 }

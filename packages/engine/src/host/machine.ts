@@ -3,6 +3,7 @@
 import { execFile } from 'node:child_process'
 import { readFile } from 'node:fs/promises'
 import { promisify } from 'node:util'
+import { isWindows, NO_PYTHON } from './platform.ts'
 
 const run = promisify(execFile)
 
@@ -15,7 +16,7 @@ export interface Languages {
 
 export async function findLanguages(): Promise<Languages> {
   const node = process.versions.node
-  const python = await versionOfPython()
+  const python = NO_PYTHON === null ? await versionOfPython() : null
   return python === null ? { node } : { node, python }
 }
 
@@ -31,6 +32,7 @@ async function versionOfPython(): Promise<string | null> {
 
 /** Bytes of memory that a process has; 0 if that cannot be found out. */
 export async function memoryOf(pid: number): Promise<number> {
+  if (isWindows) return 0
   try {
     if (process.platform !== 'linux')
       return 1024 * Number((await run('ps', ['-o', 'rss=', '-p', String(pid)])).stdout)

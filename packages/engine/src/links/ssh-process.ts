@@ -5,6 +5,7 @@ import type { Socket } from 'node:net'
 import type { Readable, Writable } from 'node:stream'
 import { keep, release } from '../host/keeper.ts'
 import { LastLines } from '../host/output.ts'
+import { APART } from '../host/platform.ts'
 
 /** How ssh has ended. */
 export interface SshEnd {
@@ -28,7 +29,7 @@ export class SshProcess {
 
   constructor(command: string, args: readonly string[]) {
     // Ctrl-C in a terminal is for the program, which decides what becomes of its engines
-    this.#process = spawn(command, args, { stdio: ['pipe', 'pipe', 'pipe'], detached: true })
+    this.#process = spawn(command, args, { stdio: ['pipe', 'pipe', 'pipe'], ...APART })
     this.ended = new Promise((resolve) => this.#listen(resolve))
   }
 

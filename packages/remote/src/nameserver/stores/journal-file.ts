@@ -164,7 +164,7 @@ export class JournalFile {
       handle = await open(path, 'w+', 0o600)
       await writeAll(handle, content, 0)
       await handle.datasync()
-      await rename(path, this.path)
+      await this.#moveHere(path)
     } catch (error) {
       await handle?.close()
       await rm(path, { force: true })
@@ -176,6 +176,18 @@ export class JournalFile {
     this.lines = lines.length
     await old.close()
     await syncFolder(this.path)
+  }
+
+  /** Windows replaces no file that is open. */
+  async #moveHere(path: string): Promise<void> {
+    if (process.platform !== 'win32') return rename(path, this.path)
+    await this.#handle.close()
+    try {
+      await rename(path, this.path)
+    } catch (error) {
+      this.#handle = await open(this.path, 'r+')
+      throw error
+    }
   }
 
   async close(): Promise<void> {

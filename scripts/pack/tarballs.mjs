@@ -23,13 +23,14 @@ const mapComment = /\n\/\/# sourceMappingURL=.*\n?$/
 
 /**
  * @param {Machine} machine
+ * @param {typeof targets} [chosen] whose native packages are packed
  * @returns {Tarball[]} that of czmq first
  */
-export function tarballs(machine) {
+export function tarballs(machine, chosen = targets) {
   const folder = join(machine.project, place)
   rmSync(folder, { recursive: true, force: true })
   mkdirSync(join(folder, 'czmq'), { recursive: true })
-  const natives = builtPackages(machine)
+  const natives = builtPackages(machine, chosen)
   if (natives.length === 0) throw new SetupError('no native package is there; run: npm run build:prebuilt')
   stage(machine, join(folder, 'czmq'), natives)
   const others = ownPackages.map((each) => stageOther(machine, each, folder))
@@ -65,11 +66,12 @@ function stageOther(machine, other, parent) {
  * Those that were built; of the others it is said that users will not have them.
  *
  * @param {Machine} machine
+ * @param {typeof targets} [chosen]
  * @returns {{ name: string, path: string }[]}
  */
-export function builtPackages(machine) {
+export function builtPackages(machine, chosen = targets) {
   const { version } = readJson(join(machine.project, 'package.json'))
-  const packages = targets.map((target) => {
+  const packages = chosen.map((target) => {
     const path = packageFolder(machine, target)
     return {
       target,

@@ -1,12 +1,77 @@
-// Tests that are not run on Windows, with the reason: what Windows does not have, and what Wine does not have.
+// Tests that are not run on Windows, by reason: what Windows does not have, and what Wine does not have.
 
-/** Whole files. @type {Record<string, string>} */
-const files = {}
+/** Files by their paths, and tests by a part of their full names. @type {Record<string, string[]>} */
+const exceptions = {
+  'Windows has no poll(2)': ['wait by poll(2)', 'no descriptors left for the pipe', '(poll)'],
+  'libzmq for Windows is built without IPC': ['over ipc', 'clients by ipc'],
+  'Windows has no signals; test/platforms/windows.test.ts presses Ctrl-C instead': [
+    'ends with 0, so that the listener can run',
+    'test/sockets/interrupted.long.test.ts',
+    'test/zmsg/interrupt.test.ts',
+    'test/zpoller/signals.test.ts',
+    'test/zsock/signals.test.ts',
+    'test/zsys/interrupts.test.ts',
+    'which signals end or interrupt',
+    'by a signal',
+    'by SIG',
+  ],
+  'Windows has no network namespaces': [
+    'goes on after the system has refused a datagram',
+    'test/sockets/beacon-network.long.test.ts',
+  ],
+  'Windows has no setrlimit': [
+    'puts clients off whose files it cannot read',
+    'throws EMFILE at once',
+    'when no file descriptor is left',
+    'test/agents/room.test.ts',
+  ],
+  'Windows cannot watch pipes, only sockets': [
+    'polls descriptors',
+    'handler of a broken descriptor',
+    'watching descriptors (addon)',
+  ],
+  'On Windows the addon is in one file with the library': ['by an addon that is not there'],
+  'The native packages have no GSSAPI': ['socket options gssapi', 'is gssapi by', 'takes gssapi_'],
+  'useFd is refused on Windows': ['a descriptor to bind to', 'a descriptor that is no listening socket'],
+  'Windows has no modes of files': [
+    'for their owner alone',
+    'throw EACCES to those',
+    'everybody can read',
+    'rejects with EACCES what it may not do',
+  ],
+  'There is no C compiler in Wine': [
+    'lets a client in C',
+    'are those that C writes',
+    'are read by C',
+    'fit into 256 bytes of CZMQ',
+    'is one for C, too',
+    'is read by C',
+    'is read from C',
+    'without CURVE in libzmq',
+  ],
+  'Wine makes no symbolic links': [
+    'through a link that somebody',
+    'follows links to files',
+    'has problems with what is no certificate',
+  ],
+  'Windows has no mount namespaces': ['when the disk is full', 'when the public one cannot take its place'],
+  'Windows counts CPU time in steps of 10 ms or more': ['at a cost that does not grow with their number'],
+  'The native packages have drafts': ['where the library has no drafts'],
+  'Windows has no /proc': ['also while this thread blocks', 'before it was there, that is an error at once'],
+  'Windows has no mkfifo': [
+    'say why a file cannot be used',
+    'say why they cannot be used',
+    'when it is a pipe',
+    'skips and reports what is not a certificate',
+  ],
+}
 
-/** Tests by the beginning of their full names. @type {Record<string, string>} */
-export const tests = {}
+const all = Object.values(exceptions).flat()
+
+/** Parts of the names of tests that are left out. */
+export const tests = all.filter((each) => !each.endsWith('.test.ts'))
 
 /** @param {string} file */
 export function isLeftOut(file) {
-  return Object.hasOwn(files, file)
+  return all.includes(file.replaceAll('\\', '/'))
 }

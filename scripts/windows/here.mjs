@@ -33,7 +33,7 @@ const rows = []
 for (const group of groups) {
   const start = performance.now()
   const task = { wine: here, modules: 'node_modules', compiled, node: 'node', only: undefined }
-  const counts = await runGroup({ ...task, group })
+  const counts = await runGroup(task, group)
   showFailures(counts)
   const seconds = (performance.now() - start) / 1000
   rows.push({ name: `node ${process.versions.node}`, way: group.title, counts, seconds })

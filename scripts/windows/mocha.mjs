@@ -1,6 +1,6 @@
 // Runs test files in Node for Windows, by mocha, and counts.
 
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
 import { configuration } from '../test/files.mjs'
@@ -16,41 +16,52 @@ import { windowsPath } from './wine.mjs'
  * @property {import('./wine.mjs').Wine} wine
  * @property {string} modules packages for Windows
  * @property {string} compiled folder with the tests as JavaScript
- * @property {string} node which of the packages is Node
- * @property {import('./suite.mjs').Group} group
+ * @property {string} node the path of node.exe
  * @property {string | undefined} only text in the names of the tests to run
  */
 
 /** After that a process is killed: most faults at its end show as one that never ends. */
-const deadline = 10 * 60_000
+const deadline = 30 * 60_000
+
+/**
+ * Runs tests of the sources.
+ *
+ * @param {Task} task
+ * @param {import('./suite.mjs').Group} group
+ */
+export function runGroup(task, { files }) {
+  const js = (/** @type {string} */ file) =>
+    `./${relative('.', join(task.compiled, file)).replace(/\.ts$/, '.js')}`
+  return runMocha(task, [`--require=${js('test/helpers/hooks.ts')}`, ...files.map(js)], {
+    CZMQ_TEST_COMPILED: windowsPath(task.compiled),
+    NODE_PATH: windowsPath(task.modules),
+  })
+}
 
 /**
  * @param {Task} task
+ * @param {string[]} args test files, and further options
+ * @param {Record<string, string>} env
  * @returns {Promise<Result>}
  */
-export async function runGroup({ wine, modules, compiled, node, group, only }) {
+export async function runMocha({ wine, node, only }, args, env) {
   const folder = mkdtempSync(join(tmpdir(), 'czmq-windows-'))
   const reportFile = join(folder, 'report.json')
-  const js = (/** @type {string} */ file) =>
-    `./${relative('.', join(compiled, file)).replace(/\.ts$/, '.js')}`
+  // A file, because the pattern is too long for a command line
+  const config = join(folder, 'mocha.json')
+  const { timeout } = configuration()
+  writeFileSync(
+    config,
+    JSON.stringify({ timeout, reporter: 'scripts/test/reporter.cjs', grep: `/${pattern(only)}/` }),
+  )
   try {
     const { status, signal, late, output } = await wine.run(
-      join(modules, node, 'bin/node.exe'),
-      [
-        '--expose-gc',
-        'node_modules/mocha/bin/mocha.js',
-        ...['--no-config', `--timeout=${configuration().timeout}`, '--reporter=scripts/test/reporter.cjs'],
-        ...[`--require=${js('test/helpers/hooks.ts')}`, `--grep=/${pattern(only)}/`],
-        ...group.files.map(js),
-      ],
+      node,
+      ['--expose-gc', 'node_modules/mocha/bin/mocha.js', `--config=${windowsPath(config)}`, ...args],
       {
         log: join(folder, 'output.txt'),
         deadline,
-        env: {
-          CZMQ_TEST_REPORT: windowsPath(reportFile),
-          CZMQ_TEST_COMPILED: windowsPath(compiled),
-          NODE_PATH: windowsPath(modules),
-        },
+        env: { ...env, CZMQ_TEST_REPORT: windowsPath(reportFile) },
       },
     )
     process.stdout.write(output)
@@ -67,6 +78,6 @@ export async function runGroup({ wine, modules, compiled, node, group, only }) {
  */
 function pattern(only) {
   const escaped = (/** @type {string} */ text) => text.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&')
-  const without = Object.keys(tests).map((name) => `(?!${escaped(name)})`)
+  const without = tests.map((name) => `(?!.*${escaped(name)})`)
   return `^${without.join('')}${only ? `.*${escaped(only)}` : ''}`
 }

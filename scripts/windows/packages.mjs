@@ -62,7 +62,9 @@ function install(machine, folder) {
 function provideNative(machine, modules) {
   const name = 'native-win32-x64'
   const file = join(machine.project, 'packages', name, 'czmq.node')
-  if (!existsSync(file)) throw new SetupError(`${file} is missing`)
+  machine.say('Providing the native file for Windows: from the cache, or by a build of some minutes')
+  const built = run(machine, process.execPath, ['scripts/build-prebuilt.mjs', '--target', 'win32-x64'])
+  if (!built.ok) throw new SetupError(`npm run build:prebuilt failed:\n${excerpt(built.problem)}`)
   const folder = join(modules, '@czmq', name)
   mkdirSync(folder, { recursive: true })
   copyFileSync(file, join(folder, 'czmq.node'))

@@ -10,23 +10,30 @@ import { isLeftOut } from './exceptions.mjs'
  * @typedef {{ title: string, files: string[] }} Group
  */
 
-/** Each is run in a process of its own. */
+/** Folders of `test`; each is run in a process of its own. */
 const full = [
-  'sockets',
-  'event-loop',
-  'exit',
-  'threads',
-  'zctx',
-  'zsocket',
-  'zstr',
-  'zsock',
-  'zmsg',
-  'zframe',
-  'zpoller',
-  'zloop',
-  'zmq',
+  ...['platforms', 'sockets', 'event-loop', 'exit', 'threads', 'certificates'],
+  ...[
+    'zctx',
+    'zsocket',
+    'zstr',
+    'zsock',
+    'zmsg',
+    'zframe',
+    'zpoller',
+    'zloop',
+    'zmq',
+    'zsys',
+    'zauth',
+    'zcert',
+  ],
 ]
-const brief = ['event-loop', 'threads', 'zctx', 'zsocket', 'zstr']
+
+/** One process. None of these tests depends on how fast the machine is. */
+const brief = [
+  ...['platforms/exit', 'platforms/windows', 'sockets/classes', 'sockets/curve', 'sockets/draft'],
+  ...['sockets/receive-into', 'sockets/send-text', 'zstr/index'],
+].map((name) => `test/${name}.test.ts`)
 
 /**
  * @param {string[]} wanted files; all when there are none
@@ -37,7 +44,8 @@ export function groupsOf(wanted, extent) {
   const absent = wanted.find((file) => !file.endsWith('.test.ts') || !existsSync(file))
   if (absent) throw new Error(`there is no test file ${absent}; the versions of Node are node20 and node22`)
   if (wanted.length > 0) return wanted.map((file) => ({ title: basename(file, '.test.ts'), files: [file] }))
-  return (extent === 'brief' ? brief : full).map((name) => ({ title: name, files: filesIn(`test/${name}`) }))
+  if (extent === 'brief') return [{ title: 'brief', files: brief }]
+  return full.map((name) => ({ title: name, files: filesIn(`test/${name}`) }))
 }
 
 /** @param {string} folder */

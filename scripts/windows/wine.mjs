@@ -1,9 +1,9 @@
 // Runs programs for Windows by Wine, each with a time limit.
 
-import { spawn } from 'node:child_process'
+import { spawn, spawnSync } from 'node:child_process'
 import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { findProgram, run } from '../setup/machine.mjs'
+import { findProgram, run, SetupError } from '../setup/machine.mjs'
 import { installByApt } from '../setup/system.mjs'
 
 /** @typedef {import('../setup/machine.mjs').Machine} Machine */
@@ -22,6 +22,7 @@ import { installByApt } from '../setup/system.mjs'
  * @property {string} log where the program writes: what Node gets there from Wine must be files
  * @property {number} deadline milliseconds after which it is killed
  * @property {Record<string, string>} [env]
+ * @property {string} [cwd] the project by default
  */
 
 /**
@@ -35,16 +36,25 @@ export function wineFor(machine) {
   const prefix = join(machine.project, 'build/windows/wine')
   mkdirSync(prefix, { recursive: true })
   const env = {
-    ...machine.env,
+    // What npm gives to its scripts has paths of this system
+    ...Object.fromEntries(Object.entries(machine.env).filter(([name]) => !/^npm_/i.test(name))),
     WINEPREFIX: prefix,
     WINEDEBUG: '-all',
-    // Neither Mono nor Gecko, for which Wine would open a window
-    WINEDLLOVERRIDES: 'mscoree,mshtml=',
-    // Node 20 and 22 need Windows 10, and Debian's Wine says that it is Windows 7
-    NODE_SKIP_PLATFORM_CHECK: '1',
+    // Neither Mono nor Gecko, for which Wine would open a window, nor its debugger, which turns a crash into exit code 0
+    WINEDLLOVERRIDES: 'mscoree,mshtml,winedbg.exe=',
+    // The encoding of file names
+    LC_ALL: 'C.UTF-8',
+    NO_COLOR: '1',
   }
+  // Without pipes, which the services that Wine starts would keep open
+  const quiet = /** @type {const} */ ({ env, stdio: 'ignore', timeout: 600_000 })
+  // Wine stays for a minute after each program, so that the next one need not start it again
+  spawnSync('wineserver', ['-p60'], quiet)
+  // Node needs Windows 10, and Debian's Wine begins as Windows 7
+  if (spawnSync('wine', ['winecfg', '-v', 'win10'], quiet).status !== 0)
+    throw new SetupError(`Wine does not start in ${prefix}. Remove that folder, and try again.`)
   return {
-    run: (program, args, options) => start(machine.project, [program, ...args], env, options),
+    run: (program, args, options) => start(options.cwd ?? machine.project, [program, ...args], env, options),
     end: () => void run(machine, 'wineserver', ['-k'], { WINEPREFIX: prefix }),
   }
 }

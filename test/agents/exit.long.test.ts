@@ -55,7 +55,7 @@ describe('a process with proxies, gossip nodes and monitors ends as Node ends it
     const { stdout, stderr, code } = await runCode(
       `
       import { liveHandles, zctx, zgossip, zmonitor, zmq, zproxy, zsock, zsocket } from '$src/index.ts'
-      import { readdirSync } from 'node:fs'
+      import { threadIds } from '$test/helpers/system.ts'
       import { setTimeout } from 'node:timers/promises'
       const started = (socket) => {
         const monitor = zmonitor.new(socket)
@@ -68,7 +68,7 @@ describe('a process with proxies, gossip nodes and monitors ends as Node ends it
         started(zsock.new(zmq.PULL))
         started(zsocket.new(zctx.new(), zmq.PULL))
       }
-      const threads = () => readdirSync('/proc/self/task').length
+      const threads = () => threadIds().length
       zproxy.destroy(zproxy.new())
       const before = threads()
       for (let count = 0; count < 5; count++) drop()

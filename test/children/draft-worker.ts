@@ -1,7 +1,8 @@
 /** Workers are terminated while their draft sockets receive; descriptors and threads must not pile up. */
-import { readdirSync } from 'node:fs'
+
 import { isMainThread, parentPort, Worker } from 'node:worker_threads'
 import { Client, context, Gather, Server } from '../../src/index.ts'
+import { descriptorCount } from '../helpers/system.ts'
 
 const ROUNDS = 10
 /** What a worker had is closed on a thread of its own, which a busy machine holds up. */
@@ -28,7 +29,7 @@ async function terminated(): Promise<void> {
 }
 
 function descriptors(): number {
-  return readdirSync('/proc/self/fd').length
+  return descriptorCount()
 }
 
 async function atMost(count: number): Promise<boolean> {

@@ -1,7 +1,9 @@
 /** What a program leaves behind when it ends; each answers what keeps it reachable, or blocks. */
-import { readdirSync, writeSync } from 'node:fs'
+
+import { writeSync } from 'node:fs'
 import { isMainThread, parentPort } from 'node:worker_threads'
 import { absentPeer } from '../helpers/absent.ts'
+import { threadIds } from '../helpers/system.ts'
 
 type Library = typeof import('../../src/index.ts')
 type Zctx = ReturnType<Library['zctx']['new']>
@@ -130,15 +132,10 @@ export const situations: Record<string, Situation> = {
     library.zctx.destroy((pending(ABSENT, 0)(library) as Zsocket).owner as Zctx)
     const socket = pending(ABSENT, -1)(library) as Zsocket
     // Before it waits the end of the process would wait for the message
-    announce(threads())
+    announce(threadIds())
     library.zctx.destroy(socket.owner as Zctx)
     writeSync(1, 'returned\n')
   },
-}
-
-/** The system's numbers of the threads of this process. While a native thread ends a context, there is a new one. */
-export function threads(): string[] {
-  return readdirSync('/proc/self/task')
 }
 
 /**

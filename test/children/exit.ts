@@ -2,9 +2,11 @@
  * Arguments: what the program leaves behind, how it ends, and which thread has made it. With LISTENER in the
  * environment it listens to signals. It writes `ready` when it is about to end, or can be ended.
  */
+
 import { writeSync } from 'node:fs'
 import { isMainThread, Worker } from 'node:worker_threads'
-import { announce, situations, threads } from './exit-situations.ts'
+import { threadIds } from '../helpers/system.ts'
+import { announce, situations } from './exit-situations.ts'
 
 const [situation = '', ending = '', place = ''] = process.argv.slice(2)
 let kept: unknown
@@ -47,7 +49,7 @@ function inMainThread(): void {
     return
   }
   const go = (before: string[]): void => {
-    if (threads().every((each) => before.includes(each))) setImmediate(go, before)
+    if (before.length > 0 && threadIds().every((each) => before.includes(each))) setImmediate(go, before)
     else if (place === 'a terminated worker') void worker.terminate().then(proceed)
     else proceed()
   }

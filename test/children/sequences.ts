@@ -251,7 +251,11 @@ async function joined(socket: Target, random: Random): Promise<void> {
   const mate = make(MATES[socket.type] ?? 0)
   const inside =
     socket instanceof czmq.Pair ? `inproc://pair.${random.next()}` : `inproc://${random.below(20)}`
-  const place = random.pick('tcp://127.0.0.1:*', 'ipc://*', inside)
+  const place = random.pick(
+    'tcp://127.0.0.1:*',
+    czmq.capability.ipc ? 'ipc://*' : 'tcp://127.0.0.1:*',
+    inside,
+  )
   const [bound, connected] = random.chance(50) ? [socket, mate] : [mate, socket]
   connected.connect(await bound.bind(place))
   for (const each of [socket, mate]) {

@@ -1,9 +1,10 @@
 /** Programs of several threads; the argument names one. Each prints what it found out as JSON. */
+
 import { once } from 'node:events'
-import { readdirSync, readFileSync } from 'node:fs'
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads'
 import type { Pointer } from '../../src/index.ts'
 import { absentPeer } from '../helpers/absent.ts'
+import { descriptorCount, guardPageCount, isLibraryLoaded, isWindows, threadIds } from '../helpers/system.ts'
 
 const PUSH = 8
 const PULL = 7
@@ -21,10 +22,6 @@ function start(program: string, data?: unknown): Worker {
 
 async function library(): Promise<typeof import('../../src/index.ts')> {
   return import('../../src/index.ts')
-}
-
-function isMapped(): boolean {
-  return readFileSync('/proc/self/maps', 'utf8').includes('libczmq')
 }
 
 /** Both ends of `inproc://` in one 0MQ context, which the main thread owns and the worker borrows. */
@@ -148,10 +145,10 @@ function codeOf(use: () => unknown): unknown {
 /** The library must stay where it is when the only thread that has loaded it ends. */
 const firstInWorker: Program = {
   main: async () => {
-    const before = isMapped()
+    const before = isLibraryLoaded()
     const [[received]] = await Promise.all([once(start('firstInWorker'), 'message')])
     await once(start('firstInWorker'), 'exit')
-    const after = isMapped()
+    const after = isLibraryLoaded()
     return [before, received, after, await roundTrip()]
   },
   worker: async () => roundTrip(),
@@ -210,7 +207,7 @@ const many: Program = {
 
 /** What the process has: threads, and descriptors. */
 function holdings(): number[] {
-  return ['task', 'fd'].map((each) => readdirSync(`/proc/self/${each}`).length)
+  return [threadIds().length, descriptorCount()]
 }
 
 /** Whether the process has more threads or descriptors after workers have run some times more. */
@@ -265,7 +262,8 @@ const terminated: Program = {
     zmonitor.listen(monitor, 'ALL')
     zmonitor.start(monitor)
     zsocket.connect(socket, absentPeer())
-    kept.push(push, pull, shared, monitor, zauth.new(context), zbeacon.new(context, BEACONS))
+    kept.push(push, pull, shared, monitor, zauth.new(context))
+    if (!isWindows) kept.push(zbeacon.new(context, BEACONS))
     kept.push(zsock.newPush('@tcp://127.0.0.1:*'), zsocket.new(zctx.global(), PUSH), zctx.shadow(context))
     setInterval(() => kept, 1000)
     return true
@@ -296,13 +294,6 @@ const nested: Program = {
   },
 }
 
-/** Pages that nobody may touch, one below each stack: those of threads, and those that koffi has for each thread. */
-function guards(): number {
-  const maps = readFileSync('/proc/self/maps', 'utf8').matchAll(/^(\w+)-(\w+) ---p 0+ 00:00 0/gm)
-  const sizes = Array.from(maps, ([, from, to]) => Number(BigInt(`0x${to}`) - BigInt(`0x${from}`)))
-  return sizes.filter((size) => size === 4096).length
-}
-
 /** Workers that are terminated while koffi binds functions, which they do all the time. Answers whether nothing is left of koffi's stacks. */
 const binding: Program = {
   main: async () => {
@@ -311,14 +302,14 @@ const binding: Program = {
       const worker = start('binding')
       await once(worker, 'message')
       await worker.terminate()
-      first ??= guards()
+      first ??= guardPageCount()
     }
-    return guards() - (first ?? 0) < 3
+    return guardPageCount() - (first ?? 0) < 3
   },
   worker: async () => {
     await library()
     const { default: koffi } = await import('koffi')
-    const libc = koffi.load(null)
+    const libc = koffi.load(isWindows ? 'msvcrt.dll' : null)
     parentPort?.postMessage('ready')
     for (;;) libc.func('int abs(int)')
   },

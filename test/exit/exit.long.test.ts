@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { C, type Handle, zctx, zsocket, zstr } from '../../src/index.ts'
 import { situations } from '../children/exit-situations.ts'
 import { type Outcome, runChild, runCode } from '../helpers/child.ts'
+import { hasSignals } from '../helpers/system.ts'
 
 type Zsocket = Handle<'zsocket'>
 
@@ -21,7 +22,7 @@ const endings: Ending[] = [
   { name: 'process.exit', expected: { code: 7, signal: null, stdout: 'ready\n', stderr: /^$/ } },
   { name: 'an uncaught exception', expected: { code: 1, signal: null, stdout: 'ready\n', stderr: boom } },
   { name: 'an unhandled rejection', expected: { code: 1, signal: null, stdout: 'ready\n', stderr: boom } },
-  ...(['SIGINT', 'SIGTERM'] as const).flatMap((signal): Ending[] => [
+  ...(hasSignals ? (['SIGINT', 'SIGTERM'] as const) : []).flatMap((signal): Ending[] => [
     { name: 'a signal', signal, expected: { code: null, signal, stdout: 'ready\n', stderr: /^$/ } },
     {
       name: 'a signal',

@@ -24,6 +24,8 @@ export interface RunOptions {
   deadline?: number
   /** Sent repeatedly between the child's first and second line of output, to hit a blocking call whose start cannot be observed. */
   interrupt?: NodeJS.Signals
+  /** On Windows: whether the child gets its own console, in which it may press Ctrl-C. */
+  hasOwnConsole?: boolean
   /** Called when the child has been started. */
   onStart?: (child: ChildProcess) => void
   /** Called with everything that the child has written to stdout so far, whenever there is more. */
@@ -54,12 +56,13 @@ export function program(code: string): string {
 
 async function run(
   args: string[],
-  { env, cwd, deadline = 120_000, interrupt, onStart, onOutput }: RunOptions,
+  { env, cwd, deadline = 120_000, interrupt, hasOwnConsole, onStart, onOutput }: RunOptions,
 ): Promise<Outcome> {
   const child = spawn(process.execPath, args, {
     env: { ...process.env, ...env },
     ...(cwd !== undefined && { cwd }),
     stdio: ['ignore', 'pipe', 'pipe'],
+    windowsHide: hasOwnConsole,
   })
   onStart?.(child)
   const outcome: Outcome = { code: null, signal: null, stdout: '', stderr: '' }

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict'
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
-import os from 'node:os'
+import os, { networkInterfaces } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { inspect } from 'node:util'
 import { Beacon, type BeaconOptions, type CzmqError, zsys } from '../../src/index.ts'
 import { freePort } from '../helpers/port.ts'
 
-const LOOPBACK = process.platform === 'linux' ? 'lo' : 'lo0'
+const LOOPBACK = Object.entries(networkInterfaces()).find(([, all]) => all?.[0]?.internal)?.[0] ?? 'lo'
 const HERE = '127.0.0.1'
 const soon = { timeout: 30_000 }
 let port: number

@@ -3,6 +3,7 @@ import { inspect } from 'node:util'
 import { zmq } from '../../src/index.ts'
 import { capability, curveKeyPair, version } from '../../src/sockets/capability.ts'
 import { runCode } from '../helpers/child.ts'
+import { isWindows } from '../helpers/system.ts'
 
 describe('version', () => {
   it('is three numbers', () => {
@@ -16,13 +17,13 @@ describe('capability', () => {
     const names = ['ipc', 'pgm', 'tipc', 'norm', 'curve', 'gssapi', 'draft']
     assert.deepEqual(Object.keys(capability), names)
     for (const [name, value] of Object.entries(capability)) assert.equal(value, zmq.has(name))
-    assert.equal(capability.ipc, true)
+    assert.equal(capability.ipc, !isWindows)
     assert.equal(inspect(capability), inspect(Object.fromEntries(Object.entries(capability))))
   })
 
   it('cannot be changed', () => {
     assert.throws(() => Object.assign(capability, { ipc: false }), TypeError)
-    assert.equal(capability.ipc, true)
+    assert.equal(capability.ipc, !isWindows)
   })
 
   it('loads no library before it is asked', async () => {

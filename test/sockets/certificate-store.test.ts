@@ -192,7 +192,7 @@ describe('CertificateStore', () => {
       await joe.toPublic().save(path('a'))
       await joe.save(path('sub/b'))
       assert.equal(await store.remove(joe.publicKey), true)
-      assert.deepEqual(readdirSync(folder(), { recursive: true }).sort(), ['sub', 'sub/b_secret'])
+      assert.deepEqual(readdirSync(folder(), { recursive: true }).sort(), ['sub', join('sub', 'b_secret')])
       assert.throws(() => lookupInC(folder(), joe.publicKey), { status: 3 })
     })
 
@@ -306,7 +306,7 @@ describe('CertificateStore', () => {
   it('keeps the process alive only while somebody waits for changes', async () => {
     const { code, stdout } = await runCode(
       `import { CertificateStore } from '$src/index.ts'
-      const store = new CertificateStore('${path('certs')}')
+      const store = new CertificateStore(${JSON.stringify(path('certs'))})
       const changes = store.changes({ interval: 5 })
       const controller = new AbortController()
       const rest = store.changes({ interval: 5, signal: controller.signal })

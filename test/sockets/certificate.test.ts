@@ -14,6 +14,7 @@ import { format, inspect } from 'node:util'
 import { Certificate, curveKeyPair, Pull, Push, zcert, zmq } from '../../src/index.ts'
 import { runCode } from '../helpers/child.ts'
 import { freshFolder } from '../helpers/folder.ts'
+import { isWindows } from '../helpers/system.ts'
 import { loadInC, saveInC } from '../zcert/peer.ts'
 
 const withoutTime = (path: string) =>
@@ -163,7 +164,7 @@ describe('Certificate', () => {
       const sorted = (name: string) => withoutTime(path(name)).split('\n').sort()
       assert.deepEqual(sorted('cert'), sorted('other'))
       assert.deepEqual(sorted('cert_secret'), sorted('other_secret'))
-      assert.equal(statSync(path('cert_secret')).mode & 0o777, 0o600)
+      if (!isWindows) assert.equal(statSync(path('cert_secret')).mode & 0o777, 0o600)
       assert.deepEqual(readdirSync(folder()).length, 4)
     })
 

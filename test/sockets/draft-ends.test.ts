@@ -49,7 +49,7 @@ describe('the end of draft sockets', () => {
 
       it('can be asked for a while, or until a signal', async () => {
         const socket = open(new Class())
-        await socket.bind('ipc://*')
+        await socket.bind('tcp://127.0.0.1:*')
         assert.equal(await codeOf(socket.receive({ timeout: 0 })), 'EAGAIN')
         assert.equal(await codeOf(socket.receive({ timeout: 10 })), 'EAGAIN')
         await assert.rejects(socket.receive({ signal: AbortSignal.timeout(10) }), { name: 'TimeoutError' })
@@ -156,9 +156,8 @@ describe('the end of draft sockets', () => {
 
   it('what is collected is closed', async () => {
     const outcome = await runCode(
-      `import { readdirSync } from 'node:fs'
+      `import { descriptorCount as count } from '$test/helpers/system.ts'
       import { Server } from '$src/index.ts'
-      const count = () => readdirSync('/proc/self/fd').length
       const make = () => { for (let index = 0; index < 50; index++) new Server() }
       new Server()
       const before = count()

@@ -226,7 +226,7 @@ describe('draft sockets', () => {
   it('are made of handles, too', async () => {
     using context = zctx.new()
     const [left, right] = [zsocket.new(context, zmq.SERVER), zsocket.new(context, zmq.CLIENT)]
-    zsocket.bind(left, 'ipc://*')
+    zsocket.bind(left, 'tcp://127.0.0.1:*')
     zsocket.connect(right, zsocket.lastEndpoint(left))
     const [server, client] = [open(Server.from(left)), open(Client.from(right))]
     await client.send('hello')

@@ -3,6 +3,7 @@ import { Pull, Push } from '../../src/index.ts'
 import { addonOrigin } from '../../src/raw/library/addon.ts'
 import { idleSituations, lingering, MESSAGES, waiting } from '../children/sockets-situations.ts'
 import { type Outcome, type RunOptions, runChild, runCode } from '../helpers/child.ts'
+import { hasSignals } from '../helpers/system.ts'
 import { closeAll, open, upTo } from './ends.ts'
 
 const PLACES = [
@@ -78,7 +79,7 @@ function endingsOf(place: string): Ending[] {
 
 /** The endings where something waits. */
 function interruptionsOf(place: string): Ending[] {
-  if (place === 'the main thread') return [exit, exception, interrupted, listened]
+  if (place === 'the main thread') return [exit, exception, ...(hasSignals ? [interrupted, listened] : [])]
   return isOver(place) ? [natural] : [exit]
 }
 

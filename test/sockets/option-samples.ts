@@ -1,3 +1,4 @@
+import { capability } from '../../src/sockets/capability.ts'
 import * as classes from '../../src/sockets/classes.ts'
 
 const {
@@ -93,7 +94,6 @@ function frame(): Sample {
       [1, TYPE],
       ['hello', TYPE],
     ],
-    lacking: true,
   }
 }
 
@@ -117,6 +117,10 @@ const key: Sample = {
     [1, TYPE],
     ['~'.repeat(40), VALUE],
   ],
+}
+
+function ofDrafts(sample: Sample): Sample {
+  return capability.draft ? sample : { ...sample, lacking: true }
 }
 
 function lacking(sample: Sample): Sample {
@@ -145,10 +149,10 @@ export const samples: Record<string, Sample> = {
       ['x'.repeat(600), VALUE],
     ],
   },
-  helloMessage: frame(),
-  disconnectMessage: frame(),
-  hiccupMessage: frame(),
-  priority: lacking(number(0, [5], -1)),
+  helloMessage: ofDrafts(frame()),
+  disconnectMessage: ofDrafts(frame()),
+  hiccupMessage: { ...frame(), lacking: true },
+  priority: ofDrafts(number(0, [5], -1)),
   lastEndpoint: { on: all, initial: null, values: [], bad: [] },
   securityMechanism: { on: all, initial: null, values: [], bad: [] },
   threadSafe: { on: all, initial: false, values: [], bad: [] },
@@ -174,8 +178,8 @@ export const samples: Record<string, Sample> = {
   vmciBufferMinSize: lacking(number(0, [128], -1)),
   vmciBufferMaxSize: lacking(number(0, [262_144], -1)),
   vmciConnectTimeout: lacking(number(-1, [5], -2)),
-  inBatchSize: lacking(number(8192, [5], 0)),
-  outBatchSize: lacking(number(8192, [5], 0)),
+  inBatchSize: ofDrafts(number(8192, [5], 0)),
+  outBatchSize: ofDrafts(number(8192, [5], 0)),
   busyPoll: lacking(number(0, [5], -1)),
 
   plainServer: flag(false),
@@ -223,7 +227,7 @@ export const samples: Record<string, Sample> = {
   relaxed: flag(false, [Request]),
   mandatory: flag(false, [Router]),
   handover: flag(false, [Router]),
-  routerNotify: lacking(number(0, [3], -1, [Router])),
+  routerNotify: ofDrafts(number(0, [3], -1, [Router])),
   streamNotify: flag(true, [Stream]),
   noDrop: flag(false, [Publisher, XPublisher]),
   invertMatching: flag(false, [Publisher, Subscriber, XPublisher]),

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { addonOrigin } from '../../src/raw/library/addon.ts'
 import { runChild } from '../helpers/child.ts'
 
-async function run(program: string, deadline = 20_000): Promise<unknown> {
-  const { code, signal, stdout, stderr } = await runChild('threads.ts', { args: [program], deadline })
+async function run(program: string): Promise<unknown> {
+  const { code, signal, stdout, stderr } = await runChild('threads.ts', { args: [program] })
   assert.deepEqual({ code, signal, stderr }, { code: 0, signal: null, stderr: '' })
   return JSON.parse(stdout)
 }
@@ -44,22 +44,22 @@ describe('Worker threads', () => {
 
   it('leave nothing when they are terminated, whatever they have', async function () {
     if (addonOrigin() === null) this.skip()
-    assert.equal(await run('terminated', 60_000), false)
+    assert.equal(await run('terminated'), false)
   })
 
   it('leave nothing of the context that they share with workers of their own', async function () {
     if (addonOrigin() === null) this.skip()
-    assert.equal(await run('nested', 60_000), false)
+    assert.equal(await run('nested'), false)
   })
 
   it('may be terminated while they bind functions, and leave no stack of koffi', async function () {
-    if (addonOrigin() === null || process.platform !== 'linux') this.skip()
-    assert.equal(await run('binding', 60_000), true)
+    if (addonOrigin() === null || process.platform === 'darwin') this.skip()
+    assert.equal(await run('binding'), true)
   })
 
   it('may be terminated while they load koffi, before any other thread has', async function () {
-    if (addonOrigin() === null || process.platform !== 'linux') this.skip()
-    assert.equal(await run('loading', 60_000), 'round trip')
+    if (addonOrigin() === null || process.platform === 'darwin') this.skip()
+    assert.equal(await run('loading'), 'round trip')
   })
 
   it('work side by side', async () => {

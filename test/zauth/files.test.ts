@@ -114,7 +114,7 @@ describe('zauth follows', () => {
     const warned = once(process, 'warning')
     zauth.configureCurve(auth, '*', directory)
     const [warning] = await warned
-    assert.match(warning.message, /clients\/ada' is not a certificate: line 2 is indented with a tab/)
+    assert.match(warning.message, /clients[/\\]ada' is not a certificate: line 2 is indented with a tab/)
     assert.equal(warning.code, 'CZMQ_AUTHENTICATION')
   })
 

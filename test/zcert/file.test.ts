@@ -16,6 +16,7 @@ import { inspect } from 'node:util'
 import { C, type Zcert, zcert } from '../../src/index.ts'
 import { runCode } from '../helpers/child.ts'
 import { freshFolder } from '../helpers/folder.ts'
+import { isWindows } from '../helpers/system.ts'
 import { loadInC, saveInC } from './peer.ts'
 
 /** The time of writing is the only difference there may be. */
@@ -90,7 +91,7 @@ describe('the files of a zcert', () => {
     writeFileSync(path, 'before')
     writeFileSync(`${path}_secret`, 'before', { mode: 0o644 })
     zcert.save(cert, path)
-    assert.equal(mode(`${path}_secret`), 0o600)
+    if (!isWindows) assert.equal(mode(`${path}_secret`), 0o600)
     using loaded = zcert.load(path)
     assert.ok(zcert.eq(loaded, cert))
     assert.deepEqual(readdirSync(folder()).sort(), ['cert.txt', 'cert.txt_secret'])
@@ -102,7 +103,7 @@ describe('the files of a zcert', () => {
     symlinkSync(victim, `${path}_secret`)
     zcert.save(cert, path)
     assert.equal(readFileSync(victim, 'utf8'), 'before')
-    assert.equal(mode(`${path}_secret`), 0o600)
+    if (!isWindows) assert.equal(mode(`${path}_secret`), 0o600)
   })
 
   it('are not written without a secret key, which would overwrite one', () => {
@@ -237,7 +238,7 @@ describe('the files of a zcert', () => {
     assert.equal(code, 0, stderr)
     const modes = readFileSync(log, 'utf8').trim().split('\n')
     assert.deepEqual(modes, ['600 excl', '666 excl'])
-    assert.equal(mode(`${path}_secret`), 0o600)
+    if (!isWindows) assert.equal(mode(`${path}_secret`), 0o600)
   })
 
   it('are not there when the disk is full', async () => {

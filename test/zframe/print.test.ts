@@ -11,7 +11,7 @@ import { runCode } from '../helpers/child.ts'
 function writtenByC(write: (file: Pointer<'FILE'>) => void): string {
   const folder = mkdtempSync(join(tmpdir(), 'czmq-'))
   const path = join(folder, 'printed')
-  const file = C.fopen(path, 'w')
+  const file = C.fopen(path, 'wb')
   assert.ok(file)
   write(file)
   C.fclose(file)

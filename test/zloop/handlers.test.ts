@@ -47,9 +47,9 @@ describe('handlers of a zloop', () => {
       let calls = 0
       handle(() => {
         calls++
+        zloop.timer(loop, 0, 0, () => calls++)
         zloop.destroy(loop)
       })
-      zloop.timer(loop, 20, 0, () => calls++)
       assert.equal(zloop.start(loop), -1)
       assert.equal(calls, 1)
       assert.equal(liveHandles('zloop'), 0)
@@ -59,8 +59,10 @@ describe('handlers of a zloop', () => {
 
     it(`may destroy the socket, in ${way}`, () => {
       zloop.reader(loop, output, () => assert.fail('nothing came'))
-      handle(() => zsocket.destroy(context, input))
-      zloop.timer(loop, 10, 1, () => -1)
+      handle(() => {
+        zsocket.destroy(context, input)
+        zloop.timer(loop, 10, 1, () => -1)
+      })
       assert.equal(zloop.start(loop), -1)
       assert.throws(() => zloop.readerEnd(loop, input), { code: 'ERR_CZMQ_DESTROYED' })
     })

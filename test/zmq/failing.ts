@@ -13,9 +13,9 @@ export async function thrownWhenFailing(name: string, result: '-1' | 'null', cal
     import { zcert, zctx, zmq, zpoller, zsocket, zsys } from '$src/index.ts'
     import { C } from '$src/raw/index.ts'
     const socket = zsocket.new(zctx.new(), zmq.PULL)
-    const item = [{ socket: null, fd: 0, events: 0, revents: 0 }]
-    C.zmq_poll(item, -1, 0)
-    Object.defineProperty(C, '${name}', { value: () => { C.zmq_poll(item, -1, 0); return ${result} } })
+    const context = C.zmq_ctx_new()
+    C.zmq_ctx_set(context, -1, 0)
+    Object.defineProperty(C, '${name}', { value: () => { C.zmq_ctx_set(context, -1, 0); return ${result} } })
     try { ${call} } catch (error) { console.log(error.name, error.code, error.syscall) }`)
   return stdout.trim()
 }

@@ -46,7 +46,7 @@ describe('zmsg.save and zmsg.load', () => {
   it('write what C reads', () => {
     using message = messageOf('a', 'bc', 'def')
     zmsg.save(message, path)
-    const file = C.fopen(path, 'r')
+    const file = C.fopen(path, 'rb')
     assert.ok(file)
     const loaded = C.zmsg_load(file)
     C.fclose(file)
@@ -57,7 +57,7 @@ describe('zmsg.save and zmsg.load', () => {
 
   it('read what C writes, and write the same bytes', () => {
     using message = messageOf('a', 'bc', 'def')
-    const file = C.fopen(path, 'w')
+    const file = C.fopen(path, 'wb')
     assert.ok(file)
     assert.equal(C.zmsg_save(cast<'zmsg_t'>(message.pointer), file), 0)
     C.fclose(file)
@@ -81,7 +81,8 @@ describe('zmsg.save and zmsg.load', () => {
     assert.throws(() => zmsg.save(message, folder), { code: 'EISDIR' })
     assert.throws(() => zmsg.load(folder), { code: 'EISDIR' })
     assert.throws(() => zmsg.load(''), { code: 'ENOENT' })
-    assert.throws(() => zmsg.load('x'.repeat(10_000)), { code: 'ENAMETOOLONG' })
+    if (process.platform !== 'win32')
+      assert.throws(() => zmsg.load('x'.repeat(10_000)), { code: 'ENAMETOOLONG' })
   })
 
   it('throw ENOSPC when the disk is full', function () {

@@ -11,7 +11,7 @@ import { messageOf } from './texts.ts'
 function printedByC(message: zmsg.Zmsg): string {
   const folder = mkdtempSync(join(tmpdir(), 'czmq-'))
   const path = join(folder, 'printed')
-  const file = C.fopen(path, 'w')
+  const file = C.fopen(path, 'wb')
   assert.ok(file)
   C.zmsg_fprint(cast<'zmsg_t'>(message.pointer), file)
   C.fclose(file)

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { zctx, zsock, zsocket } from '../../src/index.ts'
 import { PULL } from '../../src/raw/generated/constants.ts'
+import { capability } from '../../src/sockets/capability.ts'
 import { runCode } from '../helpers/child.ts'
 import { setTimeouts } from './sockets.ts'
 
@@ -94,7 +95,8 @@ describe('zsock with hostile arguments', () => {
     const makes = name === 'new' || /^new[A-Z]/.test(name)
 
     it(`${name} takes nothing but its own class for a socket`, () => {
-      if (NO_SOCKET.includes(name)) return
+      // With drafts, newDgram refuses every call
+      if (NO_SOCKET.includes(name) || (name === 'newDgram' && capability.draft)) return
       using context = zctx.new()
       for (const value of [...hostileValues(), context]) {
         if (makes && (value === undefined || value === '' || (name === 'new' && Object.is(value, 0))))

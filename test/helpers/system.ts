@@ -1,0 +1,71 @@
+// What tests ask the system about their process. Wine has /proc, but `self` is its server there.
+
+import { readdirSync, readFileSync } from 'node:fs'
+import { createRequire } from 'node:module'
+
+export const isWindows: boolean = process.platform === 'win32'
+
+/** Whether `kill` delivers a signal. On Windows it kills at once: test/platforms/windows.test.ts presses Ctrl-C instead. */
+export const hasSignals: boolean = !isWindows
+
+function kernel(prototype: string): (...args: unknown[]) => number {
+  const koffi = createRequire(import.meta.url)('koffi') as typeof import('koffi').default
+  return koffi.load('kernel32.dll').func(prototype)
+}
+
+/** The system's numbers of the threads of this process. */
+export function threadIds(): string[] {
+  if (!isWindows) return readdirSync('/proc/self/task')
+  const TH32CS_SNAPTHREAD = 4
+  const snapshot = kernel('intptr_t CreateToolhelp32Snapshot(int, int)')(TH32CS_SNAPTHREAD, 0)
+  const first = kernel('int Thread32First(intptr_t, void *)')
+  const next = kernel('int Thread32Next(intptr_t, void *)')
+  // THREADENTRY32: its size, a field that is not used, the thread, the process, and three more
+  const entry = Uint32Array.of(28, 0, 0, 0, 0, 0, 0)
+  const ids: string[] = []
+  for (let found = first(snapshot, entry); found; found = next(snapshot, entry))
+    if (entry[3] === process.pid) ids.push(String(entry[2]))
+  kernel('int CloseHandle(intptr_t)')(snapshot)
+  return ids
+}
+
+/** How many descriptors are open. On Windows: sockets and pipes among the first thousand handles, which are multiples of 4. */
+export function descriptorCount(): number {
+  if (!isWindows) return readdirSync('/proc/self/fd').length
+  const FILE_TYPE_PIPE = 3
+  const typeOf = kernel('int GetFileType(intptr_t)')
+  return Array.from({ length: 1000 }, (_, index) => typeOf(4 * index)).filter(
+    (type) => type === FILE_TYPE_PIPE,
+  ).length
+}
+
+/** Whether this process has loaded libczmq. */
+export function isLibraryLoaded(): boolean {
+  if (isWindows) return kernel('intptr_t GetModuleHandleA(str)')('czmq.node') !== 0
+  return readFileSync('/proc/self/maps', 'utf8').includes('libczmq')
+}
+
+/** Pages that nobody may touch, one below each stack: of threads, and those that koffi has for each thread. */
+export function guardPageCount(): number {
+  if (isWindows) return reservedSizes().filter((size) => size === 4096n).length
+  const maps = readFileSync('/proc/self/maps', 'utf8').matchAll(/^(\w+)-(\w+) ---p 0+ 00:00 0/gm)
+  return [...maps].filter(([, from, to]) => BigInt(`0x${to}`) - BigInt(`0x${from}`) === 4096n).length
+}
+
+/** For each allocation that begins with reserved memory, the size of that memory. */
+function reservedSizes(): bigint[] {
+  const MEM_RESERVE = 0x2000n
+  const query = kernel('size_t VirtualQuery(uintptr_t, void *, size_t)')
+  const region = new BigUint64Array(6)
+  const sizes: bigint[] = []
+  for (let address = 0n; query(address, region, region.byteLength); address += region[3] ?? 0n) {
+    const [start, allocation, , size = 0n, state = 0n] = region
+    if (start === allocation && state & MEM_RESERVE) sizes.push(size)
+  }
+  return sizes
+}
+
+/** Presses Ctrl-C for all processes of this console on Windows. Only for children with `hasOwnConsole`. */
+export function pressCtrlC(): void {
+  kernel('int GenerateConsoleCtrlEvent(int, int)')(0, 0)
+}

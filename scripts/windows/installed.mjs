@@ -1,7 +1,7 @@
 // Installs the tarballs with npm for Windows, in an empty folder and without install scripts, and runs the tests of test/installed there.
 
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { availableParallelism, loadavg, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { startPasswordServer } from '../../packages/device/test/bed/passwords.ts'
 import { startTelnetd } from '../../packages/device/test/bed/telnetd.ts'
@@ -17,7 +17,7 @@ import { windowsPath } from './wine.mjs'
 /** @typedef {import('../test/judge.mjs').Result} Result */
 /** @typedef {import('./mocha.mjs').Task} Task */
 
-/** From npm install to the first message. */
+/** From npm install to the first message, unless more processes want to run than the machine has CPU cores. */
 const mostSeconds = 15
 const install = ['install', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error']
 
@@ -76,9 +76,10 @@ async function firstMessage(machine, files, { wine, node }) {
   const { status, output } = installed.status === 0 ? await wine.run(node, ['hello.mjs'], options) : installed
   const seconds = (performance.now() - start) / 1000
   rmSync(cwd, { recursive: true, force: true })
-  const text = `${seconds.toFixed(1)} s of at most ${mostSeconds} after npm install, with exit code ${status}: ${output}`
+  const limit = mostSeconds * Math.max(1, (loadavg()[0] ?? 0) / availableParallelism())
+  const text = `${seconds.toFixed(1)} s after npm install (at this load at most ${limit.toFixed(0)}), with exit code ${status}: ${output}`
   console.log(`  ${text}`)
-  const failures = status === 0 && output === 'hello\n' && seconds <= mostSeconds ? [] : [text]
+  const failures = status === 0 && output === 'hello\n' && seconds <= limit ? [] : [text]
   return {
     passed: 1 - failures.length,
     failed: failures.length,

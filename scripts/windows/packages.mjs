@@ -1,6 +1,6 @@
 // What the tests need for Windows, in build/windows/node_modules: Node, and the native files of koffi and czmq.
 
-import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { excerpt, run, SetupError } from '../setup/machine.mjs'
 
@@ -67,6 +67,8 @@ function provideNative(machine, modules) {
   if (!built.ok) throw new SetupError(`npm run build:prebuilt failed:\n${excerpt(built.problem)}`)
   const folder = join(modules, '@czmq', name)
   mkdirSync(folder, { recursive: true })
+  // A new file, because another run may have the old one loaded
+  rmSync(join(folder, 'czmq.node'), { force: true })
   copyFileSync(file, join(folder, 'czmq.node'))
   writeFileSync(join(folder, 'package.json'), JSON.stringify({ name: `@czmq/${name}`, main: 'czmq.node' }))
 }

@@ -22,7 +22,7 @@ describe('the installed @czmq/remote', () => {
   it('finds a service through a nameserver and calls it, with CURVE', async () => {
     const certificate = Certificate.generate()
     await using names = await Nameserver.start({ address, certificate })
-    const common = { nameserver: names.address, certificate }
+    const common = { nameserver: `${names.address}#${certificate.publicKey}`, certificate }
     await using daemon = await Daemon.start({ service: '/shop/1', address, ...common })
     daemon.provide('com.foo.shop', shop)
     await daemon.registered

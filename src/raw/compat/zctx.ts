@@ -5,7 +5,8 @@ import { native } from '../binding/native.ts'
 import { isInterruptible, SLICE } from '../io/patience.ts'
 import { isCtrlCPending } from '../io/signals.ts'
 import { hasDescriptors, hasRoomFor } from '../system/headroom.ts'
-import { bindThreads, join, joinWithin, runDetached, runJoinable } from '../system/native-threads.ts'
+import { bindThreads, runDetached } from '../system/native-threads.ts'
+import { startTerminating } from '../threads/context-end.ts'
 import { closeSocket as closeKept, endContext, keepContext, setKeptLinger } from '../threads/kept.ts'
 import { cast, type Pointer, type Ref } from '../types.ts'
 import type { Composition } from './composition.ts'
@@ -160,14 +161,9 @@ function terminate(underlying: Pointer<'void'>): void {
 /** False where that cannot be done. */
 function terminatePatiently(underlying: Pointer<'void'>): boolean {
   // Nobody else waits for it: a worker that is terminated meanwhile gives the messages up
-  const hasEnded = endContext(underlying, 0)
-  if (hasEnded) {
-    while (!hasEnded(SLICE));
-    return true
-  }
-  const thread = runJoinable('zmq_ctx_term', underlying)
-  if (thread === null) return false
-  while (!joinWithin(thread, SLICE) && !isCtrlCPending());
+  const hasEnded = startTerminating(underlying)
+  if (hasEnded === null) return false
+  while (!hasEnded(SLICE) && !isCtrlCPending());
   return true
 }
 
@@ -223,17 +219,17 @@ export function waitForSockets(underlying: Pointer<'void'>): true {
 
 /** Terminates a context, and waits for that as many milliseconds, or for ever if these are negative; says so in time. */
 function waitWithin(underlying: Pointer<'void'>, milliseconds: number, warning = ''): void {
-  const thread = runJoinable('zmq_ctx_term', underlying)
-  if (thread === null) {
+  const hasEnded = startTerminating(underlying)
+  if (hasEnded === null) {
     terminate(underlying)
     return
   }
   const first = milliseconds < 0 ? WARNING_AFTER : Math.min(milliseconds, WARNING_AFTER)
-  if (joinWithin(thread, first)) return
+  if (hasEnded(first)) return
   letSignalsEnd()
   if (warning !== '') writeSync(2, warning)
-  if (milliseconds < 0) join(thread)
-  else if (milliseconds > first) joinWithin(thread, milliseconds - first)
+  if (milliseconds < 0) while (!hasEnded(60_000));
+  else if (milliseconds > first) hasEnded(milliseconds - first)
 }
 
 /**

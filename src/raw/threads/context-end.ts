@@ -2,6 +2,7 @@ import { platform } from '../../common/platform.ts'
 import { addon } from '../library/addon.ts'
 import { koffi } from '../library/koffi.ts'
 import { library } from '../library/library.ts'
+import { joinWithin, runJoinable } from '../system/native-threads.ts'
 import type { Pointer } from '../types.ts'
 
 /**
@@ -17,4 +18,16 @@ export function terminateAtExit(context: Pointer): void {
   if (platform.isWindows) return
   const atExit = koffi.load(null).func('int __cxa_atexit(void *, void *, void *)')
   atExit(library().address('zmq_ctx_term'), context, null)
+}
+
+/**
+ * Terminates a context on a native thread, for which process exit does not wait. Returns a function that waits for it at most so many
+ * milliseconds, and says whether it has ended; null if no thread can start. The addon comes first, because macOS cannot join a thread with a timeout.
+ */
+export function startTerminating(context: Pointer): ((milliseconds: number) => boolean) | null {
+  const found = addon()
+  const ending = found?.endContext(context, 0)
+  if (found && ending) return (milliseconds) => found.hasEnded(ending, milliseconds)
+  const thread = runJoinable('zmq_ctx_term', context)
+  return thread === null ? null : (milliseconds) => joinWithin(thread, milliseconds)
 }

@@ -3,8 +3,13 @@
 /** Files by their paths, and tests by a part of their full names. @type {Record<string, string[]>} */
 const exceptions = {
   'Windows has no poll(2)': ['wait by poll(2)', 'no descriptors left for the pipe', '(poll)'],
-  'libzmq for Windows is built without IPC': ['over ipc', 'clients by ipc'],
+  'libzmq for Windows is built without IPC': [
+    'binds a PUB socket to each endpoint',
+    'over ipc',
+    'clients by ipc',
+  ],
   'Windows has no signals; test/platforms/windows.test.ts presses Ctrl-C instead': [
+    'that is stopped',
     'ends with 0, so that the listener can run',
     'test/sockets/interrupted.long.test.ts',
     'test/zmsg/interrupt.test.ts',
@@ -40,6 +45,8 @@ const exceptions = {
     'rejects with EACCES what it may not do',
   ],
   'There is no C compiler in Wine': [
+    'what C has saved',
+    'takes the first of two files with the same key',
     'lets a client in C',
     'are those that C writes',
     'are read by C',
@@ -50,6 +57,8 @@ const exceptions = {
     'without CURVE in libzmq',
   ],
   'Wine makes no symbolic links': [
+    'when it is a device',
+    'when it is a loop of links',
     'through a link that somebody',
     'follows links to files',
     'has problems with what is no certificate',
@@ -57,12 +66,25 @@ const exceptions = {
   'Windows has no mount namespaces': ['when the disk is full', 'when the public one cannot take its place'],
   'Windows counts CPU time in steps of 10 ms or more': ['at a cost that does not grow with their number'],
   'The native packages have drafts': ['where the library has no drafts'],
-  'Windows has no /proc': ['also while this thread blocks', 'before it was there, that is an error at once'],
+  'Windows has no /proc': [
+    'serve ten thousand connections',
+    'also while this thread blocks',
+    'before it was there, that is an error at once',
+  ],
   'Windows has no mkfifo': [
     'say why a file cannot be used',
     'say why they cannot be used',
     'when it is a pipe',
     'skips and reports what is not a certificate',
+  ],
+  'Wine binds UDP sockets to addresses that the machine does not have': [
+    'Datagram says why it cannot be bound',
+  ],
+  'Windows has no syslog': ['goes to syslog'],
+  'Node does not close stderr on Windows': ['the process has no such stream'],
+  'Windows reports ENOENT for a path below a file': ['below a file throw ENOTDIR'],
+  "In the native packages, libczmq is compiled without libzmq's ZMQ_BUILD_DRAFT_API": [
+    'zframe_set_group works',
   ],
 }
 

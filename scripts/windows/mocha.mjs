@@ -49,7 +49,8 @@ export async function runMocha({ wine, node, only }, args, env) {
   const reportFile = join(folder, 'report.json')
   // A file, because the pattern is too long for a command line
   const config = join(folder, 'mocha.json')
-  const { timeout } = configuration()
+  // As in test/helpers/child.ts
+  const timeout = 5 * configuration().timeout
   writeFileSync(
     config,
     JSON.stringify({ timeout, reporter: 'scripts/test/reporter.cjs', grep: `/${pattern(only)}/` }),

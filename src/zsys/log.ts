@@ -1,5 +1,6 @@
 import { flag, text } from '../common/arguments.ts'
-import { invalidValue } from '../common/errors.ts'
+import { CzmqError, invalidValue } from '../common/errors.ts'
+import { platform } from '../common/platform.ts'
 import { failure } from '../guards/failure.ts'
 import { C } from '../raw/index.ts'
 import type { Pointer } from '../raw/types.ts'
@@ -105,7 +106,11 @@ export function setLogsender(endpoint: string | null): void {
  * Whether the log goes to the system's (syslog) instead; off by default.
  *
  * C: `zsys_set_logsystem`
+ * @throws {@link CzmqError} `ENOTSUP` on Windows.
  */
 export function setLogsystem(logsystem: boolean): void {
-  C.zsys_set_logsystem(flag('logsystem', logsystem) === 1)
+  const isOn = flag('logsystem', logsystem) === 1
+  if (isOn && platform.isWindows)
+    throw new CzmqError('ENOTSUP', 'Windows has no syslog. Use zsys.setLogstream.')
+  C.zsys_set_logsystem(isOn)
 }

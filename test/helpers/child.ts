@@ -3,6 +3,9 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { compiledPath, compiledText } from './compiled.ts'
 
+/** Processes and sockets take several times as long to start in Wine. */
+const SLOWNESS = process.platform === 'win32' ? 5 : 1
+
 /** How a child process ended, and what it wrote. */
 export interface Outcome {
   code: number | null
@@ -79,10 +82,10 @@ async function run(
       child.kill('SIGKILL')
       reject(
         new Error(
-          `the child did not end within ${deadline} ms; stdout: ${outcome.stdout}; stderr: ${outcome.stderr}`,
+          `the child did not end within ${deadline * SLOWNESS} ms; stdout: ${outcome.stdout}; stderr: ${outcome.stderr}`,
         ),
       )
-    }, deadline)
+    }, deadline * SLOWNESS)
     child.once('error', reject)
     child.once('close', (code, signal) => {
       clearTimeout(timer)

@@ -38,7 +38,7 @@ describe('the installed @czmq/remote', () => {
   it('keeps names in a journal, locks it and makes it smaller', async () => {
     const path = join(folder(), 'names')
     const store = await JournalStore.open(path, { slack: 2 })
-    await assert.rejects(JournalStore.open(path), { code: 'ELOCKED' })
+    await assert.rejects(JournalStore.open(path), { reason: 'ELOCKED' })
     const record = { service: '/shop/1', address: ['tcp://127.0.0.1:1'], interfaces: [], metadata: [] }
     const lease = { key: null, boot: 'boot', expires: Date.now() + 600_000, lease: 600_000 }
     for (let count = 1; count <= 20; count++)

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { Pull, zbeacon, zmq, zsock } from '../../src/index.ts'
+import { Pull, zbeacon, zmq, zsock, zsys } from '../../src/index.ts'
 import { situations } from '../children/exit-situations.ts'
 import { program, runCode } from '../helpers/child.ts'
 import { isWindows } from '../helpers/system.ts'
@@ -46,6 +46,10 @@ if (isWindows)
 
     it('polling a descriptor is refused', () => {
       assert.throws(() => zmq.pollitem({ fd: 0 }), { code: 'ENOTSUP', message: /Windows/ })
+    })
+
+    it('syslog is refused', () => {
+      assert.throws(() => zsys.setLogsystem(true), { code: 'ENOTSUP', message: /Windows/ })
     })
 
     it('zbeacon is refused, with what to use instead', () => {

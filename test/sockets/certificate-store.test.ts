@@ -15,6 +15,7 @@ import { inspect } from 'node:util'
 import { Certificate, type CertificateChange, CertificateStore } from '../../src/index.ts'
 import { runCode } from '../helpers/child.ts'
 import { freshFolder } from '../helpers/folder.ts'
+import { isWindows } from '../helpers/system.ts'
 import { lookupInC, saveInC } from '../zcert/peer.ts'
 
 const named = (name: string) => Certificate.generate({ metadata: { name } })
@@ -193,7 +194,7 @@ describe('CertificateStore', () => {
       await joe.save(path('sub/b'))
       assert.equal(await store.remove(joe.publicKey), true)
       assert.deepEqual(readdirSync(folder(), { recursive: true }).sort(), ['sub', join('sub', 'b_secret')])
-      assert.throws(() => lookupInC(folder(), joe.publicKey), { status: 3 })
+      if (!isWindows) assert.throws(() => lookupInC(folder(), joe.publicKey), { status: 3 })
     })
 
     it('has problems with what is no certificate', async () => {

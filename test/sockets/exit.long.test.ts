@@ -110,7 +110,7 @@ async function endlessly(signal: AbortSignal, step: () => Promise<unknown>): Pro
 
 for (const way of ['addon', 'poll']) {
   describe(`the end of a process with asynchronous sockets (${way})`, function () {
-    this.timeout(DEADLINE + 10_000)
+    this.timeout(Math.max(this.timeout(), DEADLINE + 10_000))
     let peer: Pull
     let source: Push
 

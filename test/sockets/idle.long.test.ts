@@ -9,7 +9,8 @@ async function result(scenario: string, way: string, place = 'main'): Promise<st
     execArgv: ['--expose-gc'],
     env: { CZMQ_EVENT_LOOP: way },
   })
-  assert.deepEqual([code, stderr], [0, ''])
+  // Closing many sockets can take so long that the process says that it waits
+  assert.deepEqual([code, stderr.replace(/^czmq: waiting for queued messages .*\n/, '')], [0, ''])
   return stdout.trim()
 }
 

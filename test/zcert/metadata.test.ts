@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import fc from 'fast-check'
 import { type Zcert, zcert } from '../../src/index.ts'
 import { freshFolder } from '../helpers/folder.ts'
+import { isWindows } from '../helpers/system.ts'
 import { loadInC, saveInC } from './peer.ts'
 
 const VALUES = [
@@ -78,7 +79,7 @@ describe('the metadata of a zcert', () => {
       using publicOnly = zcert.load(path, { secret: false })
       assert.equal(zcert.meta(loaded, 'name'), value)
       assert.equal(zcert.meta(publicOnly, 'name'), value)
-      assert.deepEqual(loadInC(path).metadata, { name: value })
+      if (!isWindows) assert.deepEqual(loadInC(path).metadata, { name: value })
     })
   }
 
@@ -127,7 +128,7 @@ describe('the metadata of a zcert', () => {
       using loaded = zcert.load(path)
       assert.equal(zcert.meta(loaded, name), 'value')
       assert.equal(zcert.metaKeys(loaded).length, 1)
-      assert.deepEqual(Object.entries(loadInC(path).metadata), [[name, 'value']])
+      if (!isWindows) assert.deepEqual(Object.entries(loadInC(path).metadata), [[name, 'value']])
     })
   }
 

@@ -14,8 +14,8 @@ export async function thrownWhenFailing(name: string, result: '-1' | 'null', cal
     import { C } from '$src/raw/index.ts'
     const socket = zsocket.new(zctx.new(), zmq.PULL)
     const context = C.zmq_ctx_new()
-    C.zmq_ctx_set(context, -1, 0)
-    Object.defineProperty(C, '${name}', { value: () => { C.zmq_ctx_set(context, -1, 0); return ${result} } })
+    C.zmq_ctx_get(context, -1)
+    Object.defineProperty(C, '${name}', { value: () => { C.zmq_ctx_get(context, -1); return ${result} } })
     try { ${call} } catch (error) { console.log(error.name, error.code, error.syscall) }`)
   return stdout.trim()
 }

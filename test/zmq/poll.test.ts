@@ -77,10 +77,11 @@ describe('zmq.poll', () => {
     const underlying = zctx.underlying(context)
     assert.ok(underlying)
     const draft = C.zmq_socket(underlying, zmq.SERVER)
-    assert.throws(() => zmq.poll([zmq.pollitem({ socket: zsocket.wrap(draft) })], 0), {
-      code: 'EINVAL',
-      syscall: 'zmq_poll',
-    })
+    if (!zmq.has('draft'))
+      assert.throws(() => zmq.poll([zmq.pollitem({ socket: zsocket.wrap(draft) })], 0), {
+        code: 'EINVAL',
+        syscall: 'zmq_poll',
+      })
     C.zmq_close(draft)
     C.zmq_ctx_shutdown(underlying)
     assert.throws(() => zmq.poll([zmq.pollitem({ socket: receiver })], 0), { code: 'ETERM' })

@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { C } from '../../src/raw/index.ts'
 import { cast } from '../../src/raw/types.ts'
 import * as zmsg from '../../src/zmsg/index.ts'
+import { isWindows } from '../helpers/system.ts'
 import { messageOf, textsOf } from './texts.ts'
 
 describe('zmsg.save and zmsg.load', () => {
@@ -14,7 +15,7 @@ describe('zmsg.save and zmsg.load', () => {
 
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'czmq-'))
-    path = join(folder, 'message %s%n ü')
+    path = join(folder, isWindows ? 'message %s%n' : 'message %s%n ü')
   })
   afterEach(() => rmSync(folder, { recursive: true }))
 

@@ -157,11 +157,11 @@ describe("the settings of CZMQ's own context", () => {
   it('hold from the first socket on', async () => {
     const { stdout } = await runCode(`
       import { C, zmq, zsys } from '$src/index.ts'
-      import { readdirSync } from 'node:fs'
+      import { threadIds } from '$test/helpers/system.ts'
       zsys.setIoThreads(3)
       zsys.setMaxSockets(2)
       zsys.setMaxMsgsz(10)
-      const threads = () => readdirSync('/proc/self/task').length
+      const threads = () => threadIds().length
       const before = threads()
       const sockets = [1, 2, 3].map(() => C.zsys_socket(zmq.PUSH, null, 0))
       console.log(zmq.errno() === zmq.EMFILE, sockets[2], threads() - before)

@@ -1,6 +1,7 @@
 import { createSocket, type RemoteInfo, type Socket } from 'node:dgram'
 import { isIPv4 } from 'node:net'
 import { CzmqError, type ErrorCode, errnoOf } from '../../common/errors.ts'
+import { platform } from '../../common/platform.ts'
 import type { Link } from './links.ts'
 
 /** UDP sockets of a beacon. None of them keeps the process alive unless it is told to. */
@@ -19,7 +20,10 @@ function open(address: string, reuseAddr: boolean, onError: (error: Error) => vo
 
 /** What a beacon is told by Node. */
 export function asCzmqError(error: NodeJS.ErrnoException): CzmqError {
-  const { code = 'UNKNOWN', errno, syscall, message } = error
+  const { errno, syscall, message } = error
+  // Windows has no privileged ports: there this means that another program does not share the port
+  const isTaken = platform.isWindows && syscall === 'bind' && error.code === 'EACCES'
+  const code = isTaken ? 'EADDRINUSE' : (error.code ?? 'UNKNOWN')
   const details = { ...errnoOf({ code, errno }), ...(syscall && { syscall }) }
   return new CzmqError(code as ErrorCode, message, { ...details, cause: error })
 }

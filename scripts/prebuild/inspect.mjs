@@ -23,7 +23,7 @@ export function inspect(machine, target, file) {
   const found = target.system.inspect(machine, target, file)
   if (content.length > mostBytes)
     throw new SetupError(`${file} has ${content.length} bytes, and may have ${mostBytes}`)
-  const foreign = found.exported.filter((name) => !name.startsWith('z') && !entryPoints.includes(name))
+  const foreign = found.exported.filter((name) => !/^(z|czmq_)/.test(name) && !entryPoints.includes(name))
   if (foreign.length > 0)
     throw new SetupError(`${file} exports ${foreign.length} other symbols, such as ${foreign[0]}`)
   for (const name of [...entryPoints, 'zmq_msg_recv', 'zsock_new'])

@@ -24,6 +24,8 @@ export function must({ machine, folder, date }, program, args) {
   const outcome = run(machine, program, args, {
     SOURCE_DATE_EPOCH: String(Date.parse(date) / 1000),
     LC_ALL: 'C',
+    // Answers a test of libtool for which zig would compile all of musl
+    lt_cv_prog_compiler_static_works: 'no',
     PKG_CONFIG_PATH: '',
     PKG_CONFIG_LIBDIR: `${folder}/prefix/lib/pkgconfig`,
   })

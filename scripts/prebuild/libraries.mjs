@@ -46,10 +46,12 @@ function copy(from, to) {
 function entry({ machine, target, date }) {
   const job = { machine, target, date, folder: '' }
   const { flags, headers, cmake, zeromq } = target.system
+  const scripts = target.recipe.filter((path) => path.endsWith('.cmake'))
   const parts = [
     ...[readSources(machine), readMends(machine), target.compiler.version(machine, target), target.triplet],
     ...[flags(job), headers, cmake(job), zeromq],
     readFileSync(join(machine.project, 'scripts/prebuild/compile.mjs'), 'utf8'),
+    ...scripts.map((path) => readFileSync(join(machine.project, path), 'utf8')),
   ]
   const digest = createHash('sha256').update(JSON.stringify(parts)).digest('hex')
   return join(cacheFolder(machine, 'libraries'), `${target.name}-${digest.slice(0, 32)}`)

@@ -26,7 +26,7 @@ function compileAddon(job) {
   job.machine.say('Building the addon')
   const { machine, target, folder } = job
   const include = ['-isystem', String(machine.nodeHeaders)]
-  return nativeSources(machine).map((source) => {
+  return [...nativeSources(machine), ...(target.system.sources ?? [])].map((source) => {
     const object = `${folder}/${basename(source, '.c')}.o`
     must(job, toolOf(job, 'cc'), [
       ...[...addonFlags, ...flagsOf(job), ...target.system.addonFlags, ...include],

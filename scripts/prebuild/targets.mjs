@@ -2,7 +2,10 @@
 
 import { SetupError } from '../setup/machine.mjs'
 import { gcc, mingw } from './compilers/debian.mjs'
+import { zig } from './compilers/zig.mjs'
 import { glibc } from './systems/glibc.mjs'
+import { macos } from './systems/macos.mjs'
+import { musl } from './systems/musl.mjs'
 import { additions, windows } from './systems/windows.mjs'
 
 /** @typedef {import('./job.mjs').Job} Job */
@@ -12,6 +15,7 @@ import { additions, windows } from './systems/windows.mjs'
  * @property {string} arch as `process.arch`
  * @property {string} triplet of GNU, as in the names of a cross compiler
  * @property {string} [debian] what the packages of Debian's compiler have in their names
+ * @property {string} [zig] zig's name for the target, with the oldest version of macOS
  * @property {import('./compilers/debian.mjs').Compiler} compiler
  * @property {System} system
  * @property {string[]} recipe files that it is made with, and not every target
@@ -22,6 +26,7 @@ import { additions, windows } from './systems/windows.mjs'
  * @typedef {object} System
  * @property {(job: Job) => string[]} flags for all that is compiled
  * @property {string[]} addonFlags for the addon alone
+ * @property {string[]} [sources] C files that are compiled with the addon
  * @property {(job: Job) => string[]} cmake options for all that CMake builds
  * @property {(job: Job) => string} [configuredBy] the compiler that answers what configure asks, if it is another one
  * @property {string[]} zeromq options of libzmq
@@ -40,11 +45,23 @@ import { additions, windows } from './systems/windows.mjs'
  */
 
 const systems = 'scripts/prebuild/systems'
-const linux = [`${systems}/elf.mjs`, 'packages/native/exports.map']
+const unity = [`${systems}/cmake.mjs`, 'packages/native/unity.cmake']
+const linux = [...unity, `${systems}/elf.mjs`, 'packages/native/exports.map']
 const onGlibc = {
   compiler: gcc,
   system: glibc,
   recipe: [...linux, `${systems}/glibc.mjs`, 'packages/native/old-glibc.c'],
+}
+const byZig = ['scripts/prebuild/compilers/zig.mjs', 'packages/native/thread-stacks.c']
+const onMusl = {
+  compiler: zig,
+  system: musl,
+  recipe: [...linux, ...byZig, `${systems}/musl.mjs`],
+}
+const onMacos = {
+  compiler: zig,
+  system: macos,
+  recipe: [...unity, ...byZig, `${systems}/elf.mjs`, `${systems}/macos.mjs`],
 }
 const onWindows = {
   compiler: mingw,
@@ -62,6 +79,22 @@ export const targets = [
     debian: 'aarch64-linux-gnu',
     ...onGlibc,
   },
+  { name: 'linux-x64-musl', arch: 'x64', triplet: 'x86_64-linux-musl', zig: 'x86_64-linux-musl', ...onMusl },
+  {
+    name: 'linux-arm64-musl',
+    arch: 'arm64',
+    triplet: 'aarch64-linux-musl',
+    zig: 'aarch64-linux-musl',
+    ...onMusl,
+  },
+  {
+    name: 'darwin-arm64',
+    arch: 'arm64',
+    triplet: 'aarch64-apple-darwin',
+    zig: 'aarch64-macos.11.0',
+    ...onMacos,
+  },
+  { name: 'darwin-x64', arch: 'x64', triplet: 'x86_64-apple-darwin', zig: 'x86_64-macos.11.0', ...onMacos },
   { name: 'win32-x64', arch: 'x64', triplet: 'x86_64-w64-mingw32', debian: 'mingw-w64-x86-64', ...onWindows },
 ]
 

@@ -9,11 +9,13 @@ import { declarations } from '../../scripts/pack/declarations.mjs'
 import { adaptDocuments } from '../../scripts/pack/documents.mjs'
 import { builtPackages } from '../../scripts/pack/tarballs.mjs'
 import { keepInCache, takeFromCache } from '../../scripts/prebuild/cache.mjs'
+import { checkPins, pins } from '../../scripts/prebuild/compilers/zig.mjs'
 import { common, requirePrograms } from '../../scripts/prebuild/programs.mjs'
 import { recipe } from '../../scripts/prebuild/recipe.mjs'
 import { mendSources } from '../../scripts/prebuild/sources.mjs'
 import { targetOf, targets } from '../../scripts/prebuild/targets.mjs'
 import { thisMachine } from '../../scripts/setup/machine.mjs'
+import { freshFolder } from '../helpers/folder.ts'
 import { makeSandbox } from './sandbox.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
@@ -70,6 +72,25 @@ describe('mends of libraries', () => {
       writeFileSync(join(sources, 'lib/a.c'), text)
       assert.throws(() => mendSources(sources, [mend]), /mends.json: lib\/a.c has not once "wrong \(\)"/)
     })
+})
+
+describe('the pinned compiler', () => {
+  const environment = freshFolder()
+
+  it('is rejected if a package is missing or has another digest', () => {
+    const install = (change: object) => {
+      for (const pin of pins) {
+        const file = join(environment(), `conda-meta/${pin.name}-${pin.version}-${pin.build}.json`)
+        writeFileSync(file, JSON.stringify({ ...pin, ...change }))
+      }
+    }
+    mkdirSync(join(environment(), 'conda-meta'))
+    assert.throws(() => checkPins(environment()), /but has none/)
+    install({ sha256: 'abc' })
+    assert.throws(() => checkPins(environment()), /but has abc/)
+    install({})
+    checkPins(environment())
+  })
 })
 
 describe('the packages', () => {

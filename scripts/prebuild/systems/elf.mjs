@@ -1,6 +1,7 @@
 // What the files for all kinds of Linux have in common.
 
 import { join } from 'node:path'
+import { unityBuild } from './cmake.mjs'
 
 /** @typedef {import('../job.mjs').Job} Job */
 
@@ -16,6 +17,7 @@ const answers = [
   ...['PTHREAD_SETNAME_2', 'PTHREAD_SET_AFFINITY'],
 ]
 export const zeromqOnLinux = [
+  unityBuild,
   // The one of C++ needs glibc 2.30
   '-DZMQ_CV_IMPL=pthreads',
   ...answers.map((name) => `-DZMQ_HAVE_${name}=1`),

@@ -1,0 +1,179 @@
+// zig as a C and C++ compiler for macOS and for Linux with musl: it is clang with the headers of both systems, and a linker.
+// micromamba installs it from conda-forge into the user's cache folder.
+
+import { createHash } from 'node:crypto'
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { excerpt, findProgram, run, SetupError } from '../../setup/machine.mjs'
+import { cacheFolder } from '../folders.mjs'
+
+/** @typedef {import('../../setup/machine.mjs').Machine} Machine */
+/** @typedef {import('../targets.mjs').Target} Target */
+/** @typedef {{ name: string, version: string, build: string, sha256: string }} Pin */
+
+/** @type {Pin} */
+const zigItself = {
+  name: 'zig_impl_linux-64',
+  version: '0.15.2',
+  build: 'h79395d0_15',
+  sha256: '4c0f1c18284dff9edd9216bff4bc6f88679d8657f4244d6cd8ea597452172d82',
+}
+/** The packages that generate code. Their dependencies do not affect the result. @type {Pin[]} */
+export const pins = [
+  zigItself,
+  {
+    name: 'libclang-cpp20.1',
+    version: '20.1.8',
+    build: 'default_hc302687_17',
+    sha256: '419581357acbd32f662d48b7d96ef59f3f8b527098653f7910708e2a7a349906',
+  },
+  {
+    name: 'libllvm20',
+    version: '20.1.8',
+    build: 'hf7376ad_1',
+    sha256: 'bd2981488f63afbc234f6c7759f8363c63faf38dd0f4e64f48ef5a06541c12b4',
+  },
+]
+/**
+ * zig compiles its runtime libraries again for each combination of these options, which takes minutes. So every call has them, even the
+ * tests of configure and CMake. With -O2 zig defines NDEBUG, which would remove assertions that the other platforms have.
+ */
+const fixedOptions = '-O2 -UNDEBUG -g0 -s -fPIC -ffunction-sections -fdata-sections'
+
+/** @type {import('./debian.mjs').Compiler} */
+export const zig = {
+  require(machine, target) {
+    if (!existsSync(licenceOf(machine))) install(machine)
+    checkPins(folderOf(machine))
+    for (const name of ['cc', 'c++']) writeTool(machine, target, name, optionsOf(target))
+    for (const name of ['ar', 'ranlib']) writeTool(machine, target, name, '')
+  },
+  version: (_machine, target) => JSON.stringify([pins, optionsOf(target)]),
+  tool: toolPath,
+  additions(machine, target) {
+    const from = { package: zigItself.name, version: `${zigItself.version}-${zigItself.build}` }
+    // macOS has an unwinder
+    const ofLlvm = ['libcxx', 'libcxxabi', ...(isMusl(target) ? ['libunwind'] : [])]
+    const licence = (/** @type {string} */ name) => join(librariesOfZig(machine), name, 'LICENSE.TXT')
+    return {
+      libraries: Object.fromEntries([...ofLlvm, 'compiler_rt'].map((name) => [name, from])),
+      licences: {
+        ...Object.fromEntries(ofLlvm.map((name) => [`${name}-LICENSE.txt`, licence(name)])),
+        'compiler_rt-LICENSE.txt': licenceOf(machine),
+      },
+    }
+  },
+}
+
+/**
+ * The folder with the sources and headers of zig's libraries.
+ *
+ * @param {Machine} machine
+ */
+export function librariesOfZig(machine) {
+  return join(folderOf(machine), 'lib/zig')
+}
+
+/**
+ * Throws unless the pinned packages are installed. micromamba has checked each download against the digest that it records.
+ *
+ * @param {string} folder of the conda environment
+ */
+export function checkPins(folder) {
+  for (const pin of pins) {
+    const found = recordOf(folder, pin)?.sha256 ?? 'none'
+    if (found !== pin.sha256)
+      throw new SetupError(
+        `${pin.name} must have the SHA-256 ${pin.sha256}, but has ${found}. Remove ${folder} to install it again.`,
+      )
+  }
+}
+
+/**
+ * @param {string} folder
+ * @param {Pin} pin
+ * @returns {{ sha256: string, extracted_package_dir: string } | null}
+ */
+function recordOf(folder, { name, version, build }) {
+  const path = join(folder, 'conda-meta', `${name}-${version}-${build}.json`)
+  return existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : null
+}
+
+/** @param {Machine} machine */
+function install(machine) {
+  if (machine.platform !== 'linux' || machine.arch !== 'x64')
+    throw new SetupError('the packages for macOS and musl can only be built on Linux x64')
+  if (findProgram(machine, 'micromamba') === null)
+    throw new SetupError('micromamba is not in PATH. Install it: it fetches zig from conda-forge.')
+  machine.say(`Installing zig ${zigItself.version} with micromamba`)
+  const folder = folderOf(machine)
+  rmSync(folder, { recursive: true, force: true })
+  const outcome = run(machine, 'micromamba', [
+    ...['create', '--yes', '--quiet', '--prefix', folder, '--override-channels', '--channel', 'conda-forge'],
+    ...pins.map(({ name, version, build }) => `${name}=${version}=${build}`),
+  ])
+  if (!outcome.ok) throw new SetupError(`micromamba failed:\n${excerpt(outcome.problem)}`)
+  checkPins(folder)
+  const unpacked = String(recordOf(folder, zigItself)?.extracted_package_dir)
+  writeFileSync(licenceOf(machine), readFileSync(join(unpacked, 'info/licenses/zig-source/LICENSE')))
+}
+
+/**
+ * Writes a script that runs a command of zig, because CMake and libtool need a tool to be one word.
+ *
+ * @param {Machine} machine
+ * @param {Target} target
+ * @param {string} name
+ * @param {string} options
+ */
+function writeTool(machine, target, name, options) {
+  const path = toolPath(machine, target, name)
+  const lines = [
+    '#!/bin/sh',
+    `zig=\${0%/tools/*}`,
+    'export ZIG_GLOBAL_CACHE_DIR="$zig/cache" ZIG_LOCAL_CACHE_DIR="$zig/cache"',
+    `exec "$zig/bin/x86_64-conda-linux-gnu-zig" ${name} ${options} "$@"`,
+  ]
+  mkdirSync(dirname(path), { recursive: true })
+  // Another clone may be running the script
+  writeFileSync(`${path}.${process.pid}`, `${lines.join('\n')}\n`, { mode: 0o755 })
+  renameSync(`${path}.${process.pid}`, path)
+}
+
+/**
+ * Without -dynamic, zig would compile all of musl for the test programs of configure.
+ *
+ * @param {Target} target
+ */
+function optionsOf(target) {
+  return `-target ${target.zig} ${fixedOptions}${isMusl(target) ? ' -dynamic' : ''}`
+}
+
+/** @param {Target} target */
+function isMusl({ triplet }) {
+  return triplet.endsWith('-musl')
+}
+
+/**
+ * @param {Machine} machine
+ * @param {Target} target
+ * @param {string} name
+ */
+function toolPath(machine, target, name) {
+  return join(folderOf(machine), 'tools', target.name, name)
+}
+
+/**
+ * The licence of zig. It is written last, so it also marks a complete installation.
+ *
+ * @param {Machine} machine
+ */
+function licenceOf(machine) {
+  return join(folderOf(machine), 'LICENSE')
+}
+
+/** @param {Machine} machine */
+function folderOf(machine) {
+  const digest = createHash('sha256').update(JSON.stringify(pins)).digest('hex')
+  return join(cacheFolder(machine, 'compilers'), `zig-${digest.slice(0, 16)}`)
+}

@@ -1,0 +1,125 @@
+// Reads a library for macOS. Names and offsets are those of <mach-o/loader.h> and <mach-o/nlist.h>.
+
+/**
+ * Symbols have their C names, without the leading underscore.
+ *
+ * @typedef {object} MachO
+ * @property {string | undefined} arch as `process.arch`
+ * @property {string[]} needs libraries
+ * @property {string} system the oldest version of macOS
+ * @property {string[]} exported
+ * @property {{ name: string, isInLibrary: boolean, isWeak: boolean }[]} imported
+ * @property {number | null} signature its offset in the file
+ */
+
+const MH_MAGIC_64 = 0xfeedfacf
+const MH_DYLIB = 6
+const HEADER_SIZE = 32
+const LC_SYMTAB = 0x2
+const LC_CODE_SIGNATURE = 0x1d
+const LC_BUILD_VERSION = 0x32
+const LC_DYLD_INFO_ONLY = 0x80000022
+/** LC_LOAD_DYLIB, and its weak, re-exported, lazy and upward forms. */
+const LOADING = [0xc, 0x80000018, 0x8000001f, 0x20, 0x80000023]
+const NLIST_SIZE = 16
+/** N_UNDF | N_EXT */
+const IMPORTED = 1
+const N_WEAK_REF = 0x40
+const MAX_LIBRARY_ORDINAL = 0xfd
+const processors = new Map([
+  [0x01000007, 'x64'],
+  [0x0100000c, 'arm64'],
+])
+
+/**
+ * @param {Buffer} file
+ * @returns {MachO | null} null for any other kind of file
+ */
+export function readMachO(file) {
+  if (file.readUInt32LE(0) !== MH_MAGIC_64 || file.readUInt32LE(12) !== MH_DYLIB) return null
+  const [[version], [symbols], [dyld], [signature]] = [
+    loadCommands(file, LC_BUILD_VERSION),
+    loadCommands(file, LC_SYMTAB),
+    loadCommands(file, LC_DYLD_INFO_ONLY),
+    loadCommands(file, LC_CODE_SIGNATURE),
+  ]
+  if (!version || !symbols || !dyld) return null
+  return {
+    arch: processors.get(file.readUInt32LE(4)),
+    needs: loadCommands(file, ...LOADING).map((each) => stringAt(each, each.readUInt32LE(8))),
+    system: `${version.readUInt16LE(14)}.${version.readUInt8(13)}`,
+    exported: namesBelow(file.subarray(dyld.readUInt32LE(40)), 0, ''),
+    imported: importsOf(file, symbols),
+    signature: signature?.readUInt32LE(8) ?? null,
+  }
+}
+
+/**
+ * @param {Buffer} file
+ * @param {number[]} kinds
+ * @returns {Buffer[]} views of the file
+ */
+export function loadCommands(file, ...kinds) {
+  const end = HEADER_SIZE + file.readUInt32LE(20)
+  const found = []
+  for (let at = HEADER_SIZE; at < end; at += file.readUInt32LE(at + 4))
+    if (kinds.includes(file.readUInt32LE(at))) found.push(file.subarray(at))
+  return found
+}
+
+/**
+ * @param {Buffer} file
+ * @param {Buffer} command LC_SYMTAB
+ */
+function importsOf(file, command) {
+  const table = file.subarray(command.readUInt32LE(8))
+  const names = file.subarray(command.readUInt32LE(16))
+  return Array.from({ length: command.readUInt32LE(12) }, (_, index) => table.subarray(index * NLIST_SIZE))
+    .filter((symbol) => symbol.readUInt8(4) === IMPORTED)
+    .map((symbol) => ({
+      name: stringAt(names, symbol.readUInt32LE(0)).replace(/^_/, ''),
+      isInLibrary: symbol.readUInt8(7) > 0 && symbol.readUInt8(7) <= MAX_LIBRARY_ORDINAL,
+      isWeak: (symbol.readUInt8(6) & N_WEAK_REF) !== 0,
+    }))
+}
+
+/**
+ * Walks the export trie, in which dlsym looks. A node has the data of its symbol, if it is one, and then its edges.
+ *
+ * @param {Buffer} trie
+ * @param {number} node its offset
+ * @param {string} name of the node
+ * @returns {string[]}
+ */
+function namesBelow(trie, node, name) {
+  const size = uleb128(trie, node)
+  const names = size.value > 0 ? [name.replace(/^_/, '')] : []
+  let at = size.end + size.value
+  for (let edges = trie.readUInt8(at++); edges > 0; edges--) {
+    const label = stringAt(trie, at)
+    const child = uleb128(trie, at + label.length + 1)
+    names.push(...namesBelow(trie, child.value, name + label))
+    at = child.end
+  }
+  return names
+}
+
+/**
+ * @param {Buffer} bytes
+ * @param {number} at
+ * @returns {{ value: number, end: number }}
+ */
+function uleb128(bytes, at) {
+  const byte = bytes.readUInt8(at)
+  if (byte < 128) return { value: byte, end: at + 1 }
+  const { value, end } = uleb128(bytes, at + 1)
+  return { value: value * 128 + byte - 128, end }
+}
+
+/**
+ * @param {Buffer} bytes
+ * @param {number} at
+ */
+function stringAt(bytes, at) {
+  return bytes.toString('latin1', at, bytes.indexOf(0, at))
+}

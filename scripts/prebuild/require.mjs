@@ -1,0 +1,16 @@
+// For scripts that need an up-to-date native file.
+
+import { spawnSync } from 'node:child_process'
+import { SetupError } from '../setup/machine.mjs'
+
+/**
+ * Takes the file from the cache, or builds it.
+ *
+ * @param {import('../setup/machine.mjs').Machine} machine
+ * @param {string} name of the target
+ */
+export function requireBuild({ project }, name) {
+  const args = ['scripts/build-prebuilt.mjs', '--target', name]
+  if (spawnSync(process.execPath, args, { cwd: project, stdio: 'inherit' }).status !== 0)
+    throw new SetupError(`the file for ${name} could not be built`)
+}

@@ -1,0 +1,21 @@
+// The file for Linux with musl, as on Alpine, by zig.
+
+import { inspectMusl } from '../formats/elf.mjs'
+import { must, toolOf } from '../job.mjs'
+import { archiverOptions } from './cmake.mjs'
+import { elfFlags, elfLinkOptions, weakFunctionsOfNode, zeromqOnLinux } from './elf.mjs'
+
+/** @type {import('../targets.mjs').System} */
+export const musl = {
+  flags: () => elfFlags,
+  addonFlags: weakFunctionsOfNode,
+  sources: ['packages/native/thread-stacks.c'],
+  cmake: (job) => ['-DCMAKE_SYSTEM_NAME=Linux', ...archiverOptions(job)],
+  zeromq: zeromqOnLinux,
+  link(job, objects, archives) {
+    const output = `${job.folder}/czmq.node`
+    must(job, toolOf(job, 'c++'), ['-o', output, ...elfLinkOptions(job, objects, archives)])
+    return output
+  },
+  inspect: inspectMusl,
+}

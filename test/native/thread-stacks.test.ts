@@ -1,0 +1,16 @@
+import assert from 'node:assert/strict'
+import { runCode } from '../helpers/child.ts'
+
+describe("libzmq's threads", () => {
+  it('have enough stack to destroy a deep tree of subscriptions', async () => {
+    // Each subscription is a prefix of the next, so that a radix tree gets deep, too
+    const { code, stdout, stderr } = await runCode(`
+      import { zctx, zmq, zsocket } from '$src/index.ts'
+      const context = zctx.new()
+      const socket = zsocket.new(context, zmq.SUB)
+      for (let length = 1; length <= 4000; length++) zsocket.setSubscribe(socket, 'x'.repeat(length))
+      zctx.destroy(context)
+      console.log('destroyed')`)
+    assert.deepEqual([code, stdout, stderr], [0, 'destroyed\n', ''])
+  })
+})

@@ -20,8 +20,6 @@ const SCHED_IDLE = 5
 /** The lowest nice value, which libzmq asks for. */
 const HIGHEST_PRIORITY = -20
 const EPERM = 1
-/** What the functions of musl answer, whose threads can be scheduled all the same. */
-const ENOSYS = 38
 /** The size of a `cpu_set_t`, which has 1024 processors. */
 const PROCESSORS = 128
 const SCHED_DEADLINE = 6
@@ -31,8 +29,8 @@ interface Calls {
   socket: Callable
   option: Callable
   close: Callable
-  scheduler: Callable
-  parameter: Callable
+  self: Callable
+  scheduling: Callable
   schedule: Callable
   niceness: Callable
   setNiceness: Callable
@@ -50,9 +48,10 @@ function bound(): Calls {
     socket: libc.func('int socket(int, int, int)'),
     option: libc.func('int setsockopt(int, int, int, void *, unsigned int)'),
     close: libc.func('int close(int)'),
-    scheduler: libc.func('int sched_getscheduler(int)'),
-    parameter: libc.func('int sched_getparam(int, void *)'),
-    schedule: libc.func('int sched_setscheduler(int, int, void *)'),
+    // The functions that libzmq calls; with musl, sched_setscheduler always fails
+    self: libc.func('size_t pthread_self()'),
+    scheduling: libc.func('int pthread_getschedparam(size_t, void *, void *)'),
+    schedule: libc.func('int pthread_setschedparam(size_t, int, void *)'),
     niceness: libc.func('int getpriority(int, unsigned int)'),
     setNiceness: libc.func('int setpriority(int, unsigned int, int)'),
     highest: libc.func('int sched_get_priority_max(int)'),
@@ -79,16 +78,15 @@ export function packetPriorityErrno(priority: number): number {
  */
 export function schedulingErrno(policy: number | undefined, priority: number | undefined): number {
   if (!platform.isLinux) return 0
-  const { scheduler, parameter, schedule } = bound()
-  const before = { policy: scheduler(0) as number, parameter: new Int32Array(1) }
-  parameter(0, before.parameter)
-  const wanted = policy ?? before.policy
+  const { self, scheduling, schedule } = bound()
+  const before = { policy: new Int32Array(1), parameter: new Int32Array(1) }
+  scheduling(self(), before.policy, before.parameter)
+  const wanted = policy ?? before.policy[0]
   const isRealTime = wanted === SCHED_FIFO || wanted === SCHED_RR
-  if (wanted !== SCHED_IDLE && wanted !== before.policy) {
-    const errno = errnoOf(schedule(0, wanted, Int32Array.of(isRealTime ? (priority ?? 0) : 0)))
-    if (errno === ENOSYS) return 0
+  if (wanted !== SCHED_IDLE && wanted !== before.policy[0]) {
+    const errno = schedule(self(), wanted, Int32Array.of(isRealTime ? (priority ?? 0) : 0)) as number
     if (errno !== 0) return errno
-    schedule(0, before.policy, before.parameter)
+    schedule(self(), before.policy[0], before.parameter)
   }
   return isRealTime || priority === undefined ? 0 : nicenessErrno()
 }

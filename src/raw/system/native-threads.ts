@@ -2,6 +2,7 @@ import { platform } from '../../common/platform.ts'
 import type { Callable } from '../binding/declaration.ts'
 import { library } from '../library/library.ts'
 import type { Pointer } from '../types.ts'
+import { bindObservedCalls, type ObservedCall, observedCall } from './observed-call.ts'
 import { windowsThreads } from './windows-threads.ts'
 
 /** Enough for a `pthread_attr_t` and a `pthread_t` on every platform (56 and 8 bytes on Linux x64, 64 on macOS). */
@@ -16,6 +17,9 @@ interface Calls {
   join: Callable
 }
 
+const hasTimedJoin = platform.isLinux || platform.isWindows
+/** The calls of joinable threads, on systems without a timed join. */
+const observed = new Map<bigint, ObservedCall>()
 let calls: Calls | undefined
 
 function bound(): Calls {
@@ -43,11 +47,11 @@ export function runDetached(name: string, argument: Pointer): boolean {
 /** Waits until the thread has ended, no longer than `milliseconds`; false when it has not. */
 export function joinWithin(thread: bigint, milliseconds: number): boolean {
   if (platform.isWindows) return windowsThreads().join(thread, milliseconds)
-  if (!platform.isLinux) {
-    join(thread)
-    return true
-  }
-  return boundJoin()(thread, milliseconds)
+  const call = observed.get(thread)
+  if (!call) return boundJoin()(thread, milliseconds)
+  if (!call.returnsWithin(milliseconds)) return false
+  join(thread)
+  return true
 }
 
 type TimedJoin = (thread: bigint, milliseconds: number) => boolean
@@ -63,6 +67,7 @@ export function bindThreads(): void {
   if (platform.isWindows) windowsThreads()
   else bound()
   if (platform.isLinux) boundJoin()
+  if (!hasTimedJoin) bindObservedCalls()
 }
 
 /** CLOCK_MONOTONIC. */
@@ -100,13 +105,20 @@ function timespec(at: number): BigInt64Array {
 
 /** As {@link runDetached}; answers the thread, for which someone must wait with {@link join}. */
 export function runJoinable(name: string, argument: Pointer): bigint | null {
-  return start(name, argument, PTHREAD_CREATE_JOINABLE)
+  if (hasTimedJoin) return start(name, argument, PTHREAD_CREATE_JOINABLE)
+  const call = observedCall(name, argument)
+  const thread = start(call.name, call.argument, PTHREAD_CREATE_JOINABLE)
+  if (thread === null) call.destroy()
+  else observed.set(thread, call)
+  return thread
 }
 
 /** Waits until the thread has ended. */
 export function join(thread: bigint): void {
   if (platform.isWindows) windowsThreads().join(thread)
   else bound().join(thread, null)
+  observed.get(thread)?.destroy()
+  observed.delete(thread)
 }
 
 function start(name: string, argument: Pointer, detachState: number): bigint | null {

@@ -1,0 +1,79 @@
+import type { Callable } from '../binding/declaration.ts'
+import { library } from '../library/library.ts'
+import type { Pointer } from '../types.ts'
+
+/**
+ * A call on a native thread that can be waited for with a timeout, which `pthread_join` of macOS cannot do. A thread runs only one C
+ * function. Here that is `zlist_purge`, which calls a function for each item: first the wanted one, then one that increments a counter.
+ */
+export interface ObservedCall {
+  /** The C function for the thread. */
+  readonly name: string
+  readonly argument: Pointer
+  /** Blocks until the call has returned, at most `milliseconds`; false if it has not. */
+  returnsWithin: (milliseconds: number) => boolean
+  /** Frees its memory, after the thread has been joined or has failed to start. */
+  destroy: () => void
+}
+
+const PROTOTYPES = {
+  newList: 'void *zlist_new()',
+  append: 'int zlist_append(void *, void *)',
+  setFunction: 'void *zlist_freefn(void *, void *, void *, bool)',
+  pop: 'void *zlist_pop(void *)',
+  destroyList: 'void zlist_destroy(void *)',
+  newCounter: 'void *zmq_atomic_counter_new()',
+  count: 'int zmq_atomic_counter_value(void *)',
+  destroyCounter: 'void zmq_atomic_counter_destroy(void *)',
+  sleep: 'void zclock_sleep(int)',
+}
+type Calls = Record<keyof typeof PROTOTYPES, Callable>
+
+let calls: Calls | undefined
+
+/** Binds what {@link observedCall} needs. */
+export function bindObservedCalls(): Calls {
+  calls ??= Object.fromEntries(
+    Object.entries(PROTOTYPES).map(([name, prototype]) => [
+      name,
+      library().handle.func(prototype) as Callable,
+    ]),
+  ) as Calls
+  return calls
+}
+
+/** Prepares the call `name(argument)`. */
+export function observedCall(name: string, argument: Pointer): ObservedCall {
+  const { newList, newCounter } = bindObservedCalls()
+  const list = newList() as Pointer
+  const counter = newCounter() as Pointer
+  addCall(list, name, argument)
+  addCall(list, 'zmq_atomic_counter_inc', counter)
+  return {
+    name: 'zlist_purge',
+    argument: list,
+    returnsWithin: (milliseconds) => isSetWithin(counter, milliseconds),
+    destroy: () => destroy(list, counter),
+  }
+}
+
+function addCall(list: Pointer, name: string, argument: Pointer): void {
+  const { append, setFunction } = bindObservedCalls()
+  append(list, argument)
+  setFunction(list, argument, library().address(name), true)
+}
+
+function isSetWithin(counter: Pointer, milliseconds: number): boolean {
+  const { count, sleep } = bindObservedCalls()
+  const deadline = performance.now() + milliseconds
+  while (count(counter) === 0 && performance.now() < deadline) sleep(1)
+  return count(counter) === 1
+}
+
+function destroy(list: Pointer, counter: Pointer): void {
+  const { pop, destroyList, destroyCounter } = bindObservedCalls()
+  // Destroying the list would make the calls that are still in it
+  while (pop(list));
+  destroyList(BigUint64Array.of(list))
+  destroyCounter(BigUint64Array.of(counter))
+}

@@ -1,11 +1,11 @@
-//  Makes a loaded file call our functions in place of functions that it imports: imports-elf.c and imports-pe.c.
+//  Makes a loaded file call our functions in place of functions that it imports: imports-elf.c, imports-mach-o.c and imports-pe.c.
 
 #ifndef IMPORTS_H_INCLUDED
 #define IMPORTS_H_INCLUDED
 
 #include <stdint.h>
 
-#if defined (_WIN32) || (defined (__linux__) && defined (__LP64__))
+#if defined (_WIN32) || defined (__APPLE__) || (defined (__linux__) && defined (__LP64__))
 #define IMPORTS_CAN_BE_REPLACED
 #endif
 

@@ -235,7 +235,7 @@ s_open (const char *path)
 static void
 s_mend (instance_t *instance, char paths [PATHS] [PATH_SIZE])
 {
-#if defined (__GLIBC__) || defined (_WIN32)
+#if defined (__GLIBC__) || !defined (__linux__)
     const char *koffi = paths [USUAL];
 #else
     const char *koffi = paths [MUSL];

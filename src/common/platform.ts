@@ -43,7 +43,7 @@ const LINUX: Platform = {
 }
 
 /** Also for other systems that come from BSD. */
-const MACOS: Platform = {
+export const MACOS: Platform = {
   isLinux: false,
   isWindows: false,
   descriptorSize: 4,

@@ -1,4 +1,5 @@
 import { fstatSync } from 'node:fs'
+import { constants } from 'node:os'
 import { bytes, bytesOrText } from '../common/arguments.ts'
 import { CzmqError, invalidValue } from '../common/errors.ts'
 import { platform } from '../common/platform.ts'
@@ -157,8 +158,11 @@ export function refuseUnusableFd(socket: Pointer): void {
     throw new CzmqError('ENOTSUP', 'useFd does not work on Windows. Let the socket bind the port itself.')
   const { SOL_SOCKET, SO_ACCEPTCONN } = platform.constants
   const listens = new Uint8Array(4)
-  if (C.getsockopt(fd, SOL_SOCKET, SO_ACCEPTCONN, listens, [4]) === -1)
+  if (C.getsockopt(fd, SOL_SOCKET, SO_ACCEPTCONN, listens, [4]) === -1) {
+    // macOS has found a socket, but does not report whether it listens
+    if (lastErrno() === constants.errno.ENOPROTOOPT) return
     throw failureOf(lastErrno(), 'getsockopt')
+  }
   if (listens.every((each) => each === 0))
     throw new CzmqError('EINVAL', `The useFd ${fd} is not a listening socket`)
   if (handedOver.has(fstatSync(fd).ino))

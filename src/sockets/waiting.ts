@@ -1,4 +1,7 @@
+import { constants } from 'node:os'
 import { CzmqError, invalidType, invalidValue, outOfRange } from '../common/errors.ts'
+
+const { EAGAIN } = constants.errno
 
 /** How long to wait, on every call that waits. */
 export interface WaitOptions {
@@ -102,12 +105,14 @@ function listenTo(signal: AbortSignal): Listening {
 
 /** What a call gets whose time is over. */
 export function timedOut(): CzmqError {
-  return new CzmqError('EAGAIN', 'EAGAIN: the operation was not possible or timed out', { errno: 11 })
+  return new CzmqError('EAGAIN', 'EAGAIN: the operation was not possible or timed out', { errno: EAGAIN })
 }
 
 /** What a call gets whose socket was closed while it waited. */
 export function closedWhileWaiting(): CzmqError {
-  return new CzmqError('EAGAIN', 'EAGAIN: the socket was closed while the operation waited', { errno: 11 })
+  return new CzmqError('EAGAIN', 'EAGAIN: the socket was closed while the operation waited', {
+    errno: EAGAIN,
+  })
 }
 
 /** What every call gets on a closed socket. */

@@ -51,7 +51,8 @@ export function descriptorCalls(): DescriptorCalls {
 function bind(): DescriptorCalls {
   const libc = koffi.load(null)
   const pipe = libc.func('int pipe(void *)') as Callable
-  const fcntl = libc.func('int fcntl(int, int, int)') as Callable
+  // macOS on arm64 passes variadic arguments on the stack
+  const fcntl = libc.func('int fcntl(int, int, ...)') as Callable
   const write = libc.func('int64_t write(int, void *, size_t)') as Callable
   const poll = libc.func('int poll(void *, unsigned long, int)')
   const byte = Buffer.alloc(1)
@@ -59,7 +60,7 @@ function bind(): DescriptorCalls {
     pipe: () => {
       const ends = new Int32Array(2)
       if (pipe(ends) !== 0) throw new Error('cannot create a pipe: too many open files')
-      for (const end of ends) fcntl(end, F_SETFL, O_NONBLOCK)
+      for (const end of ends) fcntl(end, F_SETFL, 'int', O_NONBLOCK)
       return [ends[0] ?? -1, ends[1] ?? -1]
     },
     poke: (descriptor) => write(descriptor, byte, 1),

@@ -7,8 +7,9 @@ import { rmSync } from 'node:fs'
 import { parseArgs } from 'node:util'
 import { contentProblems } from './pack/contents.mjs'
 import { nodeFor } from './pack/emulation.mjs'
+import { installed, isNative, onlyCzmq } from './pack/install.mjs'
 import { hidden } from './pack/isolation.mjs'
-import { installed, tryBundle, tryFirstMessage, tryOthers, tryPrograms } from './pack/programs.mjs'
+import { tryBundle, tryFirstMessage, tryOthers, tryPrograms } from './pack/programs.mjs'
 import { tryProjects } from './pack/projects.mjs'
 import { tarballs } from './pack/tarballs.mjs'
 import { run, runScript, SetupError, thisMachine } from './setup/machine.mjs'
@@ -42,7 +43,7 @@ function main() {
     throw new SetupError(`there is no package for ${arch}; run: npm run build:prebuilt -- --arch ${arch}`)
   if (projects.length === 0) lookAt(packed)
   const npm = hidden(machine, [process.execPath])
-  const folder = installed(npm, packed, arch)
+  const folder = installed(npm, packed, `linux-${arch}`)
   try {
     if (projects.length === 0) {
       const world = hidden(machine, node)
@@ -52,10 +53,26 @@ function main() {
     }
     // Bundlers and compilers have native code themselves
     if (arch !== machine.arch) return
-    if (projects.length === 0) pass(tryFirstMessage(npm, packed, arch))
+    if (projects.length === 0) {
+      pass(tryFirstMessage(npm, packed, `linux-${arch}`))
+      tryChoice(npm, packed)
+    }
     for (const line of tryProjects(machine, packed, folder, projects)) pass(line)
   } finally {
     rmSync(folder, { recursive: true })
+  }
+}
+
+/**
+ * Installs czmq for each platform.
+ *
+ * @param {import('./pack/isolation.mjs').World} npm
+ * @param {import('./pack/tarballs.mjs').Tarball[]} packed
+ */
+function tryChoice(npm, packed) {
+  for (const { name } of packed.filter(isNative)) {
+    rmSync(installed(npm, onlyCzmq(packed), name.replace('@czmq/native-', '')), { recursive: true })
+    pass(`npm chooses ${name}: fine`)
   }
 }
 

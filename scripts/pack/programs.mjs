@@ -1,17 +1,17 @@
 // What somebody does with the packages who has just installed them.
 
-import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { availableParallelism, loadavg } from 'node:os'
 import { join } from 'node:path'
 import { buildSync, transformSync } from 'esbuild'
 import { SetupError, thisMachine } from '../setup/machine.mjs'
-import { npmProgram } from './isolation.mjs'
+import { installed, onlyCzmq } from './install.mjs'
 
 /** @typedef {import('./isolation.mjs').World} World */
 /** @typedef {import('./tarballs.mjs').Tarball} Tarball */
 
 const machine = thisMachine()
-/** From npm install to the first message. */
+/** From npm install to the first message; longer in proportion on an overloaded machine. */
 const mostSeconds = 15
 const isolation = `import koffi from 'koffi'
 for (const name of ['libczmq.so.4', 'libzmq.so.5', 'libsodium.so.23']) {
@@ -49,6 +49,11 @@ const parallel = `import { Engines } from '@czmq/engine'
 const engines = await Engines.start({ count: 2 })
 console.log(...(await engines.map((value) => value ** 2, [1, 2, 3]).toArray()))
 await engines.close()`
+
+// local:// runs the system's program script
+const shell = `import { device } from '@czmq/device'
+process.env.PATH += ':/usr/bin:/bin'
+console.log(await device('local:///bin/sh')('echo $((6 * 7))'))`
 
 /** Do `require` and `import` give the same? */
 const required = `const names = ['czmq', '@czmq/remote', '@czmq/engine', '@czmq/device', '@czmq/device/agent']
@@ -101,48 +106,16 @@ function ofReadme() {
 }
 
 /**
- * Installs the tarballs in an empty folder, with install scripts off, for Node of a processor.
- *
- * @param {World} world of a Node that runs npm
- * @param {Tarball[]} packed
- * @param {string} arch
- * @returns {string} the folder
- */
-export function installed(world, packed, arch) {
-  const folder = mkdtempSync(join(tmpdir(), 'czmq-installed-'))
-  writeFileSync(join(folder, 'package.json'), '{ "private": true, "type": "module" }\n')
-  const files = packed
-    .filter(({ name }) => !name.includes('native') || name === `@czmq/native-linux-${arch}`)
-    .map(({ file }) => file)
-  const options = [
-    '--ignore-scripts',
-    '--no-audit',
-    '--no-fund',
-    '--loglevel=error',
-    '--prefer-offline',
-    `--cpu=${arch}`,
-  ]
-  // npm refuses packages that are named and are for other processors than its own
-  if (arch !== machine.arch) options.push('--force')
-  world(folder, [npmProgram(machine), 'install', ...options, ...files])
-  return folder
-}
-
-/**
  * How long it takes from an empty folder to the first message, when npm has downloaded everything before.
  *
  * @param {World} world
  * @param {Tarball[]} packed
- * @param {string} arch
+ * @param {string} target
  * @returns {string} what was tried
  */
-export function tryFirstMessage(world, packed, arch) {
+export function tryFirstMessage(world, packed, target) {
   const start = performance.now()
-  const folder = installed(
-    world,
-    packed.filter(({ name }) => name === 'czmq' || name.includes('native')),
-    arch,
-  )
+  const folder = installed(world, onlyCzmq(packed), target)
   try {
     const [, program, printed] = ofReadme().find(([name]) => name === 'push-pull-socket') ?? []
     if (program === undefined || printed === undefined)
@@ -154,7 +127,8 @@ export function tryFirstMessage(world, packed, arch) {
   }
   const seconds = (performance.now() - start) / 1000
   const line = `first message ${seconds.toFixed(1)} s after the start of npm install`
-  if (seconds > mostSeconds) throw new SetupError(`${line}; it may take ${mostSeconds} s`)
+  const limit = Math.round(mostSeconds * Math.max(1, (loadavg()[0] ?? 0) / availableParallelism()))
+  if (seconds > limit) throw new SetupError(`${line}; it may take ${limit} s`)
   return line
 }
 
@@ -183,12 +157,14 @@ export function tryOthers(world, folder) {
   const secure = readFileSync(join(machine.project, 'packages/remote/examples/secure.ts'), 'utf8')
   writeFileSync(join(folder, 'remote.mjs'), transformSync(secure, { loader: 'ts', target: 'node20' }).code)
   writeFileSync(join(folder, 'engine.mjs'), parallel)
+  writeFileSync(join(folder, 'device.mjs'), shell)
   writeFileSync(join(folder, 'required.cjs'), required)
   const command = join(folder, 'node_modules/.bin/czmq')
   return [
     expect('installed: require', world(folder, ['required.cjs']), /^true true true true true\n$/),
     expect('installed: @czmq/remote', world(folder, ['remote.mjs']), /^hello Ada\n$/),
     expect('installed: @czmq/engine', world(folder, ['engine.mjs']), /^1 4 9\n$/),
+    expect('installed: @czmq/device', world(folder, ['device.mjs']), /^42\n$/),
     expect('installed: czmq-engine', world(folder, [`${command}-engine`, '--version']), /^\d+\.\d+\.\d+\n$/),
     expect('installed: czmq-device', world(folder, [`${command}-device`, '--version']), /^\d+\.\d+\.\d+\n$/),
     expect('installed: czmq info', world(folder, [command, 'info']), /^library .*czmq\.node \(package\)$/m),

@@ -46,7 +46,7 @@ s_watch (int set, int operation, int descriptor, uint32_t events)
 void
 standby_await (direct_t *self)
 {
-    uint32_t events = (self->blocked? EPOLLOUT: 0) | (self->input.size > 0 && stream_wants_input (self)? EPOLLIN: 0);
+    uint32_t events = (self->blocked? EPOLLOUT: 0) | (self->reads_ahead && stream_wants_input (self)? EPOLLIN: 0);
     if (events && !s_watch (s_awaited, EPOLL_CTL_MOD, self->descriptor, events | EPOLLONESHOT))
         if (!s_watch (s_awaited, EPOLL_CTL_ADD, self->descriptor, events | EPOLLONESHOT))
             shutdown (self->descriptor, SHUT_RDWR);
@@ -178,14 +178,21 @@ s_linger (direct_t *self)
 }
 
 static void
+s_read_ahead (direct_t *self)
+{
+    self->reads_ahead = true;
+    if (stream_read_ahead (self))
+        s_notify (self);
+    standby_await (self);
+}
+
+static void
 s_on_ready (direct_t *self)
 {
     uint64_t received = self->received;
     stream_flush (self);
-    if (self->input.size > 0) {
-        stream_read_ahead (self);
-        standby_await (self);
-    }
+    if (self->reads_ahead)
+        s_read_ahead (self);
     self->owes_pong |= self->received > received;
 }
 
@@ -194,11 +201,8 @@ s_on_unread (direct_t *self)
 {
     self->expires_at = 0;
     self->owes_pong = true;
-    if (self->caught_up)
-        return;
-    if (stream_read_ahead (self))
-        s_notify (self);
-    standby_await (self);
+    if (!self->keeps_up)
+        s_read_ahead (self);
 }
 
 static void
@@ -238,7 +242,8 @@ s_tick (uint64_t now)
         else
         if (self) {
             pthread_mutex_lock (&self->lock);
-            self->caught_up = false;
+            self->keeps_up = false;
+            self->taken = 0;
             stream_beat (self, now);
             pthread_mutex_unlock (&self->lock);
         }

@@ -13,6 +13,8 @@ enum { SIGNATURE_SIZE = 10, VERSION_SIZE = 11, GREETING_SIZE = 64 };
 enum { BURST_TIME = 200000, BURST_SIZE = 16384 };
 //  Beyond this many bytes that JavaScript has not read, the peer has to wait.
 enum { MOST_AHEAD = 64 << 20 };
+//  If JavaScript reads this many bytes in a tick, reading ahead would only slow it down by another copy.
+enum { FAST_READING = 4 << 20 };
 //  The work for one connection before others have their turn.
 enum { CHUNKS_AT_ONCE = 16 };
 //  SIOCOUTQNSD, which the headers of musl do not have.
@@ -157,8 +159,11 @@ stream_read (direct_t *self, uint8_t *target, size_t size)
     size_t count = queue_take (&self->input, target, size);
     if (count < size)
         count += s_receive (self, target + count, size - count);
-    if (count < size)
-        self->caught_up = true;
+    self->taken += count;
+    if (count < size || self->taken >= FAST_READING) {
+        self->keeps_up = true;
+        self->reads_ahead = false;
+    }
     self->flushed_at = 0;               //  The peer may be waiting for the next message
     return count == 0 && self->input_ended? -self->error: (ssize_t) count;
 }

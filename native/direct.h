@@ -66,7 +66,9 @@ struct direct_s {
     int error;                          //  Why nothing can be sent any more
     bool input_ended;
     bool blocked;                       //  The system takes no more output
-    bool caught_up;                     //  Since the last tick JavaScript has read all that had arrived
+    size_t taken;                       //  Bytes that JavaScript has read since the last tick
+    bool keeps_up;                      //  Since then it has read all that had arrived, or a lot
+    bool reads_ahead;                   //  The standby thread reads until JavaScript keeps up again
     bool owes_pong;
     bool peer_pings;
     uint64_t flushed_at;                //  In nanoseconds; 0 after reading

@@ -89,7 +89,7 @@ function filesIn(folder) {
  * @param {number} [deadline] milliseconds after which it is killed
  * @returns {Promise<Counts>}
  */
-function count(program, args, env, deadline) {
+export function count(program, args, env, deadline) {
   const child = spawn(program, args, { env, stdio: ['ignore', 'pipe', 'inherit'] })
   const timer = deadline === undefined ? undefined : setTimeout(() => child.kill('SIGKILL'), deadline)
   let output = ''

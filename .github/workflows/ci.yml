@@ -11,6 +11,10 @@ on:
 permissions:
   contents: read
 
+env:
+  # Tests that expect the system's library, and no native package
+  NOT_WITH_PACKAGES: by an addon that is not there|where the library has no drafts|gssapi
+
 jobs:
   linux-x64:
     runs-on: ubuntu-24.04
@@ -31,7 +35,7 @@ jobs:
         with:
           node-version: ${{ matrix.node }}
       - run: npm test
-      - run: npm run test:long --if-present
+      - run: npm run test:long
       - run: npm run test:examples
       - run: npm run docs
       - run: npm run test:docs
@@ -74,7 +78,11 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version: 22
-      - run: npm ci --ignore-scripts
+      # For zig
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
       - run: npm run build:prebuilt -- --target ${{ matrix.target }} --check-reproducible
       - uses: actions/upload-artifact@v4
         with:
@@ -137,19 +145,22 @@ jobs:
   alpine:
     needs: natives
     runs-on: ubuntu-24.04
-    container: node:22-alpine
+    container:
+      image: node:22-alpine
+      # As for linux-x64
+      options: --privileged
     steps:
-      - run: apk add --no-cache git czmq czmq-dev gcc musl-dev bash tmux
+      - run: apk add --no-cache git czmq czmq-dev gcc musl-dev bash iproute2 util-linux
       - uses: actions/checkout@v4
       - uses: actions/download-artifact@v4
         with:
           name: native-linux-x64-musl
           path: packages/native-linux-x64-musl
-      - run: npm start
-      # Tests of network namespaces, and of C programs for glibc, may have to be left out there. Those of missing programs are skipped.
-      - run: CZMQ_LIBRARY="$PWD/packages/native-linux-x64-musl/czmq.node" npm run test:unit
-        env:
-          CI: 'false'
+      - run: npm run setup
+      - run: cp -r packages/native-linux-x64-musl node_modules/@czmq
+      # Tests of missing programs are skipped
+      - run: CI=false npm run test:unit -- --invert --grep "$NOT_WITH_PACKAGES" test/{sockets,event-loop,exit,threads,z*}/*.test.ts
+        shell: bash
 
   macos:
     needs: natives
@@ -157,7 +168,7 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - machine: macos-14
+          - machine: macos-15
             arch: arm64
           - machine: macos-15-intel
             arch: x64
@@ -171,12 +182,13 @@ jobs:
         with:
           name: native-darwin-${{ matrix.arch }}
           path: packages/native-darwin-${{ matrix.arch }}
-      - run: brew install tmux etcd
-      - run: npm start
-      # Tests of missing programs are skipped
-      - run: CZMQ_LIBRARY="$PWD/packages/native-darwin-${{ matrix.arch }}/czmq.node" npm run test:unit
-        env:
-          CI: 'false'
+      - run: codesign --verify --verbose packages/native-darwin-arm64/czmq.node
+        if: matrix.arch == 'arm64'
+      - run: npm run setup
+      - run: cp -r packages/native-darwin-${{ matrix.arch }} node_modules/@czmq
+      - run: node test/runtimes/smoke.mjs
+      # Tests of missing programs are skipped. Tests that read /proc may have to be left out.
+      - run: CI=false npm run test:unit -- --invert --grep "$NOT_WITH_PACKAGES" test/{sockets,event-loop,exit,threads,z*}/*.test.ts
 
   windows:
     needs: natives
@@ -195,3 +207,40 @@ jobs:
         shell: bash
       # The suite of npm run test:windows, without Wine
       - run: node --import tsx scripts/windows/here.mjs
+
+  # What a user does, on each of the seven platforms
+  installed:
+    needs: packages
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { target: linux-x64, machine: ubuntu-24.04 }
+          - { target: linux-arm64, machine: ubuntu-24.04-arm }
+          - { target: linux-x64-musl, machine: ubuntu-24.04 }
+          - { target: linux-arm64-musl, machine: ubuntu-24.04-arm }
+          - { target: darwin-arm64, machine: macos-15 }
+          - { target: darwin-x64, machine: macos-15-intel }
+          - { target: win32-x64, machine: windows-2022 }
+    runs-on: ${{ matrix.machine }}
+    env:
+      COMMANDS: |
+        echo '{ "type": "module" }' > package.json
+        npm install --ignore-scripts ./czmq-[0-9]*.tgz ./czmq-native-${{ matrix.target }}-[0-9]*.tgz
+        cp -r node_modules/czmq/examples .
+        npx --no czmq info
+        node examples/push-pull/socket.ts
+        node examples/sockets/curve.ts
+    steps:
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+      - uses: actions/download-artifact@v4
+        with:
+          name: tarballs
+      - run: sh -ec "$COMMANDS"
+        if: ${{ !endsWith(matrix.target, 'musl') }}
+        shell: bash
+      - run: docker run --rm --volume "$PWD:/app" --workdir /app node:24-alpine sh -ec "$COMMANDS"
+        if: endsWith(matrix.target, 'musl')
+        shell: bash

@@ -18,7 +18,7 @@ describe('security', () => {
     for (const address of ['tcp://*:*', 'tcp://0.0.0.0:*', 'tcp://eth0:*', 'tcp://[::]:*'])
       await assert.rejects(Daemon.start({ address }), (error) => {
         assert(error instanceof ConfigurationError)
-        assert.match(error.message, /certificate, or say insecure/)
+        assert.match(error.message, /certificate, or set insecure/)
         return true
       })
     const open = await start({ address: 'tcp://0.0.0.0:*', insecure: true })

@@ -6,12 +6,12 @@ export interface ServerSecurity {
   /** The daemon's certificate, with its secret key; or the path of its files. Then connections are encrypted. */
   certificate?: Identity | undefined
   /**
-   * Who may come in: `'*'` (if absent) for whoever knows the daemon's key; a directory of certificates; certificates; keys. Only a daemon with a
-   * certificate can tell them from others. Of theirs the metadata `name` and `roles` (`trader, guest`) say who calls: `current().user`, which rules
-   * know, too.
+   * The allowed clients: `'*'` (the default) for every client that knows the daemon's key, a directory of certificates, certificates, or keys.
+   * It needs `certificate`. The metadata `name` and `roles` (`trader, guest`) of a client's certificate identify the caller, for
+   * `current().user` and for rules.
    */
   clients?: CurveClients | undefined
-  /** Lets a daemon without a certificate listen where other machines reach it. */
+  /** Lets a daemon without a certificate listen on addresses that other machines can reach. */
   insecure?: boolean | undefined
 }
 
@@ -55,12 +55,12 @@ export function checkUnsecured(
 ): void {
   if (clients !== '*')
     throw new ConfigurationError(
-      'Only a daemon with a certificate can tell clients from others: give it one, or it would let everybody in',
+      'The option clients needs a certificate. Without one, the daemon would accept every client',
     )
   const open = addresses.find((each) => !isLocal(each))
   if (open !== undefined && insecure !== true)
     throw new ConfigurationError(
-      `${open} can be reached from other machines: give the daemon a certificate, or say insecure: true`,
+      `${open} can be reached from other machines: give the daemon a certificate, or set insecure: true`,
     )
 }
 
@@ -105,7 +105,7 @@ export function checkNameservers(addresses: readonly string[], certificate: Iden
   const open = addresses.find((each) => !isLocal(each) && splitKey(each).key === undefined)
   if (certificate !== undefined && open !== undefined)
     throw new ConfigurationError(
-      `The nameserver ${open} has no key: who has a certificate believes no other, so write ${open}#<key>`,
+      `The nameserver ${open} has no key. It needs one when you use a certificate: write ${open}#<key>`,
     )
 }
 
@@ -118,7 +118,7 @@ export function checkReachable(nameservers: readonly string[], certificate: Iden
   const keyed = nameservers.find((each) => splitKey(each).key !== undefined)
   if (certificate === undefined && keyed !== undefined)
     throw new ConfigurationError(
-      `The nameserver ${splitKey(keyed).endpoint} has a certificate, so clients expect one of each service, too: give the daemon one`,
+      `The nameserver ${splitKey(keyed).endpoint} has a certificate, so clients expect one from each service, too: give the daemon one`,
     )
 }
 

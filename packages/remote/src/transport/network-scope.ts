@@ -22,7 +22,9 @@ export function reaches(where: NetworkScope, endpoint: string): boolean {
 
 /** The error for a peer that names an endpoint which it cannot reach itself. */
 export function outOfReach(endpoint: string): AccessDenied {
-  return new AccessDenied(`${endpoint} is not for those who are elsewhere`)
+  return new AccessDenied(
+    `Refused to connect to ${endpoint}: the peer that sent this address cannot reach it itself. Send an address that both sides can reach`,
+  )
 }
 
 /** The addresses by which a machine reaches itself. IPv4 addresses that are written as IPv6 match, too. */

@@ -1,7 +1,7 @@
 import { AccessDenied } from '../../common/errors.ts'
 import { addressed, type Frame, pack, parseHeader, reply10, splitAddress } from '../../protocol/messages.ts'
 
-const TEXT = 'The daemon has a certificate, and the caller has no key: nobody has by inproc'
+const TEXT = 'The daemon has a certificate, but callers over inproc have no key. Connect over TCP or IPC'
 
 /**
  * What is answered to a message of nobody: where there is a certificate only callers with keys are heard. Null when

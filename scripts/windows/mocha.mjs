@@ -18,10 +18,11 @@ import { windowsPath } from './wine.mjs'
  * @property {string} compiled folder with the tests as JavaScript
  * @property {string} node the path of node.exe
  * @property {string | undefined} only text in the names of the tests to run
+ * @property {number} [deadline] in milliseconds
  */
 
 /** After that a process is killed: most faults at its end show as one that never ends. */
-const deadline = 30 * 60_000
+const deadlines = { brief: 15 * 60_000, full: 60 * 60_000 }
 
 /**
  * Runs tests of the sources.
@@ -29,10 +30,11 @@ const deadline = 30 * 60_000
  * @param {Task} task
  * @param {import('./suite.mjs').Group} group
  */
-export function runGroup(task, { files }) {
+export function runGroup(task, { title, files }) {
   const js = (/** @type {string} */ file) =>
     `./${relative('.', join(task.compiled, file)).replace(/\.ts$/, '.js')}`
-  return runMocha(task, [`--require=${js('test/helpers/hooks.ts')}`, ...files.map(js)], {
+  const deadline = title === 'brief' ? deadlines.brief : deadlines.full
+  return runMocha({ ...task, deadline }, [`--require=${js('test/helpers/hooks.ts')}`, ...files.map(js)], {
     CZMQ_TEST_COMPILED: windowsPath(task.compiled),
     NODE_PATH: windowsPath(task.modules),
   })
@@ -44,7 +46,7 @@ export function runGroup(task, { files }) {
  * @param {Record<string, string>} env
  * @returns {Promise<Result>}
  */
-export async function runMocha({ wine, node, only }, args, env) {
+export async function runMocha({ wine, node, only, deadline = deadlines.brief }, args, env) {
   const folder = mkdtempSync(join(tmpdir(), 'czmq-windows-'))
   const reportFile = join(folder, 'report.json')
   // A file, because the pattern is too long for a command line

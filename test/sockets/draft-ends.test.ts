@@ -163,11 +163,13 @@ describe('the end of draft sockets', () => {
       const before = count()
       make()
       const most = count()
-      for (const end = Date.now() + 60_000; count() > before && Date.now() < end; ) {
+      // Not counted again afterwards: libzmq opens descriptors for a moment to close a socket
+      let left = most
+      for (const end = Date.now() + 60_000; left > before && Date.now() < end; left = count()) {
         gc()
         await new Promise((resolve) => setTimeout(resolve, 20))
       }
-      console.log(most - before >= 50, count() <= before)`,
+      console.log(most - before >= 50, left <= before)`,
       { execArgv: ['--expose-gc'] },
     )
     assert.deepEqual(outcome, { code: 0, signal: null, stdout: 'true true\n', stderr: '' })

@@ -37,7 +37,11 @@ const exceptions = {
   ],
   'On Windows the addon is in one file with the library': ['by an addon that is not there'],
   'The native packages have no GSSAPI': ['socket options gssapi', 'is gssapi by', 'takes gssapi_'],
-  'useFd is refused on Windows': ['a descriptor to bind to', 'a descriptor that is no listening socket'],
+  'useFd is refused on Windows': [
+    'useFd of z',
+    'a descriptor to bind to',
+    'a descriptor that is no listening socket',
+  ],
   'Windows has no modes of files': [
     'for their owner alone',
     'throw EACCES to those',

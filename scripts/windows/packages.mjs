@@ -2,6 +2,7 @@
 
 import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { requireBuild } from '../prebuild/require.mjs'
 import { excerpt, run, SetupError } from '../setup/machine.mjs'
 
 /** @typedef {import('../setup/machine.mjs').Machine} Machine */
@@ -62,9 +63,7 @@ function install(machine, folder) {
 function provideNative(machine, modules) {
   const name = 'native-win32-x64'
   const file = join(machine.project, 'packages', name, 'czmq.node')
-  machine.say('Providing the native file for Windows: from the cache, or by a build of some minutes')
-  const built = run(machine, process.execPath, ['scripts/build-prebuilt.mjs', '--target', 'win32-x64'])
-  if (!built.ok) throw new SetupError(`npm run build:prebuilt failed:\n${excerpt(built.problem)}`)
+  requireBuild(machine, 'win32-x64')
   const folder = join(modules, '@czmq', name)
   mkdirSync(folder, { recursive: true })
   // A new file, because another run may have the old one loaded

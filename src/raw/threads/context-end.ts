@@ -22,7 +22,7 @@ export function terminateAtExit(context: Pointer): void {
 
 /**
  * Terminates a context on a native thread, for which process exit does not wait. Returns a function that waits for it at most so many
- * milliseconds, and says whether it has ended; null if no thread can start. The addon comes first, because macOS cannot join a thread with a timeout.
+ * milliseconds, and says whether it has ended; null if no thread can start.
  */
 export function startTerminating(context: Pointer): ((milliseconds: number) => boolean) | null {
   const found = addon()

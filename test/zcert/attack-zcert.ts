@@ -7,7 +7,11 @@ import { attack, report } from '../zmq/attack.ts'
 /** Functions that write files get hostile paths, relative ones among them. */
 const folder = mkdtempSync(join(tmpdir(), 'czmq-attack-'))
 process.chdir(folder)
-process.once('exit', () => rmSync(folder, { recursive: true, force: true }))
+process.once('exit', () => {
+  // Windows does not remove the working directory
+  process.chdir(tmpdir())
+  rmSync(folder, { recursive: true, force: true })
+})
 
 const certificate = zcert.new()
 const other = zcert.new()

@@ -169,6 +169,8 @@ export function attack(namespace: Record<string, unknown>): { calls: number; wro
   }
   zmsg.destroy(lender)
   zctx.destroy(pair.context)
+  // Windows does not remove the working directory
+  process.chdir(tmpdir())
   rmSync(folder, { recursive: true })
   if (liveHandles() !== 0) wrong.push(`${liveHandles()} handles are left`)
   return { calls, wrong }

@@ -216,10 +216,11 @@ s_ping (direct_t *self, uint64_t now)
     int tenths = self->settings.time_to_live / 100;
     uint8_t ping [] = { 4, 7, 4, 'P', 'I', 'N', 'G', (uint8_t) (tenths >> 8), (uint8_t) tenths };
     self->next_ping = now + (uint64_t) self->settings.interval;
+    //  Reading counts as a reply. epoll reports only a lot of room, so a peer that reads slowly is noticed by trying.
+    stream_flush (self);
     if (!self->blocked)
         s_write_bytes (self, ping, sizeof (ping));
-    //  A peer that reads slowly, and has no heartbeats of its own, has no reason to send anything
-    if (self->settings.timeout > 0 && (!self->blocked || self->peer_pings))
+    if (self->settings.timeout > 0)
         s_expect_input (self, now + (uint64_t) self->settings.timeout);
 }
 

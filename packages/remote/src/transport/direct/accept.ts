@@ -1,4 +1,5 @@
 import { constants } from 'node:os'
+import { clearTimeout, setTimeout } from 'node:timers'
 import type { NativeSocket, Reactor } from './native.ts'
 
 /** The number of peers that are accepted before connected ones have their turn. */

@@ -1,4 +1,5 @@
 import { lookup } from 'node:dns/promises'
+import { clearTimeout, setImmediate, setTimeout } from 'node:timers'
 import { getSystemErrorName } from 'node:util'
 import { AccessDenied } from '../../common/errors.ts'
 import type { Frame } from '../../protocol/messages.ts'

@@ -1,3 +1,5 @@
+// Not the global ones: fake timers in a program's tests must not stop its connections
+import { clearTimeout, setImmediate, setTimeout } from 'node:timers'
 import type { Frame } from '../../protocol/messages.ts'
 import { AT_ONCE, type FlushMarker } from '../server-socket.ts'
 import { ZmtpDecoder } from '../zmtp/decoder.ts'

@@ -1,4 +1,6 @@
+import { constants } from 'node:buffer'
 import { MOST_ATTACHMENTS } from '../../protocol/messages.ts'
+import { LARGEST_FRAME } from '../fragmentation.ts'
 import {
   COMMAND,
   checkedIdentity,
@@ -20,6 +22,11 @@ const NO_MEMORY = EMPTY.buffer
 const LARGEST_COMMAND = 65_536
 /** Frames from this size on have memory of their own, because programs get them without a copy. */
 const OWN_MEMORY = 16_384
+/**
+ * The memory of a frame that is larger than those of sessions grows by this factor as its bytes arrive. V8 counts memory that was never written,
+ * too, so a peer could otherwise cause a full garbage collection with each header.
+ */
+const GROWTH = 8
 /** Further frames of a message are discarded. Enough remain for the message to be refused as too large. */
 export const MOST_FRAMES: number = 2 * MOST_ATTACHMENTS
 
@@ -53,7 +60,7 @@ export class ZmtpDecoder {
   /** @param largest - The maximum size of a frame in bytes; -1 means no limit. */
   constructor(role: Role, largest: number) {
     this.#role = role
-    this.#largest = largest < 0 ? Number.POSITIVE_INFINITY : largest
+    this.#largest = largest < 0 ? constants.MAX_LENGTH : largest
   }
 
   /**
@@ -86,11 +93,16 @@ export class ZmtpDecoder {
     }
   }
 
-  /** Counts bytes that were written to {@link partial}. */
+  /** Counts bytes that were written to {@link partial}, which may be another buffer afterwards. */
   advance(count: number): void {
     this.filled += count
     const frame = this.partial
     if (!frame || this.filled < frame.length) return
+    if (frame.length < this.#size) {
+      this.partial = allocate(Math.min(this.#size, frame.length * GROWTH))
+      this.partial.set(frame)
+      return
+    }
     this.partial = null
     this.filled = 0
     this.#take(frame)
@@ -133,7 +145,7 @@ export class ZmtpDecoder {
     const largest = this.identity === null || this.#flags & COMMAND ? LARGEST_COMMAND : this.#largest
     if (size < 0 || size > largest) throw new ProtocolError(`A frame has ${size} bytes`)
     if (size >= OWN_MEMORY || at + size > end) {
-      this.partial = allocate(size)
+      this.partial = allocate(Math.min(size, LARGEST_FRAME))
       return at
     }
     this.#take(size === 0 ? EMPTY : new FastBuffer(this.#memory, this.#offset + at, size))
@@ -168,10 +180,9 @@ function readLong(bytes: Buffer, at: number): number {
   return bytes.readUInt32BE(at) * 2 ** 32 + bytes.readUInt32BE(at + 4)
 }
 
-/** The system provides memory only when it is written to, so a peer cannot use it up by announcing a size. */
 function allocate(size: number): Buffer {
   try {
-    return Buffer.allocUnsafe(size)
+    return size < OWN_MEMORY ? Buffer.allocUnsafe(size) : Buffer.allocUnsafeSlow(size)
   } catch {
     throw new ProtocolError(`There is no memory for a frame of ${size} bytes`)
   }

@@ -58,7 +58,7 @@ suite('direct sockets', () => {
     return socket.addresses[0] ?? ''
   }
 
-  function client(endpoint: string) {
+  function client(endpoint: string, heartbeat = NONE) {
     const events: string[] = []
     const messages: Buffer[][] = []
     const socket = createClientSocket(
@@ -67,7 +67,7 @@ suite('direct sockets', () => {
         key: undefined,
         certificate: undefined,
         context: undefined,
-        heartbeat: NONE,
+        heartbeat,
         reach: 'process',
       },
       {
@@ -209,6 +209,28 @@ suite('direct sockets', () => {
     )
     await until(() => peer.socket.closed)
     assert.ok(peer.bytes.includes(command('PING', '\0\x02')))
+  })
+
+  it('disconnect a peer that stops before its first PING, while output waits for it', async () => {
+    const { peers, address } = await plainServer(ROUTER.opening)
+    const { socket, events, ready } = client(address, { interval: 1000, timeout: 1200 })
+    await ready()
+    peers[0]?.socket.pause()
+    socket.send([LARGE, LARGE])
+    await until(() => events.includes('lost'))
+  })
+
+  it('receive large messages while the tests of a program fake setImmediate', async () => {
+    const { socket, messages, ready } = client(await echoServer())
+    await ready()
+    const real = globalThis.setImmediate
+    Object.assign(globalThis, { setImmediate: () => undefined })
+    try {
+      socket.send([LARGE])
+      await until(() => messages.length > 0)
+    } finally {
+      globalThis.setImmediate = real
+    }
   })
 
   it("repeat the context of a PING, and disconnect after the peer's time to live", async () => {

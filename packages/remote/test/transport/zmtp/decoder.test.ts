@@ -30,6 +30,27 @@ function decode(parts: Uint8Array[], sizes = [Number.POSITIVE_INFINITY], largest
 }
 
 describe('the decoder of ZMTP', () => {
+  it('allocates a huge frame as it arrives, not when it is announced', () => {
+    const frame = Buffer.alloc(30 * 2 ** 20, 'eleven byte')
+    const bytes = Buffer.concat([DEALER.opening, ...encodeParts([frame], 3)])
+    const decoder = new ZmtpDecoder(ROUTER, -1)
+    decoder.push(bytes, 0, 1000)
+    assert.ok(decoder.partial && decoder.partial.length < 4 * 2 ** 20)
+    decoder.push(bytes, 1000, bytes.length)
+    assert.ok(decoder.messages[0]?.[0]?.equals(frame))
+  })
+
+  it("keeps large frames out of Node's pool of Buffers, whatever its size", () => {
+    const { poolSize } = Buffer
+    Buffer.poolSize = 65_536
+    try {
+      const { messages } = decode([DEALER.opening, ...encodeParts([Buffer.alloc(16_384)], 3)])
+      assert.equal(messages[0]?.[0]?.buffer.byteLength, 16_384)
+    } finally {
+      Buffer.poolSize = poolSize
+    }
+  })
+
   it('returns the messages of every version, in whichever pieces they arrive', () => {
     fc.assert(
       fc.property(

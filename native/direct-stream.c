@@ -17,6 +17,8 @@ enum { MOST_AHEAD = 64 << 20 };
 enum { FAST_READING = 4 << 20 };
 //  The work for one connection before others have their turn.
 enum { CHUNKS_AT_ONCE = 16 };
+//  While this many bytes arrive in a tick, a PONG for unread input is delayed by at most this many milliseconds.
+enum { BULK_SIZE = 16384, PONG_DELAY = 500 };
 //  SIOCOUTQNSD, which the headers of musl do not have.
 enum { UNSENT_BYTES = 0x894B };
 
@@ -205,6 +207,7 @@ bool
 stream_pinged (direct_t *self, uint32_t time_to_live)
 {
     self->peer_pings = true;
+    self->peer_time_to_live = time_to_live;
     if (time_to_live > 0 && self->input.size == 0)
         s_expect_input (self, standby_now () + time_to_live);
     return !self->blocked;
@@ -224,20 +227,42 @@ s_ping (direct_t *self, uint64_t now)
         s_expect_input (self, now + (uint64_t) self->settings.timeout);
 }
 
+//  A peer that sends a lot may have closed its socket already. A PONG would reset the connection, and its system would discard the rest.
+static bool
+s_delays_pong (direct_t *self, uint64_t now)
+{
+    int unread = 0;
+    if (ioctl (self->descriptor, FIONREAD, &unread) != 0 || self->received - self->received_at_tick + (uint64_t) unread < BULK_SIZE)
+        return false;
+    uint32_t allowed = self->peer_time_to_live / 4;
+    if (!self->pong_due_at)
+        self->pong_due_at = now + (allowed > 0 && allowed < PONG_DELAY? allowed: PONG_DELAY);
+    return now < self->pong_due_at;
+}
+
+//  Unread input may have a PING. In ZMTP any traffic counts as a reply, so it need not be found.
+static void
+s_pong (direct_t *self)
+{
+    uint8_t pong [] = { 4, 5, 4, 'P', 'O', 'N', 'G' };
+    //  Some peers of ZMTP 3.0 know no heartbeats. Unless PINGs are in use, they get no PONG either.
+    bool knows_pong = self->peer_version [VERSION_SIZE] > 0 || self->peer_pings || self->settings.interval > 0;
+    if (knows_pong && !self->blocked)
+        s_write_bytes (self, pong, sizeof (pong));
+    self->owes_pong = false;
+    self->pong_due_at = 0;
+}
+
 void
 stream_beat (direct_t *self, uint64_t now)
 {
-    uint8_t pong [] = { 4, 5, 4, 'P', 'O', 'N', 'G' };
     if (!self->next_ping || self->error)
         return;
     if (self->settings.interval > 0 && now >= self->next_ping)
         s_ping (self, now);
-    //  Some peers of ZMTP 3.0 know no heartbeats. Unless PINGs are in use, they get no PONG either.
-    bool knows_pong = self->peer_version [VERSION_SIZE] > 0 || self->peer_pings || self->settings.interval > 0;
-    //  Unread input may have a PING. In ZMTP any traffic counts as a reply, so it need not be found.
-    if (self->owes_pong && knows_pong && !self->blocked)
-        s_write_bytes (self, pong, sizeof (pong));
-    self->owes_pong = false;
+    if (self->owes_pong && !s_delays_pong (self, now))
+        s_pong (self);
+    self->received_at_tick = self->received;
     if (self->expires_at && now >= self->expires_at)
         s_fail (self, ETIMEDOUT);
 }

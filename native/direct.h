@@ -70,6 +70,9 @@ struct direct_s {
     bool keeps_up;                      //  Since then it has read all that had arrived, or a lot
     bool reads_ahead;                   //  The standby thread reads until JavaScript keeps up again
     bool owes_pong;
+    uint64_t pong_due_at;               //  0 unless that PONG is delayed
+    uint64_t received_at_tick;
+    uint32_t peer_time_to_live;
     bool peer_pings;
     uint64_t flushed_at;                //  In nanoseconds; 0 after reading
     uint64_t next_ping;                 //  0 until the handshake is over

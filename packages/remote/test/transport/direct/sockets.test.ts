@@ -287,6 +287,22 @@ suite('direct sockets', () => {
     assert.equal(String(messages), 'bye')
   })
 
+  it('receive what a closed peer has left with its system while JavaScript was busy', async () => {
+    const { peers, address } = await plainServer(ROUTER.opening)
+    const { messages, events, ready } = client(address)
+    await ready()
+    await until(() => peers[0]?.bytes.includes(DEALER.opening) === true)
+    const peer = peers[0]?.socket
+    assert.ok(peer)
+    const bytes = Buffer.concat(encodeParts([LARGE.subarray(0, 65_536)], 3))
+    let taken = 0
+    for (peer.write(bytes); peer.writableLength === 0; peer.write(bytes)) taken++
+    peer.destroy()
+    block(300)
+    await until(() => events.includes('lost'))
+    assert.equal(messages.length, taken)
+  })
+
   it('keep trying until the daemon listens', async () => {
     const address = `ipc://${folder()}/later`
     const { events, ready } = client(address)

@@ -1,5 +1,5 @@
 # The whole check on hosted machines. This workflow has never run. What the jobs linux-x64, runtimes and memory do, and most of what
-# natives and packages do, has run elsewhere by hand; docs/guide/installing.md says what ran on which system. Hosted machines set CI=true:
+# natives and packages do, has run on a development machine; docs/guide/installing.md says what ran on which system. Hosted machines set CI=true:
 # tests that are skipped elsewhere without tmux, Chromium, etcd, NATS, sshd or Python's numpy and zmq fail then.
 name: ci
 
@@ -13,7 +13,7 @@ permissions:
 
 env:
   # Tests that expect the system's library, and no native package
-  NOT_WITH_PACKAGES: by an addon that is not there|where the library has no drafts|gssapi
+  NOT_WITH_PACKAGES: by an addon that is not there|where the library has no drafts|zframe_set_group works|gssapi
 
 jobs:
   linux-x64:

@@ -11,7 +11,7 @@ export interface Failure {
 const INSTALL: Partial<Record<NodeJS.Platform, string>> = {
   darwin: 'brew install czmq',
   linux: 'apt-get install libczmq4   (Debian, Ubuntu; czmq elsewhere)',
-  win32: 'vcpkg install czmq',
+  win32: 'npm install @czmq/native-win32-x64   (with Node.js for x64)',
 }
 /** Of an ELF file: what `e_machine` says. */
 const MACHINES = new Map([

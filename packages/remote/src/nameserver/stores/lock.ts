@@ -46,7 +46,10 @@ export class FileLock {
 
 function locked(path: string, holder: string): StoreError {
   const [pid] = holder.split(' ')
-  return new StoreError(`The process ${pid} is already using the file, according to ${path}`, 'ELOCKED')
+  return new StoreError(
+    `The process ${pid} is already using the file, according to ${path}. If that process is not a nameserver, delete this lock file`,
+    'ELOCKED',
+  )
 }
 
 /** A process, and when it began: numbers of processes are used again. */

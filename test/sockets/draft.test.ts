@@ -15,7 +15,9 @@ async function tuned(transport: Transport, groups: string[]): Promise<[Radio, Di
   const heard = dish.receive({ timeout: 30_000 })
   const calling = setInterval(() => radio.trySend('hello', { group: groups[0] ?? '' }), 5)
   await heard.finally(() => clearInterval(calling))
-  while (dish.tryReceive()) await turn()
+  // More greetings may be on their way
+  await radio.send('tuned', { group: groups[0] ?? '' })
+  while (String((await dish.receive())[0]) !== 'tuned');
   return [radio, dish]
 }
 

@@ -203,7 +203,8 @@ describe('Datagram', () => {
       const address = (await right.bind('udp://127.0.0.1:*')).slice(6)
       let heard = 0
       right.receive().then(() => heard++)
-      for (const far of ['255.255.255.254:5', '0.0.0.1:5', '240.0.0.1:5']) await left.send([far, 'x'])
+      // The broadcast address of the loopback interface, which needs SO_BROADCAST
+      for (let count = 0; count < 3; count++) await left.send(['127.255.255.255:5', 'x'])
       for (const end = Date.now() + 60_000; heard === 0 && Date.now() < end; ) {
         await left.send([address, 'still there'])
         await new Promise((resolve) => setTimeout(resolve, 10))

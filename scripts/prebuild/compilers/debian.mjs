@@ -20,6 +20,9 @@ import { requirePrograms } from '../programs.mjs'
  * @property {(machine: Machine, target: Target) => Additions} additions
  */
 
+/** The version of Debian 12. Another one makes other files, and its C++ library may need a newer system. */
+const PINNED = 12
+
 /** What the libraries' own licence is, which Debian's file only refers to. */
 const gpl = '/usr/share/common-licenses/GPL-3'
 
@@ -45,12 +48,26 @@ function make({ suffix, libraries }) {
   const tool = (/** @type {Target} */ { triplet }, /** @type {Tool} */ name) =>
     `${triplet}-${names[name] ?? name}`
   return {
-    require: (machine, target) =>
-      requirePrograms(machine, { [tool(target, 'c++')]: `g++-${target.debian}${suffix}` }),
+    require: (machine, target) => {
+      requirePrograms(machine, { [tool(target, 'c++')]: `g++-${target.debian}${suffix}` })
+      checkVersion(machine, tool(target, 'c++'))
+    },
     version: (machine, target) => ask(machine, tool(target, 'c++'), ['--version']),
     tool: (_machine, target, name) => tool(target, name),
     additions: (machine, target) => additionsOf(machine, tool(target, 'c++'), libraries),
   }
+}
+
+/**
+ * @param {Machine} machine
+ * @param {string} compiler
+ */
+function checkVersion(machine, compiler) {
+  const version = ask(machine, compiler, ['-dumpversion'])
+  if (Number.parseInt(version, 10) !== PINNED)
+    throw new SetupError(
+      `${compiler} is GCC ${version}, but native packages need GCC ${PINNED}. Build them on Debian 12`,
+    )
 }
 
 /**

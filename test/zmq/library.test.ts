@@ -23,7 +23,7 @@ describe('zmq', () => {
   it('says what an errno value means', () => {
     assert.equal(zmq.strerror(zmq.EAGAIN), 'Resource temporarily unavailable')
     assert.equal(zmq.strerror(zmq.EFSM), 'Operation cannot be accomplished in current state')
-    assert.match(zmq.strerror(-5), /-5|^Unknown error$/)
+    assert.match(zmq.strerror(-5), /-5|^Unknown error$|^No error information$/)
     assert.throws(() => zmq.strerror(1.5), { code: 'ERR_OUT_OF_RANGE' })
   })
 

@@ -192,7 +192,7 @@ describeWithPython('tasks that are no longer wanted: calls of C in Python', () =
     const error = await reasonFor(Object.freeze(new Impatience('enough')))
     ok(error instanceof Impatience && error.cause instanceof EngineDied)
     equal(error.message, 'enough')
-    match(error.stack ?? '', /stopping\.test/)
+    match(error.stack ?? '', /stopping\.long\.test/)
     equal(await reasonFor('enough'), 'enough')
   })
 })

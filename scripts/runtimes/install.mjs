@@ -8,7 +8,8 @@ import { isRunning } from './list.mjs'
 /** @typedef {import('./list.mjs').Runtime} Runtime */
 /** @typedef {{ program: string } | { problem: string }} Place */
 
-const options = ['--no-save', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error']
+/** Without `--force`, npm refuses a runtime for musl on a system with glibc. */
+const options = ['--force', '--no-save', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error']
 
 /**
  * Where the program of a runtime is.

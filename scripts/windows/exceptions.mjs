@@ -20,10 +20,7 @@ const exceptions = {
     'by a signal',
     'by SIG',
   ],
-  'Windows has no network namespaces': [
-    'goes on after the system has refused a datagram',
-    'test/sockets/beacon-network.long.test.ts',
-  ],
+  'Windows has no network namespaces': ['test/sockets/beacon-network.long.test.ts'],
   'Windows has no setrlimit': [
     'puts clients off whose files it cannot read',
     'throws EMFILE at once',
@@ -49,6 +46,12 @@ const exceptions = {
     'rejects with EACCES what it may not do',
   ],
   'There is no C compiler in Wine': [
+    'test/zgossip/interop.test.ts',
+    'zcertstore of a directory follows what happens there',
+    'zcertstore of a directory has the secret keys',
+    'zcertstore of a directory loses what was inserted',
+    'zcertstore of a directory stays empty',
+    'zcertstore with a loader asks it each time',
     'what C has saved',
     'takes the first of two files with the same key',
     'lets a client in C',

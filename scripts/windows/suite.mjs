@@ -13,20 +13,9 @@ import { isLeftOut } from './exceptions.mjs'
 /** Folders of `test`; each is run in a process of its own. */
 const full = [
   ...['platforms', 'sockets', 'event-loop', 'exit', 'threads', 'certificates'],
-  ...[
-    'zctx',
-    'zsocket',
-    'zstr',
-    'zsock',
-    'zmsg',
-    'zframe',
-    'zpoller',
-    'zloop',
-    'zmq',
-    'zsys',
-    'zauth',
-    'zcert',
-  ],
+  ...['zctx', 'zsocket', 'zstr', 'zsock', 'zmsg', 'zframe', 'zpoller', 'zloop', 'zmq', 'zsys', 'zauth'],
+  ...['zcert', 'zcertstore', 'zactor', 'zproxy', 'zmonitor', 'zgossip', 'zchunk', 'zconfig', 'zarmour'],
+  ...['zuuid', 'ziflist'],
 ]
 
 /** One process. None of these tests depends on how fast the machine is. */

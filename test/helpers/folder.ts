@@ -11,3 +11,15 @@ export function freshFolder(): () => string {
   afterEach(() => rmSync(folder, { recursive: true, force: true }))
   return () => folder
 }
+
+/** Makes a new folder the working directory of this process, and removes it at exit. */
+export function enterFreshFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), 'czmq-test-'))
+  process.chdir(folder)
+  process.once('exit', () => {
+    // Windows does not remove the working directory
+    process.chdir(tmpdir())
+    rmSync(folder, { recursive: true, force: true })
+  })
+  return folder
+}

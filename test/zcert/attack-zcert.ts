@@ -1,17 +1,9 @@
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { zcert, zmq, zsock } from '../../src/index.ts'
+import { enterFreshFolder } from '../helpers/folder.ts'
 import { attack, report } from '../zmq/attack.ts'
 
 /** Functions that write files get hostile paths, relative ones among them. */
-const folder = mkdtempSync(join(tmpdir(), 'czmq-attack-'))
-process.chdir(folder)
-process.once('exit', () => {
-  // Windows does not remove the working directory
-  process.chdir(tmpdir())
-  rmSync(folder, { recursive: true, force: true })
-})
+enterFreshFolder()
 
 const certificate = zcert.new()
 const other = zcert.new()

@@ -1,12 +1,8 @@
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { zcert, zcertstore } from '../../src/index.ts'
+import { enterFreshFolder } from '../helpers/folder.ts'
 import { attack, report } from '../zmq/attack.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'czmq-attack-'))
-process.chdir(folder)
-process.once('exit', () => rmSync(folder, { recursive: true, force: true }))
+const folder = enterFreshFolder()
 
 const certificate = zcert.new()
 zcert.save(certificate, 'cert')

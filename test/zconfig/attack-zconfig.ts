@@ -1,13 +1,10 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { writeFileSync } from 'node:fs'
 import { zchunk, zconfig } from '../../src/index.ts'
+import { enterFreshFolder } from '../helpers/folder.ts'
 import { attack, report } from '../zmq/attack.ts'
 
 /** It writes files of hostile names. */
-const folder = mkdtempSync(join(tmpdir(), 'czmq-attack-'))
-process.chdir(folder)
-process.once('exit', () => rmSync(folder, { recursive: true }))
+enterFreshFolder()
 writeFileSync('file', 'a = 1\n')
 
 const root = () => zconfig.load('file')

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { EOL, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { C, type Zconfig, zconfig } from '../../src/index.ts'
 import { runChild } from '../helpers/child.ts'
@@ -81,7 +81,11 @@ describe('configuration files', () => {
     C.zconfig_set_value(C.zconfig_locate(byC, 'new') as typeof byC, '')
     assert.equal(C.zconfig_save(byC, file), 0)
     zconfig.save(root, join(folder, 'other'))
-    assert.deepEqual(readFileSync(join(folder, 'other')), readFileSync(file))
+    // C writes the line ends of the system
+    assert.equal(
+      readFileSync(join(folder, 'other'), 'latin1').replaceAll('\n', EOL),
+      readFileSync(file, 'latin1'),
+    )
     C.zconfig_destroy([byC])
   })
 

@@ -46,7 +46,6 @@ const exceptions = {
     'rejects with EACCES what it may not do',
   ],
   'There is no C compiler in Wine': [
-    'test/zgossip/interop.test.ts',
     'zcertstore of a directory follows what happens there',
     'zcertstore of a directory has the secret keys',
     'zcertstore of a directory loses what was inserted',

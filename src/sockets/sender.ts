@@ -175,7 +175,9 @@ export class Sender implements Direction {
   #sendAll(frames: (Uint8Array | string)[]): boolean {
     if (frames.length > 1 && (this.#core.isLent || !this.#partsAllowed)) this.#checkParts()
     const errno =
-      this.#sendParts && frames.length <= MOST_PARTS ? this.#sendParts(...frames) : this.#sendEach(frames)
+      this.#sendParts && frames.length <= MOST_PARTS
+        ? spread(this.#sendParts, frames)
+        : this.#sendEach(frames)
     if (errno !== undefined) return this.#refused(errno)
     for (const frame of frames) this.#core.charge(lengthOf(frame))
     return true
@@ -222,6 +224,13 @@ export class Sender implements Direction {
   }
 }
 
+/** V8 calls the addon directly only if it knows the number of arguments. */
+function spread(send: SendParts, frames: (Uint8Array | string)[]): number | undefined {
+  if (frames.length === 2) return send(frames[0] ?? NOTHING, frames[1] ?? NOTHING)
+  if (frames.length === 3) return send(frames[0] ?? NOTHING, frames[1] ?? NOTHING, frames[2] ?? NOTHING)
+  return send(...frames)
+}
+
 function lengthOf(frame: Uint8Array | string): number {
   return typeof frame === 'string' ? frame.length : sizeOf(frame)
 }
@@ -250,10 +259,11 @@ function invalidFrame(name: string, value: unknown): TypeError {
   return invalidType(name, `${expected}; sendJson sends other values`, value)
 }
 
-/** All are checked before the first is sent, without any code of the array's own. */
+/** All are checked before the first is sent, without any code of the array's own. Most results need not grow. */
 function framesOf(message: readonly (MessageLike | undefined)[]): (Uint8Array | string)[] {
-  const frames: (Uint8Array | string)[] = []
-  for (let index = 0; index < message.length; index++) frames.push(frameOf(message[index], index))
+  const frames: (Uint8Array | string)[] = new Array(Math.min(message.length, MOST_PARTS))
+  for (let index = 0; index < frames.length || index < message.length; index++)
+    frames[index] = frameOf(message[index], index)
   return frames
 }
 

@@ -10,7 +10,8 @@ import {
   withArguments,
 } from './measure.ts'
 
-const COUNT = 1_000_000
+/** About a second: a shorter run would measure how V8 compiles. */
+const COUNT = 4_000_000
 const SIZE = 32
 
 /** `zstr` loops over tcp between two processes: C, the namespaces, the raw functions. */

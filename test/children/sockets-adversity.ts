@@ -100,12 +100,13 @@ const programs: Record<string, () => Promise<unknown>> = {
       const push = new Push({ linger: 0 })
       push.connect(address)
       await push.send('x')
+      // Before it is dropped: without linger, a collected socket discards its message
+      await pull.receive()
       return new WeakRef(push)
     }
     const references: WeakRef<Push>[] = []
     for (const index of upTo(COUNT)) {
       references.push(await make())
-      await pull.receive()
       if (index % 100 === 99) await collect()
     }
     await collect()

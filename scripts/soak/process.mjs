@@ -2,8 +2,9 @@
 // there are so many at least. It ends with exit code 1 when handles are left after the scenario has ended.
 
 import { readdirSync } from 'node:fs'
+import { createRequire } from 'node:module'
 import { setImmediate as turn, setTimeout as wait } from 'node:timers/promises'
-import { diagnostics, liveHandles } from 'czmq'
+import { diagnostics, library, liveHandles } from 'czmq'
 import koffi from 'koffi'
 import { scenarios } from './scenarios.mjs'
 
@@ -84,4 +85,6 @@ async function settle() {
     same = now === before ? same + 1 : 0
     before = now
   }
+  // The addon would keep collected frames for up to a second, which makes samples jump
+  if (library.addon) createRequire(import.meta.url)(library.addon.path).freeCollected()
 }

@@ -16,6 +16,7 @@ import {
   types,
   zmq,
 } from '../../src/index.ts'
+import { isMusl } from '../../src/raw/library/musl.ts'
 import { runCode } from '../helpers/child.ts'
 import { eventually, keysOf } from './authentication.ts'
 
@@ -268,7 +269,8 @@ describe('an authenticator', () => {
       await server.bind(`ipc://${folder}/socket`)
       client(server.lastEndpoint ?? '')
       await eventually(() => authenticator.counters.accepted === 1)
-      if (process.platform === 'linux')
+      if (isMusl) assert.deepEqual(addresses, [''])
+      else if (process.platform === 'linux')
         assert.deepEqual(addresses, [`localhost:${process.getuid?.()}:${process.getgid?.()}:${process.pid}`])
       for (const each of ['0.0.0.0/0', '::/0']) authenticator.allow(each)
       client(server.lastEndpoint ?? '')

@@ -13,7 +13,7 @@ permissions:
 
 env:
   # Tests that expect the system's library, and no native package
-  NOT_WITH_PACKAGES: by an addon that is not there|where the library has no drafts|zframe_set_group works|gssapi
+  NOT_WITH_PACKAGES: by an addon that is not there|where the library has no drafts|gssapi
 
 jobs:
   linux-x64:

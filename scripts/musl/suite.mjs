@@ -13,7 +13,6 @@ const exceptions = {
   'to go on without CURVE in libzmq': "links with the system's libczmq, which is for glibc",
   'by an addon that is not there': 'the native package always has the addon',
   'where the library has no drafts': 'the native package has drafts',
-  'zframe_set_group works': "libczmq is compiled without libzmq's ZMQ_BUILD_DRAFT_API",
   gssapi: 'the native package has no GSSAPI',
 }
 

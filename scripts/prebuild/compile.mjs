@@ -94,7 +94,8 @@ function compileByCmake(job, name, library, options) {
     '-DCMAKE_POSITION_INDEPENDENT_CODE=ON',
     `-DCMAKE_C_COMPILER=${toolOf(job, 'cc')}`,
     `-DCMAKE_CXX_COMPILER=${toolOf(job, 'c++')}`,
-    `-DCMAKE_C_FLAGS=${flagsOf(job).join(' ')}`,
+    // ENABLE_DRAFTS turns on only a library's own drafts, and libczmq also needs those in zmq.h
+    `-DCMAKE_C_FLAGS=${flagsOf(job).join(' ')} -DZMQ_BUILD_DRAFT_API`,
     `-DCMAKE_CXX_FLAGS=${flagsOf(job).join(' ')}`,
   ]
   const all = [...common, ...job.target.system.cmake(job), ...options]

@@ -89,9 +89,6 @@ const exceptions = {
   'Windows has no syslog': ['goes to syslog'],
   'Node does not close stderr on Windows': ['the process has no such stream'],
   'Windows reports ENOENT for a path below a file': ['below a file throw ENOTDIR'],
-  "In the native packages, libczmq is compiled without libzmq's ZMQ_BUILD_DRAFT_API": [
-    'zframe_set_group works',
-  ],
 }
 
 const all = Object.values(exceptions).flat()

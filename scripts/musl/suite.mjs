@@ -6,7 +6,7 @@ import { testFiles } from '../test/files.mjs'
 const full = /^test\/(sockets|event-loop|exit|threads|native|guards|endpoints|z[\w-]+)\//
 /** What depends most on the C library. */
 const brief =
-  /^test\/(event-loop\/watch|guards\/thread-|native\/|zctx\/|zstr\/|sockets\/(curve|draft|send|receive)\.)/
+  /^test\/(event-loop\/watch|guards\/thread-|native\/|zctx\/|zstr\/|sockets\/(curve|draft|frame-sizes|send|receive)\.)/
 
 /** Tests that cannot run here, by a part of their full names, with the reason. @type {Record<string, string>} */
 const exceptions = {

@@ -5,7 +5,8 @@ import { cpSync, existsSync, mkdirSync, readFileSync, utimesSync } from 'node:fs
 import { join } from 'node:path'
 import { compileLibraries } from './compile.mjs'
 import { cacheFolder, keepNewest, putFolder } from './folders.mjs'
-import { readMends, readSources } from './sources.mjs'
+import { readPatches } from './patches.mjs'
+import { readSources } from './sources.mjs'
 
 /** @typedef {import('./job.mjs').Job} Job */
 
@@ -48,7 +49,7 @@ function entry({ machine, target, date }) {
   const { flags, headers, cmake, zeromq } = target.system
   const scripts = target.recipe.filter((path) => path.endsWith('.cmake'))
   const parts = [
-    ...[readSources(machine), readMends(machine), target.compiler.version(machine, target), target.triplet],
+    ...[readSources(machine), readPatches(machine), target.compiler.version(machine, target), target.triplet],
     ...[flags(job), headers, cmake(job), zeromq],
     readFileSync(join(machine.project, 'scripts/prebuild/compile.mjs'), 'utf8'),
     ...scripts.map((path) => readFileSync(join(machine.project, path), 'utf8')),

@@ -4,8 +4,9 @@ import { copyFileSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node
 import { basename, dirname, join } from 'node:path'
 import { SetupError } from '../setup/machine.mjs'
 import { packageFolder } from './folders.mjs'
+import { describePatch, readPatches } from './patches.mjs'
 import { recipe } from './recipe.mjs'
-import { readMends, readSources } from './sources.mjs'
+import { readSources } from './sources.mjs'
 
 /** @typedef {import('../setup/machine.mjs').Machine} Machine */
 /** @typedef {import('./targets.mjs').Target} Target */
@@ -34,8 +35,10 @@ export function fillPackage(machine, target, file, facts) {
   const { libraries: compiler, licences: ofCompiler } = target.compiler.additions(machine, target)
   for (const [name, from] of Object.entries(ofCompiler)) copyFileSync(from, join(licences, name))
   copyFileSync(file, join(folder, 'czmq.node'))
-  // The licences want that changes are told
-  const changes = readMends(machine).map(({ package: name, file, why }) => ({ package: name, file, why }))
+  // The licences require that changes are stated and available
+  const patches = readPatches(machine)
+  writeFileSync(join(licences, 'patches.txt'), patches.map(({ text }) => text).join('\n'))
+  const changes = patches.map(describePatch)
   const description = { ...versions(sources, facts), changes, compiler, recipe: recipe(machine, target) }
   writeFileSync(join(folder, 'versions.json'), `${JSON.stringify(description, null, 2)}\n`)
 }

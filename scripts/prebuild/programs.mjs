@@ -8,6 +8,7 @@ import { installByApt } from '../setup/system.mjs'
 /** What the programs belong to that every build needs. */
 export const common = {
   'dpkg-source': 'dpkg-dev',
+  patch: 'patch',
   cmake: 'cmake',
   make: 'make',
   autoreconf: 'autoconf automake libtool',

@@ -4,13 +4,14 @@ import { createHash } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { nativeFiles } from '../setup/native.mjs'
+import { readPatches } from './patches.mjs'
 import { readSources } from './sources.mjs'
 
 /** @typedef {import('../setup/machine.mjs').Machine} Machine */
 /** @typedef {import('./targets.mjs').Target} Target */
 
-/** Besides the addon's sources and headers, and what the target names. */
-const files = ['packages/native/mends.json', 'scripts/prebuild/compile.mjs', 'scripts/prebuild/link.mjs']
+/** Besides the addon's sources and headers, the patches, and what the target names. */
+const files = ['scripts/prebuild/compile.mjs', 'scripts/prebuild/link.mjs']
 
 /**
  * SHA-256 by path.
@@ -20,7 +21,8 @@ const files = ['packages/native/mends.json', 'scripts/prebuild/compile.mjs', 'sc
  * @returns {Record<string, string>}
  */
 export function recipe(machine, target) {
-  const paths = [...nativeFiles(machine), ...files, ...target.recipe]
+  const patches = readPatches(machine).map(({ path }) => path)
+  const paths = [...nativeFiles(machine), ...patches, ...files, ...target.recipe]
   return Object.fromEntries(paths.map((path) => [path, digestOf(join(machine.project, path))]))
 }
 

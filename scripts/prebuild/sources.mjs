@@ -1,9 +1,10 @@
 // The sources that packages/native/sources.json pins: fetched once, checked by SHA-256, unpacked for each build.
 
 import { createHash } from 'node:crypto'
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { run, SetupError } from '../setup/machine.mjs'
+import { applyPatches } from './patches.mjs'
 
 /** @typedef {import('../setup/machine.mjs').Machine} Machine */
 /**
@@ -14,17 +15,6 @@ import { run, SetupError } from '../setup/machine.mjs'
  * @property {string[]} licences files in the source
  */
 /** @typedef {{ date: string, archives: string[], packages: Record<string, Source> }} Sources */
-
-/**
- * A fault of a library that is put right before it is compiled.
- *
- * @typedef {object} Mend
- * @property {string} package
- * @property {string} file
- * @property {string} from stands there once
- * @property {string} to
- * @property {string} why for users
- */
 
 /** apt's own downloader: it goes the ways that apt is configured for, and checks the digest. */
 const downloader = '/usr/lib/apt/apt-helper'
@@ -39,31 +29,7 @@ export function readSources(machine) {
 }
 
 /**
- * @param {Machine} machine
- * @returns {Mend[]}
- */
-export function readMends(machine) {
-  return JSON.parse(readFileSync(join(machine.project, 'packages/native/mends.json'), 'utf8'))
-}
-
-/**
- * Puts right what is known to be wrong; what does not fit any more is an error, because another version may need it no longer.
- *
- * @param {string} folder of the sources
- * @param {Mend[]} mends
- */
-export function mendSources(folder, mends) {
-  for (const { package: name, file, from, to } of mends) {
-    const path = join(folder, name, file)
-    const [before = '', after, ...others] = readFileSync(path, 'utf8').split(from)
-    if (after === undefined || others.length > 0)
-      throw new SetupError(`packages/native/mends.json: ${name}/${file} has not once ${JSON.stringify(from)}`)
-    writeFileSync(path, before + to + after)
-  }
-}
-
-/**
- * Unpacks all sources into a folder, one folder each, and mends them.
+ * Unpacks all sources into a folder, one folder each, and patches them.
  *
  * @param {Machine} machine
  * @param {string} folder
@@ -78,7 +44,7 @@ export function unpackSources(machine, folder) {
     const outcome = run(machine, 'dpkg-source', ['-q', '--no-check', '-x', from, join(folder, name)])
     if (!outcome.ok) throw new SetupError(`dpkg-source failed:\n${outcome.problem}`)
   }
-  mendSources(folder, readMends(machine))
+  applyPatches(machine, folder)
 }
 
 /**

@@ -21,7 +21,7 @@ const full = [
 /** One process. None of these tests depends on how fast the machine is. */
 const brief = [
   ...['platforms/exit', 'platforms/windows', 'sockets/classes', 'sockets/curve', 'sockets/draft'],
-  ...['sockets/receive-into', 'sockets/send-text', 'zstr/index'],
+  ...['sockets/frame-sizes', 'sockets/receive-into', 'sockets/send-text', 'zstr/index'],
 ].map((name) => `test/${name}.test.ts`)
 
 /**

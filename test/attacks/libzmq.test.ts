@@ -19,7 +19,7 @@ import { Peer } from './peer.ts'
 import * as zmtp from './zmtp.ts'
 
 const KNOWN = Object.values(zmq.version()).join('.') === '4.3.4'
-/** The library of our packages, for which packages/native/mends.json puts some of this right. */
+/** The library of our packages, in which packages/native/patches fixes some of this. */
 const MENDED = library.path.endsWith('czmq.node')
 const ABORTED = {
   code: null,

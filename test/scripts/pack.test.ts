@@ -12,7 +12,6 @@ import { keepInCache, takeFromCache } from '../../scripts/prebuild/cache.mjs'
 import { checkPins, pins } from '../../scripts/prebuild/compilers/zig.mjs'
 import { common, requirePrograms } from '../../scripts/prebuild/programs.mjs'
 import { recipe } from '../../scripts/prebuild/recipe.mjs'
-import { mendSources } from '../../scripts/prebuild/sources.mjs'
 import { targetOf, targets } from '../../scripts/prebuild/targets.mjs'
 import { thisMachine } from '../../scripts/setup/machine.mjs'
 import { freshFolder } from '../helpers/folder.ts'
@@ -49,30 +48,6 @@ function project(): {
   }
   return { machine, said, describe }
 }
-
-describe('mends of libraries', () => {
-  const mend = { package: 'lib', file: 'a.c', from: 'wrong ()', to: 'right ()', why: 'It was wrong.' }
-  let sources = ''
-
-  beforeEach(() => {
-    sources = mkdtempSync(join(tmpdir(), 'czmq-mends-'))
-    mkdirSync(join(sources, 'lib'))
-  })
-
-  afterEach(() => rmSync(sources, { recursive: true }))
-
-  it('are made where they fit', () => {
-    writeFileSync(join(sources, 'lib/a.c'), 'call wrong ();')
-    mendSources(sources, [mend])
-    assert.equal(readFileSync(join(sources, 'lib/a.c'), 'utf8'), 'call right ();')
-  })
-
-  for (const text of ['nothing of that', 'wrong () wrong ()'])
-    it(`stop the build over "${text}"`, () => {
-      writeFileSync(join(sources, 'lib/a.c'), text)
-      assert.throws(() => mendSources(sources, [mend]), /mends.json: lib\/a.c has not once "wrong \(\)"/)
-    })
-})
 
 describe('the pinned compiler', () => {
   const environment = freshFolder()

@@ -1,0 +1,55 @@
+// Our changes to the libraries: packages/native/patches/<source>/*.patch. The first line of a patch describes it for users.
+
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { run, SetupError } from '../setup/machine.mjs'
+
+/** @typedef {import('../setup/machine.mjs').Machine} Machine */
+/**
+ * @typedef {object} Patch
+ * @property {string} source the name of the source package
+ * @property {string} path in the project
+ * @property {string} text
+ */
+
+const place = 'packages/native/patches'
+
+/**
+ * @param {Machine} machine
+ * @returns {Patch[]} in the order in which they are applied
+ */
+export function readPatches({ project }) {
+  const namesIn = (/** @type {string} */ folder) => readdirSync(join(project, folder)).sort()
+  return namesIn(place).flatMap((source) =>
+    namesIn(`${place}/${source}`)
+      .filter((name) => name.endsWith('.patch'))
+      .map((name) => `${place}/${source}/${name}`)
+      .map((path) => ({ source, path, text: readFileSync(join(project, path), 'utf8') })),
+  )
+}
+
+/**
+ * A patch that does not fit exactly stops the build, so that it is reviewed for each new version of its library.
+ *
+ * @param {Machine} machine
+ * @param {string} folder of the unpacked sources
+ */
+export function applyPatches(machine, folder) {
+  for (const { source, path } of readPatches(machine)) {
+    const outcome = run(machine, 'patch', [
+      ...['--force', '--fuzz=0', '--strip=1'],
+      ...[`--directory=${join(folder, source)}`, `--input=${join(machine.project, path)}`],
+    ])
+    if (!outcome.ok) throw new SetupError(`${path} does not apply:\n${outcome.problem}`)
+  }
+}
+
+/**
+ * The entry of a patch in versions.json.
+ *
+ * @param {Patch} patch
+ */
+export function describePatch({ source, text }) {
+  const files = [...text.matchAll(/^\+\+\+ b\/(.+)$/gm)].map(([, file]) => file)
+  return { package: source, file: files.join(', '), why: text.slice(0, text.indexOf('\n')) }
+}

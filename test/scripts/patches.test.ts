@@ -1,0 +1,46 @@
+import assert from 'node:assert/strict'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { applyPatches, describePatch, readPatches } from '../../scripts/prebuild/patches.mjs'
+import { findProgram, thisMachine } from '../../scripts/setup/machine.mjs'
+import { describeWith } from '../helpers/describe-with.ts'
+import { freshFolder } from '../helpers/folder.ts'
+
+function patch(from: string, to: string): string {
+  return `Calls ${to}.\n\nDetails.\n\n--- a/a.c\n+++ b/a.c\n@@ -1,3 +1,3 @@\n {\n-${from}\n+${to}\n }\n`
+}
+
+describeWith('patch', findProgram(thisMachine(), 'patch') !== null, 'patches of libraries', () => {
+  const folder = freshFolder()
+  const machine = () => ({ ...thisMachine(), project: folder() })
+
+  function write(path: string, text: string): void {
+    mkdirSync(dirname(join(folder(), path)), { recursive: true })
+    writeFileSync(join(folder(), path), text)
+  }
+
+  beforeEach(() => {
+    write('packages/native/patches/lib/2.patch', patch('better', 'right'))
+    write('packages/native/patches/lib/1.patch', patch('wrong', 'better'))
+  })
+
+  it('are applied in the order of their names', () => {
+    write('lib/a.c', '{\nwrong\n}\n')
+    applyPatches(machine(), folder())
+    assert.equal(readFileSync(join(folder(), 'lib/a.c'), 'utf8'), '{\nright\n}\n')
+  })
+
+  const misfits = { 'has the change already': '{\nbetter\n}\n', 'has other context': '(\nwrong\n)\n' }
+  for (const [reason, source] of Object.entries(misfits))
+    it(`stop the build if the source ${reason}`, () => {
+      write('lib/a.c', source)
+      assert.throws(() => applyPatches(machine(), folder()), /lib\/1\.patch does not apply/)
+    })
+
+  it('are described by their first line', () => {
+    assert.deepEqual(readPatches(machine()).map(describePatch), [
+      { package: 'lib', file: 'a.c', why: 'Calls better.' },
+      { package: 'lib', file: 'a.c', why: 'Calls right.' },
+    ])
+  })
+})

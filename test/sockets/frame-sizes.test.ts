@@ -1,0 +1,79 @@
+// libzmq writes and reads in batches of 8 KiB, and the native packages patch how. Small system buffers force partial writes.
+
+import assert from 'node:assert/strict'
+import { createHash } from 'node:crypto'
+import { curveKeyPair, library, Pull, Push } from '../../src/index.ts'
+import { runCode } from '../helpers/child.ts'
+import { closeAll, join, open, upTo } from './ends.ts'
+
+const SIZES = [0, 255, 256, 8182, 8183, 8184, 8191, 8192, 8193, 16_375, 65_536, 300_000]
+const NOISE = createHash('shake256', { outputLength: 2 ** 19 }).digest()
+/** Each size follows each other size. */
+const MESSAGES = SIZES.flatMap((first) => SIZES.map((second) => [first, second])).map((sizes, index) =>
+  sizes.map((size) => NOISE.subarray(index, index + size)),
+)
+
+async function expectMessages(pull: Pull, messages: Buffer[][]): Promise<void> {
+  for (const expected of messages) {
+    const frames = await pull.receive()
+    const isSame = frames.length === 2 && frames.every((frame, index) => expected[index]?.equals(frame))
+    assert.ok(isSame, `frames of ${expected.map(({ length }) => length).join(' and ')} bytes`)
+  }
+}
+
+function secure(server: Pull, client: Push): void {
+  const { publicKey, secretKey } = curveKeyPair()
+  Object.assign(server, { curveServer: true, curveSecretKey: secretKey })
+  Object.assign(client, { curveServerKey: publicKey, curvePublicKey: publicKey, curveSecretKey: secretKey })
+}
+
+describe('frames of about the size of a batch, and larger ones,', () => {
+  let push: Push
+  let pull: Pull
+
+  beforeEach(() => {
+    push = open(new Push({ sendBufferSize: 65_536 }))
+    pull = open(new Pull({ receiveHighWaterMark: 4 }))
+  })
+
+  afterEach(closeAll)
+
+  for (const transport of ['tcp', 'ipc'] as const) {
+    it(`arrive unchanged in a flood over ${transport}`, async () => {
+      await join(pull, push, transport)
+      await Promise.all([push.sendMany(MESSAGES), expectMessages(pull, MESSAGES)])
+    })
+
+    it(`arrive without a message that follows them over ${transport}`, async () => {
+      await join(pull, push, transport)
+      for (const message of MESSAGES) await Promise.all([push.send(message), expectMessages(pull, [message])])
+    })
+  }
+
+  it('arrive unchanged with CURVE, between heartbeats', async () => {
+    secure(pull, push)
+    for (const each of [push, pull]) Object.assign(each, { heartbeatInterval: 1, heartbeatTimeout: 60_000 })
+    await join(pull, push)
+    await Promise.all([push.sendMany(MESSAGES), expectMessages(pull, MESSAGES)])
+  })
+})
+
+describe('with the library of a native package, a full receiver', () => {
+  afterEach(closeAll)
+
+  it('gets the last messages of a sender that has exited, over ipc', async function () {
+    // The messages must fit into the system's buffer
+    if (!library.path.endsWith('czmq.node') || process.platform !== 'linux') return this.skip()
+    const pull = open(new Pull({ receiveHighWaterMark: 4, receiveTimeout: 5000 }))
+    const address = await pull.bind(`ipc://@czmq-last-messages-${process.pid}`)
+    const { code } = await runCode(
+      `import { Push } from '$src/index.ts'
+       const push = new Push()
+       push.connect(process.env.ADDRESS)
+       for (let index = 0; index < 50; index++) await push.send(String(index).padEnd(1000))`,
+      { env: { ADDRESS: address } },
+    )
+    assert.equal(code, 0)
+    for (const index of upTo(50)) assert.equal(Number(String(await pull.receive())), index)
+  })
+})

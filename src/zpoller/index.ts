@@ -112,7 +112,7 @@ export function wait(self: Zpoller, timeout: number): AnySocket | null {
     throw invalidValue('timeout', 'must not be -1 for a poller without readers')
   const waitFor = (slice: number) => C.zpoller_wait(poller, slice)
   const socket = waitPatiently(checked, waitFor, (found) => found === null && C.zpoller_expired(poller))
-  mine.wasInterrupted = socket === null && isCtrlCPending()
+  mine.wasInterrupted = socket === null && (isCtrlCPending() || !C.zpoller_expired(poller))
   return socket && mine.get(socket)
 }
 

@@ -16,7 +16,10 @@ export class Readers {
   readonly #poller: Pointer<'zpoller_t'>
   readonly #handles = new Map<Pointer, AnySocket>()
   readonly #watches = new Map<Pointer, () => void>()
-  /** Whether Ctrl-C on Windows ended the last wait for them, which libczmq takes for a timeout. */
+  /**
+   * Whether the last wait was interrupted. libczmq takes Ctrl-C on Windows for a timeout. If it was built with the drafts of libzmq, it
+   * reports neither a signal nor a terminated context.
+   */
   wasInterrupted = false
 
   /** The readers of this poller: none yet. */

@@ -198,7 +198,7 @@ the end
     const sandbox = makeSandbox()
     try {
       sandbox.writeSystem('var/lib/apt/lists/debian_Packages')
-      for (const name of ['apt-get', 'dpkg-source', 'make', 'pkg-config']) sandbox.program(name)
+      for (const name of ['apt-get', 'dpkg-source', 'patch', 'make', 'pkg-config']) sandbox.program(name)
       requirePrograms(sandbox.machine, common)
       assert.deepEqual(sandbox.said, ['Installing cmake, autoconf, automake, libtool with apt-get'])
       const user = { ...sandbox.machine, uid: 1000 }

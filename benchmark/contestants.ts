@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process'
 import { resolve } from 'node:path'
 import { cProgram, nodeProgram, type Program, pythonProgram, withArguments } from './measure.ts'
+import { DEFAULT_LIBRARY } from './native-package.ts'
 
 /** What runs the same work, by name. */
 export type Contestants = Record<string, Program>
@@ -41,8 +42,9 @@ export function sockets(): Contestants {
   return selected({
     'czmq sockets, addon': { ...czmq, env: { CZMQ_EVENT_LOOP: 'addon' } },
     'czmq sockets, poll(2)': { ...czmq, env: { CZMQ_EVENT_LOOP: 'poll' } },
+    ...(process.env.CZMQ_LIBRARY && { "czmq sockets, system's library": { ...czmq, env: DEFAULT_LIBRARY } }),
     'zeromq.js': withArguments(sockets, 'zeromq'),
-    ...(base && { base: withArguments(sockets, base) }),
+    ...(base && { base: { ...withArguments(sockets, base), env: DEFAULT_LIBRARY } }),
   })
 }
 

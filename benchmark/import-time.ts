@@ -1,11 +1,11 @@
 import { execFileSync } from 'node:child_process'
-import { cpSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { baseEntry } from './contestants.ts'
 import { BUILD, medians, table } from './measure.ts'
+import { DEFAULT_LIBRARY, NATIVE, nativeFile } from './native-package.ts'
 
 const PROJECT = join(import.meta.dirname, '..')
-const NATIVE = `native-${process.platform}-${process.arch}`
 const BARE = '`node` with an empty module'
 
 let programs = 0
@@ -16,7 +16,7 @@ function processTime(code: string, folder = BUILD): () => number {
   mkdirSync(folder, { recursive: true })
   writeFileSync(file, code)
   // Node would read these certificates at its start, which only adds noise
-  const env = { ...process.env, NODE_EXTRA_CA_CERTS: undefined }
+  const env = { ...process.env, ...DEFAULT_LIBRARY, NODE_EXTRA_CA_CERTS: undefined }
   return () => {
     const start = performance.now()
     execFileSync(process.execPath, [file], { env })
@@ -26,7 +26,7 @@ function processTime(code: string, folder = BUILD): () => number {
 
 /** A project with czmq and its native package, as npm installs them; null before `npm run build:prebuilt`. */
 function installed(): string | null {
-  if (!existsSync(join(PROJECT, 'packages', NATIVE, 'czmq.node'))) return null
+  if (!nativeFile) return null
   const folder = join(BUILD, 'installed')
   const copy = (from: string, to: string) =>
     cpSync(join(PROJECT, from), join(folder, 'node_modules', to), { recursive: true })

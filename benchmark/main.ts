@@ -6,7 +6,7 @@
  */
 import { cpus, loadavg } from 'node:os'
 import { parseArgs } from 'node:util'
-import { zmq, zsys } from 'czmq'
+import { library, zmq, zsys } from 'czmq'
 import { agents } from './agents.ts'
 import { calls } from './calls.ts'
 import { channels } from './channels.ts'
@@ -15,6 +15,7 @@ import { select } from './contestants.ts'
 import { costs } from './costs.ts'
 import { flood } from './flood.ts'
 import { importTime } from './import-time.ts'
+import { preferNativePackage } from './native-package.ts'
 import { inproc } from './one-thread.ts'
 import { publish } from './publish.ts'
 import { manySockets, roundTrip } from './requests.ts'
@@ -63,9 +64,11 @@ if (unknown !== undefined || !(Number(values.runs) > 0)) {
   process.exit(2)
 }
 select(values)
+preferNativePackage()
 const version = (parts: { major: number; minor: number; patch: number }) =>
   `${parts.major}.${parts.minor}.${parts.patch}`
 console.log(
   `Node ${process.version}, libczmq ${version(zsys.version())}, libzmq ${version(zmq.version())}, ${cpus().length} cores, load ${loadavg()[0]?.toFixed(1)}; medians of ${values.runs} runs`,
 )
+console.log(`czmq uses ${library.path}`)
 for (const name of names) console.log(`\n${await suites[name]?.(Number(values.runs))}`)

@@ -1,7 +1,7 @@
 import { C_NAME, waiters } from './contestants.ts'
 import { cProgram, medianLists, medians, type Program, ratio, start, table, whole } from './measure.ts'
 
-const TRIPS = 10_000
+const TRIPS = 20_000
 const SIZE = 32
 const DEALERS = 1000
 

@@ -7,14 +7,14 @@ interface Work extends Flow {
 }
 
 /**
- * Messages of each size that take one to two seconds. What is over in a quarter of one measures how V8 compiles, which takes
- * a tenth.
+ * Messages of each size that take about a second. A shorter run would mostly measure the warm-up: V8 compiles for a tenth
+ * of a second, and a receiver of large frames first touches 100 MiB of fresh memory.
  */
 const SIZES: Record<string, Work> = {
   '32 B': { size: 32, count: 3_000_000, slow: 400_000 },
-  '1 KiB': { size: 1024, count: 200_000 },
-  '64 KiB': { size: 65_536, count: 10_000 },
-  '1 MiB': { size: 1_048_576, count: 1000 },
+  '1 KiB': { size: 1024, count: 600_000, slow: 200_000 },
+  '64 KiB': { size: 65_536, count: 25_000 },
+  '1 MiB': { size: 1_048_576, count: 2500 },
 }
 const SLOW: readonly string[] = ['zeromq.js', 'pyzmq', 'czmq namespaces']
 /** From here on it matters whose memory a message is in. */

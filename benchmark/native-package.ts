@@ -1,0 +1,18 @@
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+
+/** The folder in `packages` with the native package for this machine. */
+export const NATIVE = `native-${process.platform}-${process.arch}`
+
+const file = join(import.meta.dirname, '../packages', NATIVE, 'czmq.node')
+
+/** Its library, which users get, and whose libzmq is patched; null before `npm run build:prebuilt`. */
+export const nativeFile: string | null = existsSync(file) ? file : null
+
+/** Makes czmq use that library in this process and its children, unless `CZMQ_LIBRARY` is set. */
+export function preferNativePackage(): void {
+  if (nativeFile) process.env.CZMQ_LIBRARY ??= nativeFile
+}
+
+/** The environment in which czmq finds a library by itself. In a checkout, that is the system's. */
+export const DEFAULT_LIBRARY = { CZMQ_LIBRARY: '' }

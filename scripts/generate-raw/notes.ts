@@ -4,17 +4,7 @@
  * libczmq 4.2.1 and libzmq 4.3.4 (each function called with NULL in each position in a child process).
  */
 
-/** How a function's variable arguments are read; see `src/raw/binding/variadic.ts`. */
-export type VariadicKind =
-  | 'format'
-  | 'strings'
-  | 'string-refs'
-  | 'matches'
-  | 'pointers'
-  | 'send'
-  | 'recv'
-  | 'bsend'
-  | 'brecv'
+import type { VariadicKind } from '../../src/raw/binding/declaration.ts'
 
 export interface Note {
   /**

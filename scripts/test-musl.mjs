@@ -10,7 +10,7 @@ import { basename, dirname, join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { testInstalled } from './musl/installed.mjs'
 import { onMusl } from './musl/runtimes.mjs'
-import { filesOf, withoutExceptions } from './musl/suite.mjs'
+import { filesOf } from './musl/suite.mjs'
 import { tarballs } from './pack/tarballs.mjs'
 import { packageFolder } from './prebuild/folders.mjs'
 import { requireBuild } from './prebuild/require.mjs'
@@ -20,6 +20,7 @@ import { count, runSuite } from './runtimes/suites.mjs'
 import { missing, report } from './runtimes/table.mjs'
 import { thisMachine } from './setup/machine.mjs'
 import { groupsOf } from './test/files.mjs'
+import { withoutExceptions } from './test/native-suite.mjs'
 
 /** @typedef {import('./runtimes/table.mjs').Counts} Counts */
 /** @typedef {[title: string, run: () => Counts | Promise<Counts>]} Part */

@@ -37,6 +37,7 @@ jobs:
       - run: npm test
       - run: npm run test:long
       - run: npm run test:examples
+      - run: npm run test:native -- --brief
       - run: npm run docs
       - run: npm run test:docs
 

@@ -36,8 +36,18 @@ export async function runMocha(args, extent = 'all') {
   }
   const given = args.filter(isTestFile)
   const options = args.filter((arg) => !isTestFile(arg))
-  if (given.length > 0) return runGroup(given, options, 'inherit')
-  const groups = groupsOf(testFiles(extent))
+  return given.length > 0 ? runGroup(given, options, 'inherit') : runInGroups(testFiles(extent), options)
+}
+
+/**
+ * Runs test files in several processes at once.
+ *
+ * @param {string[]} all
+ * @param {string[]} options for mocha
+ * @returns {Promise<Result>}
+ */
+export async function runInGroups(all, options) {
+  const groups = groupsOf(all)
   if (groups.length === 0) return { ...nothing, failed: 1, problems: ['mocha: there are no tests'] }
   const results = await inTurn(groups, Math.min(mostProcesses, availableParallelism()), (files) =>
     runGroup(files, options, 'pipe'),

@@ -1,0 +1,38 @@
+// `npm run test:native [-- --brief]`: tests of sockets, namespaces and hostile peers with the library that users get. It has drafts and
+// patches, unlike the system's. --brief leaves out the long tests. For Debian; the last line is like that of `npm test`.
+
+import { join } from 'node:path'
+import { parseArgs } from 'node:util'
+import { packageFolder } from './prebuild/folders.mjs'
+import { requireBuild } from './prebuild/require.mjs'
+import { targetOf } from './prebuild/targets.mjs'
+import { thisMachine } from './setup/machine.mjs'
+import { testFiles } from './test/files.mjs'
+import { runInGroups, showFailures, summaryLine } from './test/mocha.mjs'
+import { nativeSuite, withoutExceptions } from './test/native-suite.mjs'
+
+const result = await main().catch((error) => {
+  console.error(`test:native: ${error instanceof Error ? error.message : error}`)
+  return { passed: 0, failed: 1, skipped: 0 }
+})
+console.log(summaryLine(result))
+process.exitCode = result.failed === 0 ? 0 : 1
+
+async function main() {
+  const { values } = parseArgs({ options: { brief: { type: 'boolean' } } })
+  useNativePackage()
+  const files = testFiles(values.brief ? 'quick' : 'all').filter(
+    (file) => nativeSuite.test(file) || /^test\/(attacks|fuzz)\//.test(file),
+  )
+  const counts = await runInGroups(files, withoutExceptions)
+  showFailures(counts)
+  return counts
+}
+
+function useNativePackage() {
+  const machine = thisMachine()
+  const target = targetOf(`${process.platform}-${process.arch}`)
+  requireBuild(machine, target.name)
+  process.env.CZMQ_LIBRARY = join(packageFolder(machine, target), 'czmq.node')
+  process.env.DRAFTS = 'required'
+}

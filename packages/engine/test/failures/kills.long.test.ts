@@ -10,6 +10,7 @@ class Killer {
   deaths = 0
   readonly #engines: Engines
   readonly #killed = new Set<number>()
+  readonly #timers: NodeJS.Timeout[] = []
 
   constructor(engines: Engines) {
     this.#engines = engines
@@ -17,7 +18,11 @@ class Killer {
 
   /** Called with each result: by the clock there would be more deaths on a busy machine. */
   count(result: number): void {
-    if (result % 800 === 400) setTimeout(() => this.#kill(), Math.random() * 5)
+    if (result % 800 === 400) this.#timers.push(setTimeout(() => this.#kill(), Math.random() * 5))
+  }
+
+  stop(): void {
+    for (const timer of this.#timers) clearTimeout(timer)
   }
 
   #kill(): void {
@@ -34,16 +39,18 @@ describeBoth('engines that are killed', (language, tasks) => {
   let killer: Killer
   let folder: string
   let file: string
-  before(async () => {
+  // New engines for each test, because the last kill can come after the last result
+  beforeEach(async () => {
     engines = await Engines.start({ language, count: 2 })
     killer = new Killer(engines)
-  })
-  beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'engine-kills-'))
     file = join(folder, 'numbers')
   })
-  afterEach(() => rmSync(folder, { recursive: true }))
-  after(() => engines.close())
+  afterEach(async () => {
+    killer.stop()
+    await engines.close()
+    rmSync(folder, { recursive: true })
+  })
 
   const begun = () => readFileSync(file, 'utf8').trimEnd().split('\n').map(Number)
   const entries = (length: number): [string, number][] =>

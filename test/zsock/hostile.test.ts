@@ -173,14 +173,15 @@ describe('zsock with hostile arguments', () => {
       const values = [undefined, null, -1, NaN, 1n, '', 'tcp://127.0.0.1:*', '%s%n', Symbol(), {}, new Uint8Array(3)]
       for (const [name, call] of Object.entries(zsock)) {
         if (typeof call !== 'function' || name === 'wrap' || name === 'wait') continue
+        // One socket for all values: on Windows each socket needs a TCP connection
+        const self = zsock.newPair()
+        zsock.setRcvtimeo(self, 0)
+        zsock.setSndtimeo(self, 0)
         for (const a of values) for (const b of values) {
-          const self = zsock.newPair()
-          zsock.setRcvtimeo(self, 0)
-          zsock.setSndtimeo(self, 0)
           try { call(self, a, b) } catch {}
           try { const made = call(a, b); if (zsock.is(made)) zsock.destroy(made) } catch {}
-          zsock.destroy(self)
         }
+        zsock.destroy(self)
       }`)
     assert.deepEqual({ code, stdout, stderr }, { code: 0, stdout: '', stderr: '' })
   })

@@ -37,7 +37,7 @@ export function fillPackage(machine, target, file, facts) {
   copyFileSync(file, join(folder, 'czmq.node'))
   // The licences require that changes are stated and available
   const patches = readPatches(machine)
-  writeFileSync(join(licences, 'patches.txt'), patches.map(({ text }) => text).join('\n'))
+  writeFileSync(join(licences, 'patches.txt'), patches.map(({ path, text }) => `${path}\n${text}`).join('\n'))
   const changes = patches.map(describePatch)
   const description = { ...versions(sources, facts), changes, compiler, recipe: recipe(machine, target) }
   writeFileSync(join(folder, 'versions.json'), `${JSON.stringify(description, null, 2)}\n`)

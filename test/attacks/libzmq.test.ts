@@ -20,7 +20,7 @@ import * as zmtp from './zmtp.ts'
 
 const KNOWN = Object.values(zmq.version()).join('.') === '4.3.4'
 /** The library of our packages, in which packages/native/patches fixes some of this. */
-const MENDED = library.path.endsWith('czmq.node')
+const PATCHED = library.path.endsWith('czmq.node')
 const ABORTED = {
   code: null,
   signal: 'SIGABRT',
@@ -112,19 +112,19 @@ describe('libzmq', () => {
   it('4.3.4 ends the process over a PING behind more messages than fit, when the peer has reset', async function () {
     if (!KNOWN) return this.skip()
     const outcome = await afterFlood({ pings: 50, full: true, reads: true, options: FULL })
-    assert.deepEqual(outcome, MENDED ? ALIVE : ABORTED)
+    assert.deepEqual(outcome, PATCHED ? ALIVE : ABORTED)
   })
 
   it('4.3.4 ends the process over a heartbeat of its own, when more messages came than fit and the peer has reset', async function () {
     if (!KNOWN) return this.skip()
     const options = { ...FULL, heartbeatInterval: 500, heartbeatTimeout: 30_000 }
-    const outcome = await afterFlood({ pings: 0, full: true, reads: MENDED, options })
-    assert.deepEqual(outcome, MENDED ? ALIVE : ABORTED)
+    const outcome = await afterFlood({ pings: 0, full: true, reads: PATCHED, options })
+    assert.deepEqual(outcome, PATCHED ? ALIVE : ABORTED)
   })
 
   it('of our packages ends when a bound socket is closed in the same moment as its peer', async function () {
     // Another one waits for ever in one round of fifty or so
-    if (!MENDED) return this.skip()
+    if (!PATCHED) return this.skip()
     const { code, stderr } = await runCode(`
       import { Context, Dealer, Router } from '$src/index.ts'
       for (let round = 0; round < 500; round++) {

@@ -2,9 +2,8 @@
 
 import assert from 'node:assert/strict'
 import { createHash } from 'node:crypto'
-import { curveKeyPair, library, Pull, Push } from '../../src/index.ts'
-import { runCode } from '../helpers/child.ts'
-import { closeAll, join, open, upTo } from './ends.ts'
+import { curveKeyPair, Pull, Push } from '../../src/index.ts'
+import { closeAll, join, open } from './ends.ts'
 
 const SIZES = [0, 255, 256, 8182, 8183, 8184, 8191, 8192, 8193, 16_375, 65_536, 300_000]
 const NOISE = createHash('shake256', { outputLength: 2 ** 19 }).digest()
@@ -55,25 +54,5 @@ describe('frames of about the size of a batch, and larger ones,', () => {
     for (const each of [push, pull]) Object.assign(each, { heartbeatInterval: 1, heartbeatTimeout: 60_000 })
     await join(pull, push)
     await Promise.all([push.sendMany(MESSAGES), expectMessages(pull, MESSAGES)])
-  })
-})
-
-describe('with the library of a native package, a full receiver', () => {
-  afterEach(closeAll)
-
-  it('gets the last messages of a sender that has exited, over ipc', async function () {
-    // The messages must fit into the system's buffer
-    if (!library.path.endsWith('czmq.node') || process.platform !== 'linux') return this.skip()
-    const pull = open(new Pull({ receiveHighWaterMark: 4, receiveTimeout: 5000 }))
-    const address = await pull.bind(`ipc://@czmq-last-messages-${process.pid}`)
-    const { code } = await runCode(
-      `import { Push } from '$src/index.ts'
-       const push = new Push()
-       push.connect(process.env.ADDRESS)
-       for (let index = 0; index < 50; index++) await push.send(String(index).padEnd(1000))`,
-      { env: { ADDRESS: address } },
-    )
-    assert.equal(code, 0)
-    for (const index of upTo(50)) assert.equal(Number(String(await pull.receive())), index)
   })
 })

@@ -4,18 +4,29 @@ import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { type AddressInfo, createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
+import { setInterval } from 'node:timers/promises'
 import { Engines, module } from '@czmq/engine'
 import { freshFolder } from '../helpers/folder.ts'
 
-/** A program whose engine connects to a port, and then computes forever. */
+/** A program whose engine sends its pid to a port, and then computes forever. */
 const BUSY = `import('@czmq/engine').then(async ({ Engines }) => {
   const engines = await Engines.start({ count: 1 })
   await engines.run(async (port) => {
     const { connect } = await import('node:net')
-    await new Promise((resolve) => connect(port, '127.0.0.1').write('busy', resolve))
+    await new Promise((resolve) => connect(port, '127.0.0.1').write(String(process.pid), resolve))
     for (;;);
   }, Number(process.argv[1]))
 })`
+
+/** Its connection cannot show this: Wine sometimes keeps the sockets of a killed process open. */
+function isRunning(pid: number): boolean {
+  try {
+    return process.kill(pid, 0)
+  } catch (error) {
+    assert.equal((error as NodeJS.ErrnoException).code, 'ESRCH')
+    return false
+  }
+}
 
 describe('the installed @czmq/engine', () => {
   const folder = freshFolder()
@@ -45,10 +56,13 @@ describe('the installed @czmq/engine', () => {
     const { port } = server.address() as AddressInfo
     const program = spawn(process.execPath, ['-e', BUSY, String(port)], { cwd: import.meta.dirname })
     const [engine] = (await once(server, 'connection')) as [Socket]
-    assert.equal(String(await once(engine, 'data')), 'busy')
-    program.kill('SIGKILL')
-    await new Promise((resolve) => engine.on('error', () => {}).on('close', resolve))
+    const pid = Number(String(await once(engine, 'data')))
+    engine.on('error', () => {}).unref()
     server.close()
+    assert.ok(isRunning(pid))
+    program.kill('SIGKILL')
+    const signal = AbortSignal.timeout(60_000)
+    for await (const _ of setInterval(10, null, { signal })) if (!isRunning(pid)) break
   })
 
   it('refuses Python engines on Windows', async () => {

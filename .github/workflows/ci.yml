@@ -140,8 +140,11 @@ jobs:
           name: native-linux-arm64
           path: packages/native-linux-arm64
       - run: npm test
-      - name: the draft sockets of the package
-        run: CZMQ_LIBRARY="$PWD/packages/native-linux-arm64/czmq.node" npm run test:unit -- test/sockets/draft.test.ts
+      - name: the library of the package
+        run: >
+          CZMQ_LIBRARY="$PWD/packages/native-linux-arm64/czmq.node"
+          npm run test:unit -- --invert --grep "$NOT_WITH_PACKAGES" test/{sockets,threads,attacks}/*.test.ts
+        shell: bash
 
   alpine:
     needs: natives

@@ -1,6 +1,7 @@
 import { sizeOf } from '../common/arguments.ts'
+import { outOfRange } from '../common/errors.ts'
 import { failure } from '../guards/failure.ts'
-import { copyBytes } from '../raw/binding/memory.ts'
+import { copyBytes, copyBytesInto } from '../raw/binding/memory.ts'
 import { C } from '../raw/index.ts'
 import { MSG_T_SIZE, type Pointer } from '../raw/types.ts'
 
@@ -12,6 +13,16 @@ export function contentOf(frame: Pointer<'zframe_t'>): Buffer {
   const size = C.zframe_size(frame)
   const data = C.zframe_data(frame)
   return size === 0 || data === null ? Buffer.alloc(0) : copyBytes(data, size)
+}
+
+/** Copies what a frame holds to the start of `target`, and returns its size. */
+export function copyContent(frame: Pointer<'zframe_t'>, target: Uint8Array): number {
+  const size = C.zframe_size(frame)
+  if (size > sizeOf(target))
+    throw outOfRange('target', `at least as large as the frame, ${size} bytes`, sizeOf(target))
+  const data = C.zframe_data(frame)
+  if (size > 0 && data !== null) copyBytesInto(target, data, size)
+  return size
 }
 
 /** A new frame around a copy of `data`; fresh. */

@@ -33,7 +33,7 @@ import { RCVTIMEO, SNDTIMEO } from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
 import { patiently } from '../raw/io/patience.ts'
 import { cast, type Pointer } from '../raw/types.ts'
-import { contentOf, newFrame, reserve } from './content.ts'
+import { contentOf, copyContent, newFrame, reserve } from './content.ts'
 
 export type { Zframe } from '../handles/message-kinds.ts'
 export { fprint, type Output, print } from './print.ts'
@@ -157,6 +157,16 @@ export function size(self: Zframe): number {
  */
 export function data(self: Zframe): Buffer {
   return contentOf(pointer(self))
+}
+
+/**
+ * Copies the content of a frame to the start of `target`, and returns its size in bytes. For large frames this is faster than
+ * {@link data}, because it needs no new memory. Borrows `target`.
+ *
+ * @throws RangeError `ERR_OUT_OF_RANGE` if the frame is larger than `target`; then nothing is copied.
+ */
+export function dataInto(self: Zframe, target: Uint8Array): number {
+  return copyContent(pointer(self), bytes('target', target))
 }
 
 /**

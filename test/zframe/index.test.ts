@@ -81,6 +81,48 @@ describe('zframe', () => {
     })
   })
 
+  describe('dataInto', () => {
+    it('copies to the start of a view, and changes nothing else', () => {
+      using frame = zframe.from('a\0c')
+      const memory = Buffer.from('-------')
+      assert.equal(zframe.dataInto(frame, memory.subarray(2, 6)), 3)
+      assert.equal(String(memory), '--a\0c--')
+    })
+
+    it('fills a target of exactly the size of a large frame', () => {
+      const bytes = Buffer.alloc(2 ** 20, 'large')
+      using frame = zframe.new(bytes)
+      const target = new Uint8Array(new SharedArrayBuffer(bytes.length))
+      assert.equal(zframe.dataInto(frame, target), bytes.length)
+      assert.ok(bytes.equals(target))
+    })
+
+    it('returns 0 for an empty frame', () => {
+      using frame = zframe.new()
+      assert.equal(zframe.dataInto(frame, new Uint8Array(0)), 0)
+    })
+
+    it('throws ERR_OUT_OF_RANGE for a target that is too small, whatever its properties say', () => {
+      using frame = zframe.from('abc')
+      const target = Object.defineProperties(new Uint8Array(2), {
+        length: { value: 3 },
+        byteLength: { value: 3 },
+      })
+      assert.throws(() => zframe.dataInto(frame, target), {
+        code: 'ERR_OUT_OF_RANGE',
+        message: /3 bytes. Received 2/,
+      })
+      assert.deepEqual([target[0], target[1]], [0, 0])
+    })
+
+    it('throws for a target that is not a Uint8Array, and for a destroyed frame', () => {
+      const frame = zframe.from('abc')
+      assert.throws(() => zframe.dataInto(frame, 'abc' as never), { code: 'ERR_INVALID_ARG_TYPE' })
+      zframe.destroy(frame)
+      assert.throws(() => zframe.dataInto(frame, Buffer.alloc(3)), { code: 'ERR_CZMQ_DESTROYED' })
+    })
+  })
+
   describe('new and from', () => {
     it('copies the bytes', () => {
       const bytes = Buffer.from('abc')

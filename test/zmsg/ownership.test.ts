@@ -134,6 +134,7 @@ describe('Ownership', () => {
   const reads: Record<string, (frame: zframe.Zframe) => unknown> = {
     size: zframe.size,
     data: zframe.data,
+    dataInto: (frame) => zframe.dataInto(frame, Buffer.alloc(16)),
     meta: (frame) => zframe.meta(frame, 'Socket-Type'),
     dup: (frame) => keep(zframe.dup(frame)),
     strhex: zframe.strhex,

@@ -62,10 +62,15 @@ let memcpy: Callable | undefined
 
 /** Copies `size` bytes of C memory. `koffi.decode` would take 2 µs where this takes 0.2, for 100 bytes. */
 export function copyBytes(pointer: Pointer, size: number): Buffer {
-  memcpy ??= library().c.func('void * memcpy(void * to, void * from, size_t size)') as Callable
   const copy = Buffer.allocUnsafe(size)
-  memcpy(copy, pointer, size)
+  copyBytesInto(copy, pointer, size)
   return copy
+}
+
+/** Copies `size` bytes of C memory to the start of `target`. The caller has checked that they fit. */
+export function copyBytesInto(target: Uint8Array, pointer: Pointer, size: number): void {
+  memcpy ??= library().c.func('void * memcpy(void * to, void * from, size_t size)') as Callable
+  memcpy(target, pointer, size)
 }
 
 /** Writes ASCII characters without a NUL. */

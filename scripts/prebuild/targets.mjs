@@ -66,7 +66,7 @@ const onMacos = {
 const onWindows = {
   compiler: mingw,
   system: windows,
-  recipe: [`${systems}/windows.mjs`, 'packages/native/node-functions.c', ...additions],
+  recipe: [...unity, `${systems}/windows.mjs`, 'packages/native/node-functions.c', ...additions],
 }
 
 /** @type {Target[]} */

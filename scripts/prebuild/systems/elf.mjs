@@ -5,7 +5,8 @@ import { unityBuild } from './cmake.mjs'
 
 /** @typedef {import('../job.mjs').Job} Job */
 
-export const elfFlags = ['-fPIC', '-fstack-protector-strong']
+/** With semantic interposition, GCC would inline no global function, because another library might replace it. */
+export const elfFlags = ['-fPIC', '-fno-semantic-interposition', '-fstack-protector-strong']
 /** The functions of Node are weak, so that a program without libuv can load the file for its library. */
 export const weakFunctionsOfNode = ['NAPI', 'UV'].map(
   (name) => `-D${name}_EXTERN=__attribute__((weak,visibility("default")))`,

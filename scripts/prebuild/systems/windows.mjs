@@ -3,6 +3,7 @@
 import { writeFileSync } from 'node:fs'
 import { inspectWindows } from '../formats/pe.mjs'
 import { must, toolOf } from '../job.mjs'
+import { unityBuild } from './cmake.mjs'
 
 /** @typedef {import('../job.mjs').Job} Job */
 
@@ -28,7 +29,7 @@ export const windows = {
   },
   // With IPC, each socket and context needs a local socket in a folder that `tmpnam` names, and libzmq aborts the process if that fails:
   // https://github.com/zeromq/libzmq/issues/4730. Wine has no such sockets, so its tests cannot show that.
-  zeromq: ['-DPOLLER=epoll', '-DZMQ_CV_IMPL=win32api', '-DZMQ_HAVE_IPC=OFF'],
+  zeromq: [unityBuild, '-DPOLLER=epoll', '-DZMQ_CV_IMPL=win32api', '-DZMQ_HAVE_IPC=OFF'],
   link(job, objects, { whole, others }) {
     const output = `${job.folder}/czmq.node`
     must(job, toolOf(job, 'c++'), [

@@ -11,17 +11,13 @@ on:
 permissions:
   contents: read
 
-env:
-  # Tests that expect the system's library, and no native package
-  NOT_WITH_PACKAGES: by an addon that is not there|where the library has no drafts|gssapi
-
 jobs:
   linux-x64:
     runs-on: ubuntu-24.04
     container:
       image: debian:12
-      # Tests make network namespaces, which fails for root in an ordinary container
-      options: --privileged
+      # Tests make network namespaces, which fails for root in an ordinary container. They also wait for orphans to be reaped.
+      options: --privileged --init
     strategy:
       fail-fast: false
       matrix:
@@ -126,7 +122,7 @@ jobs:
     container:
       image: debian:12
       # As for linux-x64
-      options: --privileged
+      options: --privileged --init
     steps:
       - run: >
           apt-get update && apt-get install -y --no-install-recommends ca-certificates git tmux chromium etcd-server
@@ -140,11 +136,7 @@ jobs:
           name: native-linux-arm64
           path: packages/native-linux-arm64
       - run: npm test
-      - name: the library of the package
-        run: >
-          CZMQ_LIBRARY="$PWD/packages/native-linux-arm64/czmq.node"
-          npm run test:unit -- --invert --grep "$NOT_WITH_PACKAGES" test/{sockets,threads,attacks}/*.test.ts
-        shell: bash
+      - run: npm run test:native -- --built linux-arm64
 
   alpine:
     needs: natives
@@ -152,7 +144,7 @@ jobs:
     container:
       image: node:22-alpine
       # As for linux-x64
-      options: --privileged
+      options: --privileged --init
     steps:
       - run: apk add --no-cache git czmq czmq-dev gcc musl-dev bash iproute2 util-linux
       - uses: actions/checkout@v4
@@ -163,8 +155,7 @@ jobs:
       - run: npm run setup
       - run: cp -r packages/native-linux-x64-musl node_modules/@czmq
       # Tests of missing programs are skipped
-      - run: CI=false npm run test:unit -- --invert --grep "$NOT_WITH_PACKAGES" test/{sockets,event-loop,exit,threads,z*}/*.test.ts
-        shell: bash
+      - run: CI=false npm run test:native -- --built linux-x64-musl
 
   macos:
     needs: natives
@@ -177,6 +168,10 @@ jobs:
           - machine: macos-15-intel
             arch: x64
     runs-on: ${{ matrix.machine }}
+    env:
+      # Tests compile peers in C, and on arm64 the compiler does not search Homebrew's folders
+      CPATH: /opt/homebrew/include
+      LIBRARY_PATH: /opt/homebrew/lib
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
@@ -191,11 +186,11 @@ jobs:
       - run: npm run setup
       - run: cp -r packages/native-darwin-${{ matrix.arch }} node_modules/@czmq
       - run: node test/runtimes/smoke.mjs
-      # Tests of missing programs are skipped. Tests that read /proc may have to be left out.
-      - run: CI=false npm run test:unit -- --invert --grep "$NOT_WITH_PACKAGES" test/{sockets,event-loop,exit,threads,z*}/*.test.ts
+      # Tests of missing programs are skipped
+      - run: CI=false npm run test:native -- --built darwin-${{ matrix.arch }}
 
   windows:
-    needs: natives
+    needs: packages
     runs-on: windows-2022
     steps:
       - uses: actions/checkout@v4
@@ -206,8 +201,14 @@ jobs:
         with:
           name: native-win32-x64
           path: packages/native-win32-x64
+      - uses: actions/download-artifact@v4
+        with:
+          name: tarballs
+          path: build/pack
       - run: npm ci --ignore-scripts
-      - run: mkdir -p node_modules/@czmq && cp -r packages/native-win32-x64 node_modules/@czmq
+      - run: |
+          tar -xzf build/pack/czmq-[0-9]*.tgz --strip-components=1 package/dist
+          mkdir -p node_modules/@czmq && cp -r packages/native-win32-x64 node_modules/@czmq
         shell: bash
       # The suite of npm run test:windows, without Wine
       - run: node --import tsx scripts/windows/here.mjs
@@ -235,7 +236,14 @@ jobs:
         npx --no czmq info
         node examples/push-pull/socket.ts
         node examples/sockets/curve.ts
+        npm install --ignore-scripts ./czmq-remote-[0-9]*.tgz ./czmq-engine-[0-9]*.tgz ./czmq-device-[0-9]*.tgz mocha@12
+        cp -r repository/test .
+        npx --no -- mocha --timeout 120000 test/installed/remote.ts test/installed/engine.ts
+        npx --no -- czmq-device --help
     steps:
+      - uses: actions/checkout@v4
+        with:
+          path: repository
       - uses: actions/setup-node@v4
         with:
           node-version: 24
@@ -245,6 +253,6 @@ jobs:
       - run: sh -ec "$COMMANDS"
         if: ${{ !endsWith(matrix.target, 'musl') }}
         shell: bash
-      - run: docker run --rm --volume "$PWD:/app" --workdir /app node:24-alpine sh -ec "$COMMANDS"
+      - run: docker run --rm --init --volume "$PWD:/app" --workdir /app node:24-alpine sh -ec "$COMMANDS"
         if: endsWith(matrix.target, 'musl')
         shell: bash

@@ -9,6 +9,7 @@ export function tasks(version, isDated) {
   return [
     'Registry: the name czmq and the scope @czmq must belong to your account, which needs two-factor authentication.',
     'Tests on real Windows, macOS and Alpine: the workflow ci has a job for each. All must have passed for this commit.',
+    '@czmq/device: no job logs in to a host from these systems. Run a command over ssh from each by hand.',
     ...(isDated ? [] : [`CHANGELOG.md: write the date of the release after "## ${version}".`]),
     'All READMEs, CHANGELOG.md, getting-started.md and installing.md: remove the notes that czmq is not on npm, and say what ran on real machines.',
     'Publish: npm run release prints the commands.',

@@ -11,5 +11,18 @@ const exceptions = {
   gssapi: 'the native package has no GSSAPI',
 }
 
+/** Tests that need /proc, /dev/full or Linux's loader. */
+const needLinux = [
+  'also while this thread blocks',
+  'beacons that nobody refers to are collected',
+  'leaves neither threads nor descriptors behind',
+  'for their owner alone from the first moment',
+  'from files whose size is not known',
+  'say why a file cannot be used',
+  'say why they cannot be used',
+  'hold from the first socket on',
+]
+const leftOut = [...Object.keys(exceptions), ...(process.platform === 'linux' ? [] : needLinux)]
+
 /** Options of mocha that leave out the exceptions. */
-export const withoutExceptions = ['--invert', `--grep=${Object.keys(exceptions).join('|')}`]
+export const withoutExceptions = ['--invert', `--grep=${leftOut.join('|')}`]

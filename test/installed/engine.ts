@@ -65,7 +65,8 @@ describe('the installed @czmq/engine', () => {
     for await (const _ of setInterval(10, null, { signal })) if (!isRunning(pid)) break
   })
 
-  it('refuses Python engines on Windows', async () => {
+  it('refuses Python engines on Windows', async function () {
+    if (process.platform !== 'win32') this.skip()
     await assert.rejects(Engines.start({ count: 1, language: 'python' }), /do not run on Windows/)
   })
 })

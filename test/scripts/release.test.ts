@@ -113,7 +113,10 @@ describe('a release', () => {
   })
 
   it('leaves accounts, other systems and the date to a person', () => {
-    assert.match(tasks('1.2.0', false).join('\n'), /two-factor.*\n.*Windows, macOS and Alpine.*\n.*the date/)
+    assert.match(
+      tasks('1.2.0', false).join('\n'),
+      /two-factor.*\n.*Windows, macOS and Alpine.*\n.*device.*\n.*the date/,
+    )
     assert.doesNotMatch(tasks('1.2.0', true).join('\n'), /the date/)
   })
 

@@ -13,11 +13,11 @@ const workflow = read('.github/workflows/ci.yml')
 const { jobs } = parse(workflow) as { jobs: Record<string, Job> }
 
 describe('the workflow of hosted machines', () => {
-  it('lets all tests make network namespaces where they run in a container', () => {
+  it('lets all tests make network namespaces and reap orphans where they run in a container', () => {
     const jobs = workflow.split(/^ {2}(?=[\w-]+:$)/m)
     const whole = jobs.filter((each) => /^ +- run: npm test$/m.test(each) && /^ +container:/m.test(each))
     assert(whole.length > 0)
-    for (const each of whole) assert.match(each, /^ +options: --privileged$/m)
+    for (const each of whole) assert.match(each, /^ +options: --privileged --init$/m)
   })
 
   it('runs only scripts that package.json has', () => {
@@ -40,9 +40,9 @@ describe('the workflow of hosted machines', () => {
     ['alpine', 'native-linux-x64-musl'],
   ] as const)
     it(`tests ${job} with the native package that was built for it`, () => {
-      const { needs, steps } = jobs[job] ?? { steps: [] }
-      assert.equal(needs, 'natives')
+      const { needs = '', steps } = jobs[job] ?? { steps: [] }
+      assert([needs, jobs[needs]?.needs].includes('natives'))
       assert(steps.some((step) => step.with?.name?.startsWith(native)))
-      assert(steps.some(({ run = '' }) => /test:unit|windows\/here/.test(run)))
+      assert(steps.some(({ run = '' }) => /test:native -- --built|windows\/here/.test(run)))
     })
 })

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process'
 import { resolve } from 'node:path'
 import { cProgram, nodeProgram, type Program, pythonProgram, withArguments } from './measure.ts'
-import { DEFAULT_LIBRARY } from './native-package.ts'
+import { DEFAULT_LIBRARY, nativeFile } from './native-package.ts'
 
 /** What runs the same work, by name. */
 export type Contestants = Record<string, Program>
@@ -48,6 +48,14 @@ export function sockets(): Contestants {
   })
 }
 
+/** A program in C with the system's libzmq, and with the patched one, which shows what is gained by the patches and lost by JavaScript. */
+function inC(program: Program): Contestants {
+  const patched = nativeFile && {
+    "C, native package's library": { ...program, env: { LD_PRELOAD: nativeFile } },
+  }
+  return selected({ [C_NAME]: program, ...patched })
+}
+
 /** The peer of all that send or receive a flow. */
 export function cFlow(): Program {
   return withArguments(cProgram('throughput'), 'zmq')
@@ -56,7 +64,7 @@ export function cFlow(): Program {
 /** All that can send and receive a flow of messages between two processes. */
 export function flows(): Contestants {
   return selected({
-    [C_NAME]: cFlow(),
+    ...inC(cFlow()),
     'C, CZMQ': withArguments(cProgram('throughput'), 'zframe'),
     ...sockets(),
     'czmq namespaces': withArguments(nodeProgram('namespaces.ts'), 'zframe'),
@@ -66,16 +74,16 @@ export function flows(): Contestants {
 
 /** Those that wait for answers: C by one of its programs, the sockets, and Python. */
 export function waiters(cName: string): Contestants {
-  return { [C_NAME]: cProgram(cName), ...sockets(), ...python('peer.py') }
+  return { ...inC(cProgram(cName)), ...sockets(), ...python('peer.py') }
 }
 
-/** Receiving large messages without new memory: into one buffer, or, like the peer in C, without reading the frame. */
+/** Receiving large messages without new memory: into one buffer. */
 export function largeReceivers(): Contestants {
   const czmq = withArguments(nodeProgram('sockets.ts'), 'czmq')
   const zframe = withArguments(nodeProgram('namespaces.ts'), 'zframe')
   return selected({
     'czmq sockets, `receiveInto`': { ...czmq, env: { RECEIVE_INTO: '1' } },
-    'czmq namespaces, without `zframe.data`': { ...zframe, env: { WITHOUT_DATA: '1' } },
+    'czmq namespaces, `zframe.dataInto`': { ...zframe, env: { RECEIVE_INTO: '1' } },
   })
 }
 

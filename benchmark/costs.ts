@@ -4,56 +4,75 @@ import { join } from 'node:path'
 import { type Contestants, canRun, cFlow, flows, waiters } from './contestants.ts'
 import { BUILD, cProgram, medianLists, type Program, type Running, start, table } from './measure.ts'
 
-/** Runs a program for a number of messages, and resolves to it when only its last line is unread. */
-type Job = (program: Program, count: number) => Promise<Running>
+/** The programs at both ends. */
+interface Ends<T> {
+  own: T
+  peer: T
+}
+
+interface Job {
+  count: number
+  /** The other end, in C. */
+  peer: Program
+  /** Runs both ends for a number of messages, and resolves when only their last lines are unread. */
+  run: (programs: Ends<Program>, count: number) => Promise<Ends<Running>>
+}
 
 const ANY_PORT = 'tcp://127.0.0.1:*'
-const COLUMNS = ['user µs', 'system µs', 'page faults', 'context switches']
+const COLUMNS = ['user µs', 'system µs', 'page faults', 'context switches', "the peer's CPU µs"]
+const MESSAGES = {
+  '3 × 32 B': { size: 32, parts: 3, count: 500_000 },
+  '64 KiB': { size: 2 ** 16, parts: 1, count: 25_000 },
+  '1 MiB': { size: 2 ** 20, parts: 1, count: 2500 },
+}
 
 /** CPU time, page faults, context switches and system calls. */
 export async function costs(runs: number): Promise<string> {
-  const tables = [
-    await usages('sending 1 MiB', runs, flows(), { job: flow('push'), count: 1500 }),
-    await usages('receiving 1 MiB', runs, flows(), { job: flow('pull'), count: 1500 }),
-    await usages('a round trip', runs, waiters('requests'), { job: roundTrips, count: 10_000 }),
-  ]
+  const tables: string[] = []
+  for (const [name, message] of Object.entries(MESSAGES)) {
+    tables.push(await usages(`sending ${name}`, runs, flows(), flow('push', message)))
+    tables.push(await usages(`receiving ${name}`, runs, flows(), flow('pull', message)))
+  }
+  const trips = { count: 10_000, peer: cProgram('requests'), run: roundTrips }
+  tables.push(await usages('a round trip', runs, waiters('requests'), trips))
   if (canRun('strace', ['-V'])) tables.push(await systemCalls())
   return tables.join('\n\n')
 }
 
-function flow(measured: 'push' | 'pull'): Job {
-  return async (program, count) => {
-    const pull = start(measured === 'pull' ? program : cFlow(), 'pull', count, 2 ** 20, 1, ANY_PORT)
-    const push = start(measured === 'push' ? program : cFlow(), 'push', count, 2 ** 20, 1, await pull.line())
+function flow(measured: 'push' | 'pull', message: { size: number; parts: number; count: number }): Job {
+  const run: Job['run'] = async ({ own, peer }, count) => {
+    const args = [count, message.size, message.parts]
+    const pull = start(measured === 'pull' ? own : peer, 'pull', ...args, ANY_PORT)
+    const push = start(measured === 'push' ? own : peer, 'push', ...args, await pull.line())
     await pull.line()
     push.finish()
-    return measured === 'pull' ? pull : push
+    return measured === 'pull' ? { own: pull, peer: push } : { own: push, peer: pull }
   }
+  return { count: message.count, peer: cFlow(), run }
 }
 
-async function roundTrips(program: Program, count: number): Promise<Running> {
-  const echo = start(cProgram('requests'), 'echo', ANY_PORT)
-  const running = start(program, 'request', count, 32, await echo.line())
-  await running.line()
-  echo.finish()
-  return running
+async function roundTrips(programs: Ends<Program>, count: number): Promise<Ends<Running>> {
+  const peer = start(programs.peer, 'echo', ANY_PORT)
+  const own = start(programs.own, 'request', count, 32, await peer.line())
+  await own.line()
+  peer.finish()
+  return { own, peer }
 }
 
-async function usages(
-  title: string,
-  runs: number,
-  all: Contestants,
-  work: { job: Job; count: number },
-): Promise<string> {
-  const usage = (program: Program) => async (count: number) => {
-    const running = await work.job(under(cProgram('usage'), program), count)
-    return (await running.line()).split(' ').map(Number)
-  }
+async function usages(title: string, runs: number, all: Contestants, job: Job): Promise<string> {
   const measurements = Object.entries(all).map(
-    ([name, program]) => [name, () => perMessage(usage(program), work.count)] as const,
+    ([name, program]) => [name, () => perMessage((count) => usage(job, program, count), job.count)] as const,
   )
   const results = await medianLists(runs, Object.fromEntries(measurements))
   return table([title, ...COLUMNS], Object.entries(results).map(row))
+}
+
+async function usage(job: Job, program: Program, count: number): Promise<number[]> {
+  const counter = cProgram('usage')
+  const { own, peer } = await job.run({ own: under(counter, program), peer: under(counter, job.peer) }, count)
+  const numbers = async (running: Running) => (await running.line()).split(' ').map(Number)
+  const [user = Number.NaN, system = Number.NaN] = await numbers(peer)
+  return [...(await numbers(own)), user + system]
 }
 
 async function systemCalls(): Promise<string> {
@@ -62,7 +81,8 @@ async function systemCalls(): Promise<string> {
   const rows: string[][] = []
   for (const [name, program] of Object.entries(waiters('requests'))) {
     const calls = async (count: number) => {
-      await (await roundTrips(under(strace, program), count)).ended
+      const { own } = await roundTrips({ own: under(strace, program), peer: cProgram('requests') }, count)
+      await own.ended
       return [Number(/(\d+) total/.exec(readFileSync(file, 'utf8'))?.[1])]
     }
     rows.push(row([name, await perMessage(calls, 1000)]))
@@ -80,5 +100,5 @@ async function perMessage(measure: (count: number) => Promise<number[]>, count: 
 }
 
 function row([name, values]: [string, number[]]): string[] {
-  return [name, ...values.map((each) => each.toFixed(1))]
+  return [name, ...values.map((each) => each.toFixed(each < 10 ? 2 : 1))]
 }

@@ -41,6 +41,18 @@ const socket = (from: string) => `import { Push } from '${from}'; new Push()`
 const namespace = (from: string) =>
   `import { zctx, zmq, zsocket } from '${from}'; zsocket.new(zctx.new(), zmq.PUSH)`
 
+/** What remains if czmq has no JavaScript: the modules and native files that it loads, and a socket. */
+function nativePart(file: string): string {
+  const koffi = `@koromix/koffi-${process.platform}-${process.arch}/${process.platform}_${process.arch}/koffi.node`
+  return `process.getBuiltinModule('node:worker_threads')
+    const require = process.getBuiltinModule('node:module').createRequire(import.meta.url)
+    require(${JSON.stringify(file)})
+    const library = require(${JSON.stringify(join(PROJECT, 'node_modules', koffi))}).load(${JSON.stringify(file)})
+    const context = library.func('void *zmq_ctx_new()')()
+    library.func('int zmq_close(void *)')(library.func('void *zmq_socket(void *, int)')(context, 8))
+    library.func('int zmq_ctx_term(void *)')(context)`
+}
+
 /** A module that is imported earlier ends the process when all are compiled, before czmq runs. */
 function compileTime(): () => number {
   writeFileSync(join(BUILD, 'exit.mjs'), 'process.exit()')
@@ -57,6 +69,9 @@ export async function importTime(runs: number): Promise<string> {
     "czmq: the same, with the system's library": processTime(socket('czmq')),
     'czmq: import alone': processTime("import 'czmq'"),
     'czmq: only finding, reading and compiling `index.js`': compileTime(),
+    ...(nativeFile && {
+      'czmq: only koffi, the library and a socket of libzmq': processTime(nativePart(nativeFile)),
+    }),
     'czmq: import and a first `zsocket.new`': processTime(namespace('czmq')),
     ...(base && {
       'base: import and a first `new Push()`': processTime(socket(base)),

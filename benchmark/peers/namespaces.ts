@@ -7,7 +7,7 @@ import { C, zctx, zframe, zmq, zsocket, zstr } from 'czmq'
 
 const [storey = '', direction, countText, sizeText, partsText, endpoint = ''] = process.argv.slice(2)
 const [count, size, parts] = [Number(countText), Number(sizeText), Number(partsText)]
-const readsData = !process.env.WITHOUT_DATA
+const target = process.env.RECEIVE_INTO ? Buffer.alloc(size) : null
 const context = zctx.new()
 zctx.setLinger(context, -1)
 const socket = zsocket.new(context, direction === 'pull' ? zmq.PULL : zmq.PUSH)
@@ -33,7 +33,8 @@ function receiveFrames(): void {
   for (let more = true; more; ) {
     const frame = zframe.recv(socket)
     if (!frame) throw new Error('nothing was received')
-    if (readsData) zframe.data(frame)
+    if (target) zframe.dataInto(frame, target)
+    else zframe.data(frame)
     more = zframe.more(frame)
     zframe.destroy(frame)
   }

@@ -6,6 +6,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { start, table } from '../measure.ts'
+import { preferNativePackage } from '../native-package.ts'
 import { type Contestant, load } from './contestant.ts'
 
 type Work = () => Promise<unknown>
@@ -72,6 +73,7 @@ async function rowOf(name: string): Promise<string[]> {
   return [name, ...ofCall, ...ofConnection]
 }
 
+preferNativePackage()
 const names =
   process.argv.length > 2
     ? process.argv.slice(2)

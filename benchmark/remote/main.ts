@@ -5,6 +5,7 @@ import { availableParallelism, loadavg, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { median, type Program, start, table, whole } from '../measure.ts'
+import { preferNativePackage } from '../native-package.ts'
 import { judged, type Rates } from './goals.ts'
 import { type Measurement, measurements, warmUp } from './measurements.ts'
 
@@ -116,6 +117,7 @@ async function main(): Promise<void> {
     options: { runs: { type: 'string', default: '5' }, only: { type: 'string' } },
   })
   install()
+  preferNativePackage()
   const contestants = Object.keys(CONTESTANTS).filter(
     (each) => values.only?.split(',').includes(each) ?? each !== 'remote-libzmq',
   )

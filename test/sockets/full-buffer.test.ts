@@ -3,32 +3,38 @@ import { once } from 'node:events'
 import { createServer, type Socket } from 'node:net'
 import { join as joinPath } from 'node:path'
 import { buffer } from 'node:stream/consumers'
-import { library, Pull, Push } from '../../src/index.ts'
+import { Context, Dealer, library, Pull, Push } from '../../src/index.ts'
 import * as zmtp from '../attacks/zmtp.ts'
 import { freshFolder } from '../helpers/folder.ts'
-import { closeAll, join, open, upTo } from './ends.ts'
+import { join, upTo } from './ends.ts'
 
-const HANDSHAKE = [zmtp.greeting('NULL', { minor: 1 }), zmtp.command('READY', zmtp.metadata('PULL'))]
+const HANDSHAKE = [zmtp.greeting('NULL', { minor: 1 }), zmtp.command('READY', zmtp.metadata('DEALER'))]
 /** Each is written on its own. Linux buffers 208 KiB by default, so one of these counts fills the buffer with nothing left in the queue. */
 const FILLER = Buffer.alloc(7000, 'x')
 const COUNTS = upTo(8).map((each) => 22 + each)
 
+/** The library of our packages, with packages/native/patches. */
+const PATCHED = library.path.endsWith('czmq.node')
+const LINGER = 30_000
+
+let context: Context
+
 /** Each message passes through libzmq's only I/O thread, which does its earlier work first. */
 async function ioThreadCaughtUp(): Promise<void> {
-  const [push, pull] = [open(new Push()), open(new Pull())]
+  using push = new Push({ context, linger: 0 })
+  using pull = new Pull({ context, linger: 0 })
   await join(pull, push)
   for (const index of upTo(5)) await Promise.all([push.send(index), pull.receive()])
-  closeAll()
 }
 
 /** Returns a socket and the other end of its connection, which reads nothing yet. */
-async function connected(path: string): Promise<[Push, Socket]> {
+async function connected(path: string): Promise<[Dealer, Socket]> {
   const server = createServer({ pauseOnConnect: true }).listen(path)
-  const push = new Push({ linger: 10_000 })
-  push.connect(`ipc://${path}`)
+  const socket = new Dealer({ context, linger: LINGER, receiveHighWaterMark: 2 })
+  socket.connect(`ipc://${path}`)
   const [peer] = await once(server, 'connection')
   server.close()
-  return [push, peer]
+  return [socket, peer]
 }
 
 async function shakeHands(peer: Socket): Promise<void> {
@@ -38,14 +44,20 @@ async function shakeHands(peer: Socket): Promise<void> {
   }
 }
 
-async function filled(path: string, count: number): Promise<[Push, Socket]> {
-  const [push, peer] = await connected(path)
+async function filled(path: string, count: number): Promise<[Dealer, Socket]> {
+  const [socket, peer] = await connected(path)
   await shakeHands(peer)
   for (const _ of upTo(count)) {
-    await push.send(FILLER)
+    await socket.send(FILLER)
     await ioThreadCaughtUp()
   }
-  return [push, peer]
+  return [socket, peer]
+}
+
+function assertNothingLingers(): void {
+  const start = performance.now()
+  context.close()
+  assert.ok(performance.now() - start < LINGER / 2)
 }
 
 async function readUntil(peer: Socket, text: string): Promise<void> {
@@ -60,12 +72,17 @@ async function readUntil(peer: Socket, text: string): Promise<void> {
 describe("a connection over ipc that fills the system's buffer", () => {
   const folder = freshFolder()
 
+  beforeEach(() => {
+    context = new Context()
+  })
+  afterEach(() => context.close())
+
   it('delivers the last frame of a closed socket whole', async () => {
     for (let size = 180_000; size < 280_000; size += 4000) {
       const frame = Buffer.alloc(size, 'x')
-      const [push, peer] = await connected(joinPath(folder(), String(size)))
-      await push.send(frame)
-      push.close()
+      const [socket, peer] = await connected(joinPath(folder(), String(size)))
+      await socket.send(frame)
+      socket.close()
       await shakeHands(peer)
       assert.ok((await buffer(peer)).subarray(-size).equals(frame), `${size} bytes`)
     }
@@ -73,24 +90,49 @@ describe("a connection over ipc that fills the system's buffer", () => {
 
   it('answers a PING as soon as the peer reads again', async () => {
     for (const count of COUNTS) {
-      const [push, peer] = await filled(joinPath(folder(), String(count)), count)
+      const [socket, peer] = await filled(joinPath(folder(), String(count)), count)
       peer.write(zmtp.command('PING', Buffer.alloc(2)))
       await ioThreadCaughtUp()
       await readUntil(peer, 'PONG')
-      push.close()
+      socket.close()
       peer.destroy()
     }
   })
 
   it('delivers a small message that is sent just before the socket is closed', async function () {
     // The system's libzmq can lose it
-    if (!library.path.endsWith('czmq.node')) this.skip()
+    if (!PATCHED) this.skip()
     for (const [index, count] of [...COUNTS, ...COUNTS, ...COUNTS].entries()) {
-      const [push, peer] = await filled(joinPath(folder(), String(index)), count)
-      assert.ok(push.trySend('the end'))
-      push.close()
+      const [socket, peer] = await filled(joinPath(folder(), String(index)), count)
+      assert.ok(socket.trySend('the end'))
+      socket.close()
       await ioThreadCaughtUp()
       assert.equal(String((await buffer(peer)).subarray(-7)), 'the end')
     }
+  })
+
+  it('ends when its last message is written, even if the peer reads nothing', async () => {
+    const peers: Socket[] = []
+    for (const index of upTo(60)) {
+      // Linux reports a local socket as writable only while its buffer is at most a quarter full
+      const [socket, peer] = await filled(joinPath(folder(), String(index)), 12)
+      assert.ok(socket.trySend('the end'))
+      socket.close()
+      peers.push(peer)
+    }
+    assertNothingLingers()
+    for (const peer of peers) peer.destroy()
+  })
+
+  it('ends if the peer has disconnected while the receive queue was full', async function () {
+    // The system's libzmq waits as long as linger says
+    if (!PATCHED) this.skip()
+    const [socket, peer] = await filled(joinPath(folder(), 'socket'), 0)
+    peer.write(Buffer.concat(upTo(20).map(() => zmtp.frame('unread'))))
+    await ioThreadCaughtUp()
+    peer.destroy()
+    await ioThreadCaughtUp()
+    socket.close()
+    assertNothingLingers()
   })
 })

@@ -1,7 +1,9 @@
+import { fstatSync } from 'node:fs'
+import { constants } from 'node:os'
 import { flag, text } from '../common/arguments.ts'
 import { CzmqError, invalidValue } from '../common/errors.ts'
 import { platform } from '../common/platform.ts'
-import { failure } from '../guards/failure.ts'
+import { failure, failureOf } from '../guards/failure.ts'
 import { C } from '../raw/index.ts'
 import type { Pointer } from '../raw/types.ts'
 import { checkLogEndpoint } from './log-endpoint.ts'
@@ -72,10 +74,26 @@ export function setLogstream(stream: LogStream | null): void {
 function fileOf(stream: LogStream): Pointer<'FILE'> {
   if (stream !== 'stdout' && stream !== 'stderr')
     throw invalidValue('stream', "must be 'stdout', 'stderr' or null")
-  const file = streams.get(stream) ?? C.fdopen(DESCRIPTORS[stream], 'a')
-  if (!file) throw failure('fdopen')
+  const file = streams.get(stream) ?? openStream(DESCRIPTORS[stream])
   streams.set(stream, file)
   return file
+}
+
+function openStream(descriptor: number): Pointer<'FILE'> {
+  // musl's fdopen accepts a closed descriptor
+  if (isClosed(descriptor)) throw failureOf(constants.errno.EBADF, 'fdopen')
+  const file = C.fdopen(descriptor, 'a')
+  if (!file) throw failure('fdopen')
+  return file
+}
+
+function isClosed(descriptor: number): boolean {
+  try {
+    fstatSync(descriptor)
+    return false
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'EBADF'
+  }
 }
 
 /**

@@ -20,7 +20,7 @@ const needLinux = [
   'from files whose size is not known',
   'say why a file cannot be used',
   'say why they cannot be used',
-  'hold from the first socket on',
+  'Worker threads may load the library first',
 ]
 const leftOut = [...Object.keys(exceptions), ...(process.platform === 'linux' ? [] : needLinux)]
 

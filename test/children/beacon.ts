@@ -24,7 +24,7 @@ function dropSome(): void {
 
 /** Descriptors of this process. */
 function descriptors(): number {
-  return readdirSync('/proc/self/fd').length
+  return readdirSync('/dev/fd').length
 }
 
 async function collectAll(least: number): Promise<string> {

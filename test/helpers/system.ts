@@ -8,13 +8,16 @@ export const isWindows: boolean = process.platform === 'win32'
 /** Whether `kill` delivers a signal. On Windows it kills at once: test/platforms/windows.test.ts presses Ctrl-C instead. */
 export const hasSignals: boolean = !isWindows
 
-function kernel(prototype: string): (...args: unknown[]) => number {
+function bound(library: string | null, prototype: string): (...args: unknown[]) => number {
   const koffi = createRequire(import.meta.url)('koffi') as typeof import('koffi').default
-  return koffi.load('kernel32.dll').func(prototype)
+  return koffi.load(library).func(prototype)
 }
+
+const kernel = (prototype: string) => bound('kernel32.dll', prototype)
 
 /** The system's numbers of the threads of this process. */
 export function threadIds(): string[] {
+  if (process.platform === 'darwin') return threadIdsOfMacos()
   if (!isWindows) return readdirSync('/proc/self/task')
   const TH32CS_SNAPTHREAD = 4
   const snapshot = kernel('intptr_t CreateToolhelp32Snapshot(int, int)')(TH32CS_SNAPTHREAD, 0)
@@ -29,9 +32,17 @@ export function threadIds(): string[] {
   return ids
 }
 
+function threadIdsOfMacos(): string[] {
+  const PROC_PIDLISTTHREADS = 6
+  const ids = new BigUint64Array(1024)
+  const list = bound(null, 'int proc_pidinfo(int, int, uint64_t, void *, int)')
+  const bytes = list(process.pid, PROC_PIDLISTTHREADS, 0, ids, ids.byteLength)
+  return Array.from(ids.subarray(0, bytes / ids.BYTES_PER_ELEMENT), String)
+}
+
 /** How many descriptors are open. On Windows: sockets and pipes among the first thousand handles, which are multiples of 4. */
 export function descriptorCount(): number {
-  if (!isWindows) return readdirSync('/proc/self/fd').length
+  if (!isWindows) return readdirSync('/dev/fd').length
   const FILE_TYPE_PIPE = 3
   const typeOf = kernel('int GetFileType(intptr_t)')
   return Array.from({ length: 1000 }, (_, index) => typeOf(4 * index)).filter(
@@ -42,7 +53,7 @@ export function descriptorCount(): number {
 /** Whether this process has loaded libczmq. */
 export function isLibraryLoaded(): boolean {
   if (isWindows) return kernel('intptr_t GetModuleHandleA(str)')('czmq.node') !== 0
-  return readFileSync('/proc/self/maps', 'utf8').includes('libczmq')
+  return /libczmq|native-[\w-]+\/czmq\.node/.test(readFileSync('/proc/self/maps', 'utf8'))
 }
 
 /** Pages that nobody may touch, one below each stack: of threads, and those that koffi has for each thread. */

@@ -4,6 +4,7 @@ import { once } from 'node:events'
 import { createReadStream, type ReadStream, writeFileSync } from 'node:fs'
 import { networkInterfaces } from 'node:os'
 import { join } from 'node:path'
+import { mock } from 'node:test'
 import { setImmediate } from 'node:timers/promises'
 import { inspect } from 'node:util'
 import { Dealer } from 'czmq'
@@ -203,6 +204,18 @@ for (const transport of ['tcp://127.0.0.1:*', 'inproc://calls'] as const) {
       await timedOut((timeout) => call(stock, { timeout }).untilAborted(), isTold)
       const left = await call(stock, { timeout: 60_000 }).remaining()
       assert(left > 0 && left <= 60_000)
+    })
+
+    it('fail with Timeout if the daemon notices first, whatever the aborted method returns', async () => {
+      await ping(stock)
+      // The client's deadline never passes
+      const now = performance.now()
+      const clock = mock.method(performance, 'now', () => now)
+      try {
+        await assert.rejects(async () => call(stock, { timeout: 200 }).untilAborted(), { name: 'Timeout' })
+      } finally {
+        clock.mock.restore()
+      }
     })
 
     it('are cancelled, and the method is told', async () => {

@@ -182,6 +182,11 @@ export class CallContext {
     this.#timer = after(Math.max(0, this.#deadline - Date.now()), late).unref()
   }
 
+  /** The reason of {@link signal}, if the deadline has aborted it. @internal */
+  get timeout(): Timeout | null {
+    return this.#reason instanceof Timeout ? this.#reason : null
+  }
+
   /** Milliseconds until the deadline: at least 0. */
   get remaining(): number {
     return Math.max(0, this.#deadline - Date.now())

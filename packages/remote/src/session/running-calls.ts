@@ -258,11 +258,23 @@ export class RunningCalls {
 
   #answerLater(id: number, task: Task, result: Promise<unknown>, traits: Traits): void {
     const { context } = task
-    const resolved = (value: unknown): void => this.#answer(id, value, context, traits)
+    const resolved = (value: unknown): void => {
+      this.#reportTimeout(id, context, traits)
+      this.#answer(id, value, context, traits)
+    }
     this.#runs(id, context, result, resolved, (error) => {
       this.#notMade(task)
+      this.#reportTimeout(id, context, traits)
       if (!traits.oneway) this.#responses.fail(id, error, !traits.idempotent, context)
     })
+  }
+
+  /**
+   * The caller's own timer may be a moment later than ours, and it must not take the outcome of an aborted method for a complete one.
+   * It ignores the reply that follows, like every late one.
+   */
+  #reportTimeout(id: number, { timeout }: CallContext, { oneway }: Traits): void {
+    if (timeout && !oneway) this.#responses.fail(id, timeout)
   }
 
   #answer(id: number, value: unknown, context: CallContext, { oneway, idempotent }: Traits): void {

@@ -5,6 +5,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { Context, Nameserver } from '@czmq/remote'
+import { chosenFor } from '../../src/agent/choice.ts'
 import { type Devices, devices } from '../../src/agent.ts'
 import { ConnectionLost } from '../../src/index.ts'
 import { type Box, startBox } from '../bed/box.ts'
@@ -51,15 +52,19 @@ describe('agents that share devices', () => {
     return spawn(process.execPath, [PROGRAM, ...args], { stdio: ['ignore', 'ignore', 'inherit'] })
   }
 
-  /** Waits until these agents drive all devices, and each has some; resolves to the processes of the devices. */
+  /**
+   * Waits until these agents drive all devices, and no device is about to be handed over: an agent that started early has more than its share
+   * for a moment. Resolves to the agent of each device.
+   */
   const areDrivenBy = async (wanted: readonly (ChildProcess | undefined)[]): Promise<Map<string, string>> => {
     const pids = wanted.map((each) => String(each?.pid)).sort()
     const agentOf = new Map<string, string>()
     for await (const { type, device } of all.watch()) {
       if (type === 'gone') agentOf.delete(device.name)
-      else agentOf.set(device.name, device.agent.split('/').at(-1) ?? '')
-      const found = [...new Set(agentOf.values())].sort()
-      if (agentOf.size === boxes.length && found.join() === pids.join()) return agentOf
+      else agentOf.set(device.name, device.agent)
+      const found = [...new Set(agentOf.values())]
+      if (agentOf.size < boxes.length || found.map(pidOf).sort().join() !== pids.join()) continue
+      if ([...agentOf].every(([name, agent]) => chosenFor(name, found) === agent)) break
     }
     return agentOf
   }
@@ -76,7 +81,7 @@ describe('agents that share devices', () => {
     const agentOf = await areDrivenBy(agents)
     const ended = new AbortController()
     const traffic = boxes.map((_, index) => use(all, `box${index}`, ended.signal))
-    const dying = boxes.findIndex((_, index) => agentOf.get(`box${index}`) === String(first?.pid))
+    const dying = boxes.findIndex((_, index) => pidOf(agentOf.get(`box${index}`)) === String(first?.pid))
     const asked = all.get(`box${dying}`)('wait')
     while (!boxes[dying]?.typed.includes('wait')) await setTimeout(5)
     first?.kill('SIGKILL')
@@ -122,6 +127,11 @@ describe('agents that share devices', () => {
     if (second) equal(await exitOf(second), 0)
   })
 })
+
+/** The default name of an agent ends with its pid. */
+function pidOf(agent = ''): string {
+  return agent.slice(agent.lastIndexOf('/') + 1)
+}
 
 /** Runs one command after the other; how many have succeeded. */
 async function use(all: Devices, name: string, signal: AbortSignal): Promise<number> {

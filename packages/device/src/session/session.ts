@@ -1,5 +1,6 @@
 import { ModeUnreachable } from '../target/errors.ts'
 import type { Secret } from '../target/secret.ts'
+import { anySignal } from './any-signal.ts'
 import type { Behaviour } from './behaviour.ts'
 import { Conversation } from './conversation.ts'
 import { Dialogue } from './dialogue.ts'
@@ -60,6 +61,8 @@ export class Session {
   readonly #terminal: Terminal
   readonly #dialogue: Dialogue
   readonly #conversation: Conversation
+  /** Closing a transport ends only what it has started so far, so one that is still opening needs a signal. */
+  readonly #abandoned = new AbortController()
   #isReady = false
 
   constructor(options: SessionOptions) {
@@ -97,7 +100,7 @@ export class Session {
     const { transport, keyring, connectTimeout, behaviour } = this.#options
     const limits = { timeout: connectTimeout, signal }
     keyring.begin()
-    await transport.open(this.#terminal, signal)
+    await transport.open(this.#terminal, anySignal(signal, this.#abandoned.signal))
     this.#dialogue.enter('login')
     await this.#conversation.learn([own, ...behaviour.rules], limits)
     await this.#entered(own, limits)
@@ -118,6 +121,7 @@ export class Session {
   /** Ends a session in which nobody knows what the device would still send. */
   abandon(): Promise<void> {
     this.#isReady = false
+    this.#abandoned.abort()
     return this.#options.transport.close()
   }
 

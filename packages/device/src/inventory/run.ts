@@ -1,5 +1,6 @@
 import { setMaxListeners } from 'node:events'
 import type { Device } from '../device/device.ts'
+import { anySignal } from '../session/any-signal.ts'
 import { Cancelled, DeviceError } from '../target/errors.ts'
 import { holdJumpHosts } from '../transport/jump-host.ts'
 import type { Entry } from './entry.ts'
@@ -77,7 +78,7 @@ export async function* outcomesOf<T>({
 
 /** A signal for all devices that is aborted with the caller's, or when the loop ends. */
 export function eitherOf(signal: AbortSignal | undefined, left: AbortSignal): AbortSignal {
-  const either = signal ? AbortSignal.any([signal, left]) : left
+  const either = signal ? anySignal(signal, left) : left
   // Each device that works listens to it, and Node.js would warn of the eleventh
   setMaxListeners(0, either)
   return either

@@ -1,5 +1,6 @@
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
+import { anySignal } from '../session/any-signal.ts'
 import type { Listener } from '../session/transport.ts'
 import {
   Cancelled,
@@ -32,7 +33,7 @@ export class Tcp implements Stream {
     const { host, port, connectTimeout, about } = this.#target
     const socket = connect({ host, port, noDelay: true, keepAlive: true, keepAliveInitialDelay: 30_000 })
     this.#socket = socket
-    const limit = AbortSignal.any([signal, AbortSignal.timeout(connectTimeout)])
+    const limit = anySignal(signal, AbortSignal.timeout(connectTimeout))
     try {
       await once(socket, 'connect', { signal: limit })
     } catch (error) {

@@ -1,6 +1,7 @@
 import type { Result } from '../engines/calls.ts'
 import { Engines } from '../engines/engines.ts'
 import { Results } from '../engines/results.ts'
+import { anySignal } from '../schedule/any-signal.ts'
 import { originOf } from '../schedule/errors.ts'
 import type { AnyFunction } from '../tasks/known.ts'
 import { knownFunction } from '../tasks/source.ts'
@@ -172,7 +173,7 @@ export class JetStreamQueue implements AsyncDisposable {
 
   /** Aborted by the caller, or when the queue is closed. */
   #until(signal: AbortSignal | undefined): AbortSignal {
-    return signal === undefined ? this.#closing.signal : AbortSignal.any([this.#closing.signal, signal])
+    return signal === undefined ? this.#closing.signal : anySignal(this.#closing.signal, signal)
   }
 
   /** Stops workers of this object and reading, and disconnects. Tasks and results stay in the queue. */

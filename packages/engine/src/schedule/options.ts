@@ -1,3 +1,4 @@
+import { anySignal } from './any-signal.ts'
 import { checkNames, type OptionNames } from './option-names.ts'
 
 /** How tasks are run. */
@@ -87,6 +88,6 @@ function checkNumber(name: 'timeout' | 'retries' | 'window' | 'ahead', value: un
 export function combined<Options extends TaskOptions>(options: TaskOptions, more: Options): Options {
   const signals = [options.signal, more.signal].filter((signal) => signal !== undefined)
   const both = { ...options, ...more }
-  if (signals.length > 0) both.signal = signals.length === 1 ? signals[0] : AbortSignal.any(signals)
+  if (signals.length > 0) both.signal = signals.length === 1 ? signals[0] : anySignal(...signals)
   return both
 }

@@ -1,3 +1,4 @@
+import { anySignal } from '../common/abort-signals.ts'
 import { currentOrNone } from '../interface/call-context.ts'
 import type { Introspection } from '../interface/introspection.ts'
 import type { Arguments } from '../interface/invoke.ts'
@@ -40,7 +41,7 @@ export function callOf(target: Target, method: string, args: Arguments, options:
 }
 
 function both(one: AbortSignal | undefined, other: AbortSignal): AbortSignal {
-  return one ? AbortSignal.any([one, other]) : other
+  return one ? anySignal(one, other) : other
 }
 
 /** A way to something behind a connection: an object by reference, or the result of a call. */

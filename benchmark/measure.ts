@@ -1,6 +1,7 @@
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { mkdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
+import { createInterface } from 'node:readline'
 import { buildSync } from 'esbuild'
 
 /** What runs a peer: a compiled C program, or Node or Python with a script. */
@@ -68,7 +69,8 @@ export function start(program: Program, ...more: (string | number)[]): Running {
     cwd: BUILD,
     env: { ...process.env, ...program.env },
   })
-  const lines = linesOf(child)
+  // Read from the start: Node discards the unread output of a process that has ended
+  const lines: AsyncIterator<string, undefined> = createInterface(child.stdout)[Symbol.asyncIterator]()
   return {
     line: async () => {
       const { value } = await lines.next()
@@ -78,15 +80,6 @@ export function start(program: Program, ...more: (string | number)[]): Running {
     finish: () => child.stdin?.end(),
     stop: () => child.kill('SIGKILL'),
     ended: ended(child),
-  }
-}
-
-async function* linesOf(child: ChildProcess): AsyncGenerator<string, void, undefined> {
-  let rest = ''
-  for await (const chunk of child.stdout ?? []) {
-    const lines = (rest + String(chunk)).split('\n')
-    rest = lines.pop() ?? ''
-    yield* lines
   }
 }
 

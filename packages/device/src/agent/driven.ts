@@ -46,10 +46,18 @@ export class Driven {
   run<T>(work: (device: Device, signal: AbortSignal) => Promise<T>, signal: AbortSignal): Promise<T> {
     return this.#queue.run(async () => {
       if (this.#isEnding || !this.#maySend()) throw this.#moved()
+      // Not AbortSignal.any: Node 20 would keep a little memory for each command, as long as the device is driven
+      const either = new AbortController()
+      const abort = () => either.abort()
+      const sources = [signal, this.#ended.signal]
+      for (const each of sources) each.addEventListener('abort', abort)
+      if (signal.aborted) abort()
       try {
-        return await work(this.device, AbortSignal.any([signal, this.#ended.signal]))
+        return await work(this.device, either.signal)
       } catch (error) {
         throw this.#maySend() || !(error instanceof DeviceError) ? error : this.#lost(error)
+      } finally {
+        for (const each of sources) each.removeEventListener('abort', abort)
       }
     })
   }

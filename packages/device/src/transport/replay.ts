@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises'
 import type { Keyring } from '../session/keyring.ts'
 import { parseTranscript, type Step } from '../session/transcript.ts'
 import type { Listener, Transport } from '../session/transport.ts'
-import { type Circumstances, TranscriptFailed } from '../target/errors.ts'
+import { Cancelled, type Circumstances, TranscriptFailed } from '../target/errors.ts'
 
 export interface ReplayTarget {
   file: string
@@ -39,7 +39,7 @@ export class Replay implements Transport {
     this.#target.keyring.standIns = this.#scenes.flatMap(({ typed }) =>
       namesIn(typed).map((name) => name.slice(1, -1)),
     )
-    signal.throwIfAborted()
+    if (signal.aborted) throw new Cancelled('The signal was aborted', this.#target.about)
     this.#listener = listener
     this.#play(0)
   }

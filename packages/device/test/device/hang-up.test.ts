@@ -1,4 +1,5 @@
 import { equal, rejects } from 'node:assert/strict'
+import { join } from 'node:path'
 import { guardDevice, hangUp } from '../../src/device/guard.ts'
 import { device, type Target } from '../../src/index.ts'
 import { startBox } from '../bed/box.ts'
@@ -26,6 +27,14 @@ describe('hanging up while telnet connects', () => {
     } finally {
       await box.stop()
     }
+  })
+})
+
+describe('hanging up while a transcript is read', () => {
+  it('fails the command with an error of the device', async () => {
+    const host = device(`replay://${join(import.meta.dirname, '../transcripts/junos.txt')}`)
+    guardDevice(host, () => queueMicrotask(() => void hangUp(host)))
+    await rejects(host.open(), { name: 'Cancelled', delivered: false })
   })
 })
 

@@ -1,7 +1,7 @@
-/** Where the time goes: what the system counts for each message. A short run is subtracted from a long one, so the start does not count. */
+/** Where the time goes: what the system counts for each message. A short run is subtracted from a long one, so the start and the warm-up do not count. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { type Contestants, canRun, cFlow, flows, waiters } from './contestants.ts'
+import { type Contestants, canRun, cFlow, flows, largeReceivers, waiters } from './contestants.ts'
 import { BUILD, cProgram, medianLists, type Program, type Running, start, table } from './measure.ts'
 
 /** The programs at both ends. */
@@ -18,12 +18,20 @@ interface Job {
   run: (programs: Ends<Program>, count: number) => Promise<Ends<Running>>
 }
 
+interface Messages {
+  size: number
+  parts: number
+  count: number
+  endpoint: string
+}
+
 const ANY_PORT = 'tcp://127.0.0.1:*'
 const COLUMNS = ['user µs', 'system µs', 'page faults', 'context switches', "the peer's CPU µs"]
-const MESSAGES = {
-  '3 × 32 B': { size: 32, parts: 3, count: 500_000 },
-  '64 KiB': { size: 2 ** 16, parts: 1, count: 25_000 },
-  '1 MiB': { size: 2 ** 20, parts: 1, count: 2500 },
+const MESSAGES: Record<string, Messages> = {
+  '3 × 32 B, tcp': { size: 32, parts: 3, count: 500_000, endpoint: ANY_PORT },
+  '64 KiB, ipc': { size: 2 ** 16, parts: 1, count: 25_000, endpoint: 'ipc://*' },
+  '1 MiB, tcp': { size: 2 ** 20, parts: 1, count: 2500, endpoint: ANY_PORT },
+  '1 MiB, ipc': { size: 2 ** 20, parts: 1, count: 2500, endpoint: 'ipc://*' },
 }
 
 /** CPU time, page faults, context switches and system calls. */
@@ -31,7 +39,8 @@ export async function costs(runs: number): Promise<string> {
   const tables: string[] = []
   for (const [name, message] of Object.entries(MESSAGES)) {
     tables.push(await usages(`sending ${name}`, runs, flows(), flow('push', message)))
-    tables.push(await usages(`receiving ${name}`, runs, flows(), flow('pull', message)))
+    const receivers = message.parts === 1 ? { ...flows(), ...largeReceivers() } : flows()
+    tables.push(await usages(`receiving ${name}`, runs, receivers, flow('pull', message)))
   }
   const trips = { count: 10_000, peer: cProgram('requests'), run: roundTrips }
   tables.push(await usages('a round trip', runs, waiters('requests'), trips))
@@ -39,10 +48,10 @@ export async function costs(runs: number): Promise<string> {
   return tables.join('\n\n')
 }
 
-function flow(measured: 'push' | 'pull', message: { size: number; parts: number; count: number }): Job {
+function flow(measured: 'push' | 'pull', message: Messages): Job {
   const run: Job['run'] = async ({ own, peer }, count) => {
     const args = [count, message.size, message.parts]
-    const pull = start(measured === 'pull' ? own : peer, 'pull', ...args, ANY_PORT)
+    const pull = start(measured === 'pull' ? own : peer, 'pull', ...args, message.endpoint)
     const push = start(measured === 'push' ? own : peer, 'push', ...args, await pull.line())
     await pull.line()
     push.finish()
@@ -95,7 +104,8 @@ function under(wrapper: Program, program: Program): Program {
 }
 
 async function perMessage(measure: (count: number) => Promise<number[]>, count: number): Promise<number[]> {
-  const [short, long] = [await measure(2), await measure(count + 2)]
+  const warmUp = count / 4
+  const [short, long] = [await measure(warmUp), await measure(warmUp + count)]
   return long.map((value, index) => (value - (short[index] ?? 0)) / count)
 }
 

@@ -1,4 +1,5 @@
 import { C_NAME, waiters } from './contestants.ts'
+import { keepAwake } from './keep-awake.ts'
 import { cProgram, medianLists, medians, type Program, ratio, start, table, whole } from './measure.ts'
 
 const TRIPS = 20_000
@@ -21,8 +22,15 @@ async function againstEcho(
   return values
 }
 
-/** Microseconds that each waits for the answer of an echo in C. */
+/** Microseconds that each waits for the reply of an echo in C. Waking an idle core can take long enough to hide the differences. */
 export async function roundTrip(runs: number): Promise<string> {
+  const idle = await roundTrips(runs, 'idle cores')
+  const rest = keepAwake()
+  const awake = await roundTrips(runs, 'cores kept awake').finally(rest)
+  return `${idle}\n\n${awake}`
+}
+
+async function roundTrips(runs: number, condition: string): Promise<string> {
   const measure = async (program: Program) => {
     const [seconds = Number.NaN] = await againstEcho(program, 1, 'request', TRIPS, SIZE)
     return (seconds * 1e6) / TRIPS
@@ -37,7 +45,7 @@ export async function roundTrip(runs: number): Promise<string> {
     ratio(time, times[C_NAME]),
     ratio(time, times['zeromq.js']),
   ])
-  return table([`round trip of ${SIZE} B, tcp`, 'microseconds', '÷ C', '÷ zeromq.js'], rows)
+  return table([`round trip of ${SIZE} B, tcp, ${condition}`, 'microseconds', '÷ C', '÷ zeromq.js'], rows)
 }
 
 /** Many sockets in one process: each connects, sends, and gets its answer. */

@@ -16,7 +16,7 @@ const SIZES: Record<string, Work> = {
   '64 KiB': { size: 65_536, count: 25_000 },
   '1 MiB': { size: 1_048_576, count: 2500 },
 }
-const SLOW: readonly string[] = ['zeromq.js', 'pyzmq', 'czmq namespaces']
+const SLOW: readonly string[] = ['zeromq.js', 'czmq namespaces']
 /** From here on it matters whose memory a message is in. */
 const LARGE = 65_536
 const ENDPOINTS = { tcp: 'tcp://127.0.0.1:*', ipc: 'ipc://*' }
@@ -67,11 +67,16 @@ function measurements(
   const c = cFlow()
   return Object.fromEntries(
     Object.entries(all).map(([name, program]) => {
-      const own = slow !== undefined && SLOW.includes(name) ? { ...flow, count: slow } : flow
+      const own = slow !== undefined && isSlow(name, flow) ? { ...flow, count: slow } : flow
       const [receiver, sender] = direction === 'receives' ? [program, c] : [c, program]
       return [name, () => throughput(receiver, sender, own)]
     }),
   )
+}
+
+/** pyzmq's functions for several frames are written in Python. */
+function isSlow(name: string, { parts = 1 }: Flow): boolean {
+  return SLOW.includes(name) || (name === 'pyzmq' && parts > 1)
 }
 
 /** A row for each contestant: messages and MiB a second, and how that compares to C and zeromq.js. */

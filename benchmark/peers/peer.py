@@ -17,10 +17,11 @@ def pull(count, size, parts, endpoint):
     socket = context.socket(zmq.PULL)
     socket.bind(endpoint)
     tell(socket.last_endpoint.decode())
-    socket.recv_multipart()
+    receive = socket.recv if parts == "1" else socket.recv_multipart
+    receive()
     start = time.perf_counter()
     for _ in range(int(count) - 1):
-        socket.recv_multipart()
+        receive()
     tell(time.perf_counter() - start)
     socket.close()
 
@@ -28,9 +29,10 @@ def pull(count, size, parts, endpoint):
 def push(count, size, parts, endpoint):
     socket = context.socket(zmq.PUSH)
     socket.connect(endpoint)
-    message = [bytes(int(size))] * int(parts)
+    frame = bytes(int(size))
+    send, message = (socket.send, frame) if parts == "1" else (socket.send_multipart, [frame] * int(parts))
     for _ in range(int(count)):
-        socket.send_multipart(message)
+        send(message)
     sys.stdin.read()  # which is closed when the receiver has all
     socket.close()
 

@@ -1,9 +1,10 @@
 // The table of @czmq/remote: `npm run benchmark:remote -- [MEASUREMENT…] [--runs N] [--only CONTESTANT,…]`.
-import { execFileSync, spawn } from 'node:child_process'
+import { execFileSync } from 'node:child_process'
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { availableParallelism, loadavg, tmpdir } from 'node:os'
+import { loadavg, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
+import { keepAwake } from '../keep-awake.ts'
 import { median, type Program, start, table, whole } from '../measure.ts'
 import { preferNativePackage } from '../native-package.ts'
 import { judged, type Rates } from './goals.ts'
@@ -61,20 +62,6 @@ function processorTime(pid: string): number {
     .replace(/^.*\) /s, '')
     .split(' ')
   return (Number(fields[11]) + Number(fields[12])) * 10_000
-}
-
-/** Keeps the processors awake, with work that gives way to all other. Returns how to end that. */
-function keepAwake(): () => void {
-  const loops = Array.from({ length: availableParallelism() }, () =>
-    // Without chrt they sleep
-    spawn('chrt', ['--idle', '0', process.execPath, '-e', 'for (;;);'], { stdio: 'ignore' }).on(
-      'error',
-      () => {},
-    ),
-  )
-  return () => {
-    for (const each of loops) each.kill('SIGKILL')
-  }
 }
 
 const folder = mkdtempSync(join(tmpdir(), 'czmq-benchmark-'))

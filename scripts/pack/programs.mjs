@@ -151,9 +151,10 @@ export function tryPrograms(world, folder, arch) {
  *
  * @param {World} world
  * @param {string} folder
+ * @param {string} arch
  * @returns {string[]} what was tried
  */
-export function tryOthers(world, folder) {
+export function tryOthers(world, folder, arch = machine.arch) {
   const secure = readFileSync(join(machine.project, 'packages/remote/examples/secure.ts'), 'utf8')
   writeFileSync(join(folder, 'remote.mjs'), transformSync(secure, { loader: 'ts', target: 'node20' }).code)
   writeFileSync(join(folder, 'engine.mjs'), parallel)
@@ -163,8 +164,13 @@ export function tryOthers(world, folder) {
   return [
     expect('installed: require', world(folder, ['required.cjs']), /^true true true true true\n$/),
     expect('installed: @czmq/remote', world(folder, ['remote.mjs']), /^hello Ada\n$/),
-    expect('installed: @czmq/engine', world(folder, ['engine.mjs']), /^1 4 9\n$/),
-    expect('installed: @czmq/device', world(folder, ['device.mjs']), /^42\n$/),
+    // These start Node again, which an emulated Node cannot do
+    ...(arch === machine.arch
+      ? [
+          expect('installed: @czmq/engine', world(folder, ['engine.mjs']), /^1 4 9\n$/),
+          expect('installed: @czmq/device', world(folder, ['device.mjs']), /^42\n$/),
+        ]
+      : []),
     expect('installed: czmq-engine', world(folder, [`${command}-engine`, '--version']), /^\d+\.\d+\.\d+\n$/),
     expect('installed: czmq-device', world(folder, [`${command}-device`, '--version']), /^\d+\.\d+\.\d+\n$/),
     expect('installed: czmq info', world(folder, [command, 'info']), /^library .*czmq\.node \(package\)$/m),

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { amount, COLUMNS, columnNames, paced, WARM_UP } from './columns.mjs'
 import { trendOf } from './judge.mjs'
 import { plot } from './plot.mjs'
-import { BASELINE, threads } from './scenarios.mjs'
+import { BASELINE, broadcasting, threads } from './scenarios.mjs'
 
 /** @typedef {import('./columns.mjs').Sample} Sample */
 /** @typedef {import('./columns.mjs').Column} Column */
@@ -54,15 +54,30 @@ function publish(result, { folder }) {
 }
 
 /**
+ * A command in a network namespace with one interface that can broadcast. Nothing leaves the machine, and no other program takes its ports.
+ *
+ * @param {string[]} command
+ */
+function inOwnNetwork(command) {
+  const steps = [
+    'ip link add net0 type veth peer name net1',
+    'ip address add 10.77.0.1/24 broadcast + dev net0',
+    ...['lo', 'net0', 'net1'].map((each) => `ip link set ${each} up`),
+    'exec "$@"',
+  ]
+  return ['unshare', '--map-root-user', '--net', 'sh', '-c', steps.join(' && '), 'sh', ...command]
+}
+
+/**
  * @param {string} name
  * @param {Options} options
  * @returns {Promise<Result>}
  */
 function run(name, { seconds, interval, samples }) {
   const args = [name, seconds, interval, samples].map(String)
-  const child = spawn(process.execPath, ['--expose-gc', PROGRAM, ...args], {
-    stdio: ['ignore', 'pipe', 'pipe'],
-  })
+  const node = [process.execPath, '--expose-gc', PROGRAM, ...args]
+  const [command = '', ...words] = broadcasting.includes(name) ? inOwnNetwork(node) : node
+  const child = spawn(command, words, { stdio: ['ignore', 'pipe', 'pipe'] })
   let [out, errors] = ['', '']
   child.stdout.setEncoding('utf8').on('data', (text) => {
     out += text

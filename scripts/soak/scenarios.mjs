@@ -36,3 +36,6 @@ export const BASELINE = 'bare-workers'
 export const ordinary = Object.keys(scenarios).filter(
   (name) => name !== BASELINE && !name.startsWith('planted-'),
 )
+
+/** Those that need a network of their own, because zbeacon cannot use the loopback interface. */
+export const broadcasting = ['actor-beacons']

@@ -2,7 +2,16 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Contestants, canRun, cFlow, flows, largeReceivers, waiters } from './contestants.ts'
-import { BUILD, cProgram, medianLists, type Program, type Running, start, table } from './measure.ts'
+import {
+  BUILD,
+  cProgram,
+  type Flow,
+  medianLists,
+  type Program,
+  type Running,
+  start,
+  table,
+} from './measure.ts'
 
 /** The programs at both ends. */
 interface Ends<T> {
@@ -18,16 +27,9 @@ interface Job {
   run: (programs: Ends<Program>, count: number) => Promise<Ends<Running>>
 }
 
-interface Messages {
-  size: number
-  parts: number
-  count: number
-  endpoint: string
-}
-
 const ANY_PORT = 'tcp://127.0.0.1:*'
 const COLUMNS = ['user µs', 'system µs', 'page faults', 'context switches', "the peer's CPU µs"]
-const MESSAGES: Record<string, Messages> = {
+const MESSAGES: Record<string, Required<Flow>> = {
   '3 × 32 B, tcp': { size: 32, parts: 3, count: 500_000, endpoint: ANY_PORT },
   '64 KiB, ipc': { size: 2 ** 16, parts: 1, count: 25_000, endpoint: 'ipc://*' },
   '1 MiB, tcp': { size: 2 ** 20, parts: 1, count: 2500, endpoint: ANY_PORT },
@@ -48,7 +50,7 @@ export async function costs(runs: number): Promise<string> {
   return tables.join('\n\n')
 }
 
-function flow(measured: 'push' | 'pull', message: Messages): Job {
+function flow(measured: 'push' | 'pull', message: Required<Flow>): Job {
   const run: Job['run'] = async ({ own, peer }, count) => {
     const args = [count, message.size, message.parts]
     const pull = start(measured === 'pull' ? own : peer, 'pull', ...args, message.endpoint)

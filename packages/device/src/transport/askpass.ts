@@ -2,7 +2,7 @@ import { closeSync, constants, existsSync, openSync, writeSync } from 'node:fs'
 import { readFile, rm } from 'node:fs/promises'
 import { Socket } from 'node:net'
 import { join } from 'node:path'
-import { type Keeper, theKeeper } from './keeper.ts'
+import { type Reaper, theReaper } from './reaper.ts'
 
 /** Answers a question of ssh. If it rejects, there is no answer, and that ssh has to be ended. */
 export type Answer = (question: string) => Promise<string>
@@ -20,23 +20,23 @@ export interface Asking {
 
 /** Answers the questions of one ssh. */
 export async function answerQuestions(answer: Answer): Promise<Asking> {
-  const keeper = await theKeeper()
+  const reaper = await theReaper()
   const name = `${next++}`
   askers.set(name, answer)
-  listen(keeper)
+  listen(reaper)
   return {
     environment: {
-      SSH_ASKPASS: keeper.askpass,
+      SSH_ASKPASS: reaper.askpass,
       SSH_ASKPASS_REQUIRE: 'force',
       // Clients before 8.4 ask only where there is a display
       DISPLAY: process.env.DISPLAY || ':none',
-      CZMQ_DEVICE_ASKPASS: join(keeper.folder, name),
+      CZMQ_DEVICE_ASKPASS: join(reaper.folder, name),
     },
     stop: () => askers.delete(name),
   }
 }
 
-function listen({ folder }: Keeper): void {
+function listen({ folder }: Reaper): void {
   if (listening !== undefined) return
   // Open for writing, too, it has no end when a program has asked
   const fd = openSync(join(folder, 'questions'), constants.O_RDWR | constants.O_NONBLOCK)

@@ -8,9 +8,9 @@ import {
   DeviceError,
 } from '../target/errors.ts'
 import { originOf, type Secret } from '../target/secret.ts'
-import { theKeeper } from './keeper.ts'
 import { type OpenSshTarget, openSsh } from './openssh.ts'
 import type { Jump, Passage } from './passage.ts'
+import { theReaper } from './reaper.ts'
 import { sharedConfig } from './ssh-config.ts'
 import { failureOf } from './ssh-failures.ts'
 import type { SshProcess } from './ssh-process.ts'
@@ -82,7 +82,7 @@ class Connection {
   }
 
   async #open(target: OpenSshTarget): Promise<string> {
-    const { folder } = await theKeeper()
+    const { folder } = await theReaper()
     const socket = `${folder}/jump-${next++}`
     const config = `${socket}.config`
     await writeFile(config, sharedConfig(socket), { mode: 0o600 })

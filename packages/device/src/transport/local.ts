@@ -6,7 +6,7 @@ import { Cancelled, type Circumstances, DeviceError } from '../target/errors.ts'
 import type { Secret } from '../target/secret.ts'
 import { environmentWithout } from './environment.ts'
 import { change } from './handles.ts'
-import { theKeeper } from './keeper.ts'
+import { theReaper } from './reaper.ts'
 
 export interface LocalTarget {
   /** A program with its arguments, or nothing for the user's shell. */
@@ -31,7 +31,7 @@ export class Local implements Transport {
   async open(listener: Listener, signal: AbortSignal): Promise<void> {
     const { command, secrets, about } = this.#target
     await checkScript(about)
-    const { keep } = await theKeeper()
+    const { keep } = await theReaper()
     if (signal.aborted) throw new Cancelled('The signal was aborted before the start', about)
     const shell = process.env.SHELL || userInfo().shell || '/bin/sh'
     const words = (command.length === 0 ? [shell] : command).map(quoted)

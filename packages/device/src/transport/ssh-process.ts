@@ -7,10 +7,10 @@ import type { Listener } from '../session/transport.ts'
 import { Cancelled, type Circumstances, DeviceError } from '../target/errors.ts'
 import type { Secret } from '../target/secret.ts'
 import { environmentWithout } from './environment.ts'
-import { Gate } from './gate.ts'
 import { change } from './handles.ts'
-import { theKeeper } from './keeper.ts'
 import type { Jump, Passage } from './passage.ts'
+import { theReaper } from './reaper.ts'
+import { Semaphore } from './semaphore.ts'
 import { failureOf, hasSpoken, silenceOf } from './ssh-failures.ts'
 import type { Stream } from './stream.ts'
 
@@ -42,7 +42,7 @@ export interface SshProcessOptions {
 }
 
 /** Each login is a process that computes keys; more at once only take longer, and servers refuse some of them. */
-const starts = new Gate(20)
+const starts = new Semaphore(20)
 let next = 0
 
 /** An ssh that runs on plain pipes. What it has to say is in a log. */
@@ -84,7 +84,7 @@ export class SshProcess implements Stream {
 
   async #start(listener: Listener, signal: AbortSignal): Promise<void> {
     const { secrets, about, prepare } = this.#options
-    const { folder, keep } = await theKeeper()
+    const { folder, keep } = await theReaper()
     this.#files = `${folder}/ssh-${next++}`
     const { args, environment, stop } = await prepare(`${this.#files}.config`, this.#passage?.config)
     if (stop !== undefined) this.#stop = stop

@@ -1,5 +1,5 @@
 /** Lets so many pieces of work run at once; the others wait in their order. */
-export class Gate {
+export class Semaphore {
   readonly #limit: number
   readonly #waiting = new Set<() => void>()
   #running = 0

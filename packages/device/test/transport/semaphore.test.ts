@@ -1,12 +1,12 @@
 import { deepEqual, rejects } from 'node:assert/strict'
-import { Gate } from '../../src/transport/gate.ts'
+import { Semaphore } from '../../src/transport/semaphore.ts'
 
-describe('Gate', () => {
+describe('Semaphore', () => {
   const { signal } = new AbortController()
   const cancelled = () => new Error('cancelled')
 
   it('lets in as many as its limit, and the others in their order, also after a failure', async () => {
-    const gate = new Gate(2)
+    const semaphore = new Semaphore(2)
     const begun: number[] = []
     const ends: ((error?: Error) => void)[] = []
     const all = [0, 1, 2, 3].map((index) => {
@@ -17,7 +17,7 @@ describe('Gate', () => {
         begun.push(index)
         return work
       }
-      return gate.run(begin, signal, cancelled)
+      return semaphore.run(begin, signal, cancelled)
     })
     deepEqual(begun, [0, 1])
     ends[1]?.(new Error('failed'))
@@ -29,18 +29,18 @@ describe('Gate', () => {
   })
 
   it('does not begin work whose signal was aborted while it waited', async () => {
-    const gate = new Gate(1)
+    const semaphore = new Semaphore(1)
     const end = new AbortController()
     let finish = () => {}
     const work = new Promise<void>((resolve) => {
       finish = resolve
     })
-    const first = gate.run(() => work, signal, cancelled)
-    const second = gate.run(() => Promise.reject(new Error('begun')), end.signal, cancelled)
+    const first = semaphore.run(() => work, signal, cancelled)
+    const second = semaphore.run(() => Promise.reject(new Error('begun')), end.signal, cancelled)
     end.abort()
     await rejects(second, /cancelled/)
     finish()
     await first
-    await gate.run(async () => {}, signal, cancelled)
+    await semaphore.run(async () => {}, signal, cancelled)
   })
 })

@@ -10,7 +10,7 @@ import { ASKPASS } from './askpass-program.ts'
  * Runs beside this process. When this process has ended, even by a signal, it ends the sessions, because many routers allow only five; it leaves
  * questions without an answer, and removes the private folder.
  */
-const KEEPER = `
+const REAPER = `
 while read -r change pid; do
   others=
   for each in $pids; do [ "$each" = "$pid" ] || others="$others $each"; done
@@ -23,26 +23,26 @@ rm -rf "$0"
 `
 
 /** A private folder for programs that this process starts, and what ends them with it. */
-export interface Keeper {
+export interface Reaper {
   readonly folder: string
   readonly askpass: string
   keep(child: ChildProcess): void
 }
 
-let keeper: Promise<Keeper> | undefined
+let reaper: Promise<Reaper> | undefined
 
-/** The keeper of this process, which is started when it is needed first. */
-export function theKeeper(): Promise<Keeper> {
-  keeper ??= start().catch((error) => {
-    keeper = undefined
+/** The reaper of this process, which is started when it is needed first. */
+export function theReaper(): Promise<Reaper> {
+  reaper ??= start().catch((error) => {
+    reaper = undefined
     throw error
   })
-  return keeper
+  return reaper
 }
 
-async function start(): Promise<Keeper> {
+async function start(): Promise<Reaper> {
   const { folder, askpass } = await privateFolder()
-  const watcher = spawn('/bin/sh', ['-c', KEEPER, folder], {
+  const watcher = spawn('/bin/sh', ['-c', REAPER, folder], {
     cwd: '/',
     detached: true,
     env: { PATH: process.env.PATH },

@@ -16,6 +16,7 @@ const expected = {
   ],
   remote: [
     /^README\.md$|^LICENSE$|^package\.json$/,
+    /^docs\/[\w-]+\.md$/,
     /^dist\/.+\.js$/,
     /^dist\/[\w-]+\.(cjs|d\.c?ts)$|^dist\/types\/(package\.json|.+\.d\.ts)$/,
   ],

@@ -39,7 +39,7 @@ const RUNNER = join(import.meta.dirname, '../../../scripts/test/program.mjs')
 const peakOf = (pid: number | undefined): number =>
   1024 * Number(/VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1])
 
-/** For the figures in the README. */
+/** For the figures in the documentation. */
 function measured(what: string, client: number, service: number): void {
   const [here, there] = [client, service].map((each) => Math.round(each / 2 ** 20))
   if (LONG)

@@ -6,9 +6,9 @@ import { DEEPEST } from '../src/protocol/type-codecs.ts'
 import { LEASE } from '../src/services/nameserver-api.ts'
 import { MOST_VALUES } from '../src/transport/fragmentation.ts'
 
-const readme = readFileSync(join(import.meta.dirname, '../README.md'), 'utf8')
+const reference = readFileSync(join(import.meta.dirname, '../docs/reference.md'), 'utf8')
 
-describe('the limits in the README', () => {
+describe('the limits in the reference', () => {
   for (const [what, limit] of [
     ['values of a call, as JSON', `${MOST_VALUES / 2 ** 20} MiB`],
     ['attachments of a message', MOST_ATTACHMENTS.toLocaleString('en')],
@@ -16,7 +16,7 @@ describe('the limits in the README', () => {
     ['lease of a name', `${LEASE / 1000} s`],
   ]) {
     it(`are those of the source for ${what}`, () => {
-      assert.ok(readme.includes(`| ${what} | ${limit}`), limit)
+      assert.ok(reference.includes(`| ${what} | ${limit}`), limit)
     })
   }
 })

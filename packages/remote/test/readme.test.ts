@@ -9,12 +9,13 @@ import { opened } from './helpers/opened.ts'
 import { Program, typescript } from './helpers/programs.ts'
 
 const ROOT = join(import.meta.dirname, '..')
-const readme = readFileSync(join(ROOT, 'README.md'), 'utf8')
-const shown = [...readme.matchAll(/<!-- examples\/(\S+)\.ts -->\n```ts\n(.*?)```/gs)].map(
+const pages = ['README.md', ...readdirSync(join(ROOT, 'docs')).map((each) => `docs/${each}`)]
+const manual = pages.map((each) => readFileSync(join(ROOT, each), 'utf8')).join('\n')
+const shown = [...manual.matchAll(/<!-- examples\/(\S+)\.ts -->\n```ts\n(.*?)```/gs)].map(
   ([, name = '', text = '']) => ({ name, text }),
 )
 
-describe('the README of @czmq/remote', () => {
+describe('the manual of @czmq/remote', () => {
   const { also } = opened()
   const folder = freshFolder()
   const run = (name: string, ...args: string[]): Program =>
@@ -23,13 +24,13 @@ describe('the README of @czmq/remote', () => {
   it('shows all examples as they are, and nothing else', () => {
     const files = readdirSync(join(ROOT, 'examples')).map((each) => each.replace(/\.ts$/, ''))
     assert.deepEqual(shown.map(({ name }) => name).sort(), files.sort())
-    assert.equal(readme.split('```ts').length - 1, shown.length)
+    assert.equal(manual.split('```ts').length - 1, shown.length)
     for (const { name, text } of shown)
       assert.equal(text, readFileSync(join(ROOT, 'examples', `${name}.ts`), 'utf8'), name)
   })
 
   it('names tests that there are for whatever may fail', () => {
-    const [, table = ''] = /## When something fails\n(.*?)\n## /s.exec(readme) ?? []
+    const [, table = ''] = /## When something fails\n(.*?)\n#+ /s.exec(manual) ?? []
     const rows = table.split('\n').filter((line) => /^\| (?!what|-)/.test(line))
     assert(rows.length > 20)
     const files = readdirSync(import.meta.dirname, { recursive: true, encoding: 'utf8' })
@@ -56,7 +57,7 @@ describe('the README of @czmq/remote', () => {
     const service = run('service', ...args.service)
     assert.equal(await service.says(), 'the service is ready')
     const client = run('client', ...args.client)
-    const [, printed = ''] = /The client prints:\n\n```text\n(.*?)\n```/s.exec(readme) ?? []
+    const [, printed = ''] = /The client prints:\n\n```text\n(.*?)\n```/s.exec(manual) ?? []
     for (const line of printed.split('\n')) assert.equal(await client.says(), line)
     assert.equal(await service.says(), 'a client says: goodbye')
     assert.equal(await client.exit(), 0)
@@ -73,7 +74,7 @@ describe('the README of @czmq/remote', () => {
     })))
 
   it('shows requests by curl', async function () {
-    const [, block = ''] = /<!-- curl -->\n```\n(.*?)```/s.exec(readme) ?? []
+    const [, block = ''] = /<!-- curl -->\n```\n(.*?)```/s.exec(manual) ?? []
     const requests = [...block.matchAll(/^\$ curl (.*)\n(.*)$/gm)]
     assert(requests.length > 0)
     if (spawnSync('curl', ['--version']).error) this.skip()
@@ -99,7 +100,7 @@ describe('the README of @czmq/remote', () => {
   })
 
   it('shows the same with certificates', async () => {
-    const [, block = ''] = /<!-- secured -->\n```\n(.*?)```/s.exec(readme) ?? []
+    const [, block = ''] = /<!-- secured -->\n```\n(.*?)```/s.exec(manual) ?? []
     const file = (name: string = ''): string => join(folder(), name)
     const keys: string[] = []
     for (const [, name] of block.matchAll(/^\$ npx --no-install czmq-remote keygen (\S+)$/gm)) {

@@ -466,12 +466,12 @@ describe('the command czmq-remote', () => {
     assert.equal(JSON.parse(answered.out), hostile)
   })
 
-  it('does what the README shows', async () => {
-    const readme = readFileSync(join(import.meta.dirname, '../../README.md'), 'utf8')
-    const [, text = ''] = /<!-- shell -->\n```\n(.*?)```/s.exec(readme) ?? []
+  it('does what its page shows', async () => {
+    const page = readFileSync(join(import.meta.dirname, '../../docs/shell.md'), 'utf8')
+    const [, text = ''] = /<!-- shell -->\n```\n(.*?)```/s.exec(page) ?? []
     const commands = text.split(/^\$ czmq-remote /m).slice(1)
     assert(commands.length > 5)
-    // Where the README has the usual port the tests have a free one
+    // Where its page has the usual port the tests have a free one
     const ports = (output: string): string => output.replace(/:\d{4,5}\b/g, ':PORT')
     let names = 'tcp://127.0.0.1:*'
     for (const each of commands) {

@@ -4,9 +4,9 @@ import type { Device } from '../device/device.ts'
 import { Reply } from '../device/reply.ts'
 import type { Inventory } from '../inventory/inventory.ts'
 import { checkAccess } from './access.ts'
+import { ClaimedDevices } from './claimed-devices.ts'
 import { failureToSend } from './failures.ts'
 import { type AgentApi, type Answer, DEVICES, optionsFrom } from './messages.ts'
-import { Shift } from './shift.ts'
 
 /** Options of an agent: those of a daemon of `@czmq/remote`, and its devices. Times are in ms. */
 export interface AgentOptions extends DaemonOptions {
@@ -39,12 +39,12 @@ const EVERY = 300_000
 export class Agent implements AsyncDisposable {
   readonly #daemon: Daemon
   readonly #context: Context
-  readonly #shift: Shift
+  readonly #claimed: ClaimedDevices
 
-  private constructor(daemon: Daemon, context: Context, shift: Shift) {
+  private constructor(daemon: Daemon, context: Context, claimed: ClaimedDevices) {
     this.#daemon = daemon
     this.#context = context
-    this.#shift = shift
+    this.#claimed = claimed
   }
 
   /**
@@ -56,7 +56,10 @@ export class Agent implements AsyncDisposable {
     checkAccess(given)
     const options = { lease: LEASE, grace: GRACE, service: `/agent/${hostname()}/${process.pid}`, ...given }
     const { nameserver, certificate, discovery, context: sockets, lease, grace } = options
-    const daemon = await Daemon.start({ ...options, data: { ...given.data, ...Shift.dataFor(devices) } })
+    const daemon = await Daemon.start({
+      ...options,
+      data: { ...given.data, ...ClaimedDevices.dataFor(devices) },
+    })
     const context = new Context({
       nameserver,
       connectTimeout: lease / 3,
@@ -66,10 +69,10 @@ export class Agent implements AsyncDisposable {
       ...(sockets && { context: sockets }),
     })
     const { service, boot } = daemon
-    const shift = new Shift({ context, service, boot, devices, lease, grace, facts, every })
-    const agent = new Agent(daemon, context, shift)
+    const claimed = new ClaimedDevices({ context, service, boot, devices, lease, grace, facts, every })
+    const agent = new Agent(daemon, context, claimed)
     daemon.provide(DEVICES, agent.#api(devices))
-    shift.start()
+    claimed.start()
     return agent
   }
 
@@ -89,7 +92,7 @@ export class Agent implements AsyncDisposable {
 
   /** The names of the devices that it drives now. */
   get driving(): string[] {
-    return this.#shift.driving
+    return this.#claimed.driving
   }
 
   #api(devices: Inventory): AgentApi {
@@ -99,7 +102,7 @@ export class Agent implements AsyncDisposable {
       work: (device: Device, signal: AbortSignal) => Promise<T>,
     ): Promise<Answer<T>> => {
       try {
-        const value = await this.#shift.deviceFor(name).run(work, current().signal)
+        const value = await this.#claimed.deviceFor(name).run(work, current().signal)
         const { mode, reached } = devices.get(name)
         return { value, mode, reached }
       } catch (error) {
@@ -135,7 +138,7 @@ export class Agent implements AsyncDisposable {
   /** Hands its devices over to other agents at once. Commands that run may finish within `grace` ms (5 s by default). */
   async close(): Promise<void> {
     // The others have to know first that this agent takes no devices any more
-    await Promise.all([this.#daemon.close(), this.#shift.end()])
+    await Promise.all([this.#daemon.close(), this.#claimed.end()])
     await this.#context.close()
   }
 

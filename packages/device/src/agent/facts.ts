@@ -1,6 +1,6 @@
 import type { Device } from '../device/device.ts'
 import type { Inventory } from '../inventory/inventory.ts'
-import type { About, Driven } from './driven.ts'
+import type { About, ManagedDevice } from './managed-device.ts'
 import { Repeated } from './repeated.ts'
 
 export interface FactsOptions {
@@ -16,17 +16,21 @@ const LONGEST = 16_000
 /** Reads the facts of all devices that an agent drives: once it has them, and then again and again. */
 export class Facts {
   readonly #options: FactsOptions
-  readonly #driven: ReadonlyMap<string, Driven>
+  readonly #managed: ReadonlyMap<string, ManagedDevice>
   readonly #changed: (device: string) => void
   readonly #turns = new Repeated(() => this.#readDue())
-  readonly #read = new WeakMap<Driven, number>()
+  readonly #read = new WeakMap<ManagedDevice, number>()
   readonly #ended = new AbortController()
   #timer: NodeJS.Timeout | undefined
 
   /** @param changed is called when nameservers are to be told something new about a device */
-  constructor(options: FactsOptions, driven: ReadonlyMap<string, Driven>, changed: (device: string) => void) {
+  constructor(
+    options: FactsOptions,
+    managed: ReadonlyMap<string, ManagedDevice>,
+    changed: (device: string) => void,
+  ) {
     this.#options = options
-    this.#driven = driven
+    this.#managed = managed
     this.#changed = changed
   }
 
@@ -39,7 +43,7 @@ export class Facts {
 
   async #readDue(): Promise<void> {
     const { facts, devices, every } = this.#options
-    const due = [...this.#driven].filter(
+    const due = [...this.#managed].filter(
       ([, each]) => performance.now() - (this.#read.get(each) ?? -every) >= every * 0.9,
     )
     if (facts === undefined || due.length === 0 || this.#ended.signal.aborted) return
@@ -50,11 +54,11 @@ export class Facts {
     for await (const { device, value, error } of some.run(async (each) => aboutOf(await facts(each)), {
       signal,
     })) {
-      const driven = names.get(device)
-      if (driven === undefined) continue
-      const about = value ?? { facts: driven.about.facts, problem: error?.message ?? '' }
-      if (JSON.stringify(about) === JSON.stringify(driven.about)) continue
-      driven.about = about
+      const managed = names.get(device)
+      if (managed === undefined) continue
+      const about = value ?? { facts: managed.about.facts, problem: error?.message ?? '' }
+      if (JSON.stringify(about) === JSON.stringify(managed.about)) continue
+      managed.about = about
       this.#changed(device)
     }
   }

@@ -17,8 +17,8 @@ import { Tcp } from '../transport/tcp.ts'
 import { Telnet } from '../transport/telnet.ts'
 import { TypedHop } from '../transport/typed-hop.ts'
 
-/** For whom a way to a device is opened. */
-export interface Traveller {
+/** What each transport on the way to a device needs to know. */
+export interface TransportContext {
   device: string
   /** The secrets of the device itself. */
   keyring: Keyring
@@ -36,18 +36,18 @@ interface Stop {
 }
 
 /** The way to a device, which is not open yet: tunnels as far as hosts forward connections, and from there on what is typed. */
-export function transportOf({ hops, target }: Route, traveller: Traveller): Transport {
+export function transportOf({ hops, target }: Route, context: TransportContext): Transport {
   const secrets = [...hops, target].flatMap(secretsOf)
   const stops = [
-    ...hops.map((to) => ({ to, keyring: new Keyring(to.secrets, to.hop, traveller.redactor) })),
-    { to: target, keyring: traveller.keyring },
+    ...hops.map((to) => ({ to, keyring: new Keyring(to.secrets, to.hop, context.redactor) })),
+    { to: target, keyring: context.keyring },
   ]
   let jump: JumpHost | null = null
   let last: { stop: Stop; transport: Transport } | null = null
   for (const stop of stops) {
-    if (last !== null) last = { stop, transport: typed(last.stop, last.transport, stop, traveller) }
-    else if (stop.to !== target && leadsOn(stop.to)) jump = jumpHost(stop, { jump, secrets }, traveller)
-    else last = { stop, transport: direct(stop, { jump, secrets }, traveller) }
+    if (last !== null) last = { stop, transport: typed(last.stop, last.transport, stop, context) }
+    else if (stop.to !== target && leadsOn(stop.to)) jump = jumpHost(stop, { jump, secrets }, context)
+    else last = { stop, transport: direct(stop, { jump, secrets }, context) }
   }
   if (last === null) throw new InvalidUrl('The list of targets does not end with a device')
   return last.transport
@@ -60,19 +60,19 @@ function leadsOn({ address, onward }: Destination): boolean {
   return address.protocol === 'ssh' && onward !== 'shell'
 }
 
-function jumpHost(stop: Stop, way: Way, traveller: Traveller): JumpHost {
+function jumpHost(stop: Stop, way: Way, context: TransportContext): JumpHost {
   const { hop, transport } = stop.to
   if (transport === 'ssh2')
     throw new InvalidUrl(
       `The transport of ${hop} is ssh2, which forwards no connections. Leave it out there.`,
     )
-  const reached = () => traveller.reached(hop)
-  return new JumpHost({ ...sshTarget(stop, traveller), ...way }, secretsOf(stop.to), reached)
+  const reached = () => context.reached(hop)
+  return new JumpHost({ ...sshTarget(stop, context), ...way }, secretsOf(stop.to), reached)
 }
 
 /** From this machine, or from a host that forwards the connection. */
-function direct(stop: Stop, way: Way, traveller: Traveller): Transport {
-  const { connectTimeout, device } = traveller
+function direct(stop: Stop, way: Way, context: TransportContext): Transport {
+  const { connectTimeout, device } = context
   const { address, hop } = stop.to
   const about = { device, hop }
   const { jump, secrets } = way
@@ -81,8 +81,8 @@ function direct(stop: Stop, way: Way, traveller: Traveller): Transport {
     return jump === null ? new Tcp(to) : tunnel({ ...to, secrets, jump })
   }
   if (address.protocol === 'ssh' && (stop.to.transport === 'ssh2' || isWindows))
-    return new Ssh2({ ...{ ...sshTarget(stop, traveller), secrets }, connect })
-  if (address.protocol === 'ssh') return openSsh({ ...sshTarget(stop, traveller), ...way })
+    return new Ssh2({ ...{ ...sshTarget(stop, context), secrets }, connect })
+  if (address.protocol === 'ssh') return openSsh({ ...sshTarget(stop, context), ...way })
   if (address.protocol === 'replay') return new Replay({ file: address.host, about, keyring: stop.keyring })
   if (address.protocol === 'local') {
     const command = address.host.split(/\s+/).filter((word) => word !== '')
@@ -92,8 +92,8 @@ function direct(stop: Stop, way: Way, traveller: Traveller): Transport {
 }
 
 /** From the shell of the host before it. */
-function typed(from: Stop, transport: Transport, next: Stop, traveller: Traveller): Transport {
-  const { device, redactor, connectTimeout, settle } = traveller
+function typed(from: Stop, transport: Transport, next: Stop, context: TransportContext): Transport {
+  const { device, redactor, connectTimeout, settle } = context
   const behaviour = behaviourOf(findDriver(from.to.driver))
   const { address, hostKey = 'new', hop } = next.to
   return new TypedHop({
@@ -103,13 +103,13 @@ function typed(from: Stop, transport: Transport, next: Stop, traveller: Travelle
     isStrict: hostKey === 'known',
     answer: sshAnswers(next.keyring, hostKey, hop),
     about: { device, hop },
-    reached: () => traveller.reached(from.to.hop),
+    reached: () => context.reached(from.to.hop),
   })
 }
 
-function sshTarget({ to, keyring }: Stop, traveller: Traveller): Omit<OpenSshTarget, keyof Way> {
+function sshTarget({ to, keyring }: Stop, context: TransportContext): Omit<OpenSshTarget, keyof Way> {
   const { address, hop, hostKey = 'new', legacy, identity, knownHosts, sshConfig } = to
-  const { device, connectTimeout } = traveller
+  const { device, connectTimeout } = context
   return {
     ...{ address, hostKey, legacy, identity, knownHosts, sshConfig, connectTimeout },
     answer: sshAnswers(keyring, hostKey, hop),

@@ -2,14 +2,14 @@ import { type Context, Moved, type NameRecord } from '@czmq/remote'
 import type { Inventory } from '../inventory/inventory.ts'
 import { chosenFor, groupOf } from './choice.ts'
 import { Claims, PREFIX } from './claims.ts'
-import { Driven } from './driven.ts'
 import { Facts, type FactsOptions } from './facts.ts'
 import { Holders } from './holders.ts'
+import { ManagedDevice } from './managed-device.ts'
 import { DEVICES } from './messages.ts'
 import { Records } from './records.ts'
 import { Repeated } from './repeated.ts'
 
-export interface ShiftOptions extends FactsOptions {
+export interface ClaimedDevicesOptions extends FactsOptions {
   readonly context: Context
   /** The agent's name at the nameservers, and what tells it from one that had the name before. */
   readonly service: string
@@ -24,12 +24,12 @@ export interface ShiftOptions extends FactsOptions {
  * The devices that an agent drives at present. All that is asked of nameservers is asked in turns (`#settle`): so none can be
  * claimed and given back at the same time.
  */
-export class Shift {
-  readonly #options: ShiftOptions
+export class ClaimedDevices {
+  readonly #options: ClaimedDevicesOptions
   readonly #group: string
   readonly #claims: Claims
   readonly #holders: Holders
-  readonly #driven = new Map<string, Driven>()
+  readonly #managed = new Map<string, ManagedDevice>()
   readonly #facts: Facts
   readonly #agents = new Records(() => this.#ask())
   readonly #names = new Records((record, isThere) => this.#seen(record, isThere))
@@ -43,12 +43,12 @@ export class Shift {
   #chosen: { readonly by: string; readonly names: ReadonlySet<string> } = { by: '', names: new Set() }
   #isEnding = false
 
-  constructor(options: ShiftOptions) {
+  constructor(options: ClaimedDevicesOptions) {
     this.#options = options
     this.#group = groupOf(options.devices)
     this.#claims = new Claims(options.context, options.lease)
     this.#holders = new Holders(options.context, options.lease)
-    this.#facts = new Facts(options, this.#driven, (name) => this.#tellSoon(name))
+    this.#facts = new Facts(options, this.#managed, (name) => this.#tellSoon(name))
   }
 
   /** What other agents have to know about this one. */
@@ -57,7 +57,7 @@ export class Shift {
   }
 
   get driving(): string[] {
-    return [...this.#driven.keys()].filter((name) => this.#claims.isHeld(name))
+    return [...this.#managed.keys()].filter((name) => this.#claims.isHeld(name))
   }
 
   start(): void {
@@ -73,10 +73,10 @@ export class Shift {
   }
 
   /** @throws Moved if another agent drives the device */
-  deviceFor(name: string): Driven {
-    const driven = this.#driven.get(name)
-    if (driven === undefined) throw new Moved(`This agent does not drive ${JSON.stringify(name)}`)
-    return driven
+  deviceFor(name: string): ManagedDevice {
+    const managed = this.#managed.get(name)
+    if (managed === undefined) throw new Moved(`This agent does not drive ${JSON.stringify(name)}`)
+    return managed
   }
 
   #ask(): void {
@@ -105,11 +105,11 @@ export class Shift {
     // Other agents do not know of this one yet
     if (self === undefined) return
     const wanted = this.#wanted()
-    for (const [name, driven] of this.#driven)
-      if (!wanted.has(name) && !driven.isEnding) this.#handOver(name, driven)
-    const others = [...wanted].filter((name) => !this.#driven.has(name))
+    for (const [name, managed] of this.#managed)
+      if (!wanted.has(name) && !managed.isEnding) this.#handOver(name, managed)
+    const others = [...wanted].filter((name) => !this.#managed.has(name))
     const forgotten = await this.#holders.forgotten(others)
-    const all = [...this.#driven.keys(), ...others.filter((name) => !forgotten.has(name))]
+    const all = [...this.#managed.keys(), ...others.filter((name) => !forgotten.has(name))]
     await Promise.all(all.map((name) => this.#renew(name, self)))
     this.#facts.read()
   }
@@ -130,24 +130,24 @@ export class Shift {
 
   async #renew(name: string, { address, key }: NameRecord): Promise<void> {
     const { service, boot, devices } = this.#options
-    const driven = this.#driven.get(name)
-    if (driven !== undefined && this.#claims.isFresh(name)) return
+    const managed = this.#managed.get(name)
+    if (managed !== undefined && this.#claims.isFresh(name)) return
     try {
-      const data = { agent: service, ...driven?.about }
+      const data = { agent: service, ...managed?.about }
       const isOurs = await this.#claims.renew(name, { address, key, boot, data })
       if (!isOurs) this.#drop(name)
-      else if (driven === undefined && this.#claims.isHeld(name))
-        this.#driven.set(name, new Driven(devices.get(name), () => this.#claims.isHeld(name)))
+      else if (managed === undefined && this.#claims.isHeld(name))
+        this.#managed.set(name, new ManagedDevice(devices.get(name), () => this.#claims.isHeld(name)))
     } catch (error) {
       this.#drop(name)
       this.#warn(error)
     }
   }
 
-  #handOver(name: string, driven: Driven): void {
-    const leaving = driven.end(this.#options.grace).then(() => {
+  #handOver(name: string, managed: ManagedDevice): void {
+    const leaving = managed.end(this.#options.grace).then(() => {
       this.#leaving.delete(leaving)
-      if (this.#driven.get(name) === driven) this.#finished.add(name)
+      if (this.#managed.get(name) === managed) this.#finished.add(name)
       this.#ask()
     })
     this.#leaving.add(leaving)
@@ -155,19 +155,19 @@ export class Shift {
 
   async #giveBack(name: string): Promise<void> {
     this.#finished.delete(name)
-    this.#driven.delete(name)
+    this.#managed.delete(name)
     await this.#claims.release(name, this.#options.boot)
   }
 
   #dropLapsed(): void {
-    for (const name of this.#driven.keys()) if (!this.#claims.isHeld(name)) this.#drop(name)
+    for (const name of this.#managed.keys()) if (!this.#claims.isHeld(name)) this.#drop(name)
   }
 
   /** The device is another agent's, or may soon be. */
   #drop(name: string): void {
-    const driven = this.#driven.get(name)
-    this.#driven.delete(name)
-    void driven?.stop()
+    const managed = this.#managed.get(name)
+    this.#managed.delete(name)
+    void managed?.stop()
   }
 
   #warn(problem: unknown): void {

@@ -12,7 +12,7 @@ export interface About {
 }
 
 /** A device that this agent drives, until another one does. */
-export class Driven {
+export class ManagedDevice {
   /** What nameservers are told about it. */
   about: About = { facts: {} }
   readonly device: Device

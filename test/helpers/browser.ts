@@ -1,0 +1,49 @@
+// The system's Chromium, headless, for tests and scripts.
+
+import { existsSync } from 'node:fs'
+import { delimiter, join } from 'node:path'
+import type { Browser, Page } from 'puppeteer-core'
+
+const NAMES = ['chromium', 'chromium-browser', 'google-chrome']
+/** Milliseconds for any step, on a busy machine. */
+const DEADLINE = 40_000
+/** Without these, Chromium contacts its makers' servers. */
+const OFFLINE = [
+  '--disable-background-networking',
+  '--disable-component-update',
+  '--disable-quic',
+  '--disable-sync',
+]
+
+const folders = (process.env.PATH ?? '').split(delimiter).filter((each) => each !== '')
+const file = NAMES.flatMap((name) => folders.map((folder) => join(folder, name))).find(existsSync)
+
+/** Whether Chromium is in `PATH`; for `describeWith`. */
+export const hasBrowser: boolean = file !== undefined
+
+/** Starts Chromium with an empty profile, which `close` removes. */
+export async function launchBrowser(): Promise<Browser> {
+  if (file === undefined) throw new Error(`None of ${NAMES.join(', ')} is in PATH`)
+  const { launch } = await import('puppeteer-core')
+  // Chromium refuses to run its sandbox as root
+  const sandbox = process.getuid?.() === 0 ? ['--no-sandbox'] : []
+  return launch({
+    executablePath: file,
+    args: [...OFFLINE, '--disable-gpu', ...sandbox],
+    defaultViewport: { width: 1280, height: 800 },
+    pipe: true,
+    timeout: DEADLINE,
+  })
+}
+
+/** Opens a tab. `errors` collects its uncaught exceptions and what it logs as errors, such as violations of its policy. */
+export async function openPage(browser: Browser): Promise<{ page: Page; errors: string[] }> {
+  const page = await browser.newPage()
+  const errors: string[] = []
+  page.setDefaultTimeout(DEADLINE)
+  page.on('pageerror', (error) => errors.push(String(error)))
+  page.on('console', (message) => {
+    if (message.type() === 'error') errors.push(`${message.text()} ${message.location().url ?? ''}`)
+  })
+  return { page, errors }
+}

@@ -1,7 +1,7 @@
 import { type InspectOptions, inspect } from 'node:util'
 import type { EngineInfo } from '../message/message.ts'
+import type { EngineQueue } from '../schedule/engine-queue.ts'
 import { originOf } from '../schedule/errors.ts'
-import type { Lane } from '../schedule/lane.ts'
 import { checkTaskOptions, combined, type TaskOptions } from '../schedule/options.ts'
 import { Pool } from '../schedule/pool.ts'
 import { TaskQueue } from '../schedule/queue.ts'
@@ -33,22 +33,27 @@ type Values = Readonly<Record<string, unknown>>
 
 /** What belongs to an engine, however many objects there are for it: `with` makes more. */
 interface Own {
-  readonly lane: Lane
+  readonly engineQueue: EngineQueue
   readonly queue: TaskQueue
   group: string
   engine: Engine | null
 }
 
-const owns = new WeakMap<Lane, Own>()
+const owns = new WeakMap<EngineQueue, Own>()
 
-function ownOf(lane: Lane): Own {
-  const known = owns.get(lane)
+function ownOf(engineQueue: EngineQueue): Own {
+  const known = owns.get(engineQueue)
   if (known !== undefined) return known
   const pool = new Pool()
-  pool.add(lane)
+  pool.add(engineQueue)
   // Its order is fixed, so there is nothing to be gained by waiting
-  const own: Own = { lane, queue: new TaskQueue(pool, Number.POSITIVE_INFINITY), group: '', engine: null }
-  owns.set(lane, own)
+  const own: Own = {
+    engineQueue,
+    queue: new TaskQueue(pool, Number.POSITIVE_INFINITY),
+    group: '',
+    engine: null,
+  }
+  owns.set(engineQueue, own)
   return own
 }
 
@@ -72,22 +77,22 @@ export class Engine implements Calls, AsyncDisposable {
   }
 
   /** @internal */
-  static of(lane: Lane, group?: string): Engine {
-    const own = ownOf(lane)
+  static of(engineQueue: EngineQueue, group?: string): Engine {
+    const own = ownOf(engineQueue)
     if (group !== undefined) own.group = group
     own.engine ??= new Engine(own, {})
     return own.engine
   }
 
   /** @internal */
-  static laneOf(engine: Engine): Lane {
+  static queueOf(engine: Engine): EngineQueue {
     if (!(#own in Object(engine))) throw new TypeError(`${String(engine)} is not an engine`)
-    return engine.#own.lane
+    return engine.#own.engineQueue
   }
 
   /** Its name in this program, such as `python-2`. */
   get name(): string {
-    return this.#own.lane.name
+    return this.#own.engineQueue.name
   }
 
   /** The group that it was started with; empty by default. */
@@ -96,17 +101,17 @@ export class Engine implements Calls, AsyncDisposable {
   }
 
   get info(): Readonly<EngineInfo> {
-    return this.#own.lane.info
+    return this.#own.engineQueue.info
   }
 
   /** Whether it has anything to do. */
   get busy(): boolean {
-    return this.#own.lane.pending > 0 || this.#own.queue.length > 0
+    return this.#own.engineQueue.pending > 0 || this.#own.queue.length > 0
   }
 
   get statistics(): EngineStatistics {
-    const { lane, queue } = this.#own
-    return { ...lane.statistics, waiting: lane.pending + queue.length }
+    const { engineQueue, queue } = this.#own
+    return { ...engineQueue.statistics, waiting: engineQueue.pending + queue.length }
   }
 
   /**
@@ -193,17 +198,17 @@ export class Engine implements Calls, AsyncDisposable {
 
   async interrupt(): Promise<void> {
     this.#checkAlive()
-    this.#own.lane.interrupt()
+    this.#own.engineQueue.interrupt()
   }
 
   async restart(): Promise<void> {
     this.#checkAlive()
-    await this.#own.lane.restart()
+    await this.#own.engineQueue.restart()
   }
 
   /** Resolves when the engine has nothing to do. */
   async idle({ signal }: { signal?: AbortSignal } = {}): Promise<void> {
-    await this.#own.lane.idle(signal)
+    await this.#own.engineQueue.idle(signal)
   }
 
   /** The same engine, with other options for its tasks. */
@@ -214,7 +219,7 @@ export class Engine implements Calls, AsyncDisposable {
 
   /** Ends the engine, and what runs there. */
   async close(): Promise<void> {
-    await this.#own.lane.close()
+    await this.#own.engineQueue.close()
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -236,7 +241,7 @@ export class Engine implements Calls, AsyncDisposable {
   }
 
   #checkAlive(): void {
-    const { name, isGone } = this.#own.lane
+    const { name, isGone } = this.#own.engineQueue
     if (isGone)
       throw new Error(`The engine ${name} has ended: it was closed, or it died and could not be replaced`)
   }

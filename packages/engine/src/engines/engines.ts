@@ -79,9 +79,9 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
    */
   static async start(options: StartOptions = {}): Promise<Engines> {
     checkStart(options)
-    const lanes = await startLocal(options, options.count ?? availableParallelism())
+    const engineQueues = await startLocal(options, options.count ?? availableParallelism())
     const engines = new Engines()
-    engines.adopt(lanes.map((lane) => Engine.of(lane, options.group)))
+    engines.adopt(engineQueues.map((engineQueue) => Engine.of(engineQueue, options.group)))
     return engines
   }
 
@@ -97,9 +97,9 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
    */
   static async ssh(hosts: readonly string[], options: SshOptions = {}): Promise<Engines> {
     checkSsh(hosts, options)
-    const lanes = await startBySsh(hosts, options)
+    const engineQueues = await startBySsh(hosts, options)
     const engines = new Engines()
-    engines.adopt(lanes.map((lane) => Engine.of(lane, options.group)))
+    engines.adopt(engineQueues.map((engineQueue) => Engine.of(engineQueue, options.group)))
     return engines
   }
 
@@ -123,7 +123,7 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
 
   /** Without those that were closed elsewhere, or have died and could not be replaced. */
   get #present(): Engine[] {
-    return this.#own.engines.filter((engine) => !Engine.laneOf(engine).isGone)
+    return this.#own.engines.filter((engine) => !Engine.queueOf(engine).isGone)
   }
 
   get length(): number {
@@ -165,20 +165,20 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
   /** Adds engines, which immediately take part in running work. */
   add(engines: Iterable<Engine>): void {
     for (const engine of engines) {
-      if (this.#own.pool.lanes.has(Engine.laneOf(engine))) continue
+      if (this.#own.pool.engineQueues.has(Engine.queueOf(engine))) continue
       this.#own.engines.push(engine)
-      this.#own.pool.add(Engine.laneOf(engine))
+      this.#own.pool.add(Engine.queueOf(engine))
     }
   }
 
   /** Removes engines. They finish what they have, and get no more. */
   remove(engines: Iterable<Engine>): void {
     for (const engine of [...engines]) {
-      const lane = Engine.laneOf(engine)
-      const index = this.#own.engines.findIndex((each) => Engine.laneOf(each) === lane)
+      const engineQueue = Engine.queueOf(engine)
+      const index = this.#own.engines.findIndex((each) => Engine.queueOf(each) === engineQueue)
       if (index === -1) continue
       this.#own.engines.splice(index, 1)
-      this.#own.pool.remove(lane)
+      this.#own.pool.remove(engineQueue)
     }
   }
 
@@ -213,8 +213,9 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
   ): Results<Result<F>> {
     checkMapOptions(options)
     const uses = knownFunction(task as AnyFunction)
-    const { lanes } = this.#own.pool
-    if (![...lanes].some((lane) => canRun(uses, lane))) throw noEngine(uses, lanes)
+    const { engineQueues } = this.#own.pool
+    if (![...engineQueues].some((engineQueue) => canRun(uses, engineQueue)))
+      throw noEngine(uses, engineQueues)
     return new Results(
       new MapRun(this.#own.pool, uses, items, combined(this.#options, options), originOf(this.map)),
     )

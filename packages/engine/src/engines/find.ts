@@ -157,8 +157,8 @@ export class HostSearch {
     this.#hosts.add(host)
     let engines: Engine[] = []
     try {
-      const lanes = await startEngines(this.#options, count, (receive) => host.connect(receive))
-      engines = lanes.map((lane) => Engine.of(lane, this.#options.group))
+      const engineQueues = await startEngines(this.#options, count, (receive) => host.connect(receive))
+      engines = engineQueues.map((engineQueue) => Engine.of(engineQueue, this.#options.group))
       this.#engines.add(engines)
       this.#first?.resolve()
       await host.ending

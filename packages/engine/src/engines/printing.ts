@@ -1,6 +1,6 @@
 import { Lines, type OutputLine } from '../host/output.ts'
 import { tell } from '../schedule/callbacks.ts'
-import type { Lane } from '../schedule/lane.ts'
+import type { EngineQueue } from '../schedule/engine-queue.ts'
 
 /** The destination of the engines' output. */
 export type Output = 'inherit' | 'ignore' | ((line: OutputLine) => void)
@@ -9,20 +9,20 @@ type Streams = Record<OutputLine['stream'], Lines>
 
 /** Makes lines of what one engine prints. Tasks that run at the same time do not mix theirs. */
 export class Printing {
-  readonly #lane: Lane
+  readonly #engineQueue: EngineQueue
   readonly #output: Output
   /** What has been printed by tasks that run; 0 is for what belongs to no task. */
   readonly #tasks = new Map<number, Streams>()
 
-  constructor(lane: Lane, output: Output) {
-    this.#lane = lane
+  constructor(engineQueue: EngineQueue, output: Output) {
+    this.#engineQueue = engineQueue
     this.#output = output
   }
 
   /** @param task number of the task that has printed it, or 0 */
   add(task: number, stream: OutputLine['stream'], text: string): void {
     if (this.#output === 'ignore') return
-    const streams = this.#tasks.get(task) ?? this.#streamsOf(this.#lane.nameOf(task))
+    const streams = this.#tasks.get(task) ?? this.#streamsOf(this.#engineQueue.nameOf(task))
     this.#tasks.set(task, streams)
     streams[stream].add(text)
   }
@@ -51,7 +51,7 @@ export class Printing {
   }
 
   #print({ stream, text }: Pick<OutputLine, 'stream' | 'text'>, task: string | undefined): void {
-    const { name: engine } = this.#lane
+    const { name: engine } = this.#engineQueue
     if (typeof this.#output !== 'function') process[stream].write(`${engine} | ${text}\n`)
     else tell(this.#output, task === undefined ? { engine, stream, text } : { engine, task, stream, text })
   }

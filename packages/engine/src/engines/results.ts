@@ -123,8 +123,8 @@ function resultOf<T>({ value, failed }: ItemOutcome): T {
   return value as T
 }
 
-function settledOf<T>({ index, lane, value, failed }: Outcome): Settled<T> {
-  const engine = Engine.of(lane)
+function settledOf<T>({ index, engineQueue, value, failed }: Outcome): Settled<T> {
+  const engine = Engine.of(engineQueue)
   if (failed) return { status: 'rejected', engine, index, reason: value }
   return { status: 'fulfilled', engine, index, value: value as T }
 }

@@ -1,6 +1,6 @@
 import { connect, SshLink } from '../links/ssh.ts'
 import { checkHost, type SshSettings } from '../links/ssh-command.ts'
-import type { Lane } from '../schedule/lane.ts'
+import type { EngineQueue } from '../schedule/engine-queue.ts'
 import type { OptionNames } from '../schedule/option-names.ts'
 import { checkStart, START_OPTIONS, type StartOptions, startEngines } from './start.ts'
 
@@ -25,17 +25,17 @@ export function checkSsh(hosts: readonly string[], options: SshOptions): void {
 }
 
 /** Starts engines on all hosts. If one of these cannot, the others end theirs. */
-export async function startBySsh(hosts: readonly string[], options: SshOptions): Promise<Lane[]> {
+export async function startBySsh(hosts: readonly string[], options: SshOptions): Promise<EngineQueue[]> {
   const starts = await Promise.allSettled(hosts.map((host) => startOn(host, options)))
-  const lanes = starts.flatMap((each) => (each.status === 'fulfilled' ? each.value : []))
+  const engineQueues = starts.flatMap((each) => (each.status === 'fulfilled' ? each.value : []))
   const errors = starts.flatMap((each) => (each.status === 'rejected' ? [each.reason as Error] : []))
-  if (errors.length === 0) return lanes
-  await Promise.all(lanes.map((lane) => lane.close()))
+  if (errors.length === 0) return engineQueues
+  await Promise.all(engineQueues.map((engineQueue) => engineQueue.close()))
   if (errors.length === 1) throw errors[0]
   throw new AggregateError(errors, errors.map(({ message }) => message).join('\n'))
 }
 
-async function startOn(host: string, options: SshOptions): Promise<Lane[]> {
+async function startOn(host: string, options: SshOptions): Promise<EngineQueue[]> {
   const { language = 'node', command, count, ssh = {} } = options
   const connection = await connect({ host, language, command, settings: ssh })
   const connectTo = (receive: ConstructorParameters<typeof SshLink>[1]) => new SshLink(connection, receive)

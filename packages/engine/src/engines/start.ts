@@ -1,10 +1,10 @@
 import { Host } from '../host/host.ts'
 import type { EngineOptions } from '../host/options.ts'
 import type { Link, Receiver } from '../links/link.ts'
-import type { Lane } from '../schedule/lane.ts'
+import type { EngineQueue } from '../schedule/engine-queue.ts'
 import { checkNames, type OptionNames } from '../schedule/option-names.ts'
 import { checkRecord, checkText, checkTexts } from './checks.ts'
-import { Crew } from './crew.ts'
+import { LinkEngines } from './link-engines.ts'
 import type { Output } from './printing.ts'
 
 /** How engines are started. */
@@ -84,13 +84,13 @@ export async function startEngines(
   options: StartOptions,
   count: number,
   connect: (receive: Receiver) => Starter,
-): Promise<Lane[]> {
+): Promise<EngineQueue[]> {
   const { language = 'node', command, args, env, cwd, concurrency = 1, output = 'inherit' } = options
   const own: EngineOptions = { language, command, args, env, cwd, concurrency }
-  const crew = new Crew(output)
-  const link = connect((message) => crew.receive(message))
+  const linkEngines = new LinkEngines(output)
+  const link = connect((message) => linkEngines.receive(message))
   const engines = Array.from({ length: count }, () => link.start(own))
-  const ready = engines.map((engine) => crew.join(link, engine, language, concurrency))
+  const ready = engines.map((engine) => linkEngines.join(link, engine, language, concurrency))
   try {
     return await Promise.all(ready)
   } catch (error) {
@@ -100,6 +100,6 @@ export async function startEngines(
 }
 
 /** Starts engines of this machine. */
-export function startLocal(options: StartOptions, count: number): Promise<Lane[]> {
+export function startLocal(options: StartOptions, count: number): Promise<EngineQueue[]> {
   return startEngines(options, count, (receive) => new Host(receive))
 }

@@ -1,12 +1,12 @@
 // The engines of one machine: starts them, passes messages on, and ends them.
 
 import { type DeathBody, type Incoming, KIND, type Outgoing } from '../message/message.ts'
+import { EngineSlot } from './engine-slot.ts'
 import type { EngineOptions } from './options.ts'
-import { Place } from './place.ts'
 
 export class Host {
   readonly #receive: (message: Incoming) => void
-  readonly #places = new Map<number, Place>()
+  readonly #slots = new Map<number, EngineSlot>()
   #started = 0
 
   /** @param receive gets what engines say, with the number of the engine; also when one is ready, or has died */
@@ -21,29 +21,29 @@ export class Host {
    */
   start(options: EngineOptions): number {
     const number = ++this.#started
-    this.#places.set(number, new Place(number, options, (message) => this.#heard(message)))
+    this.#slots.set(number, new EngineSlot(number, options, (message) => this.#heard(message)))
     return number
   }
 
   /** Passes a message to the engine that it names, or does what it asks of the host. */
   send(message: Outgoing): void {
-    this.#places.get(message.engine ?? 0)?.send(message)
+    this.#slots.get(message.engine ?? 0)?.send(message)
   }
 
   /** Ends one engine. Resolves when its process is gone. */
   async stop(number: number): Promise<void> {
-    await this.#places.get(number)?.stop()
+    await this.#slots.get(number)?.stop()
   }
 
   /** Ends all engines. */
   async close(): Promise<void> {
-    await Promise.all([...this.#places.values()].map((place) => place.stop()))
+    await Promise.all([...this.#slots.values()].map((slot) => slot.stop()))
   }
 
   #heard(message: Incoming): void {
     if (message.kind === KIND.DIED) {
       const { final } = JSON.parse(String(message.frames[0])) as DeathBody
-      if (final) this.#places.delete(message.engine)
+      if (final) this.#slots.delete(message.engine)
     }
     this.#receive(message)
   }

@@ -17,9 +17,9 @@ export class Capacity {
 
   get size(): number {
     return [...this.#engines]
-      .map(Engine.laneOf)
-      .filter((lane) => !lane.isGone)
-      .reduce((sum, lane) => sum + lane.concurrency * (1 + this.#ahead), 0)
+      .map(Engine.queueOf)
+      .filter((engineQueue) => !engineQueue.isGone)
+      .reduce((sum, engineQueue) => sum + engineQueue.concurrency * (1 + this.#ahead), 0)
   }
 
   /**

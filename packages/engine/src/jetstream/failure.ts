@@ -1,7 +1,7 @@
 // Errors of tasks, as they are stored.
 
 import { hostname } from 'node:os'
-import { TravelError } from '../message/encode.ts'
+import { SerializationError } from '../message/encode.ts'
 import type { ErrorBody } from '../message/message.ts'
 import { EngineDied, type Origin, TaskError } from '../schedule/errors.ts'
 import type { Failure, TaskBody } from './payload.ts'
@@ -16,7 +16,7 @@ interface Attempt {
 /** @returns null if it is no fault of the task */
 export function failureOf(error: unknown, task: TaskBody): Failure | null {
   if (error instanceof TaskError) return thrown(error, task)
-  if (error instanceof TravelError) return { kind: 'travel', message: error.message }
+  if (error instanceof SerializationError) return { kind: 'travel', message: error.message }
   if (error instanceof RangeError) return { kind: 'range', message: error.message }
   if (error instanceof DOMException && error.name === 'TimeoutError')
     return { kind: 'timeout', message: error.message }
@@ -73,7 +73,7 @@ export function errorOf(failure: Failure, origin: Origin, item: number): Error {
     case 'died':
       return new EngineDied(failure.name, failure.engine, failure.death)
     case 'travel':
-      return new TravelError(failure.message)
+      return new SerializationError(failure.message)
     case 'range':
       return new RangeError(failure.message)
     case 'timeout':

@@ -48,7 +48,7 @@ export interface Begun {
   worker: WorkerName
 }
 
-/** @throws TravelError if the item cannot travel */
+/** @throws SerializationError if the item cannot travel */
 export function packTask(
   { name, language, definition }: KnownFunction,
   index: number,
@@ -69,7 +69,7 @@ export function unpackTask(data: Uint8Array): TaskBody {
 
 /**
  * @param task the sequence number of the task's message
- * @throws TravelError if the value cannot travel
+ * @throws SerializationError if the value cannot travel
  */
 export function packValue(task: number, value: unknown): Buffer {
   const frames: Uint8Array[] = []

@@ -198,7 +198,7 @@ export class Worker {
 
   /** A worker without the language stops, before it keeps the tasks from others. */
   #checkLanguage(known: Parameters<typeof speaks>[0]): void {
-    const lanes = [...this.#engines].map(Engine.laneOf).filter((lane) => !lane.isGone)
-    if (!lanes.some((lane) => speaks(known, lane))) throw noEngine(known, lanes)
+    const engineQueues = [...this.#engines].map(Engine.queueOf).filter((engineQueue) => !engineQueue.isGone)
+    if (!engineQueues.some((engineQueue) => speaks(known, engineQueue))) throw noEngine(known, engineQueues)
   }
 }

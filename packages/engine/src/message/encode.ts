@@ -19,7 +19,7 @@ export class NamedArguments {
 }
 
 /** A value that cannot travel to an engine, or from it. */
-export class TravelError extends TypeError {}
+export class SerializationError extends TypeError {}
 
 /**
  * What `JSON.stringify` makes the text of a value of.
@@ -27,7 +27,7 @@ export class TravelError extends TypeError {}
  * @param value whatever can travel
  * @param frames gets the bytes of arrays; they are borrowed, not copied
  * @param place how an error names the value
- * @throws TravelError that names the place of what cannot travel
+ * @throws SerializationError that names the place of what cannot travel
  */
 export function encode(value: unknown, frames: Uint8Array[], place = 'value'): unknown {
   return isPlain(value) ? value : new Encoder(frames).encode(value, place, 0)
@@ -84,7 +84,9 @@ class Encoder {
     const fields: Record<string, unknown> = {}
     for (const key of Object.keys(value)) {
       if (key === '__proto__')
-        throw new TravelError(`${place} has a key __proto__, which cannot be sent to or from an engine`)
+        throw new SerializationError(
+          `${place} has a key __proto__, which cannot be sent to or from an engine`,
+        )
       const each = value[key]
       fields[key] = isPlain(each) ? each : this.encode(each, inside(place, key), depth + 1)
     }
@@ -120,13 +122,13 @@ function isPlainPrototype(prototype: object): boolean {
   return prototype === Object.prototype || Object.getPrototypeOf(prototype) === null
 }
 
-function refusal(value: unknown, place: string): TravelError {
-  return new TravelError(
+function refusal(value: unknown, place: string): SerializationError {
+  return new SerializationError(
     `${place} is ${describe(value)}, which cannot be sent to or from an engine. ${alternative(value)}`,
   )
 }
 
-function tooDeep(place: string): TravelError {
+function tooDeep(place: string): SerializationError {
   const start = place.length > 60 ? `${place.slice(0, 60)}…` : place
-  return new TravelError(`${start} is nested more than ${DEEPEST} deep, or refers to itself`)
+  return new SerializationError(`${start} is nested more than ${DEEPEST} deep, or refers to itself`)
 }

@@ -84,7 +84,7 @@ class Kwargs(dict):
     """Named arguments. They are the last argument of a task."""
 
 
-class CannotTravel(TypeError):
+class SerializationError(TypeError):
     """The error for a value that has no form in JSON and bytes."""
 
     def __init__(self, reason: str) -> None:
@@ -101,10 +101,10 @@ def encode(value: Any, frames: list) -> str:
     """Returns a value as JSON, and appends the bytes of its arrays to the frames, without a copy if possible."""
     if type(value) is int and -SAFE <= value <= SAFE:
         return repr(value)
-    return write_json(portable(value, frames, 0))
+    return write_json(to_json_value(value, frames, 0))
 
 
-def portable(value: Any, frames: list, depth: int) -> Any:
+def to_json_value(value: Any, frames: list, depth: int) -> Any:
     """Returns what the JSON encoder is to write for a value: the value itself, if it is plain.
 
     One function for all levels, because Python limits the depth of calls."""
@@ -116,25 +116,25 @@ def portable(value: Any, frames: list, depth: int) -> Any:
     if kind is int:
         return value if -SAFE <= value <= SAFE else {'$': ['int', str(value)]}
     if depth >= DEEPEST:
-        raise CannotTravel(f'is nested deeper than {DEEPEST} levels, or contains itself')
+        raise SerializationError(f'is nested deeper than {DEEPEST} levels, or contains itself')
     result: Any
     if isinstance(value, dict):
         if not all(isinstance(key, str) for key in value):
-            return {'$': ['map', portable([*value.items()], frames, depth)]}
+            return {'$': ['map', to_json_value([*value.items()], frames, depth)]}
         if '__proto__' in value:
-            raise CannotTravel("has the key '__proto__', which is not allowed")
+            raise SerializationError("has the key '__proto__', which is not allowed")
         values, pairs, result = value.values(), value.items(), {}
     elif isinstance(value, (list, tuple)):
         values, pairs, result = value, enumerate(value), [None] * len(value)
     else:
-        return portable_object(value, frames, depth)
+        return object_to_json(value, frames, depth)
     if is_plain(values):
         result = value
     else:
         try:
             for key, each in pairs:
-                result[key] = portable(each, frames, depth + 1)
-        except CannotTravel as error:
+                result[key] = to_json_value(each, frames, depth + 1)
+        except SerializationError as error:
             error.place.append(f'.{key}' if isinstance(key, str) and key.isidentifier() else f'[{key!r}]')
             raise
     return {'$': ['object', result]} if '$' in result and isinstance(value, dict) else result
@@ -149,21 +149,21 @@ def is_plain(values: Any) -> bool:
     return kinds <= NUMBERS and max(values) <= SAFE and min(values) >= -SAFE and isfinite(sum(values))
 
 
-def portable_object(value: Any, frames: list, depth: int) -> Any:
+def object_to_json(value: Any, frames: list, depth: int) -> Any:
     """Returns what stands for a value that is neither plain nor a list or dict."""
     if isinstance(value, (str, int, float)):  # of a class that extends these: an enum, numpy.float64
         basic = next(each for each in (str, int, float) if isinstance(value, each))
-        return portable(basic.__str__(value) if basic is str else basic(value), frames, depth)
+        return to_json_value(basic.__str__(value) if basic is str else basic(value), frames, depth)
     if isinstance(value, (bytes, bytearray, memoryview)):
         frames.append(flat(memoryview(value)))
         return {'$': ['bytes', len(frames)]}
     if isinstance(value, (set, frozenset)):
-        return {'$': ['set', portable([*value], frames, depth)]}
+        return {'$': ['set', to_json_value([*value], frames, depth)]}
     np: Any = sys.modules.get('numpy')
     if np and isinstance(value, np.ndarray):
-        return portable_numpy(value, np, frames)
+        return numpy_to_json(value, np, frames)
     if np and isinstance(value, np.generic) and value.dtype.kind in 'biuf':
-        return portable(value.item(), frames, depth)
+        return to_json_value(value.item(), frames, depth)
     array: Any = sys.modules.get('array')
     if array and isinstance(value, array.array) and value.typecode in 'bBhHiIlLqQfd':
         kind = ('f' if value.typecode in 'fd' else 'i' if value.typecode.islower() else 'u') + str(value.itemsize)
@@ -172,21 +172,21 @@ def portable_object(value: Any, frames: list, depth: int) -> Any:
     datetime: Any = sys.modules.get('datetime')
     if datetime and isinstance(value, datetime.datetime):
         # Not a time: pandas has it
-        return {'$': ['date', int(value.timestamp() * 1000 // 1) if value == value else portable(nan, frames, 0)]}
+        return {'$': ['date', int(value.timestamp() * 1000 // 1) if value == value else to_json_value(nan, frames, 0)]}
     name = type(value).__qualname__
-    raise CannotTravel(
+    raise SerializationError(
         f'is {"an" if name[:1] in "AEIOUaeio" else "a"} {name}, which cannot leave the engine. '
         'Keep it under a name, and send what you need of it'
     )
 
 
-def portable_numpy(value: Any, np: Any, frames: list) -> dict:
+def numpy_to_json(value: Any, np: Any, frames: list) -> dict:
     dtype = value.dtype
     if dtype.str[1:] == 'f2':  # older versions of Node.js have no array for these
         dtype = np.dtype('f4')
     if dtype.str[1:] not in NAMES or isinstance(value, np.ma.MaskedArray):
         what = 'masked array' if isinstance(value, np.ma.MaskedArray) else f'numpy array of {dtype}'
-        raise CannotTravel(f'is a {what}, which JavaScript does not have. Convert it, for instance by its tolist()')
+        raise SerializationError(f'is a {what}, which JavaScript does not have. Convert it, for instance by its tolist()')
     whole = np.ascontiguousarray(value, dtype.newbyteorder('<'))
     frames.append(flat(memoryview(whole.reshape(-1).view('u1'))))
     shape = [] if value.ndim == 1 else [list(value.shape)]
@@ -306,13 +306,13 @@ def describe(error: BaseException) -> dict[str, Any]:
     missing = error.name.partition('.')[0] if isinstance(error, ModuleNotFoundError) and error.name else ''
     advice = f' in {sys.executable}. {how_to_install(missing)}' if missing and missing not in sys.modules else ''
     message += advice
-    name = 'TypeError' if isinstance(error, CannotTravel) else type(error).__name__
+    name = 'TypeError' if isinstance(error, SerializationError) else type(error).__name__
     result: dict[str, Any] = {'type': name, 'message': message}
-    result['stack'] = f'{name}: {message}' if isinstance(error, CannotTravel) else stack_of(error) + advice
+    result['stack'] = f'{name}: {message}' if isinstance(error, SerializationError) else stack_of(error) + advice
     code = code_of(error)
     if type(code) in (str, int, float):
         result['code'] = code
-    if isinstance(error, CannotTravel):
+    if isinstance(error, SerializationError):
         result['travel'] = True
     return result
 
@@ -865,7 +865,7 @@ class Task:
         frames: list = []
         try:
             text = encode(value, frames)
-        except CannotTravel as error:
+        except SerializationError as error:
             error.value = 'report'
             raise
         with engine.interrupts:
@@ -1089,12 +1089,12 @@ class Engine:
                 values.append(None)
         if is_plain(values):
             return write_json([values, errors])
-        return write_json([self.each_portable(values, errors, found), errors])
+        return write_json([self.each_to_json(values, errors, found), errors])
 
-    def each_portable(self, values: list, errors: dict[str, Any], found: list) -> list:
+    def each_to_json(self, values: list, errors: dict[str, Any], found: list) -> list:
         for index, value in enumerate(values):
             try:
-                values[index] = portable(value, found, 1)
+                values[index] = to_json_value(value, found, 1)
             except Exception as error:
                 errors[str(index)] = describe(error)
                 values[index] = None

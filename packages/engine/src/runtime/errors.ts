@@ -1,4 +1,4 @@
-import { TravelError } from '../message/encode.ts'
+import { SerializationError } from '../message/encode.ts'
 import type { ErrorBody } from '../message/message.ts'
 
 const RUNTIME_FRAME =
@@ -21,7 +21,7 @@ export function errorBody(error: unknown): ErrorBody {
   const body: ErrorBody = { type: nameOf(error), message: textOf(error.message), stack: stackOf(error) }
   const { code } = error as { code?: unknown }
   if (typeof code === 'string' || typeof code === 'number') body.code = code
-  if (error instanceof TravelError) body.travel = true
+  if (error instanceof SerializationError) body.travel = true
   return body
 }
 

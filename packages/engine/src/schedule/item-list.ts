@@ -4,7 +4,7 @@ import { decodeBody } from '../message/decode.ts'
 import { encode } from '../message/encode.ts'
 import { type DeathBody, type ErrorBody, type Incoming, KIND } from '../message/message.ts'
 import type { KnownFunction } from '../tasks/known.ts'
-import type { Job, Lane } from './lane.ts'
+import type { EngineQueue, Job } from './engine-queue.ts'
 import { learn } from './task.ts'
 
 /** What a map does with what becomes of its items. */
@@ -12,13 +12,13 @@ export interface ItemListener {
   readonly timeout: number | undefined
   /** So many results have so many bytes. */
   weigh(count: number, bytes: number): void
-  succeeded(index: number, value: unknown, lane: Lane): void
-  failed(index: number, reason: unknown, lane: Lane): void
+  succeeded(index: number, value: unknown, engineQueue: EngineQueue): void
+  failed(index: number, reason: unknown, engineQueue: EngineQueue): void
   /** The error of an item, as an engine has described it. */
-  threw(index: number, error: ErrorBody, lane: Lane): void
+  threw(index: number, error: ErrorBody, engineQueue: EngineQueue): void
   report(value: unknown): void
   /** The engine has died while these may have begun. */
-  died(items: ItemList, death: Omit<DeathBody, 'begun'>, lane: Lane): void
+  died(items: ItemList, death: Omit<DeathBody, 'begun'>, engineQueue: EngineQueue): void
   /** They had not begun. */
   returned(items: ItemList): void
   /** There is nothing more to expect of these. */
@@ -37,7 +37,7 @@ export class ItemList implements Job {
 
   /**
    * @param first index of the first item
-   * @throws TravelError if one of them cannot travel
+   * @throws SerializationError if one of them cannot travel
    */
   constructor(map: ItemListener, uses: KnownFunction, first: number, items: readonly unknown[], deaths = 0) {
     this.#map = map
@@ -74,47 +74,48 @@ export class ItemList implements Job {
     return this.body.length + sizeOf(this.frames)
   }
 
-  answered(message: Incoming, lane: Lane): void {
-    if (message.kind === KIND.ERROR) this.#allThrew(JSON.parse(String(message.frames[0])), message.time, lane)
+  answered(message: Incoming, engineQueue: EngineQueue): void {
+    if (message.kind === KIND.ERROR)
+      this.#allThrew(JSON.parse(String(message.frames[0])), message.time, engineQueue)
     else {
       learn(this.uses, message.time / this.items.length)
-      this.#decode(message, lane)
+      this.#decode(message, engineQueue)
     }
     this.#map.ended(this)
   }
 
-  #decode(message: Incoming, lane: Lane): void {
+  #decode(message: Incoming, engineQueue: EngineQueue): void {
     this.#map.weigh(this.items.length, sizeOf(message.frames))
     let answer: unknown
     try {
       answer = decodeBody(message.frames)
     } catch (error) {
       // JavaScript here has no such value
-      this.#allFailed(error, lane)
+      this.#allFailed(error, engineQueue)
       return
     }
-    this.#decoded(answer, message, lane)
+    this.#decoded(answer, message, engineQueue)
   }
 
   /** The engine could not even begin with the list. */
-  #allThrew(error: ErrorBody, time: number, lane: Lane): void {
-    lane.statistics.count(0, this.items.length, time)
+  #allThrew(error: ErrorBody, time: number, engineQueue: EngineQueue): void {
+    engineQueue.statistics.count(0, this.items.length, time)
     this.items.forEach((_, offset) => {
-      this.#map.threw(this.first + offset, error, lane)
+      this.#map.threw(this.first + offset, error, engineQueue)
     })
   }
 
-  #decoded(answer: unknown, { kind, time }: Incoming, lane: Lane): void {
+  #decoded(answer: unknown, { kind, time }: Incoming, engineQueue: EngineQueue): void {
     const [values, errors] = (kind === KIND.VALUE ? [[answer], {}] : answer) as [
       unknown[],
       Record<number, ErrorBody>,
     ]
     const failed = Object.keys(errors).length
-    lane.statistics.count(values.length - failed, failed, time)
+    engineQueue.statistics.count(values.length - failed, failed, time)
     for (let offset = 0; offset < values.length; offset++) {
       const error = failed === 0 ? undefined : errors[offset]
-      if (error === undefined) this.#map.succeeded(this.first + offset, values[offset], lane)
-      else this.#map.threw(this.first + offset, error, lane)
+      if (error === undefined) this.#map.succeeded(this.first + offset, values[offset], engineQueue)
+      else this.#map.threw(this.first + offset, error, engineQueue)
     }
   }
 
@@ -122,19 +123,19 @@ export class ItemList implements Job {
     this.#map.report(decodeBody(message.frames))
   }
 
-  stopped(reason: unknown, lane: Lane): void {
-    this.#allFailed(reason, lane)
+  stopped(reason: unknown, engineQueue: EngineQueue): void {
+    this.#allFailed(reason, engineQueue)
     this.#map.ended(this)
   }
 
-  #allFailed(reason: unknown, lane: Lane): void {
+  #allFailed(reason: unknown, engineQueue: EngineQueue): void {
     this.items.forEach((_, offset) => {
-      this.#map.failed(this.first + offset, reason, lane)
+      this.#map.failed(this.first + offset, reason, engineQueue)
     })
   }
 
-  died(death: Omit<DeathBody, 'begun'>, lane: Lane): void {
-    this.#map.died(this, death, lane)
+  died(death: Omit<DeathBody, 'begun'>, engineQueue: EngineQueue): void {
+    this.#map.died(this, death, engineQueue)
   }
 
   returned(): void {

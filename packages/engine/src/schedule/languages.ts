@@ -1,25 +1,25 @@
 import type { KnownFunction } from '../tasks/known.ts'
-import type { Lane } from './lane.ts'
+import type { EngineQueue } from './engine-queue.ts'
 
 const NAMES = { node: 'JavaScript', python: 'Python' } as const
 
 /** Whether an engine has the language of a function. */
-export function speaks(uses: KnownFunction | null, { language }: Lane): boolean {
+export function speaks(uses: KnownFunction | null, { language }: EngineQueue): boolean {
   return uses?.language === undefined || uses.language === language
 }
 
 /** Whether an engine is there, and has the language of a function. */
-export function canRun(uses: KnownFunction | null, lane: Lane): boolean {
-  return !lane.isGone && speaks(uses, lane)
+export function canRun(uses: KnownFunction | null, engineQueue: EngineQueue): boolean {
+  return !engineQueue.isGone && speaks(uses, engineQueue)
 }
 
 /**
  * Why nobody can run a function.
  *
- * @param lanes the engines that share the work, with those that are gone
+ * @param engineQueues the engines that share the work, with those that are gone
  */
-export function noEngine(uses: KnownFunction | null, lanes: Iterable<Lane>): Error {
-  const all = [...lanes]
+export function noEngine(uses: KnownFunction | null, engineQueues: Iterable<EngineQueue>): Error {
+  const all = [...engineQueues]
   if (all.every(({ isGone }) => isGone) || uses?.language === undefined) {
     const cause = all.map(({ loss }) => loss).find((loss) => loss !== null)
     const text = 'There are no engines: they were closed or removed, or have died and could not be replaced'

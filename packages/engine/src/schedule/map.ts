@@ -3,9 +3,9 @@
 import type { DeathBody, ErrorBody } from '../message/message.ts'
 import type { KnownFunction } from '../tasks/known.ts'
 import { tell } from './callbacks.ts'
+import type { EngineQueue, Job, Work } from './engine-queue.ts'
 import { calledFrom, EngineDied, type Origin } from './errors.ts'
 import { ItemList, type ItemListener } from './item-list.ts'
-import type { Job, Lane, Work } from './lane.ts'
 import { canRun, noEngine } from './languages.ts'
 import { onAbort } from './on-abort.ts'
 import type { MapOptions } from './options.ts'
@@ -30,7 +30,7 @@ export class MapRun implements Work, ItemListener {
   readonly #results: ResultBuffer
   readonly #pace: Pace
   /** Those that engines have. */
-  readonly #running = new Map<ItemList, Lane>()
+  readonly #running = new Map<ItemList, EngineQueue>()
   /** Those that run again, or that an engine had not begun when it died. */
   #returned: ItemList[] = []
   readonly #readers = new WaitingReaders<Outcome>(() => this.take())
@@ -118,18 +118,18 @@ export class MapRun implements Work, ItemListener {
   }
 
   #stop(isUnwanted: (items: ItemList) => boolean, reason: unknown): void {
-    for (const [items, lane] of this.#running) if (isUnwanted(items)) lane.stop(items, reason)
+    for (const [items, engineQueue] of this.#running) if (isUnwanted(items)) engineQueue.stop(items, reason)
   }
 
-  next(lane: Lane): Job | null {
-    if (this.#hasEnded || !canRun(this.#uses, lane)) return null
-    const items = this.#returned.shift() ?? this.#takeItems(lane)
-    if (items !== null) this.#running.set(items, lane)
+  next(engineQueue: EngineQueue): Job | null {
+    if (this.#hasEnded || !canRun(this.#uses, engineQueue)) return null
+    const items = this.#returned.shift() ?? this.#takeItems(engineQueue)
+    if (items !== null) this.#running.set(items, engineQueue)
     return items
   }
 
-  /** @param lane the engine that they are for */
-  #takeItems(lane: Lane): ItemList | null {
+  /** @param engineQueue the engine that they are for */
+  #takeItems(engineQueue: EngineQueue): ItemList | null {
     for (;;) {
       const room = this.#room()
       const items = room === 0 ? [] : this.#source.take(Math.min(room, this.#window.listLength))
@@ -144,24 +144,24 @@ export class MapRun implements Work, ItemListener {
         if (this.#isComplete()) this.#readers.wake()
         return null
       }
-      const list = this.#listOf(first, items, lane)
+      const list = this.#listOf(first, items, engineQueue)
       if (list !== null) return list
     }
   }
 
   #room(): number {
-    return this.#window.room(this.#pool.lanes.size)
+    return this.#window.room(this.#pool.engineQueues.size)
   }
 
   /** @returns null if none of the items can travel */
-  #listOf(first: number, items: readonly unknown[], lane: Lane): ItemList | null {
+  #listOf(first: number, items: readonly unknown[], engineQueue: EngineQueue): ItemList | null {
     try {
       const list = new ItemList(this, this.#uses, first, items)
       this.#window.weigh('item', items.length, list.bytes)
       return list
     } catch (error) {
-      if (items.length === 1) this.failed(first, error, lane)
-      else this.#return(this.#singles(first, items, 0, lane))
+      if (items.length === 1) this.failed(first, error, engineQueue)
+      else this.#return(this.#singles(first, items, 0, engineQueue))
       return this.#returned.shift() ?? null
     }
   }
@@ -172,13 +172,13 @@ export class MapRun implements Work, ItemListener {
   }
 
   /** A list for each item. Those that cannot travel have failed. */
-  #singles(start: number, items: readonly unknown[], deaths: number, lane: Lane): ItemList[] {
+  #singles(start: number, items: readonly unknown[], deaths: number, engineQueue: EngineQueue): ItemList[] {
     return items.flatMap((item, offset) => {
       const index = start + offset
       try {
         return [new ItemList(this, this.#uses, index, [item], deaths)]
       } catch (error) {
-        this.failed(index, error, lane)
+        this.failed(index, error, engineQueue)
         return []
       }
     })
@@ -188,34 +188,34 @@ export class MapRun implements Work, ItemListener {
     this.#window.weigh('result', count, bytes)
   }
 
-  succeeded(index: number, value: unknown, lane: Lane): void {
-    this.#add({ index, lane, value, failed: false })
+  succeeded(index: number, value: unknown, engineQueue: EngineQueue): void {
+    this.#add({ index, engineQueue, value, failed: false })
   }
 
-  failed(index: number, value: unknown, lane: Lane): void {
-    this.#add({ index, lane, value, failed: true })
+  failed(index: number, value: unknown, engineQueue: EngineQueue): void {
+    this.#add({ index, engineQueue, value, failed: true })
   }
 
-  threw(index: number, error: ErrorBody, lane: Lane): void {
-    this.failed(index, errorFrom(error, lane, this.#origin, index), lane)
+  threw(index: number, error: ErrorBody, engineQueue: EngineQueue): void {
+    this.failed(index, errorFrom(error, engineQueue, this.#origin, index), engineQueue)
   }
 
   report(value: unknown): void {
     tell(this.#options.report, value)
   }
 
-  died(items: ItemList, death: Omit<DeathBody, 'begun'>, lane: Lane): void {
+  died(items: ItemList, death: Omit<DeathBody, 'begun'>, engineQueue: EngineQueue): void {
     this.#running.delete(items)
     if (items.deaths < (this.#options.retries ?? 0)) {
       // One by one, so that only the item fails in the end that kills its engines
-      this.#return(this.#singles(items.first, items.items, items.deaths + 1, lane))
+      this.#return(this.#singles(items.first, items.items, items.deaths + 1, engineQueue))
       this.#offer()
       return
     }
-    lane.statistics.count(0, items.items.length, 0)
-    const error = calledFrom(new EngineDied(items.name, lane.name, death), this.#origin)
+    engineQueue.statistics.count(0, items.items.length, 0)
+    const error = calledFrom(new EngineDied(items.name, engineQueue.name, death), this.#origin)
     items.items.forEach((_, offset) => {
-      this.failed(items.first + offset, error, lane)
+      this.failed(items.first + offset, error, engineQueue)
     })
     this.ended(items)
   }
@@ -237,9 +237,10 @@ export class MapRun implements Work, ItemListener {
 
   /** Fails if there are items that no engine can take. */
   #checkEngines(): void {
-    if (this.#hasEnded || [...this.#pool.lanes].some((lane) => canRun(this.#uses, lane))) return
+    if (this.#hasEnded || [...this.#pool.engineQueues].some((engineQueue) => canRun(this.#uses, engineQueue)))
+      return
     if (this.#returned.length > 0 || (this.#room() > 0 && this.#source.take(1).length > 0))
-      this.fail(noEngine(this.#uses, this.#pool.lanes))
+      this.fail(noEngine(this.#uses, this.#pool.engineQueues))
     else if (this.#source.error !== null) this.fail(this.#source.error.error)
     else if (this.#isComplete()) this.#readers.wake()
   }

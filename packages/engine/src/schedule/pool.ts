@@ -1,56 +1,56 @@
 // Engines that share work. They may come and go while it is done.
 
-import type { Lane, Work } from './lane.ts'
+import type { EngineQueue, Work } from './engine-queue.ts'
 
 export class Pool {
-  readonly #lanes = new Set<Lane>()
+  readonly #engineQueues = new Set<EngineQueue>()
   readonly #works = new Set<Work>()
 
-  get lanes(): ReadonlySet<Lane> {
-    return this.#lanes
+  get engineQueues(): ReadonlySet<EngineQueue> {
+    return this.#engineQueues
   }
 
-  add(lane: Lane): void {
-    this.#lanes.add(lane)
-    for (const work of this.#works) lane.join(work)
-    lane.offer()
+  add(engineQueue: EngineQueue): void {
+    this.#engineQueues.add(engineQueue)
+    for (const work of this.#works) engineQueue.join(work)
+    engineQueue.offer()
   }
 
-  remove(lane: Lane): void {
-    this.#lanes.delete(lane)
+  remove(engineQueue: EngineQueue): void {
+    this.#engineQueues.delete(engineQueue)
     for (const work of [...this.#works]) {
-      lane.leave(work)
+      engineQueue.leave(work)
       work.left()
     }
   }
 
   begin(work: Work): void {
     this.#works.add(work)
-    for (const lane of this.#lanes) lane.join(work)
+    for (const engineQueue of this.#engineQueues) engineQueue.join(work)
     this.offer()
   }
 
   end(work: Work): void {
     this.#works.delete(work)
-    for (const lane of this.#lanes) lane.leave(work)
+    for (const engineQueue of this.#engineQueues) engineQueue.leave(work)
   }
 
   /** There may be new jobs. The engine with the least to do is asked first. */
   offer(): void {
     const first = this.#leastBusy()
     first?.offer()
-    for (const lane of this.#lanes) if (lane !== first) lane.offer()
+    for (const engineQueue of this.#engineQueues) if (engineQueue !== first) engineQueue.offer()
   }
 
-  #leastBusy(): Lane | undefined {
-    let least: Lane | undefined
-    for (const lane of this.#lanes) {
+  #leastBusy(): EngineQueue | undefined {
+    let least: EngineQueue | undefined
+    for (const engineQueue of this.#engineQueues) {
       if (
         least === undefined ||
-        lane.load < least.load ||
-        (lane.load === least.load && lane.pending < least.pending)
+        engineQueue.load < least.load ||
+        (engineQueue.load === least.load && engineQueue.pending < least.pending)
       )
-        least = lane
+        least = engineQueue
     }
     return least
   }

@@ -1,6 +1,6 @@
 // Tasks that wait for an engine, the first one first.
 
-import type { Job, Lane, Work } from './lane.ts'
+import type { EngineQueue, Job, Work } from './engine-queue.ts'
 import { canRun, noEngine } from './languages.ts'
 import { onAbort } from './on-abort.ts'
 import type { Pool } from './pool.ts'
@@ -36,7 +36,7 @@ export class TaskQueue implements Work {
       return task.result
     }
     if (!this.#canRun(task)) {
-      task.fail(noEngine(task.uses, this.#pool.lanes))
+      task.fail(noEngine(task.uses, this.#pool.engineQueues))
       return task.result
     }
     task.queue = this
@@ -48,13 +48,13 @@ export class TaskQueue implements Work {
     return task.result
   }
 
-  next(lane: Lane): Job | null {
+  next(engineQueue: EngineQueue): Job | null {
     // Nearly always the first one
     for (let index = this.#next; index < this.#waiting.length; index++) {
       const task = this.#waiting[index]
-      if (task === undefined || !canRun(task.uses, lane)) continue
+      if (task === undefined || !canRun(task.uses, engineQueue)) continue
       this.#remove(index)
-      task.lane = lane
+      task.engineQueue = engineQueue
       return task
     }
     return null
@@ -64,18 +64,18 @@ export class TaskQueue implements Work {
     for (const task of this.#waiting.slice(this.#next)) {
       if (task === undefined || this.#canRun(task)) continue
       this.#remove(this.#waiting.indexOf(task, this.#next))
-      task.fail(noEngine(task.uses, this.#pool.lanes))
+      task.fail(noEngine(task.uses, this.#pool.engineQueues))
     }
   }
 
   #canRun({ uses }: Task): boolean {
-    for (const lane of this.#pool.lanes) if (canRun(uses, lane)) return true
+    for (const engineQueue of this.#pool.engineQueues) if (canRun(uses, engineQueue)) return true
     return false
   }
 
   /** A task whose engine has died can begin elsewhere. */
   takeBack(task: Task): void {
-    task.lane = null
+    task.engineQueue = null
     this.#waiting.splice(this.#next, 0, task)
     if (this.#isReturning) return
     this.#isReturning = true
@@ -111,6 +111,6 @@ export class TaskQueue implements Work {
       task.fail(reason)
       return
     }
-    task.lane?.stop(task, reason)
+    task.engineQueue?.stop(task, reason)
   }
 }

@@ -1,12 +1,12 @@
 // What becomes of the items of a map, in the order in which it is read.
 
-import type { Lane } from './lane.ts'
+import type { EngineQueue } from './engine-queue.ts'
 
 /** What has become of one item. */
 export interface Outcome {
   readonly index: number
   /** Where; or the engine that it was for, if it could not be sent. */
-  readonly lane: Lane
+  readonly engineQueue: EngineQueue
   /** The result, or the error. */
   readonly value: unknown
   readonly failed: boolean

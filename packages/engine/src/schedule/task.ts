@@ -1,12 +1,12 @@
 // One call of a function, or one request to an engine, whose caller waits for a promise.
 
 import { decodeBody } from '../message/decode.ts'
-import { TravelError } from '../message/encode.ts'
+import { SerializationError } from '../message/encode.ts'
 import { type DeathBody, type ErrorBody, type Incoming, KIND } from '../message/message.ts'
 import type { KnownFunction } from '../tasks/known.ts'
 import { tell } from './callbacks.ts'
+import type { EngineQueue, Job } from './engine-queue.ts'
 import { calledFrom, countOpen, EngineDied, type Origin, TaskError } from './errors.ts'
-import type { Job, Lane } from './lane.ts'
 import type { TaskOptions } from './options.ts'
 
 /** What a task is made of. */
@@ -21,14 +21,14 @@ export interface TaskParts {
 }
 
 /** The error for what an engine has answered. */
-export function errorOf({ frames }: Incoming, lane: Lane, origin: Origin): Error {
-  return errorFrom(JSON.parse(String(frames[0])) as ErrorBody, lane, origin)
+export function errorOf({ frames }: Incoming, engineQueue: EngineQueue, origin: Origin): Error {
+  return errorFrom(JSON.parse(String(frames[0])) as ErrorBody, engineQueue, origin)
 }
 
 /** @param item its index, if it is that of a map */
-export function errorFrom(body: ErrorBody, lane: Lane, origin: Origin, item?: number): Error {
-  if (body.travel === true) return calledFrom(new TravelError(body.message), origin)
-  return new TaskError(body, lane.name, origin, item)
+export function errorFrom(body: ErrorBody, engineQueue: EngineQueue, origin: Origin, item?: number): Error {
+  if (body.travel === true) return calledFrom(new SerializationError(body.message), origin)
+  return new TaskError(body, engineQueue.name, origin, item)
 }
 
 /** One for all tasks, of which there may be many. */
@@ -47,7 +47,7 @@ export class Task implements Job {
   #resolve: (value: unknown) => void = nothing
   #reject: (reason: unknown) => void = nothing
   /** The engine that has it. */
-  lane: Lane | null = null
+  engineQueue: EngineQueue | null = null
   /** Where it is put back if it can begin again. */
   queue: { takeBack(task: Task): void } | null = null
 
@@ -74,11 +74,11 @@ export class Task implements Job {
     return this.uses === null ? 0 : (this.uses.usual ?? Number.POSITIVE_INFINITY)
   }
 
-  answered(message: Incoming, lane: Lane): void {
+  answered(message: Incoming, engineQueue: EngineQueue): void {
     const failed = message.kind === KIND.ERROR
-    lane.statistics.count(failed ? 0 : 1, failed ? 1 : 0, message.time)
+    engineQueue.statistics.count(failed ? 0 : 1, failed ? 1 : 0, message.time)
     if (failed) {
-      this.#fail(errorOf(message, lane, this.#origin))
+      this.#fail(errorOf(message, engineQueue, this.#origin))
       return
     }
     if (this.uses !== null) learn(this.uses, message.time)
@@ -98,13 +98,13 @@ export class Task implements Job {
     this.#fail(reason)
   }
 
-  died(death: Omit<DeathBody, 'begun'>, lane: Lane): void {
+  died(death: Omit<DeathBody, 'begun'>, engineQueue: EngineQueue): void {
     if (this.#died++ < (this.options.retries ?? 0)) {
       this.queue?.takeBack(this)
       return
     }
-    lane.statistics.count(0, 1, 0)
-    this.#fail(calledFrom(new EngineDied(this.name, lane.name, death), this.#origin))
+    engineQueue.statistics.count(0, 1, 0)
+    this.#fail(calledFrom(new EngineDied(this.name, engineQueue.name, death), this.#origin))
   }
 
   returned(): void {

@@ -19,14 +19,14 @@ class Connection {
   })
 
   async start(count: number): Promise<Engines> {
-    const lanes = await startEngines({}, count, (receive) => {
+    const engineQueues = await startEngines({}, count, (receive) => {
       const write = (pieces: Buffer[]) => {
         for (const piece of pieces) setImmediate(() => this.session.read(piece))
       }
       this.#links.push(new StreamLink(write, receive))
       return this.#links[0] as StreamLink
     })
-    return new Engines(lanes.map((lane) => Engine.of(lane)))
+    return new Engines(engineQueues.map((engineQueue) => Engine.of(engineQueue)))
   }
 
   #arrive(piece: Buffer): void {

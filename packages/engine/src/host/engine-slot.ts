@@ -12,7 +12,7 @@ const PROVEN = 10_000
 /** Names the folders for source files. */
 let launched = 0
 
-export class Place {
+export class EngineSlot {
   readonly number: number
   readonly #options: EngineOptions
   readonly #receive: (message: Incoming) => void

@@ -2,23 +2,23 @@
 
 import type { Link } from '../links/link.ts'
 import { type DeathBody, type EngineInfo, type Incoming, KIND } from '../message/message.ts'
-import { Lane } from '../schedule/lane.ts'
+import { EngineQueue } from '../schedule/engine-queue.ts'
 import { type Output, Printing } from './printing.ts'
 
 interface Member {
   readonly name: string
   readonly concurrency: number
   /** Null until it is ready. */
-  lane: Lane | null
+  engineQueue: EngineQueue | null
   printing: Printing | null
-  ready(lane: Lane): void
+  ready(engineQueue: EngineQueue): void
   failed(death: DeathBody): void
 }
 
 /** Engines of this process have different names. */
 const numbers: Record<string, number> = {}
 
-export class Crew {
+export class LinkEngines {
   readonly #output: Output
   readonly #members = new Map<number, Member>()
 
@@ -32,13 +32,13 @@ export class Crew {
    * @param number by which the link knows it
    * @returns rejects with what it has written to stderr if it ends before it is ready
    */
-  join(link: Link, number: number, language: string, concurrency: number): Promise<Lane> {
+  join(link: Link, number: number, language: string, concurrency: number): Promise<EngineQueue> {
     const kind = link.host === undefined ? language : `${link.host}-${language}`
     numbers[kind] = (numbers[kind] ?? 0) + 1
     const name = `${kind}-${numbers[kind]}`
     return new Promise((resolve, reject) => {
       const member: Member = {
-        ...{ name, concurrency, lane: null, printing: null, ready: resolve },
+        ...{ name, concurrency, engineQueue: null, printing: null, ready: resolve },
         failed: (death) => reject(startError(language, death)),
       }
       this.#members.set(number, member)
@@ -51,11 +51,11 @@ export class Crew {
   receive(message: Incoming): void {
     const member = this.#members.get(message.engine)
     if (member === undefined) return
-    if (member.lane === null) this.#start(member, message)
+    if (member.engineQueue === null) this.#start(member, message)
     else if (message.kind === KIND.OUTPUT) print(member, message)
     else {
       if (message.kind !== KIND.REPORT) member.printing?.ended(message.task)
-      member.lane.receive(message)
+      member.engineQueue.receive(message)
       if (message.kind === KIND.DIED) this.#ended(member, message)
     }
   }
@@ -67,15 +67,15 @@ export class Crew {
       member.failed(JSON.parse(String(message.frames[0])) as DeathBody)
     } else if (message.kind === KIND.READY && link !== undefined) {
       const info = JSON.parse(String(message.frames[0])) as EngineInfo
-      member.lane = new Lane(link, message.engine, member.name, info, member.concurrency)
-      member.printing = new Printing(member.lane, this.#output)
-      member.ready(member.lane)
+      member.engineQueue = new EngineQueue(link, message.engine, member.name, info, member.concurrency)
+      member.printing = new Printing(member.engineQueue, this.#output)
+      member.ready(member.engineQueue)
     }
   }
 
-  #ended({ printing, lane }: Member, { engine }: Incoming): void {
+  #ended({ printing, engineQueue }: Member, { engine }: Incoming): void {
     printing?.end()
-    if (lane?.isGone) this.#members.delete(engine)
+    if (engineQueue?.isGone) this.#members.delete(engine)
   }
 }
 

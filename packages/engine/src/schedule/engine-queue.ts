@@ -24,12 +24,12 @@ export interface Job {
   /** Milliseconds that it may run. */
   readonly timeout: number | undefined
   /** An answer: VALUE, VALUES or ERROR. */
-  answered(message: Incoming, lane: Lane): void
+  answered(message: Incoming, engineQueue: EngineQueue): void
   report(message: Incoming): void
   /** It was stopped, as was wanted. */
-  stopped(reason: unknown, lane: Lane): void
+  stopped(reason: unknown, engineQueue: EngineQueue): void
   /** Its engine has died, and it may have begun. */
-  died(death: Omit<DeathBody, 'begun'>, lane: Lane): void
+  died(death: Omit<DeathBody, 'begun'>, engineQueue: EngineQueue): void
   /** Its engine has died before it began, so another one can have it. */
   returned(): void
 }
@@ -39,7 +39,7 @@ export interface Work {
   /** Milliseconds of work that an engine is given in advance. */
   readonly ahead: number
   /** The next job for an engine, or null if there is none at present. */
-  next(lane: Lane): Job | null
+  next(engineQueue: EngineQueue): Job | null
   /** An engine takes no more jobs. What none of the others can do has failed. */
   left(): void
 }
@@ -66,7 +66,7 @@ const LONGEST_TIMER = 2 ** 31 - 1
 /** Tasks of all engines have different numbers. */
 let lastTask = 0
 
-export class Lane {
+export class EngineQueue {
   readonly number: number
   readonly name: string
   readonly concurrency: number

@@ -9,7 +9,7 @@ import { must, toolOf } from './job.mjs'
 
 const zeromqOptions = [
   ...['-DBUILD_SHARED=OFF', '-DBUILD_STATIC=ON', '-DBUILD_TESTS=OFF', '-DWITH_DOCS=OFF'],
-  ...['-DWITH_PERF_TOOL=OFF', '-DWITH_LIBBSD=OFF', '-DWITH_TLS=OFF', '-DENABLE_WS=OFF'],
+  ...['-DWITH_PERF_TOOL=OFF', '-DWITH_LIBBSD=OFF', '-DWITH_TLS=OFF', '-DENABLE_WS=ON'],
   ...['-DENABLE_CURVE=ON', '-DWITH_LIBSODIUM=ON', '-DWITH_LIBSODIUM_STATIC=ON'],
 ]
 const czmqOptions = [
@@ -42,7 +42,6 @@ export function compileLibraries(job) {
   // To install it would take its programs, too
   const czmq = compileByCmake(job, 'czmq', 'czmq-static', czmqOptions)
   copyFileSync(`${czmq}/libczmq.a`, `${job.folder}/prefix/lib/libczmq.a`)
-  removeSha1(job, `${job.folder}/prefix/lib/libzmq.a`)
 }
 
 /** @param {Job} job */
@@ -102,15 +101,4 @@ function compileByCmake(job, name, library, options) {
   must(job, 'cmake', ['-S', `${job.folder}/${name}`, '-B', build, ...all])
   must(job, 'cmake', ['--build', build, '--target', library, '--parallel', String(cpus().length)])
   return build
-}
-
-/**
- * Without WebSockets libzmq does not call it, and libczmq has functions of the same names.
- *
- * @param {Job} job
- * @param {string} archive
- */
-function removeSha1(job, archive) {
-  const members = must(job, toolOf(job, 'ar'), ['t', archive]).split('\n')
-  must(job, toolOf(job, 'ar'), ['d', archive, ...members.filter((name) => name.startsWith('sha1.'))])
 }

@@ -1,0 +1,7 @@
+import { C } from '../../src/index.ts'
+
+/** Whether libzmq is that of a native package, with packages/native/patches. */
+export const isPatched: boolean = C.zmq_has('czmq-patches') === 1
+
+/** `describe` for tests that only the library of a native package passes; `npm run test:native` runs them. */
+export const describePatched: Mocha.PendingSuiteFunction = isPatched ? describe : describe.skip

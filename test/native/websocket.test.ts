@@ -1,0 +1,73 @@
+import assert from 'node:assert/strict'
+import { randomBytes } from 'node:crypto'
+import { once } from 'node:events'
+import { request } from 'node:http'
+import { connect } from 'node:net'
+import { curveKeyPair, Dealer, Pull, Router } from '../../src/index.ts'
+import { describePatched } from '../helpers/patched.ts'
+
+/** The key and its digest are the example of RFC 6455. */
+const KEY = 'dGhlIHNhbXBsZSBub25jZQ=='
+const ACCEPTED = 's3pPLMBiTxaQ9kYGzzhZRbK+xOo='
+
+/** Resolves to the response's digest of the key, or to null if the server refuses. */
+function upgrade(endpoint: string, connection: string): Promise<unknown> {
+  const headers = {
+    Connection: connection,
+    Upgrade: 'websocket',
+    'Sec-WebSocket-Version': '13',
+    'Sec-WebSocket-Protocol': 'ZWS2.0',
+    'Sec-WebSocket-Key': KEY,
+  }
+  return new Promise((resolve) => {
+    request(endpoint.replace('ws:', 'http:'), { headers, agent: false })
+      .on('upgrade', (response, socket) => {
+        socket.destroy()
+        resolve(response.headers['sec-websocket-accept'])
+      })
+      .on('error', () => resolve(null))
+      .end()
+  })
+}
+
+describePatched('ws:// of the native packages', () => {
+  it("accepts Firefox's form of the request, but no request without an upgrade", async () => {
+    using server = new Pull()
+    const endpoint = await server.bind('ws://127.0.0.1:*')
+    for (const each of ['keep-alive, Upgrade', 'upgrade,keep-alive', 'Upgrade'])
+      assert.equal(await upgrade(endpoint, each), ACCEPTED, each)
+    for (const each of ['keep-alive', 'upgraded']) assert.equal(await upgrade(endpoint, each), null, each)
+  })
+
+  it('lets no peer bypass authentication', async () => {
+    using server = new Pull({ zapDomain: 'staff' })
+    assert.equal(await upgrade(await server.bind('ws://127.0.0.1:*'), 'Upgrade'), null)
+  })
+
+  it('disconnects a peer that sends no request within handshakeInterval', async () => {
+    using server = new Pull({ handshakeInterval: 20 })
+    const { port } = new URL(await server.bind('ws://127.0.0.1:*'))
+    await once(connect(Number(port), '127.0.0.1').resume(), 'close')
+  })
+
+  for (const mechanism of ['NULL', 'CURVE']) {
+    it(`passes frames of all sizes between sockets, with ${mechanism} and heartbeats`, async () => {
+      const [own, peer] = [curveKeyPair(), curveKeyPair()]
+      const common = { linger: 0, heartbeatInterval: 5, heartbeatTimeout: 20_000 }
+      using server = new Router(common)
+      using client = new Dealer(common)
+      if (mechanism === 'CURVE') {
+        Object.assign(server, { curveServer: true, curveSecretKey: own.secretKey })
+        client.curveServerKey = own.publicKey
+        Object.assign(client, { curvePublicKey: peer.publicKey, curveSecretKey: peer.secretKey })
+      }
+      client.connect(await server.bind('ws://127.0.0.1:*/a/b'))
+      for (const size of [0, 124, 125, 8192, 65_534, 65_535, 1_000_000]) {
+        const frame = randomBytes(size)
+        await client.send([frame, 'end'])
+        await server.send(await server.receive())
+        assert.deepEqual(await client.receive(), [frame, Buffer.from('end')])
+      }
+    })
+  }
+})

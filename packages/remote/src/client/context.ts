@@ -50,8 +50,10 @@ export class Context {
   readonly #channels = new Map<string, Channel>()
   readonly #legacy = new Set<ZeroJson10Route>()
   readonly #watches = new Set<NameWatch>()
-  readonly #hooks: ClientHook[] = []
-  readonly #locator: Locator
+  #hooks: ClientHook[] = []
+  #locator: Locator
+  /** Whether the nameservers belong to the context whose sibling this one is. */
+  #isSibling = false
   /** Of other nameservers than the client's own. */
   readonly #locators = new Map<string, Locator>()
   #closed = false
@@ -69,6 +71,21 @@ export class Context {
       (reach) => new Context({ ...withoutNames(options), reach }),
     )
     this.#locator = this.#newLocator(typeof nameserver === 'string' ? [nameserver] : nameserver)
+  }
+
+  /**
+   * A context with the same options, token and hooks, and with its own connections and sessions. It looks up names over the
+   * connections of this one. @internal
+   */
+  sibling(): Context {
+    this.#checkOpen()
+    const { nameserver: _, ...options } = this.#options
+    const made = new Context(options)
+    made.#locator = new Locator(this.#locator.nameservers, (record) => made.#channelOf(record))
+    made.#isSibling = true
+    made.#hooks = this.#hooks
+    made.token = this.token
+    return made
   }
 
   #newLocator(addresses: readonly string[]): Locator {
@@ -364,7 +381,7 @@ export class Context {
   /** Ends all connections; calls in flight are lost. Further calls do nothing. */
   async close(): Promise<void> {
     this.#closed = true
-    this.#locator.nameservers.close()
+    if (!this.#isSibling) this.#locator.nameservers.close()
     for (const each of this.#locators.values()) each.nameservers.close()
     for (const each of this.#watches) void each.return()
     for (const each of this.#channels.values()) each.close()

@@ -83,8 +83,8 @@ export class LinkRoute implements Route {
     return this.#link.ping(timeout)
   }
 
-  introspect(): Promise<Introspection> {
-    return Promise.reject(new TypeError('Only interfaces can be introspected'))
+  introspect(options: CallOptions): Promise<Introspection> {
+    return this.call('introspect', [], options).result as Promise<Introspection>
   }
 
   release(proxy: object): void {

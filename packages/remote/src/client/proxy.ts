@@ -200,8 +200,10 @@ export async function assign<T, Name extends AttributeNames<T>>(
   await route.call(`=${name}`, [value], options).result
 }
 
-/** Describes an interface: its methods, arguments and attributes. */
+/** Describes an interface, or an object by reference: its methods, arguments and attributes. */
 export function introspect(proxy: object): Promise<Introspection> {
+  // A function would take the request for a call
+  if (typeof proxy === 'function') return Promise.reject(new TypeError('A function cannot be introspected'))
   const { route, options } = boundOf(proxy)
   return route.introspect(options)
 }

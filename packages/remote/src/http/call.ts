@@ -3,6 +3,7 @@ import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:
 import { invoke } from '../client/proxy.ts'
 import { MethodNotFound } from '../common/errors.ts'
 import { nearest } from '../common/suggestions.ts'
+import type { Services } from '../gateway/services.ts'
 import type { Introspection } from '../interface/introspection.ts'
 import { traceIn } from '../interface/trace-context.ts'
 import type { CallOptions } from '../session/route.ts'
@@ -10,7 +11,6 @@ import { hasEnded } from './events.ts'
 import { HttpFailure } from './failure.ts'
 import { type Given, valuesOf } from './request.ts'
 import { sendResult } from './response.ts'
-import type { Services } from './services.ts'
 
 /** A call that a request asks for. */
 export interface Asked {

@@ -2,8 +2,9 @@ import { once } from 'node:events'
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import type { Context } from '../client/context.ts'
-import { ConfigurationError } from '../common/errors.ts'
 import { checkOptions, NUMBER, OBJECT, type OptionNames, TEXT, TEXTS, TIME } from '../common/options.ts'
+import { checkFindsServices, checkPort } from '../gateway/access.ts'
+import { Services } from '../gateway/services.ts'
 import { discard, hasMore } from './body.ts'
 import { Guard, type GuardOptions } from './guard.ts'
 import { answerHalfClosed } from './half-closed.ts'
@@ -11,7 +12,6 @@ import { answerMalformed } from './malformed.ts'
 import { Requests } from './requests.ts'
 import { writeFailure } from './response.ts'
 import { Routes } from './routes.ts'
-import { Services } from './services.ts'
 
 /** Options of an {@link HttpGateway}. */
 export interface HttpGatewayOptions extends GuardOptions {
@@ -108,12 +108,8 @@ export class HttpGateway {
   static async start(given: HttpGatewayOptions): Promise<HttpGateway> {
     const options = checkOptions('A gateway', given, OPTIONS)
     const { port = 0, host = '127.0.0.1' } = options
-    if (!Number.isInteger(port) || port < 0 || port > 65_535)
-      throw new ConfigurationError(`${port} is not a port number`)
-    if (options.context.nameservers.length === 0)
-      throw new ConfigurationError(
-        'A gateway needs a nameserver to find services. Set the option nameserver of its context',
-      )
+    checkPort(port)
+    checkFindsServices(options.context)
     const gateway = new HttpGateway(options)
     gateway.#server.listen(port, host.replace(/^\[(.*)\]$/, '$1'))
     await once(gateway.#server, 'listening')

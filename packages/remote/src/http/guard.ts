@@ -1,8 +1,8 @@
-import { createHash, timingSafeEqual } from 'node:crypto'
 import type { IncomingMessage } from 'node:http'
 import { ConfigurationError } from '../common/errors.ts'
+import { GatewayKey, isLoopback, isPublic } from '../gateway/access.ts'
 import { HttpFailure } from './failure.ts'
-import { isLoopback, isSameOrigin, originOf } from './host.ts'
+import { isSameOrigin, originOf } from './host.ts'
 
 /** Access control of a gateway. */
 export interface GuardOptions {
@@ -17,11 +17,9 @@ export interface GuardOptions {
   cors?: readonly string[]
 }
 
-const SHORTEST_KEY = 16
-
 /** Lets requests in, or not. */
 export class Guard {
-  readonly #key: Buffer | null
+  readonly #key: GatewayKey | null
   readonly #cors: readonly string[]
 
   /**
@@ -29,15 +27,13 @@ export class Guard {
    *   origin.
    */
   constructor({ host = '127.0.0.1', key, cors = [] }: GuardOptions) {
-    if (key !== undefined && key.length < SHORTEST_KEY)
-      throw new ConfigurationError(`The key of a gateway must have at least ${SHORTEST_KEY} characters`)
-    if (key === undefined && isLoopback(host.replace(/^[^[]*:.*$/, '[$&]')) !== true)
+    this.#key = key === undefined ? null : new GatewayKey(key)
+    if (key === undefined && isPublic(host))
       throw new ConfigurationError(`${host} can be reached from other machines: give the gateway a key`)
     if (key === undefined && cors.includes('*'))
       throw new ConfigurationError(
         'A gateway that allows all origins needs a key. Set key, or list the origins in cors',
       )
-    this.#key = key === undefined ? null : sha256(key)
     this.#cors = cors.map(checkedOrigin)
   }
 
@@ -72,7 +68,7 @@ export class Guard {
     if (!this.#key) return
     const bearer = /^Bearer +(.+)$/i.exec(headers.authorization ?? '')?.[1]
     const given = headers['x-czmq-key'] ?? bearer
-    if (typeof given === 'string' && timingSafeEqual(sha256(given), this.#key)) return
+    if (this.#key.matches(given)) return
     throw new HttpFailure(401, 'The key is missing or wrong', { 'www-authenticate': 'Bearer' })
   }
 
@@ -99,8 +95,4 @@ function checkedOrigin(text: string): string {
   throw new ConfigurationError(
     `${text} is not an origin: write it in cors as https://example.org, with a port if there is one, and without a path`,
   )
-}
-
-function sha256(text: string): Buffer {
-  return createHash('sha256').update(text).digest()
 }

@@ -3,14 +3,6 @@
  * no difference.
  */
 
-/** Whether a host, with or without a port, is this machine's own; null if it is not a host. */
-export function isLoopback(host: string): boolean | null {
-  const url = /[\s/?#@\\]/.test(host) ? null : parsed(`http://${host}`)
-  if (url === null) return null
-  const name = url.hostname.replace(/\.$/, '')
-  return name === 'localhost' || /^127\.\d+\.\d+\.\d+$/.test(name) || /^\[::(1|ffff:7f\w\w:\w+)\]$/.test(name)
-}
-
 /** Whether a page is of the same host that a request is for. */
 export function isSameOrigin(origin: string, host: string): boolean {
   const page = /^https?:/i.test(origin) ? parsed(origin) : null

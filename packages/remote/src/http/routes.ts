@@ -1,4 +1,5 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
+import type { Services } from '../gateway/services.ts'
 import { prometheusText } from '../services/prometheus.ts'
 import { Bodies, type BodyOptions } from './body.ts'
 import { answerCall, isMember } from './call.ts'
@@ -8,7 +9,6 @@ import { PAGE, PAGE_HEADERS, PAGE_TYPE } from './page.ts'
 import { argumentsIn, type Given } from './request.ts'
 import type { Requests } from './requests.ts'
 import { sendJson, sendWhole } from './response.ts'
-import type { Services } from './services.ts'
 import { type Target, targetOf } from './target.ts'
 import { fieldsOf } from './text.ts'
 

@@ -1,8 +1,8 @@
 import { BadRequest } from '../common/errors.ts'
+import { LinearRegExp } from '../common/linear-regexp.ts'
 import { isPlainPrototype } from '../common/realms.ts'
 import { FORBIDDEN } from '../protocol/type-codecs.ts'
 import type { NameData, NameFilter, NameRecord } from '../services/nameserver-api.ts'
-import { LinearRegExp } from './linear-regexp.ts'
 
 const MOST_STRINGS = 1000
 const LONGEST_NAME = 255

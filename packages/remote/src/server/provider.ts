@@ -5,10 +5,9 @@ import { type CallContext, runAs } from '../interface/call-context.ts'
 import { disposeOf } from '../interface/dispose.ts'
 import { retire, use } from '../interface/instance-lifetime.ts'
 import { checkVersion } from '../interface/interface-version.ts'
-import type { Introspection } from '../interface/introspection.ts'
+import { describeMembers, type Introspection } from '../interface/introspection.ts'
 import type { Hook, Invocation } from '../interface/invocation.ts'
 import { findMember, invokeMember } from '../interface/invoke.ts'
-import { describeValues } from '../interface/json-schema.ts'
 import { DAEMON } from '../services/about.ts'
 import { passOn } from '../session/forwarding.ts'
 import { goesByReference } from '../session/reference-table.ts'
@@ -203,28 +202,5 @@ async function oneCall(
 
 /** What `introspect` answers about an interface. */
 export function describe({ name, members, doc, version, data }: Provided): Introspection {
-  const methods = [...members.values()].filter((each) => each.kind === 'method')
-  const attributes = [...members.values()].filter((each) => each.kind === 'attribute')
-  return {
-    name,
-    version,
-    docstring: doc,
-    data,
-    methods: Object.fromEntries(
-      methods.map((each) => [
-        each.name,
-        {
-          required_arguments: (each.args ?? []).filter((one) => !one.optional).map((one) => one.name),
-          optional_arguments: (each.args ?? []).filter((one) => one.optional).map((one) => one.name),
-          results: [...each.results],
-          docstring: each.doc,
-          attachments: { incoming: each.attachments[0], outgoing: each.attachments[1] },
-          oneway: each.oneway,
-          idempotent: each.idempotent,
-          schema: describeValues(each),
-        },
-      ]),
-    ),
-    attributes: attributes.map((each) => each.name),
-  }
+  return { ...describeMembers(name, members), version, docstring: doc, data }
 }

@@ -2,7 +2,7 @@ import { currentOrNone } from '../interface/call-context.ts'
 import type { Arguments } from '../interface/invoke.ts'
 import { splitKey } from '../transport/curve.ts'
 import { type NetworkScope, reaches } from '../transport/network-scope.ts'
-import { addressesOf } from '../transport/uri.ts'
+import { addressesOf, isPyroUri } from '../transport/uri.ts'
 import type { CallOptions, Route } from './route.ts'
 
 /** Whether something is another one's, so that its calls are passed on. */
@@ -58,7 +58,7 @@ export interface Introduction {
 export function introductionOf(proxy: object, where: NetworkScope): Introduction | null {
   const { route, options } = boundIfAny(proxy) ?? {}
   const uri = route?.uri
-  if (uri === undefined || !addressesOf(uri).every((each) => reaches(where, splitKey(each).endpoint)))
-    return null
+  if (uri === undefined || isPyroUri(uri)) return null
+  if (!addressesOf(uri).every((each) => reaches(where, splitKey(each).endpoint))) return null
   return { proxy: uri, wants: options?.wants }
 }

@@ -2,6 +2,7 @@ import { BadRequest } from '../common/errors.ts'
 import type { CallContext } from '../interface/call-context.ts'
 import type { Draining } from '../interface/draining.ts'
 import { membersOf } from '../interface/expose.ts'
+import { describeMembers } from '../interface/introspection.ts'
 import type { Invocation } from '../interface/invocation.ts'
 import { type Arguments, findMember, invokeMember } from '../interface/invoke.ts'
 import { Decoder } from '../protocol/decoder.ts'
@@ -92,5 +93,6 @@ export function invokeObject(target: object, { method, args, ahead }: Invocation
   const members = membersOf(target)
   if (!members) throw new BadRequest('The object has no remote methods')
   const where = target.constructor.name === 'Object' ? 'the object' : target.constructor.name
+  if (method === 'introspect') return describeMembers(where, members)
   return invokeMember(target, findMember(members, method, where), method, args)
 }

@@ -72,3 +72,8 @@ export function addressesOf(uri: string): readonly string[] {
   const place = parseUri(uri)
   return 'address' in place ? [place.address] : place.nameservers
 }
+
+/** Whether a URI is one of Pyro's, which only `@czmq/remote/pyro` understands. */
+export function isPyroUri(uri: string): boolean {
+  return /^PYRO(?:NAME|META)?:/i.test(uri)
+}

@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import { Certificate } from 'czmq'
-import { Services } from '../../src/http/services.ts'
+import { Services } from '../../src/gateway/services.ts'
 import {
   AccessDenied,
   BadRequest,

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { Certificate, liveHandles } from 'czmq'
+import { LinearRegExp } from '../../src/common/linear-regexp.ts'
 import {
   AccessDenied,
   BadRequest,
@@ -10,7 +11,6 @@ import {
   Nameserver,
   TokenAuthenticator,
 } from '../../src/index.ts'
-import { LinearRegExp } from '../../src/nameserver/linear-regexp.ts'
 import { anchored } from '../../src/nameserver/name-filter.ts'
 import { matchesGlob } from '../../src/server/glob.ts'
 import { Rules } from '../../src/server/rules.ts'

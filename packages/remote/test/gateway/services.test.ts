@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
-import { Recent } from '../../src/http/recent.ts'
-import { Services } from '../../src/http/services.ts'
+import { Recent } from '../../src/gateway/recent.ts'
+import { Services } from '../../src/gateway/services.ts'
 import { ServiceNotFound } from '../../src/index.ts'
 import { TestBed } from '../../src/testing.ts'
 import { until } from '../helpers/opened.ts'

@@ -1,5 +1,5 @@
 import { RE2JS } from 're2js'
-import { BadRequest } from '../common/errors.ts'
+import { BadRequest } from './errors.ts'
 
 const LONGEST = 200
 /** Instructions of RE2: an expression of some thirty characters with counts can have thousands. */

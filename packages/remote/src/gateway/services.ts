@@ -6,7 +6,6 @@ import { AUTHENTICATOR } from '../services/authenticator.ts'
 import { METRICS, type MethodMetrics } from '../services/metrics.ts'
 import { NAMESERVER } from '../services/nameserver-api.ts'
 import type { ServiceMetrics } from '../services/prometheus.ts'
-import { HttpFailure } from './failure.ts'
 import { Recent } from './recent.ts'
 
 /** An interface that was located. */
@@ -45,7 +44,8 @@ export class Services {
     this.#names = names ? new RegExp(names.source, names.flags.replace(/[gy]/g, '')) : /^/
   }
 
-  #shows(name: string): boolean {
+  /** Whether callers of the gateway may use an interface. */
+  shows(name: string): boolean {
     return this.#names.test(name) && !HIDDEN.includes(name)
   }
 
@@ -54,14 +54,14 @@ export class Services {
     const listed = new Map<string, string[]>()
     for (const { service, interfaces } of await this.#context.list())
       for (const each of interfaces) {
-        if (this.#shows(each)) listed.set(each, [...(listed.get(each) ?? []), service])
+        if (this.shows(each)) listed.set(each, [...(listed.get(each) ?? []), service])
       }
     return [...listed].map(([name, services]) => ({ interface: name, services })).sort(byName)
   }
 
   /** An interface; what was found is used for a while, and what was not found is not looked for again at once. */
   async find(name: string): Promise<Located> {
-    if (!this.#shows(name)) throw new HttpFailure(404, 'There is no such interface here')
+    if (!this.shows(name)) throw new ServiceNotFound('There is no such interface here')
     const missing = this.#missing.get(name)
     if (missing) throw missing
     const known = this.#located.get(name)

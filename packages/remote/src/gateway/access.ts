@@ -1,0 +1,51 @@
+import { createHash, timingSafeEqual } from 'node:crypto'
+import { ConfigurationError } from '../common/errors.ts'
+
+const SHORTEST_KEY = 16
+
+/** The key that callers of a gateway must send. */
+export class GatewayKey {
+  readonly #digest: Buffer
+
+  /** @throws {@link ConfigurationError} for a short key. */
+  constructor(key: string) {
+    if (key.length < SHORTEST_KEY)
+      throw new ConfigurationError(`The key of a gateway must have at least ${SHORTEST_KEY} characters`)
+    this.#digest = sha256(key)
+  }
+
+  /** Compares in constant time. */
+  matches(given: unknown): boolean {
+    return typeof given === 'string' && timingSafeEqual(sha256(given), this.#digest)
+  }
+}
+
+function sha256(text: string): Buffer {
+  return createHash('sha256').update(text).digest()
+}
+
+/** Whether a host, with or without a port, is this machine's own; null if it is not a host. */
+export function isLoopback(host: string): boolean | null {
+  if (/[\s/?#@\\]/.test(host) || !URL.canParse(`http://${host}`)) return null
+  const name = new URL(`http://${host}`).hostname.replace(/\.$/, '')
+  return name === 'localhost' || /^127\.\d+\.\d+\.\d+$/.test(name) || /^\[::(1|ffff:7f\w\w:\w+)\]$/.test(name)
+}
+
+/** Whether other machines may reach a server that listens on this host. */
+export function isPublic(host: string): boolean {
+  return isLoopback(host.replace(/^[^[]*:.*$/, '[$&]')) !== true
+}
+
+/** @throws {@link ConfigurationError} */
+export function checkPort(port: number): void {
+  if (!Number.isInteger(port) || port < 0 || port > 65_535)
+    throw new ConfigurationError(`${port} is not a port number`)
+}
+
+/** @throws {@link ConfigurationError} for a context without nameservers. */
+export function checkFindsServices({ nameservers }: { nameservers: readonly string[] }): void {
+  if (nameservers.length === 0)
+    throw new ConfigurationError(
+      'A gateway needs a nameserver to find services. Set the option nameserver of its context',
+    )
+}

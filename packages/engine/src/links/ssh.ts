@@ -1,7 +1,7 @@
 // The way to the engines of another machine by the system's ssh. Where this package is installed, `czmq-engine --stdio` serves them; where
 // only Python is, the source of runtime/host.py does, which is sent there first. Both speak alike.
 
-import { readFileSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import { runtime } from '../host/command.ts'
 import type { EngineOptions } from '../host/options.ts'
 import { ownVersion } from '../host/version.ts'
@@ -40,7 +40,7 @@ export async function connect(target: SshTarget): Promise<SshConnection> {
   const process = new SshProcess(settings.command ?? 'ssh', sshArguments(host, language, settings.args ?? []))
   if (language === 'python') process.write([`${target.command ?? ''}\n`])
   const { version, processors } = await greetingOf(process, target)
-  if (version === PYTHON) process.write(['host.py', 'engine.py'].flatMap(sourceOf))
+  if (version === PYTHON) process.write(pythonSources())
   else if (!isCompatible(version)) {
     await process.end()
     throw versionProblem(host, version, ownVersion())
@@ -68,9 +68,15 @@ async function greetingOf(process: SshProcess, target: SshTarget): Promise<Greet
   return Promise.race([greeted, ended]).finally(() => clearTimeout(deadline))
 }
 
-function sourceOf(name: string): (string | Buffer)[] {
-  const source = readFileSync(runtime(name))
-  return [`${source.length}\n`, source]
+/** The host after its size, then the files of the engine as `read_files` of host.py reads them. */
+function pythonSources(): (string | Buffer)[] {
+  const host = readFileSync(runtime('host.py'))
+  const modules = readdirSync(runtime('czmq_engine')).filter((name) => name.endsWith('.py'))
+  const files = ['engine.py', ...modules.map((name) => `czmq_engine/${name}`)].flatMap((name) => {
+    const source = readFileSync(runtime(name))
+    return [`${source.length} ${name}\n`, source]
+  })
+  return [`${host.length}\n`, host, ...files, '\n']
 }
 
 /** Versions that differ in their last number speak alike. */

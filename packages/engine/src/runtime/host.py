@@ -1,6 +1,6 @@
 """Serves Python engines on a machine that has Python and sshd, and nothing of ours.
 
-A program sends this source over ssh, then that of engine.py, then messages. This is what src/host is for machines with Node.js: it starts
+A program sends this source over ssh, then the files of the engine, then messages. This is what src/host is for machines with Node.js: it starts
 engines, passes messages on, interrupts, kills and replaces. It runs no code of users, so it can always do that. When the connection has
 ended, so do the engines, whatever they are doing.
 """
@@ -326,14 +326,17 @@ class Engine:
 class Host:
     """All engines of a program on this machine."""
 
-    def __init__(self, source: bytes, output: int) -> None:
+    def __init__(self, files: Iterator[tuple[str, bytes]], output: int) -> None:
         self.engines: dict[float, Engine] = {}
         self.output = Outlet(output)
         self.messages = Messages()
         self.folder = tempfile.mkdtemp(prefix='czmq-engine-')
         self.source = os.path.join(self.folder, 'engine.py')
-        with open(self.source, 'wb') as file:
-            file.write(source)
+        for name, source in files:
+            path = os.path.join(self.folder, name)
+            os.makedirs(os.path.dirname(path), exist_ok=True)
+            with open(path, 'wb') as file:
+                file.write(source)
 
     def read(self, piece: bytes) -> None:
         for kind, task, number, message in self.messages.read(piece):
@@ -360,6 +363,13 @@ def failed(_: Any, context: dict[str, Any]) -> None:
     host.leave()
 
 
+def read_files() -> Iterator[tuple[str, bytes]]:
+    """Each file follows a line with its size and name. An empty line ends the list."""
+    for line in iter(lambda: sys.stdin.buffer.readline().strip(), b''):
+        size, name = line.decode().split(' ', 1)
+        yield name, sys.stdin.buffer.read(int(size))
+
+
 def read_stdin() -> None:
     try:
         piece = os.read(0, PIECE)
@@ -375,7 +385,7 @@ while os.open(os.devnull, os.O_RDONLY) < 9:
     pass
 loop = asyncio.new_event_loop()
 loop.set_exception_handler(failed)
-host = Host(sys.stdin.buffer.read(int(sys.stdin.buffer.readline())), os.dup(1))
+host = Host(read_files(), os.dup(1))
 os.dup2(2, 1)  # so nothing else gets among the messages
 loop.add_signal_handler(signal.SIGCHLD, host.reap)
 for each in (signal.SIGHUP, signal.SIGTERM):

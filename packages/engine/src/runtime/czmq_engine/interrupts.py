@@ -1,0 +1,147 @@
+"""Raises KeyboardInterrupt in a task, and in no other one."""
+
+from __future__ import annotations
+
+import signal
+import sys
+import threading
+from _thread import start_new_thread  # threading has locks that a signal handler must not wait for
+from collections import OrderedDict
+from threading import get_ident
+from time import sleep
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import Any
+
+
+class Numbers(OrderedDict):
+    """Numbers of tasks that have not begun. Some had ended before they were added, so the oldest are forgotten."""
+
+    def add(self, number: float) -> None:
+        self[number] = None
+        if len(self) > 100_000:
+            self.popitem(last=False)
+
+
+class Interrupts:
+    """Raises KeyboardInterrupt in the main thread: while just that task runs, and once.
+
+    As a context manager, it holds an interrupt back until something is done that must not be left half done."""
+
+    def __init__(self) -> None:
+        self.task = 0.0  # that may be interrupted now
+        self.wanted = Numbers()
+        self.held = 0
+        self.hit = 0.0  # the last task that was interrupted
+        self.thread = threading.main_thread().ident or 0
+
+    def interrupt(self, task: float) -> None:
+        """Is called by the thread that reads the control pipe."""
+        self.wanted.add(task)
+        signal.pthread_kill(self.thread, signal.SIGINT)  # this ends time.sleep, too
+
+    def check(self, *_: Any) -> None:
+        """Interrupts the task if that is wanted and possible now. This is the handler of SIGINT, too."""
+        if not self.task or self.task not in self.wanted or self.held:
+            return
+        if is_importing(sys._getframe()):
+            start_new_thread(self.repeat, ())
+            return
+        del self.wanted[self.task]
+        self.hit, self.task = self.task, 0.0
+        raise KeyboardInterrupt('The task was interrupted')
+
+    def repeat(self) -> None:
+        sleep(0.02)
+        signal.pthread_kill(self.thread, signal.SIGINT)
+
+    def has_hit(self, task: float) -> bool:
+        return self.hit == task
+
+    def __enter__(self) -> None:
+        if get_ident() == self.thread:
+            self.held += 1
+
+    def __exit__(self, *_: Any) -> None:
+        if get_ident() == self.thread:
+            self.held -= 1
+            if self.wanted:
+                self.check()
+
+
+def is_importing(frame: Any) -> bool:
+    """Returns whether a module is being loaded. Packages whose import was interrupted cannot be imported again."""
+    while frame:
+        if frame.f_code.co_name == '_find_and_load' and frame.f_code.co_filename.startswith(
+            '<frozen importlib'
+        ):
+            return True
+        frame = frame.f_back
+    return False
+
+
+class ThreadInterrupts:
+    """Raises KeyboardInterrupt in the thread of a task. It comes when C code returns: time.sleep(100) is not ended."""
+
+    def __init__(self) -> None:
+        from ctypes import c_ulong, py_object, pythonapi
+
+        self.lock = threading.Lock()
+        self.threads: dict[float, int] = {}  # by task
+        self.tasks: dict[int, float] = {}  # by thread
+        self.awaited: dict[float, Any] = {}
+        self.wanted, self.hits = Numbers(), Numbers()
+        self.throw = lambda thread, error: pythonapi.PyThreadState_SetAsyncExc(
+            c_ulong(thread), error and py_object(error)
+        )
+
+    @property
+    def task(self) -> float:
+        """The task of this thread that may be interrupted."""
+        return self.tasks.get(get_ident(), 0.0)
+
+    @task.setter
+    def task(self, task: float) -> None:
+        thread = get_ident()
+        with self.lock:
+            self.threads.pop(self.tasks.pop(thread, 0.0), None)
+            if task:
+                self.threads[task], self.tasks[thread] = thread, task
+            elif self.hits:  # an interrupt that is on its way would hit the next task
+                self.throw(thread, None)
+
+    def interrupt(self, task: float) -> None:
+        with self.lock:
+            thread = self.threads.get(task)
+            if thread is None:
+                self.wanted.add(task)
+                return
+            if is_importing(sys._current_frames().get(thread)):
+                start_new_thread(self.repeat, (task,))
+                return
+            del self.threads[task]
+            self.hits.add(task)
+            if task in self.awaited:
+                self.awaited[task].cancel()
+            else:
+                self.throw(thread, KeyboardInterrupt)
+
+    def repeat(self, task: float) -> None:
+        sleep(0.02)
+        if task in self.threads:
+            self.interrupt(task)
+
+    def check(self) -> None:
+        if self.wanted.pop(self.task, self) is None:
+            self.hits.add(self.task)
+            raise KeyboardInterrupt('The task was interrupted')
+
+    def has_hit(self, task: float) -> bool:
+        return task in self.hits
+
+    def __enter__(self) -> None:
+        """Does nothing: messages are written by a thread that is never interrupted."""
+
+    def __exit__(self, *_: Any) -> None:
+        pass

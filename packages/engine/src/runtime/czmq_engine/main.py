@@ -1,0 +1,101 @@
+"""Starts an engine. Messages arrive on descriptor 3 and answers leave on 4; 5 cancels and interrupts."""
+
+from __future__ import annotations
+
+import io
+import os
+import signal
+import sys
+import threading
+from time import perf_counter
+from types import ModuleType
+
+from . import state
+from .engine import Engine, ThreadedEngine
+from .namespace import Namespace
+from .output import Output
+from .protocol import (
+    PRIVATE,
+    READY,
+    RECORD,
+    write_json,
+)
+from .state import leave
+from .wire import QueuedWriter, Reader, Writer
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import Any
+
+
+def watch(descriptor: int) -> None:
+    """Reads the control pipe. At its end, the program has closed it or is gone."""
+    data = b''
+    while True:
+        more = os.read(descriptor, 1 << 16)
+        if not more:
+            leave()
+        data += more
+        whole = len(data) - len(data) % RECORD.size
+        for kind, number in RECORD.iter_unpack(data[:whole]):
+            state.engine.control(kind, number)
+        data = data[whole:]
+
+
+def about() -> dict[str, Any]:
+    """Returns what READY says."""
+    machine = os.uname()
+    processor = {'x86_64': 'x64', 'aarch64': 'arm64'}.get(machine.machine, machine.machine)
+    return {
+        'language': 'python',
+        'version': '.'.join(map(str, sys.version_info[:3])),
+        'host': machine.nodename,
+        'system': f'{sys.platform} {processor}',
+        'pid': os.getpid(),
+    }
+
+
+def separate() -> dict[str, Any]:
+    """Gives tasks a `__main__` of their own, and returns its variables."""
+    main = sys.modules['__main__'] = ModuleType('__main__')
+    # As with python3 -c, modules are looked for in the current folder
+    if sys.path and os.path.realpath(sys.path[0]) == os.path.dirname(os.path.realpath(sys.argv[0])):
+        sys.path[0] = ''
+    sys.argv = ['-c']
+    return main.__dict__
+
+
+def start(concurrency: int, folder: str) -> None:
+    """Serves the program until it closes the connection."""
+    source: Any = os.fdopen(3, 'rb', 0, closefd=False)
+    for descriptor in PRIVATE:
+        os.set_inheritable(descriptor, False)
+        os.set_blocking(descriptor, True)
+    namespace = Namespace(separate(), folder)
+    if concurrency > 1:
+        state.engine = ThreadedEngine(QueuedWriter(4), namespace, concurrency)
+        signal.signal(signal.SIGINT, lambda *_: None)
+    else:
+        state.engine = Engine(Writer(4), namespace)
+        signal.signal(signal.SIGINT, state.engine.interrupts.check)
+    state.engine.outputs = sys.stdout, sys.stderr = Output('stdout', 1), Output('stderr', 2)
+    os.register_at_fork(after_in_child=state.engine.forked)
+    state.engine.writer.send(READY, 0, write_json(about()))
+    state.engine.tell_memory(perf_counter())
+    receive = Reader(io.BufferedReader(source, 1 << 18)).receive
+    threading.Thread(target=watch, args=(5,), daemon=True).start()
+    try:
+        state.engine.serve(receive)
+    except EOFError:
+        namespace.remove_folder()  # and the process ends as every program does, with what atexit knows
+
+
+def main(arguments: list[str]) -> None:
+    """Starts an engine as the arguments say: --concurrency NUMBER, --files FOLDER."""
+    options = dict(zip(arguments, arguments[1:]))
+    try:
+        start(int(options.get('--concurrency', 1)), options.get('--files', ''))
+    except OSError:
+        if state.engine:
+            raise
+        sys.exit("This is an engine of @czmq/engine, which starts it: Engines.start({ language: 'python' })")

@@ -1,0 +1,86 @@
+"""What tasks print."""
+
+from __future__ import annotations
+
+import codecs
+import io
+from threading import get_ident
+
+from . import state
+from .protocol import (
+    LARGE,
+    OUTPUT,
+    write_json,
+)
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import Any
+
+
+class Output(io.TextIOBase):
+    """sys.stdout or sys.stderr of tasks: it sends whole lines, as messages that know their task."""
+
+    encoding = 'utf-8'
+    errors = 'backslashreplace'
+
+    def __init__(self, name: str, descriptor: int) -> None:
+        self.name, self.descriptor = name, descriptor
+        self.mode = 'w'
+        # Lines without an end, with their task. By thread, so lines of threads do not mix
+        self.unsent: dict[int, tuple[float, str]] = {}
+        self.buffer = OutputBytes(self)
+
+    def write(self, text: str) -> int:
+        if not isinstance(text, str):
+            raise TypeError(f'write() argument must be str, not {type(text).__name__}')
+        task, start = self.unsent.pop(get_ident(), (state.engine.running(), ''))
+        if text.endswith('\n') or len(start) + len(text) >= LARGE:
+            self.send(task, start + text)
+        elif start or text:
+            self.unsent[get_ident()] = task, start + text
+        return len(text)
+
+    def send(self, task: float, text: str) -> None:
+        with state.engine.interrupts:
+            state.engine.writer.send(OUTPUT, task, write_json([self.name, text]))
+
+    def flush(self) -> None:
+        """Sends the lines of all threads, as far as they are."""
+        for thread in list(self.unsent):
+            line = self.unsent.pop(thread, None)
+            if line:
+                self.send(*line)
+
+    def writable(self) -> bool:
+        return True
+
+    def isatty(self) -> bool:
+        return False
+
+    def fileno(self) -> int:
+        return self.descriptor
+
+    def reconfigure(self, **_: Any) -> None:
+        """Does nothing: lines are always sent at once, as UTF-8."""
+
+
+class OutputBytes(io.BufferedIOBase):
+    """`sys.stdout.buffer`"""
+
+    def __init__(self, text: Output) -> None:
+        self.text = text
+        self.decoder = codecs.getincrementaldecoder('utf-8')('backslashreplace')
+
+    def write(self, data: Any) -> int:
+        self.text.write(self.decoder.decode(bytes(data)))  # a character may come in two pieces
+        return memoryview(data).nbytes
+
+    def flush(self) -> None:
+        self.text.flush()
+
+    def writable(self) -> bool:
+        return True
+
+    def fileno(self) -> int:
+        return self.text.descriptor

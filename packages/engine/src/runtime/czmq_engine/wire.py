@@ -1,0 +1,150 @@
+"""Reads and writes messages."""
+
+from __future__ import annotations
+
+import json
+import os
+import struct
+import sys
+import threading
+from collections import deque
+from threading import get_ident
+
+from .protocol import (
+    ERROR,
+    HEAD,
+    HEAD_OF_ONE,
+    LARGE,
+    OUTPUT,
+    REPORT,
+    SIZE,
+)
+from .state import leave
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from queue import SimpleQueue
+    from typing import Any
+
+    from .protocol import Message
+
+
+class Reader:
+    """Reads messages from a stream of bytes."""
+
+    def __init__(self, stream: Any) -> None:
+        self.read, self.readinto = stream.read, stream.readinto
+
+    def receive(self) -> Message:
+        """Returns the next message. The first of its frames is None, because that is the body."""
+        count, kind, task, _, _ = HEAD.unpack(self.exactly(HEAD.size))
+        if count == 1.0:
+            (size,) = SIZE.unpack(self.exactly(8))
+            return kind, task, self.exactly(int(size)).decode(), []
+        sizes = struct.unpack(f'<{int(count)}d', self.exactly(8 * int(count)))
+        body = self.exactly(int(sizes[0])).decode() if sizes else ''
+        return kind, task, body, [None, *map(self.frame, sizes[1:])]
+
+    def exactly(self, size: int) -> bytes:
+        data = self.read(size)
+        if len(data) < size:
+            raise EOFError
+        return data
+
+    def frame(self, size: float) -> Any:
+        """Reads a frame into memory of its own, so arrays on it can be changed."""
+        empty = getattr(sys.modules.get('numpy'), 'empty', None)
+        # A bytearray is filled with zeros first, which takes a third of the time
+        data = empty(int(size), 'u1') if empty and size >= LARGE else bytearray(int(size))
+        view, filled = memoryview(data), 0
+        while filled < len(data):
+            count = self.readinto(view[filled:])
+            if not count:
+                raise EOFError
+            filled += count
+        return data
+
+
+def pack(kind: int, task: float, text: str, frames: Any = (), time: float = 0.0) -> list:
+    """Returns the pieces of a message: one, unless it has large frames."""
+    body = text.encode()
+    if not frames:
+        return [HEAD_OF_ONE.pack(1, kind, task, time, 0, len(body)) + body]
+    sizes = [len(body), *map(len, frames)]
+    head = struct.pack(f'<{5 + len(sizes)}d', len(sizes), kind, task, time, 0, *sizes) + body
+    return [head, *frames] if sum(sizes) >= LARGE else [b''.join([head, *frames])]
+
+
+class Writer:
+    """Writes messages, each in one piece, from every thread."""
+
+    def __init__(self, descriptor: int) -> None:
+        self.descriptor = descriptor
+        self.lock = threading.Lock()
+        self.owner = 0
+        self.later: deque = deque()
+
+    def send(self, kind: int, task: float, text: str, frames: Any = (), time: float = 0.0) -> None:
+        pieces = pack(kind, task, text, frames, time)
+        if self.owner == get_ident():  # a destructor that prints, run by the garbage collector while we write
+            self.later.append(pieces)
+            return
+        with self.lock:
+            self.owner = get_ident()
+            self.write(pieces)
+            while self.later:
+                self.write(self.later.popleft())
+            self.owner = 0
+
+    def write(self, pieces: list) -> None:
+        try:
+            for piece in pieces:
+                count = os.write(self.descriptor, piece)
+                while count < len(piece):
+                    piece = memoryview(piece)[count:]
+                    count = os.write(self.descriptor, piece)
+        except OSError:  # nobody reads the answers any more
+            leave()
+
+
+def new_queue() -> Any:
+    from queue import SimpleQueue
+
+    return SimpleQueue()
+
+
+class QueuedWriter(Writer):
+    """Writes from a thread of its own, because an interrupt of other threads could come in the middle of a message."""
+
+    def __init__(self, descriptor: int) -> None:
+        super().__init__(descriptor)
+        self.queue: SimpleQueue[Any] = new_queue()
+        threading.Thread(target=self.run, daemon=True).start()
+
+    def send(self, kind: int, task: float, text: str, frames: Any = (), time: float = 0.0) -> None:
+        written = None if kind in (OUTPUT, REPORT) else threading.Lock()
+        if written:
+            written.acquire()
+        self.queue.put((pack(kind, task, text, frames, time), written))
+        if written:
+            written.acquire()
+
+    def run(self) -> None:
+        while True:
+            pieces, written = self.queue.get()
+            self.write(pieces)
+            if written:
+                written.release()
+
+
+class ForkedWriter:
+    """What a child of this process has instead: it speaks to nobody, and ends when its part of the task does."""
+
+    def send(self, kind: int, task: float, text: str, frames: Any = (), time: float = 0.0) -> None:
+        if kind == OUTPUT:
+            name, text = json.loads(text)
+            os.write(1 if name == 'stdout' else 2, text.encode(errors='backslashreplace'))
+        elif kind != REPORT:
+            if kind == ERROR:
+                os.write(2, json.loads(text)['stack'].encode(errors='backslashreplace'))
+            os._exit(1 if kind == ERROR else 0)

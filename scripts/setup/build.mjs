@@ -21,7 +21,7 @@ import { ownPackages } from './own-packages.mjs'
 
 const common = ['package.json', 'package-lock.json', 'tsconfig.json', 'tsconfig.build.json', 'src']
 
-const bundling = ['', '/lazy', '/modules', '/namespaces', '/parts'].map(
+const bundling = ['', '/lazy', '/modules', '/exports', '/parts'].map(
   (name) => `scripts/setup/bundle${name}.mjs`,
 )
 const entries = 'scripts/setup/entries.mjs'

@@ -5,9 +5,9 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { build } from 'esbuild'
+import { checkExports } from './bundle/exports.mjs'
 import { lazyLoading, withCallForBundlers } from './bundle/lazy.mjs'
 import { builtins, laterModules, numberShared, publicFace, sharedModules } from './bundle/modules.mjs'
-import { plainNamespaces } from './bundle/namespaces.mjs'
 import { divide, laterEntry, startEntry } from './bundle/parts.mjs'
 
 /** @type {import('esbuild').BuildOptions} */
@@ -21,6 +21,8 @@ const options = {
   minifySyntax: true,
   sourcesContent: false,
   logLevel: 'warning',
+  logOverride: { 'import-is-undefined': 'error' },
+  metafile: true,
   write: false,
 }
 const folder = process.argv[2] ?? 'dist'
@@ -34,17 +36,20 @@ const PROGRAMS = {
 }
 
 /**
+ * Writes a bundle, and returns the names that it exports.
+ *
  * @param {import('esbuild').BuildOptions} more
  * @param {(text: string) => string} [change]
  */
 async function bundle(more, change = (text) => text) {
-  const { outputFiles = [] } = await build({ ...options, ...more })
+  const { outputFiles = [], metafile } = await build({ ...options, ...more })
   mkdirSync(folder, { recursive: true })
   for (const { path, text } of outputFiles) {
     const name = basename(path)
     const content = name.endsWith('.map') ? text : finished(change(text))
     writeFileSync(join(folder, name), content, { mode: name === 'cli.js' ? 0o755 : 0o644 })
   }
+  return Object.values(metafile?.outputs ?? {}).flatMap(({ exports }) => exports)
 }
 
 /**
@@ -53,7 +58,7 @@ async function bundle(more, change = (text) => text) {
  * @param {string} text
  */
 function finished(text) {
-  return withCallForBundlers(plainNamespaces(text)).replace(/[^\0-\x7f]/g, '?')
+  return withCallForBundlers(text).replace(/[^\0-\x7f]/g, '?')
 }
 
 const parts = await divide(options)
@@ -72,12 +77,13 @@ if (parts.later.size > 0) {
     (text) => numberShared(text, shared),
   )
 }
-await bundle({
+const exported = await bundle({
   stdin: startEntry(parts, shared),
   outfile: 'index.js',
   format: 'esm',
   plugins: [builtins, lazyLoading, laterModules(parts)],
 })
+checkExports(exported, parts.exported)
 // Beside the bundle of a program they may be taken for either kind of module
 await bundle({
   entryPoints: PROGRAMS,

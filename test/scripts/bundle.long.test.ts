@@ -4,7 +4,7 @@ import { copyFileSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { buildSync } from 'esbuild'
-import { plainNamespaces } from '../../scripts/setup/bundle/namespaces.mjs'
+import { checkExports, checkPatterns } from '../../scripts/setup/bundle/exports.mjs'
 import * as source from '../../src/index.ts'
 
 const PROJECT = join(import.meta.dirname, '../..')
@@ -92,6 +92,16 @@ describe('the bundle', () => {
       ]))`
     const answers = [true, true, true, 'named', ['function', 'Proxy', 'Named'], true]
     assert.deepEqual(evaluate(code), [...answers, 'TypeError', 'ERR_INVALID_ARG_TYPE', true, false])
+  })
+
+  it('lets node:test mock a static method of a class that is loaded when it is used', () => {
+    const code = `import { mock } from 'node:test'
+      import { Certificate } from 'czmq'
+      const method = mock.method(Certificate, 'generate', () => 'mocked')
+      const mocked = Certificate.generate()
+      method.mock.restore()
+      console.log(JSON.stringify([mocked, Certificate.generate() instanceof Certificate]))`
+    assert.deepEqual(evaluate(code), ['mocked', true])
   })
 
   it('shows little of itself with an error that nobody catches', () => {
@@ -254,24 +264,20 @@ describe('a program that was bundled', () => {
   })
 })
 
-describe('namespaces in a bundle', () => {
-  it('have functions as plain properties, and the same length', () => {
-    const text = 'var a={};__export(a,{f:()=>f2,g:()=>g,K:()=>K});function f2(){}async function g(){}var K=1;'
-    const plain = plainNamespaces(text)
-    assert.equal(plain.length, text.length)
-    assert.match(plain, /^var a=\{\};a=\{f:f2,g:g\},__export\(a,\{K:\(\)=>K\}\) *;function/)
+describe('the split of the bundle', () => {
+  it('fails if an export would be lost', () => {
+    assert.throws(() => checkExports(['Push'], ['Push', 'LIMIT']), /index\.js would not export LIMIT\./)
   })
 
-  it('keep their lines', () => {
-    const text = 'var a={};__export(a,{f:()=>f2,\ng:()=>g,\nK:()=>K});function f2(){}\nasync function g(){}'
-    const plain = plainNamespaces(text)
-    assert.equal(plain.length, text.length)
-    assert.equal(plain.split('\n').length, text.split('\n').length)
-    assert.match(plain, /^var a=\{\};a=\{f:f2,g:g\},__export/)
+  it('fails if an entry of LATE matches no module', () => {
+    assert.throws(
+      () => checkPatterns([/^src\/a/, /gossip/], ['src/a.ts']),
+      /No module matches \/gossip\/ of LATE/,
+    )
   })
 
-  it('stay as they are without functions', () => {
-    const text = 'var a={};__export(a,{K:()=>K});var K=1;'
-    assert.equal(plainNamespaces(text), text)
+  it('succeeds if nothing is lost', () => {
+    assert.doesNotThrow(() => checkExports(['Pull', 'Push'], ['Push', 'Pull']))
+    assert.doesNotThrow(() => checkPatterns([/^src\/a/], ['src/a.ts', 'src/b.ts']))
   })
 })

@@ -84,6 +84,12 @@ export function lazyClass(path, name) {
     get: (_, key) => Reflect.get(real(), key),
     has: (_, key) => Reflect.has(real(), key),
     set: (_, key, value) => Reflect.set(real(), key, value),
+    // A proxy must report the prototype of its target, which is not configurable, as writable
+    getOwnPropertyDescriptor: (_, key) => key === 'prototype'
+      ? { value: real().prototype, writable: true }
+      : Reflect.getOwnPropertyDescriptor(real(), key),
+    defineProperty: (_, key, descriptor) => Reflect.defineProperty(real(), key, descriptor),
+    deleteProperty: (_, key) => Reflect.deleteProperty(real(), key),
   })
   standIns.push([path, name, standIn])
   return standIn

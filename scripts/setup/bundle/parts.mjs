@@ -2,10 +2,12 @@
 
 import { readFileSync } from 'node:fs'
 import { build } from 'esbuild'
+import { checkPatterns } from './exports.mjs'
 import { lazyLoading } from './lazy.mjs'
 
 /**
  * @typedef {object} Parts
+ * @property {string[]} exported the exports of the package, without a split
  * @property {Map<string, string[]>} later modules of later.cjs that index.js imports, and all their exports
  * @property {Map<string, string[]>} shared modules of index.js that later.cjs imports, and all their exports
  */
@@ -20,14 +22,35 @@ const ENTRY = 'src/index.ts'
  */
 const LATE = [
   /^src\/(?!(zctx|zmq|zsocket|zstr)\/)z\w+\/index\.ts$/,
-  /^src\/sockets\/(authenticator|beacon|certificate|certificate-store|curve|gossip|proxy)\.ts$/,
-  /^src\/sockets\/(from-handle|object-types|observer|poll|streams|web-streams|draft\/udp)\.ts$/,
-  /^src\/sockets\/events\/(decode|monitor)\.ts$/,
-  /^src\/raw\/binding\/(all-classes|parameters|variadic)\.ts$/,
-  /^src\/raw\/io\/(known-peers|labelled-frames|thread-safe)\.ts$/,
-  /^src\/(raw\/system\/privileges|guards\/accept-filter)\.ts$/,
-  /^src\/raw\/compat\/(all-classes|zsocket-options)\.ts$/,
-  /^src\/event-loop\/poll\.ts$/,
+  ...[
+    'sockets/authenticator.ts',
+    'sockets/beacon.ts',
+    'sockets/certificate.ts',
+    'sockets/certificate-store.ts',
+    'sockets/curve.ts',
+    'sockets/gossip.ts',
+    'sockets/proxy.ts',
+    'sockets/from-handle.ts',
+    'sockets/object-types.ts',
+    'sockets/observer.ts',
+    'sockets/poll.ts',
+    'sockets/streams.ts',
+    'sockets/web-streams.ts',
+    'sockets/draft/udp.ts',
+    'sockets/events/decode.ts',
+    'sockets/events/monitor.ts',
+    'raw/binding/all-classes.ts',
+    'raw/binding/parameters.ts',
+    'raw/binding/variadic.ts',
+    'raw/io/known-peers.ts',
+    'raw/io/labelled-frames.ts',
+    'raw/io/thread-safe.ts',
+    'raw/system/privileges.ts',
+    'raw/compat/all-classes.ts',
+    'raw/compat/zsocket-options.ts',
+    'guards/accept-filter.ts',
+    'event-loop/poll.ts',
+  ].map((start) => new RegExp(`^src/${start}`)),
 ]
 /** Numbers alone: a copy in each file is smaller than a table of what they share. */
 const IN_BOTH = 'src/raw/generated/constants.ts'
@@ -46,9 +69,11 @@ export async function divide(options) {
     write: false,
   })
   const graph = metafile.inputs
+  checkPatterns(LATE, Object.keys(graph))
   const early = earlyModules(graph)
   const late = Object.keys(graph).filter((path) => !early.includes(path))
   return {
+    exported: Object.values(metafile.outputs).flatMap(({ exports }) => exports),
     later: await exportsOf(importedBy(graph, early, late)),
     shared: await exportsOf(importedBy(graph, late, early).filter((path) => path !== IN_BOTH)),
   }

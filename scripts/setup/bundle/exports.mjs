@@ -1,0 +1,25 @@
+// Checks that splitting the bundle has lost nothing. esbuild drops a re-export of a missing name from TypeScript without a message,
+// because that name could be a type.
+
+/**
+ * @param {readonly string[]} split the exports of index.js
+ * @param {readonly string[]} whole the exports of a bundle that is not split
+ */
+export function checkExports(split, whole) {
+  const lost = whole.filter((name) => !split.includes(name))
+  if (lost.length === 0) return
+  throw new Error(
+    `index.js would not export ${lost.join(', ')}. Only functions, classes and namespaces can be exported from a module in LATE; ` +
+      'move other values to a module that is not late.',
+  )
+}
+
+/**
+ * @param {readonly RegExp[]} patterns the entries of LATE
+ * @param {readonly string[]} paths all modules of the bundle
+ */
+export function checkPatterns(patterns, paths) {
+  const unused = patterns.filter((pattern) => !paths.some((path) => pattern.test(path)))
+  if (unused.length > 0)
+    throw new Error(`No module matches ${unused.join(', ')} of LATE. Was it moved or renamed?`)
+}

@@ -5,7 +5,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { circlesOf, readFamilies } from './check-layers/circles.ts'
+import { circlesOf } from './check-layers/circles.ts'
 import { readEdges } from './check-layers/edges.ts'
 import { type Order, readOrders } from './check-layers/order.ts'
 import { violationsOf } from './check-layers/rules.ts'
@@ -24,7 +24,7 @@ export function checkLayers(root: string): Violation[] {
   )
   const ordered = sources.filter(({ path }) => orders.some(({ folder }) => path.startsWith(`${folder}/`)))
   // One upward import closes many circles, which would only repeat its message
-  const circles = found.length > 0 ? [] : circlesOf(ordered, readFamilies(map))
+  const circles = found.length > 0 ? [] : circlesOf(ordered)
   return [...edges.violations, ...missingBlocks(sources, orders), ...found, ...circles]
 }
 

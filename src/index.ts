@@ -149,7 +149,6 @@ export {
   type ServerRoutingOptions,
 } from './sockets/draft.ts'
 export type { Expand } from './sockets/events/types.ts'
-export type { SocketClass } from './sockets/from-handle.ts'
 export {
   Gossip,
   type GossipConnectOptions,
@@ -190,7 +189,7 @@ export {
   type Traffic,
 } from './sockets/proxy.ts'
 export type { ConsumeOptions, Message, Readable } from './sockets/readable.ts'
-export { Socket } from './sockets/socket.ts'
+export { Socket, type SocketClass } from './sockets/socket.ts'
 export { SocketType } from './sockets/socket-types.ts'
 export type { StreamOptions } from './sockets/stream-options.ts'
 export { toDuplex, toReadable, toWritable } from './sockets/streams.ts'

@@ -1,18 +1,9 @@
 import { posix } from 'node:path'
-import { blockLines } from './blocks.ts'
 import type { Source, Violation } from './source.ts'
 
-/** Files and folders that may import each other's types in a circle: a class and its parts. */
-type Family = readonly string[]
-
-/** The families in the blocks marked "circles" of a Markdown file, one on each line. */
-export function readFamilies(path: string): Family[] {
-  return blockLines(path, 'circles').map(([, text]) => text.split(/\s+/))
-}
-
-/** Files that import each other in a circle. Imports of types count, except within a family. */
-export function circlesOf(sources: readonly Source[], families: readonly Family[]): Violation[] {
-  const imports = new Map(sources.map((source) => [source.path, targetsOf(source, families)]))
+/** Finds files that import each other in a circle. Imports of types count. */
+export function circlesOf(sources: readonly Source[]): Violation[] {
+  const imports = new Map(sources.map((source) => [source.path, targetsOf(source)]))
   const done = new Set<string>()
   const found: Violation[] = []
   const visit = (path: string, way: readonly string[]): void => {
@@ -31,15 +22,7 @@ function violationOf(circle: readonly string[]): Violation {
   return { file, line: 1, message: `imports itself by way of ${circle.slice(1).join(', ')}` }
 }
 
-function targetsOf({ path, imports }: Source, families: readonly Family[]): Set<string> {
-  const family = families.find((each) => isMember(path, each)) ?? []
-  const counted = imports
-    .filter(({ specifier }) => specifier.startsWith('.'))
-    .map(({ specifier, isType }) => ({ isType, target: posix.join(posix.dirname(path), specifier) }))
-    .filter(({ isType, target }) => !(isType && isMember(target, family)))
-  return new Set(counted.map(({ target }) => target))
-}
-
-function isMember(path: string, family: Family): boolean {
-  return family.some((prefix) => path.startsWith(prefix))
+function targetsOf({ path, imports }: Source): Set<string> {
+  const relative = imports.filter(({ specifier }) => specifier.startsWith('.'))
+  return new Set(relative.map(({ specifier }) => posix.join(posix.dirname(path), specifier)))
 }

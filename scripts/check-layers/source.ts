@@ -10,8 +10,6 @@ export interface Violation {
 export interface Import {
   specifier: string
   line: number
-  /** It is gone when the program runs. */
-  isType: boolean
 }
 
 /** What the rules look at in one file. */
@@ -32,7 +30,7 @@ export function readSource(path: string, text: string): Source {
   const visit = (node: ts.Node): void => {
     const line = file.getLineAndCharacterOfPosition(node.getStart(file)).line + 1
     const specifier = specifierOf(node)
-    if (specifier !== null) source.imports.push({ specifier, line, isType: isTypeImport(node) })
+    if (specifier !== null) source.imports.push({ specifier, line })
     if (isDefaultExport(node)) source.defaultExports.push(line)
     if (isStarExport(node)) source.starExports.push(line)
     ts.forEachChild(node, visit)
@@ -47,11 +45,6 @@ function specifierOf(node: ts.Node): string | null {
   if (ts.isImportTypeNode(node))
     return ts.isLiteralTypeNode(node.argument) ? textOf(node.argument.literal) : null
   return ts.isCallExpression(node) && isLoading(node.expression) ? textOf(node.arguments[0]) : null
-}
-
-function isTypeImport(node: ts.Node): boolean {
-  if (ts.isImportDeclaration(node)) return node.importClause?.phaseModifier === ts.SyntaxKind.TypeKeyword
-  return ts.isImportTypeNode(node) || (ts.isExportDeclaration(node) && node.isTypeOnly)
 }
 
 function isLoading(callee: ts.Expression): boolean {

@@ -1,7 +1,9 @@
-import { type ConcreteClass, setClassOf } from './class-of.ts'
+import { type ConcreteClass, classOf, setClassOf } from './class-of.ts'
 import * as classes from './classes.ts'
+import { Context } from './context.ts'
 import * as draft from './draft.ts'
 import { SocketType } from './socket-types.ts'
+import type { SocketOptions } from './types.ts'
 
 /** The classes by name. */
 export interface SocketClasses {
@@ -59,3 +61,27 @@ for (const [name, type] of Object.entries(SocketType)) {
   const socketClass = found[name]
   if (socketClass) setClassOf(type, socketClass)
 }
+
+declare module './context.ts' {
+  interface SocketFactory {
+    /**
+     * Creates a socket of the given type in this context: `context.socket(zmq.PUSH)` returns a {@link Push}.
+     *
+     * @param options - What the constructor of the class takes.
+     * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` for a number that is not a socket type, `EMFILE`.
+     */
+    socket<T extends keyof SocketByType>(
+      type: T,
+      options?: Omit<SocketOptions<SocketByType[T]>, 'context'>,
+    ): SocketByType[T]
+  }
+}
+
+Object.defineProperty(Context.prototype, 'socket', {
+  configurable: true,
+  writable: true,
+  value: function socket(this: Context, type: unknown, options?: object): object {
+    const Class = classOf(type)
+    return new Class({ ...options, context: this })
+  },
+})

@@ -1,4 +1,3 @@
-import { type Channel, channel } from 'node:diagnostics_channel'
 import type { CzmqError } from '../common/errors.ts'
 import type { Socket } from './socket.ts'
 
@@ -98,41 +97,4 @@ export interface SocketChannels {
   'czmq:socket:receive': ReceiveTrace
   /** A socket operation failed in libzmq. */
   'czmq:socket:error': ErrorTrace
-}
-
-/** Which socket it is that something is told of. */
-export type Identity = Pick<SocketTrace, 'id' | 'type'>
-
-type ShortNames = {
-  [Name in keyof SocketChannels as Name extends `czmq:socket:${infer Short}` ? Short : never]: Name
-}
-
-/** The name of a channel without what they begin with. */
-export type ChannelName = keyof ShortNames
-
-/** What a channel tells besides which socket it is. */
-export type Details<Name extends ChannelName> = Omit<SocketChannels[ShortNames[Name]], keyof SocketTrace>
-
-/** They are asked for `hasSubscribers` wherever there may be something to tell: a load and a comparison. */
-export const channels: Readonly<Record<ChannelName, Channel>> = {
-  create: channel('czmq:socket:create'),
-  close: channel('czmq:socket:close'),
-  bind: channel('czmq:socket:bind'),
-  unbind: channel('czmq:socket:unbind'),
-  connect: channel('czmq:socket:connect'),
-  disconnect: channel('czmq:socket:disconnect'),
-  accept: channel('czmq:socket:accept'),
-  connected: channel('czmq:socket:connected'),
-  disconnected: channel('czmq:socket:disconnected'),
-  send: channel('czmq:socket:send'),
-  receive: channel('czmq:socket:receive'),
-  error: channel('czmq:socket:error'),
-}
-
-let made = 0
-
-/** The number of the next socket. */
-export function nextId(): number {
-  made += 1
-  return made
 }

@@ -1,10 +1,9 @@
 import { CzmqError } from '../common/errors.ts'
-import type { Socket } from './socket.ts'
 
 /** The class of each socket type, put here by `by-type.ts`: what is used by the classes cannot import them. */
 
 /** A class of sockets that can be made. */
-export type ConcreteClass = new (options?: object) => Socket
+export type ConcreteClass = new (options?: object) => object
 
 const classes = new Map<unknown, ConcreteClass>()
 

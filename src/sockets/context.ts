@@ -10,11 +10,8 @@ import * as zmq from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
 import type { Pointer } from '../raw/types.ts'
 import { type Zctx, zctxKind } from '../zctx/kind.ts'
-import type { SocketByType } from './by-type.ts'
-import { classOf } from './class-of.ts'
 import { setOptions } from './set-options.ts'
 import { sharedZctx } from './shared-context.ts'
-import type { SocketOptions } from './types.ts'
 
 /** Options of a {@link Context}; each is a property, too. */
 export interface ContextOptions {
@@ -88,20 +85,6 @@ export class Context {
     this.#handle = this.#make()
     contexts.set(this.#handle, this)
     return this.#handle
-  }
-
-  /**
-   * Creates a socket of the given type in this context: `context.socket(zmq.PUSH)` returns a {@link Push}.
-   *
-   * @param options - What the constructor of the class takes.
-   * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` for a number that is not a socket type, `EMFILE`.
-   */
-  socket<T extends keyof SocketByType>(
-    type: T,
-    options?: Omit<SocketOptions<SocketByType[T]>, 'context'>,
-  ): SocketByType[T] {
-    const Class = classOf(type)
-    return new Class({ ...options, context: this }) as SocketByType[T]
   }
 
   /** Whether process exit waits for the unsent messages of sockets that have no `linger` of their own. Default: true. */
@@ -241,6 +224,15 @@ export class Context {
     if (C.zmq_ctx_set(this.#underlying, option, value) === -1) throw failure('zmq_ctx_set')
   }
 }
+
+/**
+ * Gets the method `socket` from `by-type.ts`, which imports all classes of sockets. Extending `Context` itself from there makes
+ * TypeScript 7 lose its `[Symbol.dispose]`.
+ */
+// biome-ignore lint/suspicious/noEmptyInterface: another module adds the member
+export interface SocketFactory {}
+
+export interface Context extends SocketFactory {}
 
 function own(): Zctx {
   const made = newContext()

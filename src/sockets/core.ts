@@ -7,8 +7,8 @@ import { descriptorOf, eventsOf, takeCommands, typeOf } from '../raw/io/socket-s
 import { type Signal, signalOf } from '../raw/io/thread-safe.ts'
 import { closeAtThreadEnd } from '../raw/threads/thread-end.ts'
 import type { Pointer } from '../raw/types.ts'
-import { type ChannelName, channels, type Details, type Identity } from './channels.ts'
 import { atEndOfTurn } from './deferred-watching.ts'
+import { type ChannelName, channels, type Details, type Identity } from './diagnostics.ts'
 import { isThreadSafe, labelled, labelOf } from './draft/types.ts'
 import { closedError } from './waiting.ts'
 

@@ -1,8 +1,8 @@
 import { LINGER } from '../raw/generated/constants.ts'
 import { readInteger, writeInteger } from '../raw/io/socket-option-access.ts'
-import { internals } from './internals.ts'
 import type { MessageLike } from './sender.ts'
 import type { Socket } from './socket.ts'
+import { internals } from './socket.ts'
 
 /**
  * libzmq closes XSUB sockets at once (`linger` is 0), because their subscriptions need not be delivered any more. Messages for

@@ -1,7 +1,7 @@
 import { invalidType } from '../common/errors.ts'
-import { internals, isSocket } from './internals.ts'
 import type { Readable } from './readable.ts'
 import type { Socket } from './socket.ts'
+import { internals, isSocket } from './socket.ts'
 import type { MessageLike } from './writable.ts'
 
 /** A socket that can receive. */

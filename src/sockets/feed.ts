@@ -1,7 +1,7 @@
 import { invalidType } from '../common/errors.ts'
-import { internals } from './internals.ts'
 import { SENT } from './sender.ts'
 import type { Socket } from './socket.ts'
+import { internals } from './socket.ts'
 import { checkWait, Waiter, type WaitOptions } from './waiting.ts'
 
 /** Sends one message. */

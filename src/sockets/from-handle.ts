@@ -6,36 +6,29 @@ import type { Pointer } from '../raw/types.ts'
 import { type as typeOf } from '../zsocket/index.ts'
 import { type ConcreteClass, classOf } from './class-of.ts'
 import type { Core } from './core.ts'
-import type { Socket } from './socket.ts'
-
-/** A class of sockets, or `Socket` itself, whose constructor is protected. */
-export interface SocketClass<S extends Socket> {
-  /** The prototype of its instances. */
-  readonly prototype: S
-}
 
 /** The asynchronous sockets whose handles someone else knows. */
-const known = new WeakMap<Zsocket, { socket: WeakRef<Socket>; core: Core }>()
+const known = new WeakMap<Zsocket, { socket: WeakRef<object>; core: Core }>()
 
 /** Remembers which socket is around a handle. */
-export function asynchronous(handle: Zsocket, socket: Socket, core: Core): void {
+export function asynchronous(handle: Zsocket, socket: object, core: Core): void {
   known.set(handle, { socket: new WeakRef(socket), core })
 }
 
 /** The socket around a handle, of a class: the one that there is, or a new one. */
-export function socketFrom<S extends Socket>(wanted: SocketClass<S>, handle: Zsocket): S {
+export function socketFrom<S extends object>(wanted: { prototype: S }, handle: Zsocket): S {
   const type = typeOf(handle)
   const socket = openSocketOf(handle) ?? make(wanted, classOf(type), handle)
   if (!isOf(wanted, socket)) throw otherClass()
   return socket
 }
 
-function make(wanted: SocketClass<Socket>, socketClass: ConcreteClass, handle: Zsocket): Socket {
+function make(wanted: { prototype: object }, socketClass: ConcreteClass, handle: Zsocket): object {
   if (!isOf(wanted, socketClass.prototype) && socketClass !== wanted) throw otherClass()
   return new socketClass(handle)
 }
 
-function isOf<S extends Socket>(wanted: SocketClass<S>, value: unknown): value is S {
+function isOf<S extends object>(wanted: { prototype: S }, value: unknown): value is S {
   return (
     typeof value === 'object' &&
     value !== null &&
@@ -44,7 +37,7 @@ function isOf<S extends Socket>(wanted: SocketClass<S>, value: unknown): value i
 }
 
 /** Of one that was collected the rest is ended now: a descriptor is watched once only. */
-function openSocketOf(handle: Zsocket): Socket | null {
+function openSocketOf(handle: Zsocket): object | null {
   const found = known.get(handle)
   if (!found || found.core.closed) return null
   const socket = found.socket.deref()

@@ -2,8 +2,8 @@ import * as threads from 'node:worker_threads'
 import { CzmqError, errnoName } from '../common/errors.ts'
 import { FRAME_LARGE, FRAME_MORE, type Frames, SMALL_SIZE } from '../event-loop/index.ts'
 import { transferFailureOf } from '../guards/failure.ts'
-import { channels } from './channels.ts'
 import type { Core, Direction } from './core.ts'
+import { channels } from './diagnostics.ts'
 
 /** Small frames received together share memory of this size; a frame that is kept keeps it all. */
 const SLAB_SIZE = 16_384

@@ -1,8 +1,8 @@
 import { integer } from '../common/arguments.ts'
 import { CzmqError, invalidType } from '../common/errors.ts'
 import { checkReadable, type ReadableSocket } from './directed.ts'
-import { internals } from './internals.ts'
 import { type Readiness, readinessOf } from './readiness.ts'
+import { internals } from './socket.ts'
 import { checkWait, Waiter, type WaitOptions } from './waiting.ts'
 
 /** A reader or a timer of a {@link Loop}. */

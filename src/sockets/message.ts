@@ -11,7 +11,7 @@ import {
   type WritableSocket,
 } from './directed.ts'
 import { Frame } from './frame.ts'
-import { type Internals, internals } from './internals.ts'
+import { type Internals, internals } from './socket.ts'
 import { closedError, type WaitOptions } from './waiting.ts'
 
 /** What a frame of a {@link Message} can be made of: a {@link Frame}, which is taken, or content, which is copied. */

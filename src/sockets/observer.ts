@@ -6,11 +6,11 @@ import { Core } from './core.ts'
 import { decodeEvent, eventTypes } from './events/decode.ts'
 import { monitor, stopMonitor } from './events/monitor.ts'
 import type { Event, EventOfType, EventType } from './events/types.ts'
-import { internals, isSocket } from './internals.ts'
 import { tellPeer } from './peers.ts'
 import { Receiver } from './receiver.ts'
 import { pinned } from './shared-context.ts'
 import type { Socket } from './socket.ts'
+import { internals, isSocket } from './socket.ts'
 import { checkWait, type WaitOptions } from './waiting.ts'
 
 export type {
@@ -44,18 +44,23 @@ export interface EventSubscriber {
 }
 
 const registry = new FinalizationRegistry<Core>((core) => core.close())
-const observers = new WeakMap<object, Observer>()
 /** A socket is kept as long as somebody has its observer or waits for its events. */
 const observed = new WeakMap<Observer, Socket>()
 
-/** Whether a program observes a socket. */
-export function isObserved(socket: Socket): boolean {
-  return observers.get(socket)?.closed === false
+declare module './socket.ts' {
+  interface Observable {
+    /**
+     * The events of the socket, such as connects and disconnects. From the first use of this property, they are queued until
+     * you read them.
+     */
+    readonly events: Observer
+  }
 }
 
-/** The one observer of a socket, made when first asked for. */
+/** Returns the observer of a socket, and creates it on first use. */
 export function observerOf(socket: Socket): Observer {
-  return observers.get(socket) ?? new Observer(socket)
+  const { observer } = internals(socket)
+  return observer instanceof Observer ? observer : new Observer(socket)
 }
 
 /**
@@ -105,7 +110,7 @@ export class Observer implements EventSubscriber {
       // libzmq keeps the socket until its peers have been used, or somebody is bound where it is connected
       else if (parts.inside) stop()
     })
-    observers.set(socket, this)
+    parts.observer = this
     observed.set(this, socket)
   }
 

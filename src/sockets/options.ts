@@ -1,7 +1,7 @@
 import { REP, REQ } from '../raw/generated/constants.ts'
 import type { Pointer } from '../raw/types.ts'
 import { PREFETCH } from './inbox.ts'
-import { internals } from './internals.ts'
+import { observerOf } from './observer.ts'
 import {
   initialValue,
   isNullable,
@@ -13,7 +13,7 @@ import {
 } from './options/access.ts'
 import { numberedOptions } from './options/numbered.ts'
 import { classProperties, generalProperties, type Property } from './options/table.ts'
-import { Socket } from './socket.ts'
+import { internals, Socket } from './socket.ts'
 import { subscriptionsChanged } from './subscriptions.ts'
 import { closedError } from './waiting.ts'
 
@@ -34,6 +34,12 @@ export function defineOptions(
 
 for (const [name, property] of Object.entries(generalProperties)) define(Socket.prototype, name, property)
 Object.assign(Socket.prototype, numberedOptions({ get: currentAndMore, set: assign }))
+Object.defineProperty(Socket.prototype, 'events', {
+  configurable: true,
+  get(this: Socket) {
+    return observerOf(this)
+  },
+})
 
 function define(prototype: Socket, name: string, property: Property): void {
   const get = function (this: Socket): OptionValue {

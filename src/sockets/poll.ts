@@ -1,8 +1,8 @@
 import { invalidType, invalidValue } from '../common/errors.ts'
 import { checkReadable, type ReadableSocket } from './directed.ts'
-import { internals } from './internals.ts'
 import { Queue } from './queue.ts'
 import { type Readiness, readinessOf } from './readiness.ts'
+import { internals } from './socket.ts'
 import { checkWait, Waiter, type WaitOptions } from './waiting.ts'
 
 /** An event of {@link poll}. */

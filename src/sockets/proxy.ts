@@ -1,10 +1,9 @@
 import { CzmqError, invalidType, invalidValue } from '../common/errors.ts'
 import { refuseParts } from '../guards/sockets.ts'
 import { C } from '../raw/index.ts'
-import { type Internals, internals } from './internals.ts'
 import type { Traffic } from './proxy/lane.ts'
 import { type Ends, Run } from './proxy/run.ts'
-import { Socket } from './socket.ts'
+import { type Internals, internals, Socket } from './socket.ts'
 import { SocketType, typeNames } from './socket-types.ts'
 
 export type { Traffic } from './proxy/lane.ts'

@@ -1,10 +1,10 @@
 import { bytes, integer, sizeOf } from '../common/arguments.ts'
 import { CzmqError, invalidType, invalidValue } from '../common/errors.ts'
 import { isOutOfTurn, type ReceivedMessage } from './inbox.ts'
-import { type Internals, internals } from './internals.ts'
 import type { ReadableOptions } from './options/directions.ts'
 import type { Receiver } from './receiver.ts'
 import type { Socket } from './socket.ts'
+import { type Internals, internals } from './socket.ts'
 import { checkWait, closedError, listenForGood, type WaitOptions } from './waiting.ts'
 
 /** A frame as it is received. */

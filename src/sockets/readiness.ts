@@ -1,11 +1,10 @@
 import { POLLIN } from '../raw/generated/constants.ts'
 import type { Core, Direction } from './core.ts'
-import type { Internals } from './internals.ts'
 
 const known = new WeakMap<Core, Readiness>()
 
 /** What tells when a socket is readable; one for each socket. */
-export function readinessOf({ core, receiver }: Internals): Readiness {
+export function readinessOf({ core, receiver }: { core: Core; receiver: Inbox }): Readiness {
   const found = known.get(core) ?? new Readiness(core, receiver)
   known.set(core, found)
   return found

@@ -11,12 +11,10 @@ import { type Zsocket, zsocketKind } from '../handles/socket-kinds.ts'
 import { POLLIN, POLLOUT } from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
 import { make } from '../zsocket/make.ts'
-import { channels, nextId } from './channels.ts'
 import { type Context, contextFrom, contextOf } from './context.ts'
 import { Core } from './core.ts'
-import { asynchronous, checkBorrowed, type SocketClass, socketFrom, timeoutsOf } from './from-handle.ts'
-import { giveAccess, type Internals } from './internals.ts'
-import { isObserved, type Observer, observerOf } from './observer.ts'
+import { channels, nextId } from './diagnostics.ts'
+import { asynchronous, checkBorrowed, socketFrom, timeoutsOf } from './from-handle.ts'
 import type { GeneralOptions } from './options/general.ts'
 import { hasPeerSubscribers, watchPeers } from './peers.ts'
 import { Receiver } from './receiver.ts'
@@ -31,6 +29,28 @@ export interface CommonOptions {
   context?: Context | undefined
 }
 
+/** A class of sockets, or `Socket` itself, whose constructor is protected. */
+export interface SocketClass<S extends Socket> {
+  /** The prototype of its instances. */
+  readonly prototype: S
+}
+
+/** The private parts of a socket, for the other modules of this package. */
+export interface Internals {
+  readonly core: Core
+  readonly receiver: Receiver
+  readonly sender: Sender
+  /** The number of endpoints that the socket is bound or connected to. */
+  endpoints: number
+  /** Whether the socket was ever bound or connected to an `inproc://` endpoint. */
+  inside: boolean
+  /** The socket's latest `Observer`; null until `events` is first used. */
+  observer: { readonly closed: boolean } | null
+}
+
+let internalsOf: (socket: Socket) => Internals
+let hasInternals: (value: object) => boolean
+
 /** What is told of a command that has succeeded; of one that binds it is told where. */
 const TOLD: Readonly<Record<string, 'connect' | 'unbind' | 'disconnect'>> = {
   zmq_connect: 'connect',
@@ -38,6 +58,7 @@ const TOLD: Readonly<Record<string, 'connect' | 'unbind' | 'disconnect'>> = {
   zmq_disconnect: 'disconnect',
 }
 const registry = new FinalizationRegistry<Core>((core) => core.abandon())
+
 /**
  * The base class of all sockets. Create one of its subclasses, for example `new Push()`. A socket belongs to the thread that
  * created it. A pending call keeps the process alive; an idle socket does not, and is closed when it is garbage-collected.
@@ -83,7 +104,8 @@ export abstract class Socket {
   readonly #type: SocketType
 
   static {
-    giveAccess({ of: (socket) => socket.#internals, isIn: (value) => #internals in value })
+    internalsOf = (socket) => socket.#internals
+    hasInternals = (value) => #internals in value
   }
 
   /** @internal */
@@ -100,6 +122,7 @@ export abstract class Socket {
       sender: new Sender(core),
       endpoints: 0,
       inside: false,
+      observer: null,
     }
     core.belongTo(this)
     core.identity = { id: nextId(), type: typeNames[type] ?? String(type) }
@@ -175,14 +198,6 @@ export abstract class Socket {
   /** Whether the socket was closed. */
   get closed(): boolean {
     return this.#internals.core.closed
-  }
-
-  /**
-   * The events of the socket, such as connects and disconnects. From the first use of this property, they are queued until you
-   * read them.
-   */
-  get events(): Observer {
-    return observerOf(this)
   }
 
   /** Whether a message can be received without waiting. */
@@ -309,7 +324,8 @@ export abstract class Socket {
   }
 
   #watchPeers(): void {
-    if (hasPeerSubscribers() && !isObserved(this)) watchPeers(this.#internals.core)
+    const { core, observer } = this.#internals
+    if (hasPeerSubscribers() && (!observer || observer.closed)) watchPeers(core)
   }
 
   /** For an operation that follows at once. It may process the command that reports a message to a waiting call, even if it fails. */
@@ -346,4 +362,21 @@ export abstract class Socket {
   }
 }
 
-export interface Socket extends GeneralOptions {}
+/**
+ * Gets the property `events` from `events/observer.ts`, which imports this module. Extending `Socket` itself from there makes
+ * TypeScript 7 lose its `[Symbol.dispose]`.
+ */
+// biome-ignore lint/suspicious/noEmptyInterface: another module adds the member
+export interface Observable {}
+
+export interface Socket extends GeneralOptions, Observable {}
+
+/** Returns the private parts of a socket. */
+export function internals(socket: Socket): Internals {
+  return internalsOf(socket)
+}
+
+/** Whether a value is an asynchronous socket, open or closed. */
+export function isSocket(value: unknown): value is Socket {
+  return typeof value === 'object' && value !== null && hasInternals(value)
+}

@@ -1,7 +1,7 @@
 import { SUB, SUBSCRIBE, UNSUBSCRIBE } from '../raw/generated/constants.ts'
 import type { ReceivedMessage } from './inbox.ts'
-import { internals } from './internals.ts'
 import type { Socket } from './socket.ts'
+import { internals } from './socket.ts'
 
 /**
  * What subscribers are subscribed to. libzmq leaves out what comes after the end of a subscription, but not what was taken

@@ -6,8 +6,8 @@ import {
   type ReadableSocket,
   type WritableSocket,
 } from './directed.ts'
-import { internals } from './internals.ts'
 import type { Message } from './readable.ts'
+import { internals } from './socket.ts'
 import { checkStreamOptions, type StreamOptions } from './stream-options.ts'
 import type { MessageLike } from './writable.ts'
 

@@ -1,9 +1,9 @@
 import { invalidType, invalidValue } from '../common/errors.ts'
 import { sendEach } from './feed.ts'
-import { internals } from './internals.ts'
 import type { WritableOptions } from './options/directions.ts'
 import type { MessageLike } from './sender.ts'
 import type { Socket } from './socket.ts'
+import { internals } from './socket.ts'
 import { closedError, type WaitOptions } from './waiting.ts'
 
 export type { MessageLike } from './sender.ts'

@@ -56,7 +56,6 @@ const good: Record<string, string> = {
       '```',
     ],
     ...['```layers packages/remote/src', 'index.ts', 'service.ts', '```'],
-    ...['```circles', 'src/sockets/', '```'],
     ...['```layers src/raw', 'index.ts', 'library/ generated/', 'types.ts', '```'],
     ...['```layers packages/engine/src', 'jetstream.ts index.ts', 'cli/ jetstream/', 'engines/  # the tasks'],
     ...['tasks/', 'message/', '```', ''],
@@ -344,13 +343,12 @@ describe('layer check', () => {
     )
   })
 
-  it('allows a listed family a circle of types, but not of values, also through a subfolder', () => {
+  it('reports a circle of types or of values, also through a subfolder', () => {
     const checkPart = (text: string) =>
       check({ 'src/sockets/push.ts': "import './push/part.ts'", 'src/sockets/push/part.ts': text })
-    assert.deepEqual(checkPart("import type { Push } from '../push.ts'"), [])
-    assert.deepEqual(checkPart("import { Push } from '../push.ts'"), [
-      'src/sockets/push.ts:1: imports itself by way of src/sockets/push/part.ts',
-    ])
+    const circle = ['src/sockets/push.ts:1: imports itself by way of src/sockets/push/part.ts']
+    assert.deepEqual(checkPart("import type { Push } from '../push.ts'"), circle)
+    assert.deepEqual(checkPart("import { Push } from '../push.ts'"), circle)
   })
 
   it('ignores words in texts and comments that look like imports', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { setImmediate as turn } from 'node:timers/promises'
 import { Dealer } from '../../src/sockets/classes.ts'
-import { internals } from '../../src/sockets/internals.ts'
+import { internals } from '../../src/sockets/socket.ts'
 
 describe('a socket that waits in both directions', () => {
   it('rests until something happens', async () => {

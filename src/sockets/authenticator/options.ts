@@ -2,7 +2,6 @@ import { boundedText } from '../../common/arguments.ts'
 import { invalidType, invalidValue } from '../../common/errors.ts'
 import { ALL_DOMAINS } from '../../zap/domains.ts'
 import type { Passwords } from '../../zap/sources.ts'
-import type { Authenticator } from '../authenticator.ts'
 import type { Context } from '../context.ts'
 import type { CurveClients } from './clients.ts'
 

@@ -1,7 +1,6 @@
 import { endpoint } from '../../common/arguments.ts'
 import { invalidType } from '../../common/errors.ts'
 import { setRoutingId } from '../../guards/socket-options.ts'
-import { internals } from '../internals.ts'
 import {
   type ConflateOption,
   type ProbeRouterOption,
@@ -11,7 +10,7 @@ import {
 } from '../options/directions.ts'
 import { defineOptions, open } from '../options.ts'
 import { type Message, type Readable, readable } from '../readable.ts'
-import { Socket } from '../socket.ts'
+import { internals, Socket } from '../socket.ts'
 import { SocketType } from '../socket-types.ts'
 import type { SocketOptions } from '../types.ts'
 import { type MessageLike, type Writable, writable } from '../writable.ts'

@@ -8,8 +8,8 @@ import { lastErrno } from '../../raw/library/errno.ts'
 import { cast, MSG_T_SIZE, type Pointer } from '../../raw/types.ts'
 import type { Core } from '../core.ts'
 import type { ReceivedMessage } from '../inbox.ts'
-import type { Internals } from '../internals.ts'
 import type { Receiver } from '../receiver.ts'
+import type { Internals } from '../socket.ts'
 
 /** The traffic through a proxy in one direction. */
 export interface Traffic {

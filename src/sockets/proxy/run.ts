@@ -1,6 +1,6 @@
 import { POLLIN, POLLOUT } from '../../raw/generated/constants.ts'
 import type { Direction } from '../core.ts'
-import type { Internals } from '../internals.ts'
+import type { Internals } from '../socket.ts'
 import { Lane, type Traffic } from './lane.ts'
 
 /** The sockets of a proxy. */

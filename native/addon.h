@@ -100,7 +100,7 @@ enum { SHARED_SIZE = 65536 };
 enum { OWN_LINGER = INT32_MIN };        //  The context has none, each socket its own
 
 //  Whether a call that must not wait failed only because a signal interrupted it: then it is repeated. It has sent or received nothing,
-//  but it may have processed the command that reports a message. src/raw/binding/at-once.ts does the same for JavaScript.
+//  but it may have processed the command that reports a message. src/raw/binding/eintr.ts does the same for JavaScript.
 static inline bool
 addon_interrupted (const functions_t *zmq, int result, int flags)
 {

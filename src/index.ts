@@ -67,19 +67,32 @@ export {
   type Ruling,
   type UseOptions,
   type ZapStatus,
-} from './sockets/authenticator.ts'
+} from './security/authenticator/index.ts'
 
 import './sockets/by-type.ts'
 
-export { Beacon, type BeaconOptions, type PublishOptions } from './sockets/beacon.ts'
-export type { SocketByType, SocketClasses } from './sockets/by-type.ts'
+export { Beacon, type BeaconOptions, type PublishOptions } from './discovery/beacon/index.ts'
+export {
+  Gossip,
+  type GossipConnectOptions,
+  type GossipKeys,
+  type GossipOptions,
+  type GossipTuple,
+} from './discovery/gossip.ts'
 export {
   type Capability,
   type CurveKeypair,
   capability,
   curveKeyPair,
   version,
-} from './sockets/capability.ts'
+} from './info/capability.ts'
+export {
+  type AddonOrigin,
+  type LibraryOrigin,
+  type LibraryVersions,
+  type LoadedLibrary,
+  library,
+} from './info/library.ts'
 export {
   Certificate,
   type CertificateJson,
@@ -88,24 +101,26 @@ export {
   type CertificateMetadata,
   type CertificateOptions,
   type CertificateSaveOptions,
-} from './sockets/certificate.ts'
+} from './security/certificate/index.ts'
 export {
   type CertificateAddOptions,
   type CertificateChange,
   type CertificateChangesOptions,
   type CertificateProblem,
   CertificateStore,
-} from './sockets/certificate-store.ts'
-export type {
-  AddressTrace,
-  BindTrace,
-  ErrorTrace,
-  PeerTrace,
-  ReceiveTrace,
-  SendTrace,
-  SocketChannels,
-  SocketTrace,
-} from './sockets/channels.ts'
+} from './security/certificate-store/index.ts'
+export {
+  type CurveClientOptions,
+  type CurveServerOptions,
+  curveClient,
+  curveServer,
+  type Identity,
+  type KeyPair,
+  type PublicKey,
+  type ServerKey,
+} from './security/curve/index.ts'
+export { Socket, type SocketClass } from './sockets/base/socket.ts'
+export type { SocketByType, SocketClasses } from './sockets/by-type.ts'
 export {
   Dealer,
   Pair,
@@ -121,19 +136,8 @@ export {
   Subscriber,
   XPublisher,
   XSubscriber,
-} from './sockets/classes.ts'
-export { Context, type ContextOptions, context } from './sockets/context.ts'
-export {
-  type CurveClientOptions,
-  type CurveServerOptions,
-  curveClient,
-  curveServer,
-  type Identity,
-  type KeyPair,
-  type PublicKey,
-  type ServerKey,
-} from './sockets/curve.ts'
-export type { ReadableSocket, WritableSocket } from './sockets/directed.ts'
+} from './sockets/classes/index.ts'
+export { Context, type ContextOptions, context } from './sockets/context/index.ts'
 export {
   Channel,
   Client,
@@ -147,23 +151,7 @@ export {
   Scatter,
   Server,
   type ServerRoutingOptions,
-} from './sockets/draft.ts'
-export type { Expand } from './sockets/events/types.ts'
-export {
-  Gossip,
-  type GossipConnectOptions,
-  type GossipKeys,
-  type GossipOptions,
-  type GossipTuple,
-} from './sockets/gossip.ts'
-export {
-  type AddonOrigin,
-  type LibraryOrigin,
-  type LibraryVersions,
-  type LoadedLibrary,
-  library,
-} from './sockets/library.ts'
-export * as types from './sockets/object-types.ts'
+} from './sockets/draft/index.ts'
 export {
   type AuthError,
   type ErrnoError,
@@ -178,7 +166,30 @@ export {
   type Listener,
   Observer,
   type ProtoError,
-} from './sockets/observer.ts'
+} from './sockets/events/observer.ts'
+export type {
+  AddressTrace,
+  BindTrace,
+  ErrorTrace,
+  PeerTrace,
+  ReceiveTrace,
+  SendTrace,
+  SocketChannels,
+  SocketTrace,
+} from './sockets/events/traces.ts'
+export type { WaitOptions } from './sockets/io/waiting.ts'
+export type { ReadableSocket, WritableSocket } from './sockets/mixins/checks.ts'
+export type { Same, SettableNames, SocketOptions } from './sockets/mixins/constructor-options.ts'
+export type { ConsumeOptions, Message, Readable } from './sockets/mixins/readable.ts'
+export type {
+  JsonOptions,
+  JsonSendOptions,
+  MessageLike,
+  SendOptions,
+  Writable,
+} from './sockets/mixins/writable.ts'
+export type { Expand } from './sockets/monitor/events.ts'
+export * as types from './sockets/objects/index.ts'
 export type { PrincipalNameType } from './sockets/options/security.ts'
 export { type PollEvent, poll, pollOnce } from './sockets/poll.ts'
 export {
@@ -187,16 +198,11 @@ export {
   type ProxyStatistics,
   type ProxyTraffic,
   type Traffic,
-} from './sockets/proxy.ts'
-export type { ConsumeOptions, Message, Readable } from './sockets/readable.ts'
-export { Socket, type SocketClass } from './sockets/socket.ts'
+} from './sockets/proxy/index.ts'
 export { SocketType } from './sockets/socket-types.ts'
-export type { StreamOptions } from './sockets/stream-options.ts'
-export { toDuplex, toReadable, toWritable } from './sockets/streams.ts'
-export type { Same, SettableNames, SocketOptions } from './sockets/types.ts'
-export type { WaitOptions } from './sockets/waiting.ts'
-export { readableStream, writableStream } from './sockets/web-streams.ts'
-export type { JsonOptions, JsonSendOptions, MessageLike, SendOptions, Writable } from './sockets/writable.ts'
+export { toDuplex, toReadable, toWritable } from './sockets/streams/node.ts'
+export type { StreamOptions } from './sockets/streams/options.ts'
+export { readableStream, writableStream } from './sockets/streams/web.ts'
 export type { AnyActor, Zactor } from './zactor/index.ts'
 export * as zactor from './zactor/index.ts'
 export type { Zarmour } from './zarmour/index.ts'

@@ -5,7 +5,7 @@ import { nativeSuite } from '../test/native-suite.mjs'
 
 /** What depends most on the C library. */
 const brief =
-  /^test\/(event-loop\/watch|guards\/thread-|native\/|zctx\/|zstr\/|sockets\/(curve|draft|frame-sizes|send|receive)\.)/
+  /^test\/(event-loop\/watch|guards\/thread-|native\/|zctx\/|zstr\/|security\/curve\.|sockets\/(draft|frame-sizes|send|receive)\.)/
 
 /** @param {'full' | 'brief'} extent */
 export function filesOf(extent) {

@@ -10,7 +10,7 @@ import { join } from 'node:path'
 /** @typedef {{ passed: number, failed: number, skipped: number }} Counts */
 
 const smoke = 'test/runtimes/smoke.mjs'
-const folders = ['test/sockets', 'test/event-loop']
+const folders = ['test/sockets', 'test/security', 'test/discovery', 'test/info', 'test/event-loop']
 /** How processes and threads end, whatever they have: signals, `process.exit`, exceptions, `terminate`. */
 const exits = [
   'test/exit',

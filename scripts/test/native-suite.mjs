@@ -1,7 +1,8 @@
 // Which tests run with the library of a native package instead of the system's.
 
 /** Sockets, namespaces, the addon, and how processes and threads end. */
-export const nativeSuite = /^test\/(sockets|event-loop|exit|threads|native|guards|endpoints|z[\w-]+)\//
+export const nativeSuite =
+  /^test\/(sockets|security|discovery|info|event-loop|exit|threads|native|guards|endpoints|z[\w-]+)\//
 
 /** Tests that cannot run with it, by a part of their full names, with the reason. @type {Record<string, string>} */
 const exceptions = {

@@ -20,7 +20,7 @@ const exceptions = {
     'by a signal',
     'by SIG',
   ],
-  'Windows has no network namespaces': ['test/sockets/beacon-network.long.test.ts'],
+  'Windows has no network namespaces': ['test/discovery/beacon-network.long.test.ts'],
   'Windows has no setrlimit': [
     'puts clients off whose files it cannot read',
     'throws EMFILE at once',

@@ -12,7 +12,17 @@ import { isLeftOut } from './exceptions.mjs'
 
 /** Folders of `test`; each is run in a process of its own. */
 const full = [
-  ...['platforms', 'sockets', 'event-loop', 'exit', 'threads', 'certificates'],
+  ...[
+    'platforms',
+    'sockets',
+    'security',
+    'discovery',
+    'info',
+    'event-loop',
+    'exit',
+    'threads',
+    'certificates',
+  ],
   ...['zctx', 'zsocket', 'zstr', 'zsock', 'zmsg', 'zframe', 'zpoller', 'zloop', 'zmq', 'zsys', 'zauth'],
   ...['zcert', 'zcertstore', 'zactor', 'zproxy', 'zmonitor', 'zgossip', 'zchunk', 'zconfig', 'zarmour'],
   ...['zuuid', 'ziflist'],
@@ -20,7 +30,7 @@ const full = [
 
 /** One process. None of these tests depends on how fast the machine is. */
 const brief = [
-  ...['platforms/exit', 'platforms/windows', 'sockets/classes', 'sockets/curve', 'sockets/draft'],
+  ...['platforms/exit', 'platforms/windows', 'sockets/classes', 'security/curve', 'sockets/draft'],
   ...['sockets/frame-sizes', 'sockets/receive-into', 'sockets/send-text', 'zstr/index'],
 ].map((name) => `test/${name}.test.ts`)
 

@@ -11,7 +11,7 @@ import { takeOwnership } from '../raw/io/ownership-command.ts'
 import type { Pointer } from '../raw/types.ts'
 import { ignoresConnect, rememberAddress } from './attached-addresses.ts'
 import { noteBound } from './bound-endpoints.ts'
-import { waitUntilFree } from './given-up-endpoints.ts'
+import { waitUntilFree } from './released-endpoints.ts'
 
 /** What binding and connecting have in common for all classes of sockets; only the C function differs. */
 

@@ -3,7 +3,7 @@ import { type AnyHandle, isOwned, onDestroy } from '../handles/handle.ts'
 import { C } from '../raw/index.ts'
 import type { Pointer } from '../raw/types.ts'
 import { forgetAddress } from './attached-addresses.ts'
-import { giveUp } from './given-up-endpoints.ts'
+import { giveUp } from './released-endpoints.ts'
 
 /** Where sockets are bound: as the program has said it, and as libzmq knows it, which takes nothing else for `unbind`. */
 

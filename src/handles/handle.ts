@@ -1,5 +1,5 @@
 import { CzmqError, illegalConstructor, invalidType } from '../common/errors.ts'
-import { isElsewhere } from '../raw/threads/owners.ts'
+import { isElsewhere } from '../raw/threads/socket-owners.ts'
 import type { Pointer } from '../raw/types.ts'
 import { debugging, place } from './leak-reports.ts'
 import { alive, begin, borrowed, detach, end, endChildren, type Kind, type State } from './object-state.ts'

@@ -1,7 +1,7 @@
 import { writeSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { ownUrl } from '../raw/library/own-file.ts'
-import { leaveNote } from '../raw/threads/kept.ts'
+import { leaveNote } from '../raw/threads/worker-cleanup.ts'
 import { beforeEndings } from './exit-hook.ts'
 
 /** Something that is reported when it still exists at exit. */

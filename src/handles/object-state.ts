@@ -1,5 +1,5 @@
 import { CzmqError } from '../common/errors.ts'
-import { disown, own as ownSocket } from '../raw/threads/owners.ts'
+import { disown, own as ownSocket } from '../raw/threads/socket-owners.ts'
 import type { Pointer } from '../raw/types.ts'
 import { beforeExit, type Ending, forgetEnding } from './exit-hook.ts'
 import { closed, type Diagnostics, debugging, leaked, opened, reports } from './leak-reports.ts'

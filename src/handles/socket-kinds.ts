@@ -1,5 +1,5 @@
 import { C } from '../raw/index.ts'
-import { closeCounted, closeZsock } from '../raw/threads/kept.ts'
+import { closeCounted, closeZsock } from '../raw/threads/worker-cleanup.ts'
 import { cast, type Pointer } from '../raw/types.ts'
 import type { Handle, Kind } from './handle.ts'
 

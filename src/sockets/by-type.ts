@@ -1,9 +1,9 @@
-import { type ConcreteClass, classOf, setClassOf } from './class-of.ts'
-import * as classes from './classes.ts'
-import { Context } from './context.ts'
-import * as draft from './draft.ts'
+import { type ConcreteClass, classOf, setClassOf } from './base/class-table.ts'
+import * as classes from './classes/index.ts'
+import { Context } from './context/index.ts'
+import * as draft from './draft/index.ts'
+import type { SocketOptions } from './mixins/constructor-options.ts'
 import { SocketType } from './socket-types.ts'
-import type { SocketOptions } from './types.ts'
 
 /** The classes by name. */
 export interface SocketClasses {
@@ -62,7 +62,7 @@ for (const [name, type] of Object.entries(SocketType)) {
   if (socketClass) setClassOf(type, socketClass)
 }
 
-declare module './context.ts' {
+declare module './context/index.ts' {
   interface SocketFactory {
     /**
      * Creates a socket of the given type in this context: `context.socket(zmq.PUSH)` returns a {@link Push}.

@@ -1,9 +1,9 @@
 import { invalidType, invalidValue } from '../common/errors.ts'
-import { checkReadable, type ReadableSocket } from './directed.ts'
-import { Queue } from './queue.ts'
-import { type Readiness, readinessOf } from './readiness.ts'
-import { internals } from './socket.ts'
-import { checkWait, Waiter, type WaitOptions } from './waiting.ts'
+import { internals } from './base/socket.ts'
+import { Queue } from './io/queue.ts'
+import { type Readiness, readinessOf } from './io/readiness.ts'
+import { checkWait, Waiter, type WaitOptions } from './io/waiting.ts'
+import { checkReadable, type ReadableSocket } from './mixins/checks.ts'
 
 /** An event of {@link poll}. */
 export interface PollEvent<S extends ReadableSocket> {

@@ -30,7 +30,7 @@ import {
 } from '../handles/socket-kinds.ts'
 import { RCVTIMEO } from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
-import { patiently } from '../raw/io/patience.ts'
+import { patiently } from '../raw/io/interruptible.ts'
 import type { Pointer } from '../raw/types.ts'
 import * as zgossip from '../zgossip/index.ts'
 import { zgossipKind } from '../zgossip/kind.ts'

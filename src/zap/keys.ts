@@ -1,7 +1,7 @@
 import { directoryState, readCertificates } from '../certificates/directory.ts'
 import type { Metadata } from '../certificates/metadata.ts'
 import type { Warn } from './link.ts'
-import { isPassing, NotNow } from './not-now.ts'
+import { isPassing, NotNow } from './temporary-failure.ts'
 
 /** Which clients may come in with CURVE. */
 export interface Keys {

@@ -5,9 +5,9 @@ import { CzmqError } from '../common/errors.ts'
 import { normalizeText } from '../common/text.ts'
 import type { PasswordFileSource } from '../raw/threads/zap-agent.ts'
 import type { Warn } from './link.ts'
-import { isPassing, NotNow } from './not-now.ts'
 import { LineProblems, type PasswordTable, readPasswordLines } from './password-lines.ts'
 import { matches, type Passwords } from './passwords.ts'
+import { isPassing, NotNow } from './temporary-failure.ts'
 
 /** What is secret in a file of passwords. */
 export const PASSWORDS = 'the passwords'

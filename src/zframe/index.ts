@@ -28,10 +28,10 @@ import {
 } from '../handles/handle.ts'
 import { type Zframe, zframeKind } from '../handles/message-kinds.ts'
 import type { AnySocket } from '../handles/socket-kinds.ts'
-import { atOnce } from '../raw/binding/at-once.ts'
+import { atOnce } from '../raw/binding/eintr.ts'
 import { RCVTIMEO, SNDTIMEO } from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
-import { patiently } from '../raw/io/patience.ts'
+import { patiently } from '../raw/io/interruptible.ts'
 import { cast, type Pointer } from '../raw/types.ts'
 import { contentOf, copyContent, newFrame, reserve } from './content.ts'
 

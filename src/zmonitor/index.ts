@@ -22,7 +22,7 @@ import { type AnySocket, globalZctx, type Zmonitor } from '../handles/socket-kin
 import * as zmq from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
 import { moreFollows, receiveBytes } from '../raw/io/messages.ts'
-import { openCounted } from '../raw/threads/kept.ts'
+import { openCounted } from '../raw/threads/worker-cleanup.ts'
 import { cast, type Pointer } from '../raw/types.ts'
 import { eventIn, maskOf, type ZmonitorEvent, type ZmonitorEventName } from './events.ts'
 import { zmonitorKind } from './kind.ts'

@@ -1,7 +1,7 @@
 import type { Kind } from '../handles/handle.ts'
 import { globalZctx } from '../handles/socket-kinds.ts'
 import { C } from '../raw/index.ts'
-import { closeCounted } from '../raw/threads/kept.ts'
+import { closeCounted } from '../raw/threads/worker-cleanup.ts'
 import { cast } from '../raw/types.ts'
 
 export const zmonitorKind: Kind<'zmonitor'> = {

@@ -5,7 +5,7 @@ import { failure } from '../guards/failure.ts'
 import { socketOf } from '../handles/handle.ts'
 import type { AnySocket } from '../handles/socket-kinds.ts'
 import { POLLERR, POLLIN, POLLOUT, POLLPRI } from '../raw/generated/constants.ts'
-import { waitPatiently } from '../raw/io/patience.ts'
+import { waitPatiently } from '../raw/io/interruptible.ts'
 import { openFilesLimit, poll as pollItems } from '../raw/io/poll.ts'
 import type { PollItem } from '../raw/types.ts'
 

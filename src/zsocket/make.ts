@@ -8,7 +8,7 @@ import { canStart } from '../raw/compat/zctx.ts'
 import { C } from '../raw/index.ts'
 import { inheritMessageLimit } from '../raw/io/context-limit.ts'
 import { keepSubscriptions } from '../raw/io/subscriptions.ts'
-import { openCounted } from '../raw/threads/kept.ts'
+import { openCounted } from '../raw/threads/worker-cleanup.ts'
 import { cast, type Pointer } from '../raw/types.ts'
 import { type Zctx, zctxKind } from '../zctx/kind.ts'
 

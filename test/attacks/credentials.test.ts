@@ -12,7 +12,7 @@ import {
   Push,
 } from '../../src/index.ts'
 import { freshFolder } from '../helpers/folder.ts'
-import { eventually } from '../sockets/authentication.ts'
+import { eventually } from '../security/authentication.ts'
 import { keysFrom } from './box.ts'
 import { CurvePeer } from './curve-peer.ts'
 import { Peer } from './peer.ts'

@@ -9,7 +9,7 @@ import {
   Reply,
   Request,
 } from '../../src/index.ts'
-import { eventually } from '../sockets/authentication.ts'
+import { eventually } from '../security/authentication.ts'
 import { Peer } from './peer.ts'
 import * as zmtp from './zmtp.ts'
 

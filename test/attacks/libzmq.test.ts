@@ -14,7 +14,7 @@ import {
   zsocket,
 } from '../../src/index.ts'
 import { runCode } from '../helpers/child.ts'
-import { eventually } from '../sockets/authentication.ts'
+import { eventually } from '../security/authentication.ts'
 import { Peer } from './peer.ts'
 import * as zmtp from './zmtp.ts'
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { Context, Dealer, Router, zctx, zmq, zsock, zsocket, zstr } from '../../src/index.ts'
-import { eventually } from '../sockets/authentication.ts'
+import { eventually } from '../security/authentication.ts'
 
 const wait = { timeout: 30_000 }
 const taken = { code: 'EADDRINUSE' }

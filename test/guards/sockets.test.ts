@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { type AddressInfo, createServer } from 'node:net'
 import { C, zctx, zmq, zsock, zsocket } from '../../src/index.ts'
-import { Push } from '../../src/sockets/classes.ts'
+import { Push } from '../../src/sockets/classes/index.ts'
 import { runCode } from '../helpers/child.ts'
 
 /** What libzmq 4.3.4 without drafts answers with an abort. */

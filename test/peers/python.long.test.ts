@@ -17,7 +17,7 @@ import {
 } from '../../src/index.ts'
 import { describeWith } from '../helpers/describe-with.ts'
 import { freshFolder } from '../helpers/folder.ts'
-import { eventually } from '../sockets/authentication.ts'
+import { eventually } from '../security/authentication.ts'
 import { Program, python } from './program.ts'
 
 const DEADLINE = { timeout: 60_000 }

@@ -1,8 +1,16 @@
 import assert from 'node:assert/strict'
 import { MessageChannel } from 'node:worker_threads'
-import { Publisher, Pull, Push, Reply, Request, Subscriber, XPublisher } from '../../src/sockets/classes.ts'
-import * as types from '../../src/sockets/object-types.ts'
-import type { SocketOptions } from '../../src/sockets/types.ts'
+import {
+  Publisher,
+  Pull,
+  Push,
+  Reply,
+  Request,
+  Subscriber,
+  XPublisher,
+} from '../../src/sockets/classes/index.ts'
+import type { SocketOptions } from '../../src/sockets/mixins/constructor-options.ts'
+import * as types from '../../src/sockets/objects/index.ts'
 import { closeAll, codeOf, freeAddress, join, open, upTo } from './ends.ts'
 
 const SUBSCRIBE = 6

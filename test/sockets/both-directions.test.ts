@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { setImmediate as turn } from 'node:timers/promises'
-import { Dealer } from '../../src/sockets/classes.ts'
-import { internals } from '../../src/sockets/socket.ts'
+import { internals } from '../../src/sockets/base/socket.ts'
+import { Dealer } from '../../src/sockets/classes/index.ts'
 
 describe('a socket that waits in both directions', () => {
   it('rests until something happens', async () => {

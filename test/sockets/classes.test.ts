@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { connect as connectTcp } from 'node:net'
-import * as classes from '../../src/sockets/classes.ts'
-import type { Socket } from '../../src/sockets/socket.ts'
+import type { Socket } from '../../src/sockets/base/socket.ts'
+import * as classes from '../../src/sockets/classes/index.ts'
 import * as zsocket from '../../src/zsocket/index.ts'
 import { absentPeer } from '../helpers/absent.ts'
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { Dealer, Pull, Push, Reply, Request, Router } from '../../src/sockets/classes.ts'
+import { Dealer, Pull, Push, Reply, Request, Router } from '../../src/sockets/classes/index.ts'
 import { closeAll, codeOf, join, open, transports, turn, upTo } from './ends.ts'
 
 async function pipeline(): Promise<[Pull, Push]> {

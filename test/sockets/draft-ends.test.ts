@@ -14,7 +14,7 @@ import {
   zsock,
   zsocket,
 } from '../../src/index.ts'
-import * as draft from '../../src/sockets/draft.ts'
+import * as draft from '../../src/sockets/draft/index.ts'
 import { runChild, runCode } from '../helpers/child.ts'
 import { freePort } from '../helpers/port.ts'
 import { closeAll, codeOf, join, open } from './ends.ts'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { capability, zctx, zmq, zsocket } from '../../src/index.ts'
-import * as draft from '../../src/sockets/draft.ts'
+import * as draft from '../../src/sockets/draft/index.ts'
 import { closeAll, codeOf, freeAddress, join, open, type Transport, turn, upTo } from './ends.ts'
 
 const { Channel, Client, Dish, Gather, Peer, Radio, Scatter, Server } = draft

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import type { Socket } from '../../src/sockets/socket.ts'
+import type { Socket } from '../../src/sockets/base/socket.ts'
 
 /** Sockets of tests, and how they reach each other. */
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { Pull, Push } from '../../src/sockets/classes.ts'
+import { Pull, Push } from '../../src/sockets/classes/index.ts'
 import { absentPeer } from '../helpers/absent.ts'
 import { closeAll, join, open, type Transport, upTo } from './ends.ts'
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { errnoName } from '../../src/common/errors.ts'
 import * as zmq from '../../src/raw/generated/constants.ts'
-import { decodeEvent } from '../../src/sockets/events/decode.ts'
+import { decodeEvent } from '../../src/sockets/monitor/decode.ts'
 
 /** The frames as libzmq makes them, at an odd place in memory. */
 function frames(event: number, value: number, address = 'tcp://127.0.0.1:1'): Buffer[] {

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { setImmediate } from 'node:timers/promises'
 import { liveHandles } from '../../src/index.ts'
-import { Pull, Push, Reply } from '../../src/sockets/classes.ts'
-import { Context } from '../../src/sockets/context.ts'
-import { type Event, type EventOfType, type EventType, Observer } from '../../src/sockets/observer.ts'
+import { Pull, Push, Reply } from '../../src/sockets/classes/index.ts'
+import { Context } from '../../src/sockets/context/index.ts'
+import { type Event, type EventOfType, type EventType, Observer } from '../../src/sockets/events/observer.ts'
 import { runCode } from '../helpers/child.ts'
 
 declare const gc: () => void
@@ -323,7 +323,7 @@ describe('listeners', () => {
 })
 
 describe('a process', () => {
-  const IMPORT = "import { Pull } from '$src/sockets/classes.ts'\nconst socket = new Pull()\n"
+  const IMPORT = "import { Pull } from '$src/sockets/classes/index.ts'\nconst socket = new Pull()\n"
 
   it('ends when events are only kept', async () => {
     const { code, stderr } = await runCode(`${IMPORT}socket.events; socket.bindSync('tcp://127.0.0.1:*')`)

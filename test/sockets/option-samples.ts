@@ -1,5 +1,5 @@
-import { capability } from '../../src/sockets/capability.ts'
-import * as classes from '../../src/sockets/classes.ts'
+import { capability } from '../../src/info/capability.ts'
+import * as classes from '../../src/sockets/classes/index.ts'
 
 const {
   Dealer,

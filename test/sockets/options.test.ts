@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { C } from '../../src/raw/index.ts'
-import * as classes from '../../src/sockets/classes.ts'
+import { internals, Socket } from '../../src/sockets/base/socket.ts'
+import * as classes from '../../src/sockets/classes/index.ts'
 import { classProperties, generalProperties, type Property } from '../../src/sockets/options/table.ts'
-import { internals, Socket } from '../../src/sockets/socket.ts'
 import { receiveHighWaterMarkCases, samples } from './option-samples.ts'
 
 const { Dealer, Publisher, Pull, Push, Reply, Request, Router, Stream, Subscriber, XPublisher, XSubscriber } =

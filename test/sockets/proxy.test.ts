@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
-import { Pull, Push, Reply, Request } from '../../src/sockets/classes.ts'
-import { Context } from '../../src/sockets/context.ts'
+import { Pull, Push, Reply, Request } from '../../src/sockets/classes/index.ts'
+import { Context } from '../../src/sockets/context/index.ts'
 // biome-ignore lint/suspicious/noShadowRestrictedNames: this is its name in ZeroMQ
-import { Proxy } from '../../src/sockets/proxy.ts'
+import { Proxy } from '../../src/sockets/proxy/index.ts'
 import { runCode } from '../helpers/child.ts'
 
 const DEADLINE = { timeout: 30_000 }
@@ -233,8 +233,8 @@ describe('proxy.pause, resume and terminate', () => {
 })
 
 describe('a process with a proxy', () => {
-  const PROXY = `import { Pull, Push } from '$src/sockets/classes.ts'
-    import { Proxy } from '$src/sockets/proxy.ts'
+  const PROXY = `import { Pull, Push } from '$src/sockets/classes/index.ts'
+    import { Proxy } from '$src/sockets/proxy/index.ts'
     const proxy = new Proxy(new Pull(), new Push())
     proxy.frontEnd.bindSync('${ANY}')
     proxy.backEnd.bindSync('${ANY}')

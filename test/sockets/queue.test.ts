@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { Queue } from '../../src/sockets/queue.ts'
+import { Queue } from '../../src/sockets/io/queue.ts'
 import { turn, upTo } from './ends.ts'
 
 /** Processor time in microseconds, of the quickest of some rounds: others make some slower, and none quicker. */

@@ -11,7 +11,7 @@ import {
   Router,
   Subscriber,
   XPublisher,
-} from '../../src/sockets/classes.ts'
+} from '../../src/sockets/classes/index.ts'
 import { closeAll, codeOf, freeAddress, join, open, transports, turn, upTo } from './ends.ts'
 
 async function pipeline(transport: (typeof transports)[number] = 'tcp'): Promise<[Pull, Push]> {

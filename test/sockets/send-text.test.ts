@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { Pull, Push } from '../../src/sockets/classes.ts'
+import { Pull, Push } from '../../src/sockets/classes/index.ts'
 
 describe('text that is sent', () => {
   async function assertArriveAsUtf8(texts: string[]): Promise<void> {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { Pull, Push } from '../../src/sockets/classes.ts'
+import { Pull, Push } from '../../src/sockets/classes/index.ts'
 import { closeAll, join, open, turn, upTo } from './ends.ts'
 
 describe('a turn of the event loop with asynchronous sockets', () => {

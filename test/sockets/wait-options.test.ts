@@ -10,7 +10,7 @@ import {
   Subscriber,
   types,
 } from '../../src/index.ts'
-import * as draft from '../../src/sockets/draft.ts'
+import * as draft from '../../src/sockets/draft/index.ts'
 import { freePort } from '../helpers/port.ts'
 import { closeAll, join, open } from './ends.ts'
 

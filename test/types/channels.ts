@@ -1,7 +1,7 @@
 // The traces that sockets publish are those that `SocketChannels` describes. Nothing here runs: `tsc` is the test.
 
 import type { SocketChannels, SocketTrace } from '../../src/index.ts'
-import type { ChannelName, Details, Identity } from '../../src/sockets/diagnostics.ts'
+import type { ChannelName, Details, Identity } from '../../src/sockets/io/diagnostics.ts'
 
 type Published = {
   [Name in ChannelName as `czmq:socket:${Name}`]: Details<Name> & Identity & Pick<SocketTrace, 'socket'>

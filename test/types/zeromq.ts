@@ -1,8 +1,8 @@
 import type * as zeromq from 'zeromq'
 import type * as zeromqDraft from 'zeromq/draft.js'
 import type * as ours from '../../src/index.ts'
-import type * as classes from '../../src/sockets/classes.ts'
-import type * as draft from '../../src/sockets/draft.ts'
+import type * as classes from '../../src/sockets/classes/index.ts'
+import type * as draft from '../../src/sockets/draft/index.ts'
 
 /**
  * Proves at compile time that what a program written for zeromq.js calls is here, takes the same arguments and gives

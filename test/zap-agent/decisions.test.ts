@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { AgentPort } from '../../src/sockets/authenticator/agent-port.ts'
+import { AgentPort } from '../../src/security/authenticator/agent-port.ts'
 import type { Told } from '../../src/zap/link.ts'
 import { Link } from '../../src/zap-agent/link.ts'
 

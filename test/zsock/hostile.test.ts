@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { zctx, zsock, zsocket } from '../../src/index.ts'
+import { capability } from '../../src/info/capability.ts'
 import { PULL } from '../../src/raw/generated/constants.ts'
-import { capability } from '../../src/sockets/capability.ts'
 import { runCode } from '../helpers/child.ts'
 import { setTimeouts } from './sockets.ts'
 

@@ -8,7 +8,7 @@ import { lastErrno } from '../library/errno.ts'
 import { koffi } from '../library/koffi.ts'
 import { hasRoomFor } from '../system/headroom.ts'
 import { joinWithin, runJoinable } from '../system/native-threads.ts'
-import { keepActor } from '../threads/kept.ts'
+import { keepActor } from '../threads/worker-cleanup.ts'
 import type { Pointer } from '../types.ts'
 import { type ActorContext, newActorContext } from './zbeacon-context.ts'
 

@@ -1,8 +1,8 @@
 import { isMainThread } from 'node:worker_threads'
 import { native } from '../binding/native.ts'
 import * as zmq from '../generated/constants.ts'
-import { endsContexts } from '../threads/kept.ts'
 import { shutDownAtThreadEnd, shutDownEarly } from '../threads/thread-end.ts'
+import { endsContexts } from '../threads/worker-cleanup.ts'
 import type { Pointer } from '../types.ts'
 
 /**

@@ -2,12 +2,17 @@ import { writeSync } from 'node:fs'
 import { isMainThread } from 'node:worker_threads'
 import { allocate, free } from '../binding/memory.ts'
 import { native } from '../binding/native.ts'
-import { isInterruptible, SLICE } from '../io/patience.ts'
+import { isInterruptible, SLICE } from '../io/interruptible.ts'
 import { isCtrlCPending } from '../io/signals.ts'
 import { hasDescriptors, hasRoomFor } from '../system/headroom.ts'
 import { bindThreads, runDetached } from '../system/native-threads.ts'
 import { startTerminating } from '../threads/context-end.ts'
-import { closeSocket as closeKept, endContext, keepContext, setKeptLinger } from '../threads/kept.ts'
+import {
+  closeSocket as closeKept,
+  endContext,
+  keepContext,
+  setKeptLinger,
+} from '../threads/worker-cleanup.ts'
 import { cast, type Pointer, type Ref } from '../types.ts'
 import type { Composition } from './composition.ts'
 

@@ -1,6 +1,6 @@
 import * as zmq from '../generated/constants.ts'
 import { agentOf, endAgent, request, startAgent } from '../threads/agents.ts'
-import { giveAway } from '../threads/kept.ts'
+import { giveAway } from '../threads/worker-cleanup.ts'
 import { cast, type Pointer, type Ref } from '../types.ts'
 import type { Composition } from './composition.ts'
 import { contextOf, start } from './zctx.ts'

@@ -1,6 +1,6 @@
 import { sizeOf } from '../../common/arguments.ts'
-import { atOnce } from '../binding/at-once.ts'
 import type { Callable } from '../binding/declaration.ts'
+import { atOnce } from '../binding/eintr.ts'
 import { lastErrno } from '../library/errno.ts'
 import { library } from '../library/library.ts'
 import { MSG_T_SIZE, type Pointer } from '../types.ts'

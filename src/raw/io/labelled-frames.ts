@@ -1,7 +1,7 @@
 import os from 'node:os'
 import { sizeOf } from '../../common/arguments.ts'
-import { atOnce } from '../binding/at-once.ts'
 import type { Callable } from '../binding/declaration.ts'
+import { atOnce } from '../binding/eintr.ts'
 import { copyBytes } from '../binding/memory.ts'
 import { SNDMORE } from '../generated/constants.ts'
 import { lastErrno } from '../library/errno.ts'

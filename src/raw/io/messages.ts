@@ -9,7 +9,7 @@ import { lastErrno } from '../library/errno.ts'
 import { koffi } from '../library/koffi.ts'
 import { library } from '../library/library.ts'
 import { MSG_T_SIZE, type Pointer } from '../types.ts'
-import { bindPatience, isInterruptible, patient, patiently } from './patience.ts'
+import { bindPatience, isInterruptible, patient, patiently } from './interruptible.ts'
 import { bindReceive } from './receive.ts'
 
 /**

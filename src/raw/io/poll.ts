@@ -1,6 +1,6 @@
 import { platform } from '../../common/platform.ts'
-import { uninterrupted } from '../binding/at-once.ts'
 import type { Callable } from '../binding/declaration.ts'
+import { uninterrupted } from '../binding/eintr.ts'
 import { library } from '../library/library.ts'
 import type { PollItem } from '../types.ts'
 

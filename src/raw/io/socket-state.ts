@@ -1,6 +1,6 @@
 import { platform } from '../../common/platform.ts'
-import { atOnce } from '../binding/at-once.ts'
 import type { Callable } from '../binding/declaration.ts'
+import { atOnce } from '../binding/eintr.ts'
 import * as zmq from '../generated/constants.ts'
 import { library } from '../library/library.ts'
 import type { Pointer } from '../types.ts'

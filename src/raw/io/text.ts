@@ -5,8 +5,8 @@ import { addon } from '../library/addon.ts'
 import type { Addon } from '../library/addon-interface.ts'
 import { setErrno } from '../library/errno.ts'
 import type { Pointer } from '../types.ts'
+import { isInterruptible } from './interruptible.ts'
 import { receiveText as receiveByKoffi, sendText as sendByKoffi, tooLong } from './messages.ts'
-import { isInterruptible } from './patience.ts'
 import { isSignalled } from './signals.ts'
 
 /**

@@ -1,7 +1,7 @@
 import { dirname, resolve } from 'node:path'
 import type { Addon } from './addon-interface.ts'
 import { ownRequire } from './own-file.ts'
-import { selfContained } from './self-contained.ts'
+import { selfContained } from './platform-package.ts'
 
 /** Where the addon was found: in the package for the platform, or built from the sources. */
 export interface AddonOrigin {

@@ -6,7 +6,7 @@ import { cLibraryOf } from './c-library.ts'
 import { koffi, type LibraryHandle } from './koffi.ts'
 import { type Failure, notFound, unfit } from './library-problems.ts'
 import { addressIn, pin } from './loader.ts'
-import { packageName, selfContained } from './self-contained.ts'
+import { packageName, selfContained } from './platform-package.ts'
 
 /** Where the library was found: named by `CZMQ_LIBRARY`, in the package for the platform, or on the system. */
 export type LibraryOrigin = 'CZMQ_LIBRARY' | 'package' | 'system'

@@ -3,16 +3,16 @@ import { constants } from 'node:os'
 import { CzmqError, errnoName } from '../../common/errors.ts'
 import { native } from '../binding/native.ts'
 import { LINGER, PAIR, POLLIN, RCVHWM, SNDHWM } from '../generated/constants.ts'
+import { SLICE } from '../io/interruptible.ts'
 import { bindMessages } from '../io/messages.ts'
-import { SLICE } from '../io/patience.ts'
 import { poll } from '../io/poll.ts'
 import { lastErrno } from '../library/errno.ts'
 import { hasDescriptors, hasRoomForWorker } from '../system/headroom.ts'
 import type { Pointer } from '../types.ts'
 import { type AgentData, type Reply, receiveAll, sendAll } from './agent-link.ts'
-import { closeCounted, closeSocket, closesCounted, openCounted, openSocket } from './kept.ts'
 import { ProgramThread } from './launch.ts'
 import { closeAtThreadEnd } from './thread-end.ts'
+import { closeCounted, closeSocket, closesCounted, openCounted, openSocket } from './worker-cleanup.ts'
 
 /**
  * Agents: what CZMQ's actors do, in a worker thread. The native ones abort or hang the process if a port is in use, a

@@ -1,11 +1,11 @@
+import { Socket } from '../base/socket.ts'
+import type { SocketOptions } from '../mixins/constructor-options.ts'
+import { defineOptions } from '../mixins/properties.ts'
+import { type Readable, readable } from '../mixins/readable.ts'
+import { type Writable, writable } from '../mixins/writable.ts'
 import type { ConflateOption } from '../options/directions.ts'
 import { receiving, sending } from '../options/directions.ts'
-import { defineOptions } from '../options.ts'
-import { type Readable, readable } from '../readable.ts'
-import { Socket } from '../socket.ts'
 import { SocketType } from '../socket-types.ts'
-import type { SocketOptions } from '../types.ts'
-import { type Writable, writable } from '../writable.ts'
 
 /**
  * Sends messages round-robin to the connected {@link Pull} sockets. Sending waits while there is no peer.

@@ -5,7 +5,12 @@ import { copyOf } from '../../guards/option-values.ts'
 import { refuseLongSubscription } from '../../guards/sockets.ts'
 import * as zmq from '../../raw/generated/constants.ts'
 import { writeBytes } from '../../raw/io/socket-option-access.ts'
-import { lingerWithData } from '../data-linger.ts'
+import { Socket } from '../base/socket.ts'
+import type { SocketOptions } from '../mixins/constructor-options.ts'
+import { defineOptions, open, setOption } from '../mixins/properties.ts'
+import { type Readable, readable } from '../mixins/readable.ts'
+import { subscriptionsChanged } from '../mixins/subscriptions.ts'
+import { type Writable, writable } from '../mixins/writable.ts'
 import {
   type ConflateOption,
   type InvertMatchingOption,
@@ -14,13 +19,8 @@ import {
   sending,
   type TopicsCountOption,
 } from '../options/directions.ts'
-import { defineOptions, open, setOption } from '../options.ts'
-import { type Readable, readable } from '../readable.ts'
-import { Socket } from '../socket.ts'
 import { SocketType } from '../socket-types.ts'
-import { subscriptionsChanged } from '../subscriptions.ts'
-import type { SocketOptions } from '../types.ts'
-import { type Writable, writable } from '../writable.ts'
+import { lingerWithData } from './xsub-linger.ts'
 
 /**
  * Sends each message to all subscribers that have subscribed to a prefix of it.

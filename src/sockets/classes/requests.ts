@@ -1,10 +1,10 @@
+import { Socket } from '../base/socket.ts'
+import type { SocketOptions } from '../mixins/constructor-options.ts'
+import { defineOptions, limitPrefetch } from '../mixins/properties.ts'
+import { type Readable, readable } from '../mixins/readable.ts'
+import { type Writable, writable } from '../mixins/writable.ts'
 import { type ProbeRouterOption, type RoutingIdOptions, receiving, sending } from '../options/directions.ts'
-import { defineOptions, limitPrefetch } from '../options.ts'
-import { type Readable, readable } from '../readable.ts'
-import { Socket } from '../socket.ts'
 import { SocketType } from '../socket-types.ts'
-import type { SocketOptions } from '../types.ts'
-import { type Writable, writable } from '../writable.ts'
 
 /**
  * Sends a request and then receives its reply, in strict alternation.

@@ -1,6 +1,11 @@
 import { endpoint } from '../../common/arguments.ts'
 import { invalidType } from '../../common/errors.ts'
 import { setRoutingId } from '../../guards/socket-options.ts'
+import { internals, Socket } from '../base/socket.ts'
+import type { SocketOptions } from '../mixins/constructor-options.ts'
+import { defineOptions, open } from '../mixins/properties.ts'
+import { type Message, type Readable, readable } from '../mixins/readable.ts'
+import { type MessageLike, type Writable, writable } from '../mixins/writable.ts'
 import {
   type ConflateOption,
   type ProbeRouterOption,
@@ -8,12 +13,7 @@ import {
   receiving,
   sending,
 } from '../options/directions.ts'
-import { defineOptions, open } from '../options.ts'
-import { type Message, type Readable, readable } from '../readable.ts'
-import { internals, Socket } from '../socket.ts'
 import { SocketType } from '../socket-types.ts'
-import type { SocketOptions } from '../types.ts'
-import { type MessageLike, type Writable, writable } from '../writable.ts'
 
 /** Sends round-robin and receives fair-queued, in any order: an asynchronous {@link Request}. */
 export class Dealer extends Socket {

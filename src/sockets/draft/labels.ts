@@ -1,10 +1,10 @@
-import { sendEach } from '../feed.ts'
-import type { ReceivedMessage } from '../inbox.ts'
-import { type ConsumeOptions, type Readable, readable } from '../readable.ts'
-import type { MessageLike } from '../sender.ts'
-import type { Socket } from '../socket.ts'
-import type { WaitOptions } from '../waiting.ts'
-import { type Writable, writable } from '../writable.ts'
+import type { Socket } from '../base/socket.ts'
+import type { ReceivedMessage } from '../io/inbox.ts'
+import type { MessageLike } from '../io/sender.ts'
+import type { WaitOptions } from '../io/waiting.ts'
+import { type ConsumeOptions, type Readable, readable } from '../mixins/readable.ts'
+import { sendEach } from '../mixins/send-many.ts'
+import { type Writable, writable } from '../mixins/writable.ts'
 
 /**
  * Sending and receiving where a message has a label: to the program it is an option and an object behind the frame, to the

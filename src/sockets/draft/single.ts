@@ -1,10 +1,10 @@
+import { Socket } from '../base/socket.ts'
+import type { SocketOptions } from '../mixins/constructor-options.ts'
+import { defineOptions } from '../mixins/properties.ts'
+import { type Message, type Readable, readable } from '../mixins/readable.ts'
+import { type MessageLike, type Writable, writable } from '../mixins/writable.ts'
 import type { ConflateOption } from '../options/directions.ts'
 import { receiving, sending } from '../options/directions.ts'
-import { defineOptions } from '../options.ts'
-import { type Message, type Readable, readable } from '../readable.ts'
-import { Socket } from '../socket.ts'
-import type { SocketOptions } from '../types.ts'
-import { type MessageLike, type Writable, writable } from '../writable.ts'
 import { available } from './available.ts'
 
 /** The draft types whose messages are one frame, and nothing else. */

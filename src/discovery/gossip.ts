@@ -1,0 +1,206 @@
+import { invalidType } from '../common/errors.ts'
+import { borrow, socketOf } from '../handles/handle.ts'
+import { type Zgossip, zsocketKind } from '../handles/socket-kinds.ts'
+import { Core } from '../sockets/io/core.ts'
+import { Receiver } from '../sockets/io/receiver.ts'
+import { checkWait, closedError, type WaitOptions } from '../sockets/io/waiting.ts'
+import * as zgossip from '../zgossip/index.ts'
+
+/** The CURVE keys of a {@link Gossip}. */
+export interface GossipKeys {
+  /** Known to its peers: 40 characters of Z85. */
+  readonly publicKey: string
+  /** Known only to this node: 40 characters of Z85. */
+  readonly secretKey: string
+}
+
+/** How a {@link Gossip} is made. */
+export interface GossipOptions {
+  /** The name of the node in the log. */
+  name?: string | undefined
+  /** Its CURVE keys. With them `bind` accepts only nodes that know the public key. */
+  keys?: GossipKeys | undefined
+  /** The ZAP domain in which its clients are authenticated. */
+  zapDomain?: string | undefined
+}
+
+/** How a {@link Gossip} is connected to another node. */
+export interface GossipConnectOptions {
+  /** The public key of the node, if it has one: 40 characters of Z85. */
+  serverKey?: string | undefined
+}
+
+/** A key and its value in a gossip network. */
+export interface GossipTuple {
+  /** Its name. */
+  key: string
+  /** The current value. */
+  value: string
+}
+
+const registry = new FinalizationRegistry<Core>((core) => core.close())
+
+/**
+ * A node of a gossip network. Nodes in any topology exchange keys and values until every node has all of them. The node runs
+ * in its own thread, and is compatible with CZMQ's `zgossip`. A pending call keeps the process alive; an idle node does not,
+ * and is closed when it is garbage-collected.
+ *
+ * @example
+ * ```ts
+ * const base = new Gossip()
+ * const endpoint = await base.bind('tcp://127.0.0.1:*')
+ * const node = new Gossip()
+ * node.connect(endpoint)
+ * node.publish('service', 'tcp://127.0.0.1:9000')
+ * for await (const { key, value } of base) console.log(key, value)
+ * ```
+ */
+export class Gossip {
+  readonly #node: Zgossip
+  readonly #core: Core
+  readonly #receiver: Receiver
+
+  /**
+   * A node that is neither bound nor connected. Blocks for about 50 ms, until its thread runs.
+   *
+   * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`.
+   * @throws {@link CzmqError} `EMFILE`, `ENOTSUP` for keys when libzmq was built without CURVE.
+   */
+  constructor(options: GossipOptions = {}) {
+    this.#node = nodeOf(options)
+    const pipe = borrow(zsocketKind, socketOf(this.#node, 'node'), this.#node)
+    this.#core = new Core(pipe, 'borrowed')
+    this.#receiver = new Receiver(this.#core)
+    this.#core.belongTo(this)
+    registry.register(this, this.#core, this.#core)
+  }
+
+  /** Whether it was closed. */
+  get closed(): boolean {
+    return this.#core.closed
+  }
+
+  /** The port that it was bound to last; 0 before, and for transports without ports. */
+  get port(): number {
+    return zgossip.port(this.#open())
+  }
+
+  #open(): Zgossip {
+    if (this.#core.closed) throw closedError()
+    return this.#node
+  }
+
+  /**
+   * Lets other nodes connect.
+   *
+   * @returns The actual endpoint, for {@link connect}.
+   * @throws {@link CzmqError} (rejects with) `EADDRINUSE`, `EADDRNOTAVAIL`, `EACCES`, `EINVAL`, `EPROTONOSUPPORT`,
+   *   `EBADF` when the node is closed.
+   */
+  async bind(endpoint: string): Promise<string> {
+    const port = zgossip.bind(this.#open(), endpoint)
+    return port === 0 ? endpoint : endpoint.replace(/:[^:]*$/, `:${port}`)
+  }
+
+  /**
+   * Connects to a node; the connection is made in the background, and again when it breaks.
+   *
+   * @throws TypeError `ERR_INVALID_ARG_VALUE` for a malformed endpoint or key, or when this node has no keys.
+   * @throws {@link CzmqError} `EINVAL`, `EPROTONOSUPPORT`, `EBADF` when the node is closed.
+   */
+  connect(endpoint: string, options: GossipConnectOptions = {}): void {
+    const node = this.#open()
+    if (typeof options !== 'object' || options === null) throw invalidType('options', 'an object', options)
+    zgossip.connect(node, endpoint, options.serverKey)
+  }
+
+  /**
+   * Publishes a key and its value to all nodes, including this one. A pair that is already known is not published again.
+   *
+   * @param key - 1 to 255 bytes.
+   * @param value - Up to 1 MiB.
+   * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`.
+   * @throws {@link CzmqError} `EBADF` when the node is closed.
+   */
+  publish(key: string, value: string): void {
+    zgossip.publish(this.#open(), key, value)
+  }
+
+  /**
+   * How many keys this node knows.
+   *
+   * @throws {@link CzmqError} `EBADF` when the node is closed.
+   */
+  status(): number {
+    return zgossip.status(this.#open())
+  }
+
+  /**
+   * Receives the next key and value that the node has learned or published. Any number of calls may wait.
+   *
+   * @throws {@link CzmqError} (rejects with) `EBADF` when it is closed, `EAGAIN` on timeout or if it is closed during the
+   *   call; or with the signal's reason.
+   */
+  async receive(options?: WaitOptions): Promise<GossipTuple> {
+    checkWait(options, -1)
+    this.#open()
+    const [, key, value] = await this.#receiver.receive(options)
+    return { key: String(key ?? ''), value: String(value ?? '') }
+  }
+
+  /** Yields updates until the node is closed. Leaving the loop does not close it. */
+  [Symbol.asyncIterator](): AsyncIterator<GossipTuple, undefined> {
+    return this.#news()
+  }
+
+  async *#news(): AsyncGenerator<GossipTuple, undefined, undefined> {
+    try {
+      while (!this.closed) yield await this.receive()
+    } catch (error) {
+      if (!this.closed) throw error
+    }
+    return undefined
+  }
+
+  /** Closes the node; further calls do nothing. Pending calls reject with `EAGAIN`, and iterations end. */
+  close(): void {
+    registry.unregister(this.#core)
+    this.#core.close()
+    this.#node.destroy()
+  }
+
+  /** {@link close}, for `using`. */
+  [Symbol.dispose](): void {
+    this.close()
+  }
+
+  /** {@link close}, for `await using`. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.close()
+  }
+
+  /** What `console.log` shows. */
+  [Symbol.for('nodejs.util.inspect.custom')](): string {
+    return `Gossip { ${this.closed ? 'closed' : 'open'} }`
+  }
+}
+
+/** A mistake in the options leaves no node behind. */
+function nodeOf(options: GossipOptions): Zgossip {
+  if (typeof options !== 'object' || options === null) throw invalidType('options', 'an object', options)
+  const { name, keys, zapDomain } = options
+  if (keys !== undefined && (typeof keys !== 'object' || keys === null))
+    throw invalidType('options.keys', 'an object', keys)
+  const node = zgossip.new(name)
+  try {
+    if (keys) {
+      zgossip.setPublickey(node, keys.publicKey)
+      zgossip.setSecretkey(node, keys.secretKey)
+    }
+    if (zapDomain !== undefined) zgossip.zapDomain(node, zapDomain)
+    return node
+  } catch (error) {
+    node.destroy()
+    throw error
+  }
+}

@@ -1,0 +1,82 @@
+import { Queue } from '../../sockets/io/queue.ts'
+import { Waiter } from '../../sockets/io/waiting.ts'
+import type { ZapStatus } from '../../zap/reply.ts'
+import type { Mechanism } from './request.ts'
+
+/** The decision on a client. It contains neither passwords nor secret keys. */
+export interface Decision {
+  /** 200: accepted; 300: temporarily refused; 400: rejected; 500: rejected because the authenticator itself failed. */
+  readonly status: ZapStatus
+  /** A word for people. */
+  readonly text: string
+  /** The client's IP address. */
+  readonly address: string
+  /** The ZAP domain of the socket; may be empty. */
+  readonly domain: string
+  /** The client's security mechanism. */
+  readonly mechanism: Mechanism
+  /** With CURVE, the client's public key as 40 characters of Z85, even if it was rejected; otherwise `null`. */
+  readonly publicKey: string | null
+  /** The routing id of the socket that the client wants to connect to: libzmq never reports the client's own. May be empty. */
+  readonly routingId: Buffer
+  /** The identity of an accepted client: its user name, its public key, or the id that the handler returned. */
+  readonly userId: string
+  /** The metadata that the application receives about the client. */
+  readonly metadata: Readonly<Record<string, string>>
+  /** The error that the handler threw. */
+  error?: unknown
+}
+
+type Result = IteratorResult<Decision, undefined>
+const DONE: Result = { value: undefined, done: true }
+/** A reader that never reads must not fill the memory: it keeps the newest. */
+const MOST = 10_000
+
+/** Decisions that one reader has not read yet. */
+export class Decisions implements AsyncIterableIterator<Decision, undefined> {
+  readonly #waiting = new Queue<Decision>()
+  readonly #calls = new Queue<Waiter<Result>>()
+  readonly #onEnd: () => void
+  #ended = false
+
+  constructor(onEnd: () => void) {
+    this.#onEnd = onEnd
+  }
+
+  push(decision: Decision): void {
+    const call = this.#calls.shift()
+    if (call) {
+      call.resolve({ value: decision, done: false })
+      return
+    }
+    this.#waiting.push(decision)
+    if (this.#waiting.size > MOST) this.#waiting.shift()
+  }
+
+  async next(): Promise<Result> {
+    const decision = this.#waiting.shift()
+    if (decision) return { value: decision, done: false }
+    if (this.#ended) return DONE
+    const call = new Waiter<Result>()
+    this.#calls.push(call)
+    return call.promise
+  }
+
+  async return(): Promise<Result> {
+    this.end()
+    this.#waiting.drain()
+    return DONE
+  }
+
+  /** No more will come. */
+  end(): void {
+    if (this.#ended) return
+    this.#ended = true
+    this.#onEnd()
+    for (const each of this.#calls.drain()) each.resolve(DONE)
+  }
+
+  [Symbol.asyncIterator](): this {
+    return this
+  }
+}

@@ -1,0 +1,267 @@
+import { flag, integer } from '../../common/arguments.ts'
+import { invalidType } from '../../common/errors.ts'
+import { eventLoop } from '../../event-loop/index.ts'
+import { onDestroy } from '../../handles/handle.ts'
+import { agentOf } from '../../raw/compat/zauth.ts'
+import { type AgentCommand, COUNTERS } from '../../raw/threads/zap-agent.ts'
+import { type Context, contextFrom } from '../../sockets/context/index.ts'
+import { type Passwords, passwordSource } from '../../zap/sources.ts'
+import { allow, deny, type Zauth } from '../../zauth/index.ts'
+import { open } from '../../zauth/open.ts'
+import { AgentPort, type Handler } from './agent-port.ts'
+import { type CurveClients, curveSource } from './clients.ts'
+import type { Decision } from './decisions.ts'
+import {
+  type AuthenticationCounters,
+  type AuthenticationLimits,
+  type AuthenticatorOptions,
+  checkNames,
+  type DomainOptions,
+  domainFrom,
+  type PlainOptions,
+  several,
+  someOf,
+  type UseOptions,
+} from './options.ts'
+
+export type { ZapStatus } from '../../zap/reply.ts'
+export type { Handler as AuthenticationHandler } from './agent-port.ts'
+export type { CurveClients } from './clients.ts'
+export type { Decision } from './decisions.ts'
+export type {
+  AuthenticationCounters,
+  AuthenticationLimits,
+  AuthenticatorOptions,
+  DomainOptions,
+  PlainOptions,
+  UseOptions,
+} from './options.ts'
+export type {
+  AuthenticationRequest,
+  CurveRequest,
+  GssapiRequest,
+  Mechanism,
+  NullRequest,
+  PlainRequest,
+} from './request.ts'
+export type { Ruling } from './ruling.ts'
+
+/** The open authenticator of each context. */
+const byContext = new WeakMap<Context, Authenticator>()
+
+const TIMEOUT = 5000
+const LONGEST_TIMEOUT = 2 ** 31 - 1
+const PENDING = 1000
+const MOST = 1_000_000
+const OPTIONS = ['context', 'domain', 'allow', 'deny', 'plain', 'curve', 'limits']
+
+/**
+ * Decides which clients may connect to the sockets of a context. It authenticates PLAIN, CURVE and GSSAPI clients, and NULL
+ * clients of sockets that have a `zapDomain`. It runs in its own thread for as long as its context exists, even while this
+ * thread is blocked, and does not keep the process alive. After it is closed, PLAIN clients are rejected, as are all clients
+ * of sockets with `zapEnforceDomain`. Other clients are then accepted, including any CURVE client that has the server's public
+ * key.
+ *
+ * It checks the address first, then the configuration of the mechanism, then calls the handler ({@link use}).
+ *
+ * @example
+ * ```ts
+ * const authenticator = new Authenticator({ plain: new Map([['admin', 'secret']]), deny: '192.0.2.0/24' })
+ * authenticator.use((request) => ({ status: request.accepted ? 200 : 400, metadata: { Group: 'staff' } }))
+ * const socket = new Reply({ plainServer: true })
+ * await socket.bind('tcp://127.0.0.1:*')
+ * authenticator.close()
+ * ```
+ */
+export class Authenticator {
+  readonly #port: AgentPort = new AgentPort()
+  readonly #context: Context
+  readonly #domain: string
+  /** The handle, for use with `zauth`. */
+  readonly handle: Zauth
+
+  /**
+   * Starts an authenticator, and blocks until its thread runs: about 50 ms for the first one.
+   *
+   * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`.
+   * @throws {@link CzmqError} `EADDRINUSE` when the context has one already, here or in another thread; `EMFILE`, `ETERM`.
+   */
+  constructor(options: AuthenticatorOptions = {}) {
+    checkNames('options', options, OPTIONS)
+    this.#context = contextFrom(options.context)
+    this.#domain = domainFrom('options.domain', options.domain)
+    try {
+      // Its thread needs it, too, and could not say what is wrong
+      eventLoop()
+      this.handle = open(this.#context.handle, this.#port.link)
+    } catch (error) {
+      this.#port.close()
+      throw error
+    }
+    const port = this.#port
+    onDestroy(this.handle, () => port.close())
+    byContext.set(this.#context, this)
+    this.#configure(options)
+  }
+
+  /** A mistake in the options leaves no authenticator behind. */
+  #configure({ allow, deny, plain, curve, limits }: AuthenticatorOptions): void {
+    try {
+      for (const each of someOf('options.allow', allow)) this.allow(each)
+      for (const each of several('options.deny', deny)) this.deny(each)
+      if (plain !== undefined) this.plain(plain)
+      if (curve !== undefined) this.curve(curve)
+      if (limits !== undefined) this.limit(limits)
+    } catch (error) {
+      this.close()
+      throw error
+    }
+  }
+
+  /** The context whose clients it authenticates. */
+  get context(): Context {
+    return this.#context
+  }
+
+  /** Whether the authenticator or its context was closed. */
+  get closed(): boolean {
+    return this.handle.destroyed
+  }
+
+  /** How many requests were decided. */
+  get counters(): AuthenticationCounters {
+    const counts = COUNTERS.map((name, index) => [name, this.#port.count(index)] as const)
+    return Object.fromEntries(counts) as unknown as AuthenticationCounters
+  }
+
+  /**
+   * Allows an address. Once any address is allowed, all others are denied, including IPC clients, which have no address. An
+   * allowed address cannot be denied.
+   *
+   * C: `zauth_allow`
+   * @param address - IPv4 or IPv6, or a range: `'127.0.0.1'`, `'10.0.0.0/8'`, `'2001:db8::/32'`. IPv6 ranges never include
+   *   IPv4 addresses: `'::/0'` is all of IPv6, and `'0.0.0.0/0'` all of IPv4, whether the socket has both or not.
+   * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`; {@link CzmqError} `ERR_CZMQ_DESTROYED`.
+   */
+  allow(address: string): void {
+    allow(this.handle, address)
+  }
+
+  /**
+   * Denies an address. This applies only while no address is allowed. IPC clients have no address, so they are never denied.
+   *
+   * C: `zauth_deny`
+   * @throws As {@link allow}.
+   */
+  deny(address: string): void {
+    deny(this.handle, address)
+  }
+
+  /**
+   * Sets the users who may connect with PLAIN, replacing the previous setting for the domain. By default, all are rejected.
+   *
+   * C: `zauth_configure_plain`
+   * @param passwords - Passwords by user name, or the path of a file with `user=password` lines, which is reloaded when it
+   *   changes. `null` removes the setting, so that the one for all domains applies. If that is `null` too, only a handler can
+   *   accept clients.
+   * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`; {@link CzmqError} `ERR_CZMQ_DESTROYED`,
+   *   `ERR_CZMQ_EXPOSED` when every user of the system can read or change the file, `ENOENT`, `EACCES`, `EISDIR`, `EINVAL` for
+   *   a pipe or a device, `EFBIG` for more than 1 GiB. If that happens later, no user is accepted, and a warning
+   *   (`process.on('warning')`) says why. Another warning lists lines whose users may be unable to log in.
+   */
+  plain(passwords: Passwords | null, options: PlainOptions = {}): void {
+    checkNames('options', options, ['domain', 'allowExposed'])
+    const { domain, allowExposed = false } = options
+    const refuseExposed = flag('options.allowExposed', allowExposed) === 0
+    const source = passwords === null ? null : passwordSource(passwords, { refuseExposed })
+    this.#order({ do: 'plain', domain: domainFrom('options.domain', domain, this.#domain), source })
+  }
+
+  /**
+   * Sets the clients that may connect with CURVE, replacing the previous setting for the domain. By default, all are rejected.
+   * The application receives the client's public key as `'User-Id'`, and the metadata of its certificate.
+   *
+   * C: `zauth_configure_curve`
+   * @param clients - `'*'` for any client that knows the server's public key; a directory of certificates (a path or a store),
+   *   which is reloaded when it changes; or a list of certificates or public keys, which is copied. `null` removes the
+   *   setting, as for {@link plain}.
+   * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`; {@link CzmqError} `ERR_CZMQ_DESTROYED`.
+   */
+  curve(clients: CurveClients | null, options: DomainOptions = {}): void {
+    const source = clients === null ? null : curveSource('clients', clients)
+    this.#order({ do: 'curve', domain: this.#domainOf(options), source })
+  }
+
+  /**
+   * Sets a handler that decides on clients that have passed the address lists and the configuration. It also decides on PLAIN
+   * and CURVE clients whose domain has no configuration. If it throws or returns an invalid decision, the client is rejected
+   * (500). It runs on this thread: while the thread is blocked, clients wait, up to the timeout. `null` removes the handler.
+   *
+   * @throws TypeError `ERR_INVALID_ARG_TYPE`, RangeError `ERR_OUT_OF_RANGE`; {@link CzmqError} `ERR_CZMQ_DESTROYED`.
+   */
+  use(handler: Handler | null, options: UseOptions = {}): this {
+    if (handler !== null && typeof handler !== 'function') throw invalidType('handler', 'a function', handler)
+    checkNames('options', options, ['timeout'])
+    const timeout = integer('options.timeout', options.timeout ?? TIMEOUT, 1, LONGEST_TIMEOUT)
+    this.#port.handler = handler
+    this.#order({ do: 'ask', timeout: handler && timeout })
+    return this
+  }
+
+  /**
+   * Limits authentication requests, replacing the previous limits.
+   *
+   * @throws TypeError `ERR_INVALID_ARG_TYPE`, RangeError `ERR_OUT_OF_RANGE`; {@link CzmqError} `ERR_CZMQ_DESTROYED`.
+   */
+  limit(limits: AuthenticationLimits): void {
+    checkNames('limits', limits, ['pending', 'rate'])
+    const pending = integer('limits.pending', limits.pending ?? PENDING, 1, MOST)
+    const rate = limits.rate === undefined ? Infinity : integer('limits.rate', limits.rate, 1, MOST)
+    this.#order({ do: 'limit', pending, rate })
+  }
+
+  /** Yields all future decisions until the authenticator is closed. The iteration keeps the process alive. */
+  [Symbol.asyncIterator](): AsyncIterableIterator<Decision, undefined> {
+    const decisions = this.#port.read()
+    if (this.closed) decisions.end()
+    return decisions
+  }
+
+  #order(command: AgentCommand): void {
+    agentOf(this.handle.pointer).order(command)
+  }
+
+  #domainOf(options: DomainOptions): string {
+    checkNames('options', options, ['domain'])
+    return domainFrom('options.domain', options.domain, this.#domain)
+  }
+
+  /**
+   * Closes the authenticator. Further calls do nothing. Existing connections stay open. New PLAIN clients are rejected, as are
+   * all new clients of sockets with `zapEnforceDomain`; others are accepted.
+   */
+  close(): void {
+    this.handle.destroy()
+  }
+
+  /** {@link close}, for `using`. */
+  [Symbol.dispose](): void {
+    this.close()
+  }
+
+  /** {@link close}, for `await using`. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.close()
+  }
+
+  /** What `console.log` shows. */
+  [Symbol.for('nodejs.util.inspect.custom')](): string {
+    return `Authenticator { ${this.closed ? 'closed' : 'open'} }`
+  }
+}
+
+/** The open authenticator of a context. */
+export function authenticatorOf(context: Context): Authenticator | null {
+  const found = byContext.get(context)
+  return found && !found.closed ? found : null
+}

@@ -1,0 +1,110 @@
+import { boundedText } from '../../common/arguments.ts'
+import { invalidType, invalidValue } from '../../common/errors.ts'
+import type { Context } from '../../sockets/context/index.ts'
+import { ALL_DOMAINS } from '../../zap/domains.ts'
+import type { Passwords } from '../../zap/sources.ts'
+import type { CurveClients } from './clients.ts'
+
+/** Limits on authentication requests. Clients beyond a limit are temporarily refused (300), and their sockets retry. */
+export interface AuthenticationLimits {
+  /** The maximum number of concurrent handler calls. Default: 1000. */
+  pending?: number | undefined
+  /**
+   * The maximum number of requests per second from each address, which is also the burst size. All IPv6 addresses of a `/64`
+   * count as one, as do all IPC clients of one user. Default: no limit.
+   */
+  rate?: number | undefined
+}
+
+/** Options of an {@link Authenticator}. Its methods can change the settings later. */
+export interface AuthenticatorOptions {
+  /** The context whose clients it authenticates. Default: the shared {@link context}. */
+  context?: Context | undefined
+  /** The ZAP domain that `plain` and `curve` are for; all domains by default. */
+  domain?: string | undefined
+  /** See {@link Authenticator.allow}. Must not be empty. */
+  allow?: string | Iterable<string> | undefined
+  /** See {@link Authenticator.deny}. */
+  deny?: string | Iterable<string> | undefined
+  /** See {@link Authenticator.plain}. */
+  plain?: Passwords | undefined
+  /** See {@link Authenticator.curve}. */
+  curve?: CurveClients | undefined
+  /** See {@link Authenticator.limit}. */
+  limits?: AuthenticationLimits | undefined
+}
+
+/** Selects the sockets that a setting applies to. */
+export interface DomainOptions {
+  /**
+   * The ZAP domain of the sockets. Default: all domains without a setting of their own, except those that `curveServer`
+   * creates.
+   */
+  domain?: string | undefined
+}
+
+/** Options of {@link Authenticator.plain}. */
+export interface PlainOptions extends DomainOptions {
+  /** Accept a file even if every user of the system can read or change it. Default: false. */
+  allowExposed?: boolean | undefined
+}
+
+/** Options of {@link Authenticator.use}. */
+export interface UseOptions {
+  /**
+   * The maximum time to wait for the handler, in milliseconds. After that, the client is temporarily refused (300). Default:
+   * 5000.
+   */
+  timeout?: number | undefined
+}
+
+/** How many requests were decided since the authenticator was made. */
+export interface AuthenticationCounters {
+  /** Accepted (200). */
+  readonly accepted: number
+  /** Temporarily refused (300): because of a limit, by the handler's decision, or because the handler timed out. */
+  readonly later: number
+  /** Rejected (400). */
+  readonly refused: number
+  /** Rejected because the handler failed (500). */
+  readonly failed: number
+  /** Malformed requests, which cannot have been sent by libzmq. */
+  readonly malformed: number
+  /** The part of `later` that was caused by a limit. */
+  readonly limited: number
+  /** Decisions that were dropped because their readers were too slow. */
+  readonly missed: number
+}
+
+const LONGEST_DOMAIN = 255
+
+/** A misspelt option must not mean less security. */
+export function checkNames(name: string, value: unknown, names: readonly string[]): void {
+  if (typeof value !== 'object' || value === null) throw invalidType(name, 'an object', value)
+  const other = Object.keys(value).find((each) => !names.includes(each))
+  if (other !== undefined)
+    throw invalidValue(`${name}.${other}`, `is not an option; valid options: ${names.join(', ')}`)
+}
+
+/** A ZAP domain. */
+export function domainFrom(name: string, value: unknown, standard = ALL_DOMAINS): string {
+  if (value === undefined) return standard
+  return value === '' ? ALL_DOMAINS : boundedText(name, value, LONGEST_DOMAIN)
+}
+
+/** One address or several. */
+export function several(name: string, value: unknown): Iterable<string> {
+  if (value === undefined) return []
+  if (typeof value === 'string') return [value]
+  if (typeof value === 'object' && value !== null && Symbol.iterator in value)
+    return value as Iterable<string>
+  throw invalidType(name, 'an address, or an iterable of them', value)
+}
+
+/** {@link several}, but not none: an empty list of who may come in would let everybody in. */
+export function someOf(name: string, value: unknown): string[] {
+  const found = [...several(name, value)]
+  if (value !== undefined && found.length === 0)
+    throw invalidValue(name, 'is empty, which would allow every address; if you want that, omit the option')
+  return found
+}

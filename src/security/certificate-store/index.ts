@@ -1,0 +1,178 @@
+import { isKey } from '../../certificates/curve-keys.ts'
+import { integer, text } from '../../common/arguments.ts'
+import { CzmqError, invalidType, invalidValue } from '../../common/errors.ts'
+import { optionsOf } from '../certificate/arguments.ts'
+import { type Certificate, isCertificate } from '../certificate/index.ts'
+import { type CertificateChange, changesOf } from './changes.ts'
+import { DirectoryStorage } from './directory.ts'
+import { type CertificateProblem, type CertificateStorage, MemoryStorage } from './storage.ts'
+
+export type { CertificateChange } from './changes.ts'
+export type { CertificateProblem } from './storage.ts'
+
+/** How a certificate is added to a {@link CertificateStore}. */
+export interface CertificateAddOptions {
+  /** The name of the file in the store's directory. By default, it is derived from the public key. */
+  name?: string | undefined
+}
+
+/** How a {@link CertificateStore} is watched. */
+export interface CertificateChangesOptions {
+  /** The polling interval in milliseconds. Default: 1000. */
+  interval?: number | undefined
+  /** Aborts the iteration, which rejects with the signal's reason. */
+  signal?: AbortSignal | undefined
+}
+
+/** How often a store is looked at. */
+const INTERVAL = 1000
+const LONGEST_INTERVAL = 2 ** 31 - 1
+/** A file name for all systems, without any way to another directory; hidden files and secret ones are not looked at. */
+const NAME = /^(?!.*_secret$)[A-Za-z0-9_@+-][A-Za-z0-9_@+.-]{0,199}$/
+
+/**
+ * The public certificates of peers, indexed by key. They are kept in memory, or in a directory that CZMQ and other programs
+ * may also change. Secret keys are neither read nor kept.
+ *
+ * @example
+ * ```ts
+ * const store = new CertificateStore('clients')
+ * const joe = Certificate.generate({ metadata: { name: 'Joe' } })
+ * await store.add(joe, { name: 'joe.txt' })
+ * const found = await store.lookup(joe.publicKey)
+ * await store.remove(joe.publicKey)
+ * ```
+ */
+export class CertificateStore implements AsyncIterable<Certificate> {
+  readonly #directory: string | null
+  readonly #storage: CertificateStorage
+  /** Calls that change the store wait for each other. */
+  #changing: Promise<unknown> = Promise.resolve()
+
+  /**
+   * A store.
+   *
+   * @param directory - The directory of the certificates, including subdirectories. It need not exist yet, and may change at
+   *   any time. Hidden files and names that end with `_secret` are ignored. If two files have the same key, the first by name
+   *   is used. Without a directory, the store is in memory and starts empty.
+   * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE` for an empty name.
+   */
+  constructor(directory?: string) {
+    if (directory !== undefined && text('directory', directory) === '')
+      throw invalidValue('directory', 'must not be empty')
+    this.#directory = directory ?? null
+    this.#storage = directory === undefined ? new MemoryStorage() : new DirectoryStorage(directory)
+  }
+
+  /** Where the certificates are kept; `null` for a store in memory. */
+  get directory(): string | null {
+    return this.#directory
+  }
+
+  /**
+   * The certificate with this public key, without a secret key; `null` when there is none.
+   *
+   * @param publicKey - 40 characters of Z85.
+   * @throws TypeError (rejects with) `ERR_INVALID_ARG_VALUE` for anything else.
+   * @throws {@link CzmqError} (rejects with) `EACCES`, `ENOTDIR`, … when the directory cannot be read.
+   */
+  async lookup(publicKey: string): Promise<Certificate | null> {
+    const key = publicKeyFrom(publicKey)
+    const certificates = await this.#storage.read()
+    return certificates.get(key) ?? null
+  }
+
+  /**
+   * Returns a snapshot of all certificates.
+   *
+   * @throws {@link CzmqError} (rejects with) As {@link lookup}.
+   */
+  async list(): Promise<Certificate[]> {
+    return [...(await this.#storage.read()).values()]
+  }
+
+  /**
+   * Lists the files that were ignored because they are not valid certificates. Check this if a client is rejected.
+   *
+   * @throws {@link CzmqError} (rejects with) As {@link lookup}.
+   */
+  async problems(): Promise<CertificateProblem[]> {
+    await this.#storage.read()
+    return [...this.#storage.problems()]
+  }
+
+  /**
+   * Adds a certificate without its secret key. A store with a directory writes a file, and creates the directory if necessary.
+   *
+   * @throws TypeError (rejects with) `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE` for a name with anything but ASCII
+   *   letters, digits and `_@+-.`, or that begins with a dot or ends with `_secret`.
+   * @throws {@link CzmqError} (rejects with) `EEXIST` when the key is in the store, or the file exists; `EACCES`,
+   *   `ENOSPC`, …; then nothing was added.
+   */
+  async add(certificate: Certificate, options: CertificateAddOptions = {}): Promise<void> {
+    if (!isCertificate(certificate)) throw invalidType('certificate', 'a Certificate', certificate)
+    const { name } = optionsOf(options, ['name'])
+    if (name !== undefined) checkName(name)
+    await this.#change(async () => {
+      const certificates = await this.#storage.read()
+      if (certificates.has(certificate.publicKey)) throw exists()
+      await this.#storage.add(certificate.toPublic(), name)
+    })
+  }
+
+  /**
+   * Removes a certificate, and its file if the store has a directory. Its owner can no longer connect.
+   *
+   * @returns Whether there was one.
+   * @throws TypeError, {@link CzmqError} (rejects with) As {@link lookup}.
+   */
+  async remove(publicKey: string): Promise<boolean> {
+    const key = publicKeyFrom(publicKey)
+    return this.#change(() => this.#storage.remove(key))
+  }
+
+  /**
+   * Yields an `added` for each existing certificate, then every change, including those by other programs. It keeps the
+   * process alive until you leave the loop or `signal` is aborted.
+   *
+   * @throws TypeError, RangeError `ERR_INVALID_ARG_TYPE`, `ERR_OUT_OF_RANGE` for options.
+   * @throws {@link CzmqError} (rejects with) As {@link lookup}.
+   */
+  changes(options: CertificateChangesOptions = {}): AsyncGenerator<CertificateChange, undefined> {
+    const { interval = INTERVAL, signal } = optionsOf(options, ['interval', 'signal'])
+    if (signal !== undefined && !(signal instanceof AbortSignal))
+      throw invalidType('options.signal', 'an AbortSignal', signal)
+    const checked = integer('options.interval', interval, 1, LONGEST_INTERVAL)
+    return changesOf(() => this.#storage.read(), checked, signal)
+  }
+
+  /** Yields the certificates of {@link list}. */
+  async *[Symbol.asyncIterator](): AsyncGenerator<Certificate, undefined> {
+    yield* await this.list()
+  }
+
+  #change<Result>(change: () => Promise<Result>): Promise<Result> {
+    const done = this.#changing.then(change)
+    this.#changing = done.catch(() => {})
+    return done
+  }
+}
+
+function publicKeyFrom(value: unknown): string {
+  if (typeof value !== 'string') throw invalidType('publicKey', 'a string', value)
+  if (!isKey(value)) throw invalidValue('publicKey', 'must have 40 characters of Z85')
+  return value
+}
+
+function checkName(value: unknown): void {
+  if (typeof value !== 'string') throw invalidType('options.name', 'a string', value)
+  if (!NAME.test(value))
+    throw invalidValue(
+      'options.name',
+      'must be a file name of letters, digits and _@+-. without a dot at its start or _secret at its end',
+    )
+}
+
+function exists(): CzmqError {
+  return new CzmqError('EEXIST', 'EEXIST: a certificate with this public key is in the store', { errno: 17 })
+}

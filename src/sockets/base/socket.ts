@@ -1,0 +1,382 @@
+import { endpoint } from '../../common/arguments.ts'
+import { illegalConstructor } from '../../common/errors.ts'
+import { forgetAddress } from '../../endpoints/attached-addresses.ts'
+import { bindFailure, binding, connecting } from '../../endpoints/attaching.ts'
+import { unbinding } from '../../endpoints/bound-endpoints.ts'
+import { untilFree } from '../../endpoints/released-endpoints.ts'
+import { failure } from '../../guards/failure.ts'
+import { refuseDisconnectInside } from '../../guards/inproc.ts'
+import { isHandle, rememberHandleOf } from '../../handles/handle.ts'
+import { type Zsocket, zsocketKind } from '../../handles/socket-kinds.ts'
+import { POLLIN, POLLOUT } from '../../raw/generated/constants.ts'
+import { C } from '../../raw/index.ts'
+import { make } from '../../zsocket/make.ts'
+import { type Context, contextFrom, contextOf } from '../context/index.ts'
+import { Core } from '../io/core.ts'
+import { channels, nextId } from '../io/diagnostics.ts'
+import { Receiver } from '../io/receiver.ts'
+import { Sender } from '../io/sender.ts'
+import { closedError } from '../io/waiting.ts'
+import { hasPeerSubscribers, watchPeers } from '../monitor/peer-traces.ts'
+import { setOptions } from '../options/assign.ts'
+import type { GeneralOptions } from '../options/general.ts'
+import { type SocketType, typeNames } from '../socket-types.ts'
+import { asynchronous, checkBorrowed, socketFrom, timeoutsOf } from './from-handle.ts'
+
+/** What every constructor takes besides its class's own options. */
+export interface CommonOptions {
+  /** The context of the socket; the shared {@link context} if absent. */
+  context?: Context | undefined
+}
+
+/** A class of sockets, or `Socket` itself, whose constructor is protected. */
+export interface SocketClass<S extends Socket> {
+  /** The prototype of its instances. */
+  readonly prototype: S
+}
+
+/** The private parts of a socket, for the other modules of this package. */
+export interface Internals {
+  readonly core: Core
+  readonly receiver: Receiver
+  readonly sender: Sender
+  /** The number of endpoints that the socket is bound or connected to. */
+  endpoints: number
+  /** Whether the socket was ever bound or connected to an `inproc://` endpoint. */
+  inside: boolean
+  /** The socket's latest `Observer`; null until `events` is first used. */
+  observer: { readonly closed: boolean } | null
+}
+
+let internalsOf: (socket: Socket) => Internals
+let hasInternals: (value: object) => boolean
+
+/** What is told of a command that has succeeded; of one that binds it is told where. */
+const TOLD: Readonly<Record<string, 'connect' | 'unbind' | 'disconnect'>> = {
+  zmq_connect: 'connect',
+  zmq_unbind: 'unbind',
+  zmq_disconnect: 'disconnect',
+}
+const registry = new FinalizationRegistry<Core>((core) => core.abandon())
+
+/**
+ * The base class of all sockets. Create one of its subclasses, for example `new Push()`. A socket belongs to the thread that
+ * created it. A pending call keeps the process alive; an idle socket does not, and is closed when it is garbage-collected.
+ */
+export abstract class Socket {
+  /**
+   * Options by their number in C, for classes that define properties of their own:
+   *
+   * ```ts
+   * class Probing extends Dealer {
+   *   set probing(value: boolean) {
+   *     this.setBoolOption(zmq.PROBE_ROUTER, value)
+   *   }
+   * }
+   * ```
+   */
+  declare protected getBoolOption: (option: number) => boolean
+  /** Sets a boolean option by its number in C. */
+  declare protected setBoolOption: (option: number, value: boolean) => void
+  /** Reads a signed 32-bit option by its number in C. */
+  declare protected getInt32Option: (option: number) => number
+  /** Sets a signed 32-bit option by its number in C. */
+  declare protected setInt32Option: (option: number, value: number) => void
+  /** Reads an unsigned 32-bit option by its number in C. */
+  declare protected getUint32Option: (option: number) => number
+  /** Sets an unsigned 32-bit option by its number in C. */
+  declare protected setUint32Option: (option: number, value: number) => void
+  /** Reads a signed 64-bit option by its number in C. */
+  declare protected getInt64Option: (option: number) => number
+  /** Sets a signed 64-bit option by its number in C. */
+  declare protected setInt64Option: (option: number, value: number) => void
+  /** Reads an unsigned 64-bit option by its number in C. */
+  declare protected getUint64Option: (option: number) => number
+  /** Sets an unsigned 64-bit option by its number in C. */
+  declare protected setUint64Option: (option: number, value: number) => void
+  /** Reads an option of text or bytes by its number in C. */
+  declare protected getStringOption: (option: number) => string | null
+  /** Sets an option of text or bytes by its number in C. */
+  declare protected setStringOption: (option: number, value: string | Buffer | null) => void
+
+  readonly #internals: Internals
+  readonly #context: Context
+  readonly #type: SocketType
+
+  static {
+    internalsOf = (socket) => socket.#internals
+    hasInternals = (value) => #internals in value
+  }
+
+  /** @internal */
+  protected constructor(type: SocketType, options: CommonOptions | Zsocket = {}) {
+    if (new.target === Socket)
+      throw illegalConstructor('Socket is abstract; use one of its subclasses, for example new Push()')
+    const borrowed = isHandle(zsocketKind, options) ? checkBorrowed(options, type) : null
+    this.#type = type
+    this.#context = borrowed ? contextOf(borrowed) : contextFrom((options as CommonOptions | null)?.context)
+    const core = borrowed ? new Core(borrowed, 'borrowed') : new Core(make(this.#context.handle, type))
+    this.#internals = {
+      core,
+      receiver: new Receiver(core),
+      sender: new Sender(core),
+      endpoints: 0,
+      inside: false,
+      observer: null,
+    }
+    core.belongTo(this)
+    core.identity = { id: nextId(), type: typeNames[type] ?? String(type) }
+    registry.register(this, core, core)
+    rememberHandleOf(this)
+    Object.preventExtensions(this)
+    if (borrowed) this.#share(borrowed)
+    else this.#setOptions(options)
+    if (channels.create.hasSubscribers) core.tell('create', {})
+  }
+
+  /**
+   * Wraps a socket of the namespaces in the asynchronous class for its type. While that object is open, further calls return
+   * it again. Borrows the handle: {@link close} ends pending calls but leaves the handle open, and destroying the handle
+   * closes the socket. The namespaces may still use the handle, but a pending `receive` does not see the messages that they
+   * receive.
+   *
+   * @example
+   * ```ts
+   * const handle = zsocket.new(zctx.new(), zmq.PULL)
+   * zsocket.bind(handle, 'inproc://results')
+   * const [result] = await Pull.from(handle).receive({ timeout: 1000 })
+   * ```
+   * @throws TypeError `ERR_INVALID_ARG_TYPE` for a value that is not a zsocket, `ERR_INVALID_ARG_VALUE` for one without a
+   *   context, as `zsocket.wrap` makes it.
+   * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` when it is of another class, `ERR_CZMQ_DESTROYED`.
+   */
+  static from<S extends Socket>(this: SocketClass<S>, handle: Zsocket): S {
+    // biome-ignore lint/complexity/noThisInStatic: it is the class that is wanted
+    return socketFrom(this, handle)
+  }
+
+  #share(handle: Zsocket): void {
+    const { core, receiver, sender } = this.#internals
+    receiver.share()
+    ;[receiver.timeout, sender.timeout] = timeoutsOf(core.pointer)
+    core.lend()
+    asynchronous(handle, this, core)
+  }
+
+  /** A mistake in the options leaves no socket behind. */
+  #setOptions(options: object): void {
+    try {
+      setOptions(this, options, 'options', ['context'])
+    } catch (error) {
+      this.close()
+      throw error
+    }
+  }
+
+  /** The context that the socket belongs to. */
+  get context(): Context {
+    return this.#context
+  }
+
+  /** The number of the socket's type, as libzmq has it: `zmq.PUSH`, … */
+  get type(): SocketType {
+    return this.#type
+  }
+
+  /**
+   * The handle, for use with `zstr`, `zmsg`, `zpoller` and the other namespaces. Reading it turns off read-ahead; messages
+   * that were already read ahead are returned first, by this object only. Keep a reference to the socket while you use the
+   * handle, because they are closed together. If you pass its pointer to `C` while calls are pending, read {@link readable}
+   * afterwards.
+   */
+  get handle(): Zsocket {
+    const { core } = this.#internals
+    if (!core.closed) this.#share(core.handle)
+    return core.handle
+  }
+
+  /** Whether the socket was closed. */
+  get closed(): boolean {
+    return this.#internals.core.closed
+  }
+
+  /** Whether a message can be received without waiting. */
+  get readable(): boolean {
+    return this.#internals.receiver.hasMessage || this.#ready(POLLIN)
+  }
+
+  /** Whether a message can be sent without waiting. */
+  get writable(): boolean {
+    return !this.#internals.sender.waiting && this.#ready(POLLOUT)
+  }
+
+  #ready(event: number): boolean {
+    const { core } = this.#internals
+    if (core.closed) return false
+    const ready = (core.events() & event) !== 0
+    core.kick()
+    return ready
+  }
+
+  /**
+   * Listens on an address. The port `*` selects a free port. If this thread has just released the port, the call waits until
+   * it is free.
+   *
+   * @returns The actual endpoint, as {@link lastEndpoint} reports it: `'tcp://127.0.0.1:49152'`.
+   * @throws {@link CzmqError} (rejects with) `EADDRINUSE`, `EADDRNOTAVAIL`, `EINVAL`, `EPROTONOSUPPORT`, `ENODEV`,
+   *   `EACCES`, `EBADF` when the socket is closed.
+   */
+  async bind(address: string): Promise<string> {
+    const free = untilFree(String(address))
+    if (free) await free
+    return this.bindSync(address)
+  }
+
+  /** Like {@link bind}, but throws instead of rejecting, and blocks if this thread has just released the port. */
+  bindSync(address: string): string {
+    const checked = endpoint('address', address)
+    const core = this.#open()
+    const { handle, pointer: socket } = core
+    const { endpoint: real } = binding({ handle, socket }, checked, () => {
+      this.#watchPeers()
+      if (C.zmq_bind(socket, checked) === -1) throw core.failed(bindFailure('zmq_bind', socket, checked))
+    })
+    this.#attached('zmq_bind', checked)
+    if (channels.bind.hasSubscribers) core.tell('bind', { address: checked, endpoint: real })
+    return real
+  }
+
+  /**
+   * Stops listening on an address; afterwards its port is free.
+   *
+   * @param address - The address that was passed to {@link bind}, or the endpoint that it returned.
+   * @throws {@link CzmqError} (rejects with) `ENOENT` when the socket is not bound to it, `EINVAL`, `EBADF`; `ENOTSUP` when
+   *   a Router or a Reply is connected to it inside the process.
+   */
+  async unbind(address: string): Promise<void> {
+    await untilFree(this.#unbind(address))
+  }
+
+  /** {@link unbind}, which throws instead of rejecting. The port is free a moment later. */
+  unbindSync(address: string): void {
+    this.#unbind(address)
+  }
+
+  #unbind(address: string): string {
+    const checked = endpoint('address', address)
+    const { handle, pointer } = this.#open()
+    return unbinding(handle, pointer, checked, (real) =>
+      this.#command('zmq_unbind', C.zmq_unbind(pointer, real), checked),
+    )
+  }
+
+  /**
+   * Connects to an address; the connection itself is made in the background, and again when it breaks.
+   *
+   * @throws TypeError `ERR_INVALID_ARG_VALUE` for an invalid endpoint; {@link CzmqError} `EINVAL`, `EPROTONOSUPPORT`,
+   *   `ENOCOMPATPROTO`, `EBADF` when the socket is closed.
+   */
+  connect(address: string): void {
+    const checked = endpoint('address', address)
+    const core = this.#open()
+    const { handle, pointer: socket } = core
+    connecting({ handle, socket }, checked, () => {
+      this.#watchPeers()
+      if (C.zmq_connect(socket, checked) === -1)
+        throw core.failed(failure('zmq_connect', { address: checked }))
+    })
+    this.#attached('zmq_connect', checked)
+  }
+
+  /**
+   * Ends the connections to an address.
+   *
+   * @throws {@link CzmqError} `ENOENT` when the socket is not connected to it, `EINVAL`, `EBADF`; `ENOTSUP` for `inproc://`
+   *   of a Router or a Reply.
+   */
+  disconnect(address: string): void {
+    const checked = endpoint('address', address)
+    const { handle, pointer } = this.#open()
+    refuseDisconnectInside(pointer, checked)
+    this.#internals.receiver.complete()
+    forgetAddress(handle, checked)
+    this.#command('zmq_disconnect', C.zmq_disconnect(pointer, checked), checked)
+  }
+
+  #command(name: string, result: number, address: string): void {
+    if (result === -1) throw this.#internals.core.failed(failure(name, { address }))
+    this.#attached(name, address)
+  }
+
+  #attached(name: string, address: string): void {
+    const { core } = this.#internals
+    if (address.startsWith('inproc://')) this.#internals.inside = true
+    if (name === 'zmq_bind' || name === 'zmq_connect') this.#internals.endpoints++
+    else if (this.#internals.endpoints > 0) this.#internals.endpoints--
+    core.attend()
+    core.kick()
+    this.#tellCommand(name, address)
+  }
+
+  #tellCommand(name: string, address: string): void {
+    const told = TOLD[name]
+    if (told && channels[told].hasSubscribers) this.#internals.core.tell(told, { address })
+  }
+
+  #watchPeers(): void {
+    const { core, observer } = this.#internals
+    if (hasPeerSubscribers() && (!observer || observer.closed)) watchPeers(core)
+  }
+
+  /** For an operation that follows at once. It may process the command that reports a message to a waiting call, even if it fails. */
+  #open(): Core {
+    const { core } = this.#internals
+    if (core.closed) throw closedError()
+    core.touched(null)
+    return core
+  }
+
+  /**
+   * Closes the socket. Queued messages are still sent during its `linger` time. Pending calls reject with `EAGAIN`, and
+   * iterations end. Further calls do nothing.
+   */
+  close(): void {
+    const { core } = this.#internals
+    registry.unregister(core)
+    core.close()
+  }
+
+  /** {@link close}, for `using`. */
+  [Symbol.dispose](): void {
+    this.close()
+  }
+
+  /** {@link close}, for `await using`. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.close()
+  }
+
+  /** What `console.log` shows. */
+  [Symbol.for('nodejs.util.inspect.custom')](): string {
+    return `${typeNames[this.#type] ?? 'Socket'} { ${this.closed ? 'closed' : 'open'} }`
+  }
+}
+
+/**
+ * Gets the property `events` from `events/observer.ts`, which imports this module. Extending `Socket` itself from there makes
+ * TypeScript 7 lose its `[Symbol.dispose]`.
+ */
+// biome-ignore lint/suspicious/noEmptyInterface: another module adds the member
+export interface Observable {}
+
+export interface Socket extends GeneralOptions, Observable {}
+
+/** Returns the private parts of a socket. */
+export function internals(socket: Socket): Internals {
+  return internalsOf(socket)
+}
+
+/** Whether a value is an asynchronous socket, open or closed. */
+export function isSocket(value: unknown): value is Socket {
+  return typeof value === 'object' && value !== null && hasInternals(value)
+}

@@ -1,0 +1,11 @@
+/** The classes of sockets. */
+export { Pair, Pull, Push } from './pipeline.ts'
+export { Publisher, Subscriber, XPublisher, XSubscriber } from './publishing.ts'
+export { Reply, Request } from './requests.ts'
+export {
+  Dealer,
+  Router,
+  type RouterConnectOptions,
+  Stream,
+  type StreamConnectOptions,
+} from './routing.ts'

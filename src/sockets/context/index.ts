@@ -1,0 +1,269 @@
+import { flag, integer } from '../../common/arguments.ts'
+import { CzmqError, invalidType, invalidValue } from '../../common/errors.ts'
+import { refuseLateSetting } from '../../guards/context-start.ts'
+import { failure } from '../../guards/failure.ts'
+import { noteScheduling, refuseScheduling } from '../../guards/thread-scheduling.ts'
+import { type AnyHandle, adopt, borrow, isHandle } from '../../handles/handle.ts'
+import type { Zsocket } from '../../handles/socket-kinds.ts'
+import { newContext } from '../../raw/compat/zctx.ts'
+import * as zmq from '../../raw/generated/constants.ts'
+import { C } from '../../raw/index.ts'
+import type { Pointer } from '../../raw/types.ts'
+import { type Zctx, zctxKind } from '../../zctx/kind.ts'
+import { setOptions } from '../options/assign.ts'
+import { sharedZctx } from './shared.ts'
+
+/** Options of a {@link Context}; each is a property, too. */
+export interface ContextOptions {
+  /** See {@link Context.blocky}. */
+  blocky?: boolean
+  /** See {@link Context.ioThreads}. */
+  ioThreads?: number
+  /** See {@link Context.maxMessageSize}. */
+  maxMessageSize?: number
+  /** See {@link Context.maxSockets}. */
+  maxSockets?: number
+  /** See {@link Context.ipv6}. */
+  ipv6?: boolean
+  /** See {@link Context.threadPriority}. */
+  threadPriority?: number
+  /** See {@link Context.threadSchedulingPolicy}. */
+  threadSchedulingPolicy?: number
+}
+
+/**
+ * Each socket has a descriptor, and Linux gives a process no more of them by default (`fs.nr_open`). libzmq takes memory for all
+ * sockets at once, and ends the process if the number is close to 2^31.
+ */
+const MOST_SOCKETS = 2 ** 20
+/** Options for the start of a context that can be read: to set what is there already is never too late. */
+const READABLE = [zmq.IO_THREADS, zmq.MAX_SOCKETS]
+
+let contextAround: (make: () => Zctx) => Context
+/** The context of each handle. */
+const contexts = new WeakMap<AnyHandle, Context>()
+
+/**
+ * A ZeroMQ context, which owns sockets and their I/O threads. Most programs use the default {@link context}, which all threads
+ * of the process share. A context that you create belongs to the thread that created it. `inproc://` endpoints can only be
+ * reached within one context.
+ */
+export class Context {
+  #make = own
+  #handle: Zctx | undefined
+
+  static {
+    contextAround = (make) => {
+      const made = new Context()
+      made.#make = make
+      return made
+    }
+  }
+
+  /**
+   * A context of one's own.
+   *
+   * @param options - Applied immediately.
+   * @throws TypeError `ERR_INVALID_ARG_VALUE` for an option that does not exist.
+   * @throws {@link CzmqError} `EPERM` if the process may not have {@link threadPriority}.
+   */
+  constructor(options: ContextOptions = {}) {
+    Object.preventExtensions(this)
+    try {
+      setOptions(this, options, 'options')
+      // Without a priority another option may follow
+      if (options.threadPriority !== undefined) refuseScheduling(this.handle)
+    } catch (error) {
+      this.#handle?.destroy()
+      throw error
+    }
+  }
+
+  /** The handle, for use with the namespaces. */
+  get handle(): Zctx {
+    if (this.#handle) return this.#handle
+    this.#handle = this.#make()
+    contexts.set(this.#handle, this)
+    return this.#handle
+  }
+
+  /** Whether process exit waits for the unsent messages of sockets that have no `linger` of their own. Default: true. */
+  get blocky(): boolean {
+    return this.#get(zmq.BLOCKY) !== 0
+  }
+
+  /** Sets it. */
+  set blocky(value: boolean) {
+    this.#set(zmq.BLOCKY, flag('blocky', value))
+  }
+
+  /**
+   * The number of I/O threads; use about one per GB/s. Default: 1. Once a socket exists, the setter throws `EBUSY`. If only
+   * other threads have created sockets in the shared context, the new value has no effect.
+   */
+  get ioThreads(): number {
+    return this.#get(zmq.IO_THREADS)
+  }
+
+  /** Sets it. */
+  set ioThreads(value: number) {
+    this.#set(zmq.IO_THREADS, integer('ioThreads', value, 0))
+  }
+
+  /**
+   * The default `maxMessageSize` of new sockets: the largest frame in bytes that a peer may send. It does not apply to
+   * `inproc://`. Default: 2147483647, which means no limit.
+   */
+  get maxMessageSize(): number {
+    return this.#get(zmq.MAX_MSGSZ)
+  }
+
+  /** Sets it. */
+  set maxMessageSize(value: number) {
+    this.#set(zmq.MAX_MSGSZ, integer('maxMessageSize', value, 0))
+  }
+
+  /** The maximum number of sockets, up to 1048576. Default: 1023. Set it before the first socket, like {@link ioThreads}. */
+  get maxSockets(): number {
+    return this.#get(zmq.MAX_SOCKETS)
+  }
+
+  /** Sets it. */
+  set maxSockets(value: number) {
+    this.#set(zmq.MAX_SOCKETS, integer('maxSockets', value, 1))
+  }
+
+  /** The default `ipv6` of new sockets. Default: false. */
+  get ipv6(): boolean {
+    return this.#get(zmq.IPV6) !== 0
+  }
+
+  /** Sets it. */
+  set ipv6(value: boolean) {
+    this.#set(zmq.IPV6, flag('ipv6', value))
+  }
+
+  /**
+   * The scheduling priority of the I/O threads. Set it before the first socket. It is 1 to 99 with a real-time
+   * {@link threadSchedulingPolicy}; with other policies, any number requests the lowest nice value. Linux requires the
+   * capability `CAP_SYS_NICE` or a sufficient limit (`ulimit -r`, `ulimit -e`); otherwise, creating the first socket throws
+   * `EPERM`.
+   */
+  set threadPriority(value: number) {
+    this.#set(zmq.THREAD_PRIORITY, integer('threadPriority', value, 0))
+  }
+
+  /**
+   * The scheduling policy of the I/O threads, as the system's number. Set it before the first socket. On Linux, 0 is the
+   * normal policy; 1 (`SCHED_FIFO`) and 2 (`SCHED_RR`) are real-time policies and need a {@link threadPriority}.
+   */
+  set threadSchedulingPolicy(value: number) {
+    this.#set(zmq.THREAD_SCHED_POLICY, integer('threadSchedulingPolicy', value, 0))
+  }
+
+  /** The largest {@link maxSockets} that libzmq supports on every system. */
+  get maxSocketsLimit(): number {
+    return this.#get(zmq.SOCKET_LIMIT)
+  }
+
+  /** Whether it was closed. */
+  get closed(): boolean {
+    return this.handle.destroyed
+  }
+
+  /**
+   * Closes the sockets and terminates the context, which can block while messages linger. So finish important work first.
+   * Further calls do nothing, as does closing the shared context.
+   */
+  close(): void {
+    if (this !== context) this.handle.destroy()
+  }
+
+  /** {@link close}, for `using`. */
+  [Symbol.dispose](): void {
+    this.close()
+  }
+
+  /** An option by its number in C, for classes that define properties of their own. */
+  protected getBoolOption(option: number): boolean {
+    return this.#get(integer('option', option)) !== 0
+  }
+
+  /** Sets it. */
+  protected setBoolOption(option: number, value: boolean): void {
+    this.#set(integer('option', option), flag('value', value))
+  }
+
+  /** An option by its number in C, for classes that define properties of their own. */
+  protected getInt32Option(option: number): number {
+    return this.#get(integer('option', option))
+  }
+
+  /** Sets it. */
+  protected setInt32Option(option: number, value: number): void {
+    this.#set(integer('option', option), integer('value', value))
+  }
+
+  get #underlying(): Pointer {
+    const underlying = C.zctx_underlying(this.handle.pointer as Pointer<'zctx_t'>)
+    if (!underlying) throw new CzmqError('ETERM', 'The context has ended')
+    return underlying
+  }
+
+  #get(option: number): number {
+    const value = C.zmq_ctx_get(this.#underlying, option)
+    if (value === -1) throw failure('zmq_ctx_get')
+    return value
+  }
+
+  #set(option: number, value: number): void {
+    if (option === zmq.MAX_SOCKETS) integer('maxSockets', value, 1, MOST_SOCKETS)
+    if (READABLE.includes(option) && this.#get(option) === value) return
+    refuseLateSetting(this.handle, option)
+    noteScheduling(this.handle, option, value)
+    if (C.zmq_ctx_set(this.#underlying, option, value) === -1) throw failure('zmq_ctx_set')
+  }
+}
+
+/**
+ * Gets the method `socket` from `by-type.ts`, which imports all classes of sockets. Extending `Context` itself from there makes
+ * TypeScript 7 lose its `[Symbol.dispose]`.
+ */
+// biome-ignore lint/suspicious/noEmptyInterface: another module adds the member
+export interface SocketFactory {}
+
+export interface Context extends SocketFactory {}
+
+function own(): Zctx {
+  const made = newContext()
+  if (!made) throw failure('zmq_ctx_new')
+  return adopt(zctxKind, made)
+}
+
+/** Destroyed at the end of the thread: what runs later must not use the context. */
+function shared(): Zctx {
+  const handle: Zctx = borrow(
+    zctxKind,
+    sharedZctx(() => handle.destroy()),
+  )
+  return handle
+}
+
+/** The default context of sockets, shared by all threads of the process. */
+export const context: Context = contextAround(shared)
+
+/** The context that a socket of the namespaces belongs to. */
+export function contextOf(socket: Zsocket): Context {
+  const { owner } = socket
+  if (!isHandle(zctxKind, owner)) throw invalidValue('handle', 'has a context that is not known')
+  const context = contexts.get(owner) ?? contextAround(() => owner)
+  contexts.set(owner, context)
+  return context
+}
+
+/** The context that a socket's options name. */
+export function contextFrom(value: unknown): Context {
+  if (value === undefined) return context
+  if (!(value instanceof Context)) throw invalidType('options.context', 'a Context', value)
+  return value
+}

@@ -1,0 +1,276 @@
+import { EventEmitter } from 'node:events'
+import { CzmqError, invalidType, invalidValue } from '../../common/errors.ts'
+import { onDestroy } from '../../handles/handle.ts'
+import type { Zsocket } from '../../handles/socket-kinds.ts'
+import type { Socket } from '../base/socket.ts'
+import { internals, isSocket } from '../base/socket.ts'
+import { pinned } from '../context/shared.ts'
+import { Core } from '../io/core.ts'
+import { Receiver } from '../io/receiver.ts'
+import { checkWait, type WaitOptions } from '../io/waiting.ts'
+import { decodeEvent, eventTypes } from '../monitor/decode.ts'
+import type { Event, EventOfType, EventType } from '../monitor/events.ts'
+import { monitor, stopMonitor } from '../monitor/index.ts'
+import { tellPeer } from '../monitor/peer-traces.ts'
+
+export type {
+  AuthError,
+  ErrnoError,
+  Event,
+  EventAddress,
+  EventError,
+  EventFor,
+  EventInterval,
+  EventOfType,
+  EventType,
+  Expand,
+  ProtoError,
+} from '../monitor/events.ts'
+
+/** A listener for events of one type. */
+export type Listener<E extends EventType> = (event: EventOfType<E>) => void
+
+/** The part of an {@link Observer} that listeners are added to. */
+export interface EventSubscriber {
+  /**
+   * Calls `listener` for each event of a type, until {@link off}. Once a listener has been added, `receive` can no longer be
+   * used.
+   */
+  on<E extends EventType>(type: E, listener: Listener<E>): EventSubscriber
+  /** {@link on}, for one event only. */
+  once<E extends EventType>(type: E, listener: Listener<E>): EventSubscriber
+  /** Removes a listener. */
+  off<E extends EventType>(type: E, listener: Listener<E>): EventSubscriber
+}
+
+const registry = new FinalizationRegistry<Core>((core) => core.close())
+/** A socket is kept as long as somebody has its observer or waits for its events. */
+const observed = new WeakMap<Observer, Socket>()
+
+declare module '../base/socket.ts' {
+  interface Observable {
+    /**
+     * The events of the socket, such as connects and disconnects. From the first use of this property, they are queued until
+     * you read them.
+     */
+    readonly events: Observer
+  }
+}
+
+/** Returns the observer of a socket, and creates it on first use. */
+export function observerOf(socket: Socket): Observer {
+  const { observer } = internals(socket)
+  return observer instanceof Observer ? observer : new Observer(socket)
+}
+
+/**
+ * Reports the events of a socket: `socket.events`. From the first use of that property, events are queued until you receive or
+ * listen to them. Waiting for events keeps the process alive until the socket is closed and its last event has arrived.
+ *
+ * @example
+ * ```ts
+ * const socket = new Pull()
+ * socket.events.on('accept', ({ address }) => console.log('a peer at', address))
+ * await socket.bind('tcp://127.0.0.1:*')
+ * socket.close()
+ * ```
+ */
+export class Observer implements EventSubscriber {
+  readonly #core: Core
+  /** Of the socket. */
+  readonly #observedCore: Core
+  readonly #receiver: Receiver
+  readonly #emitter = new EventEmitter()
+  /** The last events of a socket that was closed while nobody read them. */
+  #rest: Event[] = []
+  /** Iterations that were begun and not left. */
+  #iterations = 0
+  #emits = false
+  #pumping = false
+  #silence = new AbortController()
+
+  /**
+   * Observes a socket, as `socket.events` does. Any previous observer is closed, because libzmq allows only one per socket.
+   *
+   * @throws {@link CzmqError} `EBADF` when the socket is closed, `EMFILE`.
+   */
+  constructor(socket: Socket) {
+    const handle = handleOf(socket)
+    const pair = monitor(handle)
+    onDestroy(pair, pinned())
+    this.#core = new Core(pair, 'monitor')
+    this.#receiver = new Receiver(this.#core)
+    this.#core.belongTo(this)
+    registry.register(this, this.#core, this.#core)
+    const parts = internals(socket)
+    this.#observedCore = parts.core
+    const stop = (): void => stopMonitor(handle, pair)
+    onDestroy(handle, () => {
+      if (!this.#isRead) this.#keepRest(stop)
+      // libzmq keeps the socket until its peers have been used, or somebody is bound where it is connected
+      else if (parts.inside) stop()
+    })
+    parts.observer = this
+    observed.set(this, socket)
+  }
+
+  /** Whether there are no more events: it was closed, or the last one was received. */
+  get closed(): boolean {
+    return this.#core.closed && this.#rest.length === 0
+  }
+
+  /** Stops observing: pending calls reject with `EAGAIN`, iterations end, and listeners are no longer called. */
+  close(): void {
+    this.#rest = []
+    registry.unregister(this.#core)
+    this.#core.close()
+  }
+
+  /** {@link close}, for `using`. */
+  [Symbol.dispose](): void {
+    this.close()
+  }
+
+  /**
+   * Receives the next event. Any number of calls may wait.
+   *
+   * @throws {@link CzmqError} (rejects with) `EBUSY` when there were listeners, `EBADF` when it is closed, `EAGAIN` on timeout
+   *   or if it is closed during the call; or with the signal's reason.
+   */
+  async receive(options?: WaitOptions): Promise<Event> {
+    if (this.#emits)
+      throw new CzmqError('EBUSY', 'Observer is in event emitter mode: its listeners get the events')
+    return this.#next(options)
+  }
+
+  async #next(options?: WaitOptions): Promise<Event> {
+    checkWait(options, -1)
+    const kept = this.#rest.shift()
+    if (kept) return kept
+    if (this.#core.closed) throw new CzmqError('EBADF', 'EBADF: the observer is closed', { errno: 9 })
+    const event = decodeEvent(await this.#receiver.receive(options))
+    tellPeer(this.#observedCore, event)
+    if (event.type === 'end') this.close()
+    return event
+  }
+
+  /** Yields events until the socket, or the observer, is closed. */
+  [Symbol.asyncIterator](): AsyncIterator<Event, undefined> {
+    return this.#events()
+  }
+
+  async *#events(): AsyncGenerator<Event, undefined, undefined> {
+    this.#iterations++
+    try {
+      while (!this.closed) yield await this.receive()
+    } catch (error) {
+      if (!this.closed) throw error
+    } finally {
+      this.#iterations--
+    }
+    return undefined
+  }
+
+  /**
+   * Calls `listener` for each event of a type. Once a listener has been added, `receive` can no longer be used. Events are
+   * queued while there are no listeners. An error that a listener throws is an uncaught exception.
+   *
+   * @throws TypeError `ERR_INVALID_ARG_VALUE` for a type that does not exist, `ERR_INVALID_ARG_TYPE`.
+   */
+  on<E extends EventType>(type: E, listener: Listener<E>): this {
+    this.#emitter.on(eventType(type), listener)
+    this.#listen()
+    return this
+  }
+
+  /** {@link on}, for one event only. */
+  once<E extends EventType>(type: E, listener: Listener<E>): this {
+    this.#emitter.once(eventType(type), listener)
+    this.#listen()
+    return this
+  }
+
+  /** Removes a listener. */
+  off<E extends EventType>(type: E, listener: Listener<E>): this {
+    this.#emitter.off(eventType(type), listener)
+    if (!this.#hasListeners) this.#silence.abort()
+    return this
+  }
+
+  get #hasListeners(): boolean {
+    return this.#emitter.eventNames().length > 0
+  }
+
+  get #isRead(): boolean {
+    return this.#hasListeners || this.#iterations > 0 || this.#receiver.waiting
+  }
+
+  #listen(): void {
+    this.#emits = true
+    if (this.#pumping) return
+    this.#pumping = true
+    void this.#pump()
+  }
+
+  /** The first event comes after the listeners that are added together with the first one. */
+  async #pump(): Promise<void> {
+    await Promise.resolve()
+    while (this.#hasListeners && !this.closed) await this.#step()
+    this.#pumping = false
+  }
+
+  async #step(): Promise<void> {
+    if (this.#silence.signal.aborted) this.#silence = new AbortController()
+    const { signal } = this.#silence
+    try {
+      this.#emit(await this.#next({ signal }))
+    } catch {
+      if (!signal.aborted) this.close()
+    }
+  }
+
+  /** What a listener throws ends the process as any error that nobody catches, not the events. */
+  #emit(event: Event): void {
+    try {
+      this.#emitter.emit(event.type, event)
+    } catch (error) {
+      queueMicrotask(() => {
+        throw error
+      })
+    }
+  }
+
+  /** The socket is being closed and nobody waits to hear of it: what has come is kept, and nothing else. */
+  #keepRest(stop: () => void): void {
+    if (this.#core.closed) return
+    stop()
+    this.#takeRest()
+    registry.unregister(this.#core)
+    this.#core.close()
+  }
+
+  #takeRest(): void {
+    try {
+      for (let frames = this.#receiver.take(); frames; frames = this.#receiver.take())
+        this.#rest.push(decodeEvent(frames))
+    } catch {
+      // The context has ended: so have the events
+    }
+  }
+
+  /** What `console.log` shows. */
+  [Symbol.for('nodejs.util.inspect.custom')](): string {
+    return `Observer { ${this.closed ? 'closed' : 'open'} }`
+  }
+}
+
+function handleOf(socket: unknown): Zsocket {
+  if (!isSocket(socket)) throw invalidType('socket', 'a socket', socket)
+  return internals(socket).core.handle
+}
+
+function eventType(type: unknown): EventType {
+  if (typeof type !== 'string') throw invalidType('type', 'a string', type)
+  if (!eventTypes.has(type)) throw invalidValue('type', 'is not an event type')
+  return type as EventType
+}

@@ -1,0 +1,283 @@
+import { types } from 'node:util'
+import { sizeOf } from '../../common/arguments.ts'
+import { errnoName, invalidType } from '../../common/errors.ts'
+import { MOST_PARTS, type Send, type SendParts } from '../../event-loop/index.ts'
+import { transferFailureOf } from '../../guards/failure.ts'
+import { refuseParts } from '../../guards/sockets.ts'
+import { DONTWAIT, POLLOUT, SNDMORE } from '../../raw/generated/constants.ts'
+import { endBrokenMessage } from '../../raw/io/broken-message.ts'
+import { type Core, type Direction, LARGE } from './core.ts'
+import { channels } from './diagnostics.ts'
+import { Queue } from './queue.ts'
+import { checkWait, closedWhileWaiting, timedOut, Waiter, type WaitOptions } from './waiting.ts'
+
+/** What a frame can be made of. Text becomes UTF-8, a number its decimal text, `null` an empty frame. */
+export type MessageLike = ArrayBufferView | ArrayBuffer | SharedArrayBuffer | string | number | null
+
+/** Asked after every message, so kept at hand. */
+const told = channels.send
+
+interface Pending {
+  readonly frames: (Uint8Array | string)[]
+  readonly waiter: Waiter<void>
+}
+
+/** Sending without blocking: at the high-water mark messages wait their turn, in order. */
+export class Sender implements Direction {
+  /** POLLOUT, if that was not set; where it was and nothing could be sent, it says nothing. */
+  missing = 0
+  readonly #core: Core
+  readonly #send: Send
+  /** Made for the first message with several frames. */
+  #sendParts: SendParts | undefined
+  readonly #pending = new Queue<Pending>()
+  /** It was asked whether messages may have several frames, which takes longer than sending one. */
+  #partsAllowed = false
+  /** Called with each message that is to be sent. */
+  onMessage: ((message: MessageLike | MessageLike[]) => void) | null = null
+  /** The last messages of a socket that is being closed have no room. */
+  #isFull = false
+  /** Milliseconds that a call waits unless it says otherwise; -1 for ever. */
+  timeout = -1
+  /** Calls that wait for what is to be sent, and end with the socket all the same. Made when needed. */
+  feeds: Set<Waiter<void>> | null = null
+
+  constructor(core: Core) {
+    this.#core = core
+    this.#send = core.loop.sender(core.pointer)
+    core.add(this)
+  }
+
+  get waiting(): boolean {
+    return this.#pending.size > 0
+  }
+
+  /** Sends a message if that is possible at once. Throws what libzmq answers besides. */
+  trySend(message: MessageLike | MessageLike[]): boolean {
+    if (this.onMessage !== null) this.onMessage(message)
+    return this.#passes(message) || this.#tryAll(message)
+  }
+
+  /**
+   * The short way of most messages, one small frame for which there is room; false where the long way must see to it, which
+   * tries again: a large frame would be copied for nothing.
+   */
+  #passes(frame: MessageLike | MessageLike[]): boolean {
+    if (typeof frame !== 'string' && !types.isUint8Array(frame)) return false
+    if (this.#pending.size > 0 || told.hasSubscribers || this.#core.closed) return false
+    if (lengthOf(frame) >= LARGE) return false
+    if (this.#send(frame) !== undefined) return false
+    this.#core.touched(this)
+    return true
+  }
+
+  #tryAll(message: MessageLike | MessageLike[]): boolean {
+    const frames = Array.isArray(message) ? framesOf(message) : frameOf(message)
+    this.#core.checkOpen()
+    if (this.#pending.size > 0) return false
+    this.#core.touched(this)
+    // What makes room may have come already, and not have been noticed
+    const isSent = this.#attempt(frames) || ((this.#core.events() & POLLOUT) !== 0 && this.#attempt(frames))
+    if (told.hasSubscribers && isSent) this.#core.tell('send', { message: copies(frames) })
+    return isSent
+  }
+
+  /** Sends a message behind those that wait already. */
+  send(message: MessageLike | MessageLike[], options?: WaitOptions): Promise<void> {
+    try {
+      const timeout = checkWait(options, this.timeout)
+      const goesOn = this.#core.spend() || timeout === 0
+      // If the budget is used up, only the caller waits: a message that waited would be copied twice
+      if (this.trySend(message)) return goesOn ? SENT : this.#wait(SENT_ALREADY, -1, undefined)
+      if (timeout === 0) return Promise.reject(timedOut())
+      return this.#wait(copied(message), timeout, options?.signal)
+    } catch (error) {
+      return Promise.reject(error as Error)
+    }
+  }
+
+  /** It tries even when nothing can be sent, because there may be an error to tell. */
+  advance(): void {
+    this.#core.events()
+    this.#sendPending()
+    if (this.#pending.size === 0) return
+    this.missing = ~this.#core.events() & POLLOUT
+    if (this.missing === 0) this.#sendPending()
+    if (this.#pending.size > 0) this.#core.wait()
+  }
+
+  #sendPending(): void {
+    for (let next = this.#pending.peek(); next && this.#core.spend(); next = this.#pending.peek()) {
+      try {
+        if (!this.#sendAll(next.frames)) return
+        this.#report(next.frames)
+        next.waiter.resolve()
+      } catch (error) {
+        next.waiter.reject(error)
+      }
+      this.#pending.shift()
+    }
+  }
+
+  /** The socket is about to be closed: libzmq gets what it takes at once, and delivers that as long as linger says. */
+  end(): void {
+    for (const { frames, waiter } of this.#pending.drain()) {
+      if (this.#isTaken(frames)) waiter.resolve()
+      else waiter.reject(closedWhileWaiting())
+    }
+    for (const each of this.feeds ?? []) each.reject(closedWhileWaiting())
+  }
+
+  /** What has found no room holds up all that follow it. */
+  #isTaken(frames: Pending['frames']): boolean {
+    if (this.#isFull) return false
+    try {
+      this.#isFull = !this.#sendAll(frames)
+    } catch {
+      this.#isFull = true
+    }
+    if (!this.#isFull) this.#report(frames)
+    return !this.#isFull
+  }
+
+  #report(frames: Pending['frames']): void {
+    if (told.hasSubscribers && frames !== SENT_ALREADY) this.#core.tell('send', { message: frames })
+  }
+
+  #wait(frames: Pending['frames'], timeout: number, signal: AbortSignal | undefined): Promise<void> {
+    this.#core.checkOpen()
+    const waiter = new Waiter<void>()
+    const pending = { frames, waiter }
+    this.#pending.push(pending)
+    try {
+      waiter.limit(timeout, signal, () => {
+        this.#pending.remove(pending)
+        // It may have held up others
+        this.#core.kickSoon()
+      })
+      this.#core.wait()
+    } catch (error) {
+      this.#pending.remove(pending)
+      waiter.reject(error)
+    }
+    return waiter.promise
+  }
+
+  #attempt(frames: Uint8Array | string | (Uint8Array | string)[]): boolean {
+    return Array.isArray(frames) ? this.#sendAll(frames) : this.#sendFrame(frames)
+  }
+
+  /**
+   * Sends a message; one without frames is nothing to send. libzmq refuses the first frame, or none: the others follow it
+   * whatever the high-water mark says. If the peer disconnects in the middle, it drops those before, and the message
+   * begins again.
+   */
+  #sendAll(frames: (Uint8Array | string)[]): boolean {
+    if (frames.length > 1 && (this.#core.isLent || !this.#partsAllowed)) this.#checkParts()
+    const errno =
+      this.#sendParts && frames.length <= MOST_PARTS
+        ? spread(this.#sendParts, frames)
+        : this.#sendEach(frames)
+    if (errno !== undefined) return this.#refused(errno)
+    for (const frame of frames) this.#core.charge(lengthOf(frame))
+    return true
+  }
+
+  /** Does what {@link SendParts} does, frame by frame. */
+  #sendEach(frames: (Uint8Array | string)[]): number | undefined {
+    const last = frames.length - 1
+    for (let index = 0; index <= last; index++) {
+      const errno = this.#send(
+        frames[index] as Uint8Array | string,
+        index < last ? DONTWAIT | SNDMORE : DONTWAIT,
+      )
+      if (errno !== undefined) return index > 0 && index < last ? -errno : errno
+    }
+    return undefined
+  }
+
+  #checkParts(): void {
+    refuseParts(this.#core.pointer)
+    this.#partsAllowed = true
+    this.#sendParts ??= this.#core.loop.partsSender?.(this.#core.pointer)
+  }
+
+  /** The option `conflate` was set. */
+  conflateChanged(): void {
+    this.#partsAllowed = false
+  }
+
+  #sendFrame(frame: Uint8Array | string): boolean {
+    const errno = this.#send(frame)
+    if (errno !== undefined) return this.#refused(errno)
+    this.#core.charge(lengthOf(frame))
+    return true
+  }
+
+  /** Throws unless the message can be sent later. */
+  #refused(result: number): false {
+    const errno = Math.abs(result)
+    if (errnoName(errno) !== 'EAGAIN')
+      throw this.#core.failed(transferFailureOf(errno, 'zmq_send', this.#core.pointer))
+    if (result < 0) endBrokenMessage(this.#core.pointer)
+    return false
+  }
+}
+
+/** V8 calls the addon directly only if it knows the number of arguments. */
+function spread(send: SendParts, frames: (Uint8Array | string)[]): number | undefined {
+  if (frames.length === 2) return send(frames[0] ?? NOTHING, frames[1] ?? NOTHING)
+  if (frames.length === 3) return send(frames[0] ?? NOTHING, frames[1] ?? NOTHING, frames[2] ?? NOTHING)
+  return send(...frames)
+}
+
+function lengthOf(frame: Uint8Array | string): number {
+  return typeof frame === 'string' ? frame.length : sizeOf(frame)
+}
+
+/** What sending answers where nobody had to wait. One for all, because making it takes 10 ns. */
+export const SENT = Promise.resolve()
+/** The frames of a call that only waits for the next event loop iteration. */
+const SENT_ALREADY: Pending['frames'] = []
+const NOTHING = new Uint8Array(0)
+
+function frameOf(value: MessageLike | undefined, index = -1): Uint8Array | string {
+  if (typeof value === 'string') return value
+  if (types.isUint8Array(value)) return value
+  if (typeof value === 'number') return String(value)
+  if (value === null) return NOTHING
+  if (types.isAnyArrayBuffer(value)) return new Uint8Array(value)
+  if (ArrayBuffer.isView(value)) return new Uint8Array(value.buffer, value.byteOffset, value.byteLength)
+  throw invalidFrame(index < 0 ? 'message' : `message[${index}]`, value)
+}
+
+function invalidFrame(name: string, value: unknown): TypeError {
+  const isSingle = name === 'message'
+  const expected = isSingle
+    ? 'a string, a number, null, a buffer or an array of these'
+    : 'a string, a number, null or a buffer'
+  return invalidType(name, `${expected}; sendJson sends other values`, value)
+}
+
+/** All are checked before the first is sent, without any code of the array's own. Most results need not grow. */
+function framesOf(message: readonly (MessageLike | undefined)[]): (Uint8Array | string)[] {
+  const frames: (Uint8Array | string)[] = new Array(Math.min(message.length, MOST_PARTS))
+  for (let index = 0; index < frames.length || index < message.length; index++)
+    frames[index] = frameOf(message[index], index)
+  return frames
+}
+
+/** What waits must not change when the caller reuses its memory. */
+function copied(message: MessageLike | MessageLike[]): (Uint8Array | string)[] {
+  return copies(Array.isArray(message) ? framesOf(message) : frameOf(message))
+}
+
+function copies(frames: Uint8Array | string | (Uint8Array | string)[]): (Uint8Array | string)[] {
+  const all = Array.isArray(frames) ? frames : [frames]
+  return all.map((each) => (typeof each === 'string' ? each : copyOf(each)))
+}
+
+/** A constructor looks at no property of a view, and refuses a detached one. */
+function copyOf(view: Uint8Array): Uint8Array {
+  return sizeOf(view) === 0 ? NOTHING : new Uint8Array(view)
+}

@@ -1,0 +1,83 @@
+import { integer } from '../../common/arguments.ts'
+import { invalidValue } from '../../common/errors.ts'
+import { type SocketOption, socketOptions } from '../../raw/io/socket-options.ts'
+import type { Socket } from '../base/socket.ts'
+import type { OptionValue } from '../options/access.ts'
+import { classProperties, generalProperties, type Property } from '../options/table.ts'
+
+/**
+ * Socket options by their number in C, for classes that define properties of their own. What the tables know is checked
+ * and takes effect as by its property; the rest is for libzmq to judge.
+ */
+
+type Named = [name: string, property: Property]
+type Kind = 'flag' | 'int' | 'int64' | 'uint64' | 'bytes'
+
+/** Reads and writes an option of a socket. */
+export interface OptionAccess {
+  readonly get: (socket: Socket, ...named: Named) => OptionValue
+  readonly set: (socket: Socket, name: string, property: Property, value: unknown) => void
+}
+
+const known = new Map<number, Named>()
+const others = Object.entries(socketOptions).map(([name, option]): Named => [name, propertyOf(option)])
+for (const named of [...Object.entries<Property>({ ...classProperties, ...generalProperties }), ...others]) {
+  const { number } = named[1].option
+  if (number !== null && !known.has(number)) known.set(number, named)
+}
+
+function propertyOf(option: SocketOption): Property {
+  return option === socketOptions.subscribe || option === socketOptions.unsubscribe
+    ? { option, atOnce: true }
+    : { option }
+}
+
+function find(option: unknown, type: Kind): Named {
+  const number = integer('option', option, 0)
+  if (number === socketOptions.connect_rid.number)
+    throw invalidValue('option', 'must be passed to connect, as { routingId }')
+  return known.get(number) ?? [`option ${number}`, { option: { number, type, access: 'rw' }, atOnce: true }]
+}
+
+/** What the property takes for a value in the form that C has. */
+function valueFor({ option, names }: Property, value: unknown): unknown {
+  if (value === null && (option === socketOptions.subscribe || option === socketOptions.unsubscribe))
+    return ''
+  if (names && typeof value === 'number') return names[value]
+  if (option.type === 'flag' && typeof value === 'number') return value !== 0
+  return option.type !== 'flag' && typeof value === 'boolean' ? Number(value) : value
+}
+
+/** The prototype's part of what {@link Socket} declares. */
+export function numberedOptions({ get, set }: OptionAccess) {
+  const setter = (type: Kind) =>
+    function (this: Socket, option: number, value: unknown): void {
+      const [name, property] = find(option, type)
+      set(this, name, property, valueFor(property, value))
+    }
+  const numberGetter = (type: Kind) =>
+    function (this: Socket, option: number): number {
+      const [name, property] = find(option, type)
+      const value = get(this, name, property)
+      return property.names ? property.names.indexOf(value as string | null) : Number(value)
+    }
+  return {
+    getBoolOption(this: Socket, option: number): boolean {
+      return Boolean(get(this, ...find(option, 'flag')))
+    },
+    getStringOption(this: Socket, option: number): string | null {
+      const value = get(this, ...find(option, 'bytes'))
+      return value === null ? null : String(value)
+    },
+    getInt32Option: numberGetter('int'),
+    getUint32Option: numberGetter('int'),
+    getInt64Option: numberGetter('int64'),
+    getUint64Option: numberGetter('uint64'),
+    setBoolOption: setter('flag'),
+    setStringOption: setter('bytes'),
+    setInt32Option: setter('int'),
+    setUint32Option: setter('int'),
+    setInt64Option: setter('int64'),
+    setUint64Option: setter('uint64'),
+  }
+}

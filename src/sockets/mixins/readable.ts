@@ -1,0 +1,246 @@
+import { bytes, integer, sizeOf } from '../../common/arguments.ts'
+import { CzmqError, invalidType, invalidValue } from '../../common/errors.ts'
+import type { Socket } from '../base/socket.ts'
+import { type Internals, internals } from '../base/socket.ts'
+import { isOutOfTurn, type ReceivedMessage } from '../io/inbox.ts'
+import type { Receiver } from '../io/receiver.ts'
+import { checkWait, closedError, listenForGood, type WaitOptions } from '../io/waiting.ts'
+import type { ReadableOptions } from '../options/directions.ts'
+
+/** A frame as it is received. */
+export type Message = Buffer
+
+/** The methods of sockets that can receive. */
+export interface Readable<M extends object[] = Message[]> extends ReadableOptions {
+  /**
+   * Receives a message. Concurrent calls are served in order. If a `Request` or `Reply` must send next, the call also waits
+   * for that.
+   *
+   * @returns The frames. Small frames share memory, so copy those that you keep for a long time.
+   * @throws {@link CzmqError} (rejects with) `EAGAIN` on timeout or if the socket is closed during the call, `EBADF` if it was
+   *   already closed, `ETERM`, `EFSM` with `timeout: 0` if the socket must send next; or with the signal's reason.
+   */
+  receive(options?: WaitOptions): Promise<M>
+  /**
+   * Returns a queued message, or `null` if there is none or another call is waiting for it.
+   *
+   * @throws {@link CzmqError} `EFSM` if the socket must send next; else as {@link Readable.receive}.
+   */
+  tryReceive(): M | null
+  /**
+   * Waits for a message, and returns all queued messages, at most `most`.
+   *
+   * @throws {@link CzmqError} (rejects) as {@link Readable.receive}.
+   */
+  receiveMany(most: number, options?: WaitOptions): Promise<M[]>
+  /**
+   * Receives a single-frame message into the caller's buffer.
+   *
+   * @returns The size of the frame in bytes.
+   * @throws {@link CzmqError} (rejects with) `EMSGSIZE` when it does not fit or has more frames; these are in the
+   *   error's `frames`. Else as {@link Readable.receive}.
+   */
+  receiveInto(buffer: Uint8Array, options?: WaitOptions): Promise<number>
+  /**
+   * Receives a message whose last frame is JSON, and parses that.
+   *
+   * @throws {@link CzmqError} (rejects with) `ERR_CZMQ_JSON` when it is not JSON; the message is in the error's
+   *   `frames`. Else as {@link Readable.receive}.
+   */
+  receiveJson<T>(options?: WaitOptions): Promise<T>
+  /** Yields batches of at most `most` queued messages, until the socket is closed. The options apply to each batch. */
+  batches(most?: number, options?: WaitOptions): AsyncIterableIterator<M[]>
+  /**
+   * Calls `deliver` with batches of at most 256 messages, until the socket is closed. This is the fastest way to receive and
+   * reply, because it needs no promise per message. Other receiving calls wait until it has ended.
+   *
+   * @returns Resolves when the socket is closed.
+   * @throws {@link CzmqError} (rejects) as {@link Readable.receive}; or with what `deliver` throws, or the signal's reason: that
+   *   ends it, and the socket stays open.
+   * @example
+   * ```ts
+   * const server = new Router()
+   * void server.consume((messages) => {
+   *   for (const [client = '', name] of messages) server.trySend([client, `hello ${name}`])
+   * })
+   * ```
+   */
+  consume(deliver: (messages: M[]) => void, options?: ConsumeOptions): Promise<void>
+  /** Yields messages until the socket is closed. */
+  [Symbol.asyncIterator](): AsyncIterator<M, undefined>
+}
+
+/** Options of {@link Readable.consume}. */
+export type ConsumeOptions = Pick<WaitOptions, 'signal'>
+
+type Done = IteratorReturnResult<undefined>
+const MOST = 1_000_000
+const END: Promise<Done> = Promise.resolve({ value: undefined, done: true })
+
+function receive(this: Socket, options?: WaitOptions): Promise<ReceivedMessage> {
+  const { core, receiver } = internals(this)
+  return core.closed ? Promise.reject(closedError()) : receiver.receive(options)
+}
+
+function tryReceive(this: Socket): ReceivedMessage | null {
+  const { core, receiver } = internals(this)
+  if (core.closed) throw closedError()
+  if (receiver.waiting) return null
+  const message = takeNow(receiver) ?? null
+  core.kick()
+  return message
+}
+
+function takeNow(receiver: Receiver): ReceivedMessage | undefined {
+  try {
+    return receiver.take()
+  } catch (error) {
+    throw receiver.refused(error)
+  }
+}
+
+async function receiveMany(this: Socket, most: number, options?: WaitOptions): Promise<ReceivedMessage[]> {
+  const limit = integer('most', most, 1, MOST)
+  const messages = [await receive.call(this, options)]
+  const { receiver } = internals(this)
+  return receiver.waiting ? messages : receiver.takeMore(messages, limit)
+}
+
+async function consume(
+  this: Socket,
+  deliver: (messages: ReceivedMessage[]) => void,
+  options: ConsumeOptions = {},
+): Promise<void> {
+  const { core, receiver } = internals(this)
+  if (typeof deliver !== 'function') throw invalidType('deliver', 'a function', deliver)
+  checkWait(options, -1)
+  if ('timeout' in options)
+    throw invalidValue('options.timeout', 'is not supported by calls that run indefinitely')
+  core.checkOpen()
+  return receiver.consume(deliver, options.signal)
+}
+
+async function receiveInto(this: Socket, buffer: Uint8Array, options?: WaitOptions): Promise<number> {
+  const room = bytes('buffer', buffer)
+  const { core, receiver } = internals(this)
+  if (core.closed) throw closedError()
+  const received = await receiver.receiveBy(() => receiver.takeInto(room), options)
+  return typeof received === 'number' ? received : copyInto(room, received)
+}
+
+function copyInto(room: Uint8Array, frames: ReceivedMessage): number {
+  const [frame] = frames
+  if (!frame || frames.length > 1 || frame.length > sizeOf(room)) {
+    throw new CzmqError('EMSGSIZE', 'EMSGSIZE: the message does not fit into the buffer', { frames })
+  }
+  return frame.copy(room)
+}
+
+async function receiveJson<T>(this: Socket, options?: WaitOptions): Promise<T> {
+  const frames = await receive.call(this, options)
+  try {
+    return JSON.parse(String(frames.at(-1))) as T
+  } catch (cause) {
+    throw new CzmqError('ERR_CZMQ_JSON', 'The last frame of the message is not JSON', { frames, cause })
+  }
+}
+
+/** Leaving it ends what it waits for; it does not close the socket, and can be begun again. */
+abstract class Iteration<Item> implements AsyncIterableIterator<Item, undefined> {
+  protected readonly internals: Internals
+  protected readonly socket: Socket
+  readonly #given: AbortSignal | undefined
+  #leaving: AbortController | undefined
+  /** Comes when the iteration is left, or with the given one. One for all items: signals remember what follows them. */
+  #signal: AbortSignal | undefined
+
+  constructor(socket: Socket, signal?: AbortSignal) {
+    this.socket = socket
+    this.internals = internals(socket)
+    this.#given = signal
+  }
+
+  abstract next(): Promise<IteratorResult<Item, undefined>>
+
+  /** What is received with a signal that comes when the iteration is left. */
+  protected async wait(
+    receive: (signal: AbortSignal) => Promise<Item>,
+  ): Promise<IteratorResult<Item, undefined>> {
+    this.#leaving ??= newLeaving()
+    const { signal: left } = this.#leaving
+    this.#signal ??= this.#given ? AbortSignal.any([this.#given, left]) : left
+    try {
+      return { value: await receive(this.#signal), done: false }
+    } catch (error) {
+      if (this.internals.core.closed || left.aborted) return { value: undefined, done: true }
+      throw error
+    }
+  }
+
+  return(): Promise<Done> {
+    this.#leaving?.abort()
+    this.#leaving = undefined
+    this.#signal = undefined
+    return END
+  }
+
+  [Symbol.asyncIterator](): this {
+    return this
+  }
+}
+
+function newLeaving(): AbortController {
+  const leaving = new AbortController()
+  listenForGood(leaving.signal)
+  return leaving
+}
+
+class Messages extends Iteration<ReceivedMessage> {
+  /** The short way makes one promise a message. */
+  next(): Promise<IteratorResult<ReceivedMessage, undefined>> {
+    const { core, receiver } = this.internals
+    if (core.closed) return END
+    try {
+      const message = receiver.waiting || !core.spend() ? undefined : receiver.take()
+      if (message !== undefined) return Promise.resolve({ value: message, done: false })
+    } catch (error) {
+      if (!isOutOfTurn(error)) return Promise.reject(error as Error)
+    }
+    return this.wait((signal) => receiver.nextAfterNone(signal))
+  }
+}
+
+class Batches extends Iteration<ReceivedMessage[]> {
+  readonly #most: number
+  readonly #options: WaitOptions
+
+  constructor(socket: Socket, most: number, { signal, ...options }: WaitOptions) {
+    super(socket, signal)
+    this.#most = most
+    this.#options = options
+  }
+
+  next(): Promise<IteratorResult<ReceivedMessage[], undefined>> {
+    if (this.internals.core.closed) return END
+    return this.wait((signal) => receiveMany.call(this.socket, this.#most, { ...this.#options, signal }))
+  }
+}
+
+function batches(this: Socket, most = 256, options: WaitOptions = {}): Batches {
+  checkWait(options, -1)
+  return new Batches(this, integer('most', most, 1, MOST), options)
+}
+
+/** The prototypes' part of {@link Readable}. */
+export const readable = {
+  receive,
+  tryReceive,
+  receiveMany,
+  receiveInto,
+  receiveJson,
+  batches,
+  consume,
+  [Symbol.asyncIterator](this: Socket) {
+    return new Messages(this)
+  },
+}

@@ -1,0 +1,108 @@
+import { invalidType, invalidValue } from '../../common/errors.ts'
+import type { Socket } from '../base/socket.ts'
+import { internals } from '../base/socket.ts'
+import type { MessageLike } from '../io/sender.ts'
+import { closedError, type WaitOptions } from '../io/waiting.ts'
+import type { WritableOptions } from '../options/directions.ts'
+import { sendEach } from './send-many.ts'
+
+export type { MessageLike } from '../io/sender.ts'
+
+/** What {@link Writable.send} takes besides the message: {@link WaitOptions}, and what the type of socket needs. */
+export type SendOptions<O extends object[]> = O extends [infer Needed]
+  ? [options: Needed & WaitOptions]
+  : [options?: WaitOptions]
+
+/** What {@link Writable.sendJson} takes besides the value; messages that need an option have no other frames. */
+export type JsonOptions<O extends object[]> = O extends [infer Needed]
+  ? [options: Needed & WaitOptions]
+  : [options?: JsonSendOptions]
+
+/** The options of {@link Writable.sendJson}. */
+export interface JsonSendOptions extends WaitOptions {
+  /** Frames before the JSON. */
+  frames?: MessageLike[]
+}
+
+/** The methods of sockets that can send. */
+export interface Writable<
+  M extends MessageLike | MessageLike[] = MessageLike | MessageLike[],
+  O extends object[] = [],
+> extends WritableOptions {
+  /**
+   * Sends a message: a frame, or an array of frames. At the high-water mark it waits, behind earlier calls. The message is
+   * copied, so you can reuse its memory as soon as the call has returned.
+   *
+   * @throws {@link CzmqError} (rejects with) `EAGAIN` after a timeout or if the socket was closed while the call waited,
+   *   `EBADF` if it was closed before, `EHOSTUNREACH`, `EFSM` if this socket must receive first, `ETERM`; or the signal's
+   *   reason. In all these cases, nothing was sent.
+   */
+  send(message: M, ...options: SendOptions<O>): Promise<void>
+  /**
+   * Sends a message if that is possible at once.
+   *
+   * @returns Whether it was sent.
+   * @throws {@link CzmqError} As {@link Writable.send}.
+   */
+  trySend(message: M, ...options: O): boolean
+  /**
+   * Sends messages in order. `timeout` applies to each message; with an async iterable it starts when the message is requested.
+   * A timeout, the signal or `close` also ends the call while it waits for the iterable, and calls the iterator's `return`.
+   *
+   * @returns A promise that resolves when all messages were sent.
+   * @throws {@link CzmqError} (rejects) as {@link Writable.send}, for the first message that failed. Later ones are not sent.
+   */
+  sendMany(messages: Iterable<M> | AsyncIterable<M>, ...options: SendOptions<O>): Promise<void>
+  /** Sends a value as JSON, in one frame; `frames` go before it. Otherwise like {@link Writable.send}. */
+  sendJson(value: unknown, ...options: JsonOptions<O>): Promise<void>
+}
+
+function send(this: Socket, message: MessageLike | MessageLike[], options?: WaitOptions): Promise<void> {
+  const { core, sender } = internals(this)
+  return core.closed ? Promise.reject(closedError()) : sender.send(message, options)
+}
+
+function trySend(this: Socket, message: MessageLike | MessageLike[]): boolean {
+  const { core, sender } = internals(this)
+  if (core.closed) throw closedError()
+  return sender.trySend(message)
+}
+
+async function sendMany(
+  this: Socket,
+  messages: Iterable<MessageLike | MessageLike[]> | AsyncIterable<MessageLike | MessageLike[]>,
+  options?: WaitOptions,
+): Promise<void> {
+  await sendEach(this, messages, (message) => send.call(this, message, options), options)
+}
+
+/** What V8 says of values that are too large for a string, or nested too deeply. */
+const TOO_MUCH = ['Invalid string length', 'Maximum call stack size exceeded']
+
+function jsonOf(value: unknown): string {
+  try {
+    const text = JSON.stringify(value) as string | undefined
+    if (text !== undefined) return text
+  } catch (error) {
+    // A circle, a bigint, or too much; what else is thrown comes from the value itself
+    const isTooMuch = error instanceof RangeError && TOO_MUCH.includes(error.message)
+    if (!(error instanceof TypeError || isTooMuch) || 'code' in error) throw error
+    const problem = isTooMuch ? 'is too large for JSON, or nested too deeply' : 'has no JSON'
+    throw Object.assign(invalidValue('value', problem), { cause: error })
+  }
+  throw invalidValue('value', 'has no JSON')
+}
+
+async function sendJson(
+  this: Socket,
+  value: unknown,
+  options: WaitOptions & { frames?: MessageLike[] } = {},
+): Promise<void> {
+  if (typeof options !== 'object' || options === null) throw invalidType('options', 'an object', options)
+  const { frames = [], ...wait } = options
+  if (!Array.isArray(frames)) throw invalidType('options.frames', 'an array', frames)
+  await send.call(this, [...frames, jsonOf(value)], wait)
+}
+
+/** The prototypes' part of {@link Writable}. */
+export const writable = { send, trySend, sendMany, sendJson }

@@ -1,0 +1,99 @@
+import { invalidType } from '../../common/errors.ts'
+import { isHandle } from '../../handles/handle.ts'
+import { type Zframe, zframeKind } from '../../handles/message-kinds.ts'
+import * as zframe from '../../zframe/index.ts'
+
+/**
+ * A frame as an object, with the functions of `zframe` as methods. Like a `zframe`, it is not garbage-collected: add it to a
+ * message, send it, destroy it, or declare it with `using`. A frame in a {@link Message} is destroyed with the message.
+ *
+ * @example
+ * ```ts
+ * using frame = new types.Frame('hello')
+ * frame.data // <Buffer 68 65 6c 6c 6f>
+ * ```
+ */
+export class Frame {
+  /** The handle, for use with the namespaces. */
+  readonly handle: Zframe
+
+  /**
+   * Creates a fresh frame (the caller owns it) with a copy of bytes or of a string in UTF-8, or an empty frame. Given the
+   * handle of a frame, wraps it without taking ownership.
+   *
+   * @throws TypeError `ERR_INVALID_ARG_TYPE`; {@link CzmqError} `ERR_CZMQ_DESTROYED`, `ERR_CZMQ_TAKEN`, `ENOMEM`.
+   */
+  constructor(content: Uint8Array | string | Zframe = '') {
+    this.handle = handleFor(content)
+  }
+
+  /** The size in bytes. */
+  get size(): number {
+    return zframe.size(this.handle)
+  }
+
+  /** The content, copied. */
+  get data(): Buffer {
+    return zframe.data(this.handle)
+  }
+
+  /** Whether more frames of the same message followed when it was received. */
+  get more(): boolean {
+    return zframe.more(this.handle)
+  }
+
+  /**
+   * Returns a connection property of a received frame, such as `'Peer-Address'`, `'Socket-Type'` or `'User-Id'`, or `null` if
+   * it is not set. You can trust only the address and the properties that an {@link Authenticator} has set, which always
+   * include `'User-Id'`. All others are the peer's own claims. The routing id frame of a ROUTER may have no metadata; use that
+   * of the {@link Message}.
+   *
+   * C: `zframe_meta`
+   */
+  metadata(property: string): string | null {
+    return zframe.meta(this.handle, property)
+  }
+
+  /** A copy. Fresh. */
+  dup(): Frame {
+    return new Frame(zframe.dup(this.handle))
+  }
+
+  /** Whether another frame holds the same bytes. */
+  equals(other: Frame): boolean {
+    if (!(other instanceof Frame)) throw invalidType('other', 'a Frame', other)
+    return zframe.eq(this.handle, other.handle)
+  }
+
+  /** Replaces the content with a copy of the argument. */
+  reset(data: Uint8Array): void {
+    zframe.reset(this.handle, data)
+  }
+
+  /** The content as a string; bytes that are not UTF-8 become U+FFFD. */
+  toString(): string {
+    return zframe.strdup(this.handle)
+  }
+
+  /** The bytes. */
+  [Symbol.iterator](): IterableIterator<number> {
+    return this.data.values()
+  }
+
+  /** Destroys the frame. Does nothing if it was already destroyed, sent or taken. */
+  destroy(): void {
+    zframe.destroy(this.handle)
+  }
+
+  /** {@link destroy}, for `using`. */
+  [Symbol.dispose](): void {
+    this.destroy()
+  }
+}
+
+function handleFor(content: Uint8Array | string | Zframe): Zframe {
+  if (typeof content === 'string') return zframe.from(content)
+  if (!isHandle(zframeKind, content)) return zframe.new(content)
+  zframe.size(content)
+  return content
+}

@@ -1,0 +1,44 @@
+import assert from 'node:assert/strict'
+import { constants } from 'node:os'
+import { atOnce, uninterrupted } from '../../../src/raw/binding/eintr.ts'
+import { DONTWAIT } from '../../../src/raw/generated/constants.ts'
+import { koffi } from '../../../src/raw/library/koffi.ts'
+
+describe('a function of libzmq that does not wait', () => {
+  it('is called again when a signal has interrupted it', () => {
+    const answers = [-1, -1, 0]
+    const call = atOnce(() => {
+      koffi.errno(constants.errno.EINTR)
+      return answers.shift()
+    })
+    assert.equal(call(), 0)
+  })
+
+  /** What a function answers that a signal interrupts once, called with this last argument. */
+  function answer(name: string, last?: number): number {
+    const answers = [-1, 0]
+    const call = uninterrupted(name, () => {
+      koffi.errno(constants.errno.EINTR)
+      return answers.shift()
+    })
+    return call('socket', last) as number
+  }
+
+  it('is any that looks first what has arrived for its socket', () => {
+    for (const name of [
+      'zmq_bind',
+      'zmq_connect',
+      'zmq_getsockopt',
+      'zmq_socket_monitor',
+      'zstr_recv_nowait',
+    ])
+      assert.equal(answer(name), 0, name)
+  })
+
+  it('is one that sends or receives with ZMQ_DONTWAIT, and one that polls for no time', () => {
+    for (const name of ['zmq_send', 'zmq_recv', 'zmq_msg_send', 'zmq_msg_recv', 'zmq_sendmsg'])
+      assert.deepEqual([answer(name, DONTWAIT), answer(name, 0)], [0, -1], name)
+    for (const name of ['zmq_poll', 'zmq_poller_wait'])
+      assert.deepEqual([answer(name, 0), answer(name, 10)], [0, -1], name)
+  })
+})

@@ -1,0 +1,146 @@
+import assert from 'node:assert/strict'
+import { capability, Pull, Push } from '../../src/index.ts'
+import * as draft from '../../src/sockets/draft/index.ts'
+import { closeAll, codeOf, join, open, upTo } from './ends.ts'
+
+/** A promise, and what resolves it. */
+function event() {
+  let happen: () => void = () => undefined
+  const happened = new Promise<void>((resolve) => {
+    happen = resolve
+  })
+  return { happened, happen }
+}
+
+/** Gives some messages, then none for as long as the test runs; says when it is asked for that one, and when it was left. */
+function silentAfter(...messages: string[]) {
+  const left = event()
+  const asked = event()
+  const iterator: AsyncIterableIterator<string, undefined> = {
+    next() {
+      const value = messages.shift()
+      if (value !== undefined) return Promise.resolve({ value, done: false })
+      asked.happen()
+      return new Promise(() => undefined)
+    },
+    // It is as silent when it is left
+    return() {
+      left.happen()
+      return new Promise(() => undefined)
+    },
+    [Symbol.asyncIterator]: () => iterator,
+  }
+  return { messages: iterator, asked: asked.happened, left: left.happened }
+}
+
+describe('sendMany of an async iterable', () => {
+  afterEach(closeAll)
+
+  async function pair(): Promise<[Pull, Push]> {
+    const [pull, push] = [open(new Pull()), open(new Push())]
+    await join(pull, push, 'inproc')
+    return [pull, push]
+  }
+
+  it('sends what comes, as it comes', async () => {
+    const [pull, push] = await pair()
+    async function* answers() {
+      for (const index of upTo(700)) yield index === 0 ? 'first' : String(await pull.receive())
+    }
+    await push.sendMany(answers())
+    assert.equal(String(await pull.receive()), 'first')
+  })
+
+  it('ends by its signal while nothing comes', async () => {
+    const [pull, push] = await pair()
+    const silent = silentAfter('a', 'b')
+    const controller = new AbortController()
+    const sending = push.sendMany(silent.messages, { signal: controller.signal })
+    await silent.asked
+    const reason = new Error('enough')
+    controller.abort(reason)
+    await assert.rejects(sending, reason)
+    await silent.left
+    assert.deepEqual((await pull.receiveMany(9)).map(String), ['a', 'b'])
+  })
+
+  it('ends when the time of a message is over, and not that of the socket', async () => {
+    const [, push] = await pair()
+    push.sendTimeout = 0
+    for (const timeout of [0, 5]) {
+      const silent = silentAfter('a')
+      assert.equal(await codeOf(push.sendMany(silent.messages, { timeout })), 'EAGAIN')
+      await silent.left
+    }
+    async function* later() {
+      yield 'a'
+      await new Promise((resolve) => setTimeout(resolve, 5))
+      yield 'b'
+    }
+    await push.sendMany(later())
+  })
+
+  it('ends when the socket is closed', async () => {
+    const [, push] = await pair()
+    const silent = silentAfter()
+    const sending = codeOf(push.sendMany(silent.messages))
+    await silent.asked
+    push.close()
+    assert.equal(await sending, 'EAGAIN')
+    await silent.left
+    const late = silentAfter('a')
+    assert.equal(await codeOf(push.sendMany(late.messages)), 'EBADF')
+    await late.left
+  })
+
+  it('sends nothing that comes after its end', async () => {
+    const [pull, push] = await pair()
+    const late = event()
+    const controller = new AbortController()
+    async function* messages() {
+      await late.happened
+      yield 'late'
+    }
+    const sending = codeOf(push.sendMany(messages(), { signal: controller.signal }))
+    controller.abort()
+    await sending
+    late.happen()
+    await late.happened
+    await push.send('next')
+    assert.equal(String(await pull.receive()), 'next')
+  })
+
+  it('rejects with what the iterable throws, and with what is wrong with a message', async () => {
+    const [, push] = await pair()
+    const broken = new Error('broken')
+    let cleared = 0
+    async function* messages(last: unknown) {
+      try {
+        yield 'a'
+        if (last === broken) throw broken
+        yield last as string
+      } finally {
+        cleared++
+      }
+    }
+    await assert.rejects(push.sendMany(messages(broken)), broken)
+    assert.equal(await codeOf(push.sendMany(messages({}))), 'ERR_INVALID_ARG_TYPE')
+    assert.equal(cleared, 2)
+  })
+
+  if (capability.draft) {
+    it('ends so with draft sockets, too', async () => {
+      const sockets = [
+        (messages: AsyncIterable<string>, timeout: number) =>
+          open(new draft.Radio()).sendMany(messages, { group: 'g', timeout }),
+        (messages: AsyncIterable<string>, timeout: number) =>
+          open(new draft.Datagram()).sendMany(messages as never, { timeout }),
+      ]
+      for (const send of sockets) {
+        const silent = silentAfter()
+        assert.equal(await codeOf(send(silent.messages, 1)), 'EAGAIN')
+        await silent.left
+      }
+    })
+  }
+})

@@ -1,7 +1,7 @@
 //  zsys_init, as the file for Windows exports it. It adds what libczmq does on Unix alone: two threads may call it at once, and process exit
 //  terminates CZMQ's context, which delivers the messages that linger there.
 
-#include "../../native/system.h"
+#include "../../native/system/system.h"
 
 void *zsys_init (void);
 void zsys_shutdown (void);

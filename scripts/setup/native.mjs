@@ -25,8 +25,11 @@ const linkFlags = {
  */
 export function nativeFiles(machine) {
   const path = join(machine.project, folder)
-  const names = existsSync(path) ? readdirSync(path).sort() : []
-  return names.filter((name) => /\.[ch]$/.test(name)).map((name) => `${folder}/${name}`)
+  const names = existsSync(path) ? readdirSync(path, { recursive: true, encoding: 'utf8' }) : []
+  return names
+    .map((name) => `${folder}/${name.replaceAll('\\', '/')}`)
+    .filter((file) => /\.[ch]$/.test(file) && !file.startsWith(`${folder}/build/`))
+    .sort()
 }
 
 /**

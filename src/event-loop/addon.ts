@@ -22,7 +22,7 @@ export function addonLoop(): EventLoop | null {
   )
 }
 
-/** Milliseconds for which the memory of collected frames is kept for the next ones; `native/lent.c` says why. */
+/** Milliseconds for which the memory of collected frames is kept for the next ones; `native/io/receive-pool.c` says why. */
 const KEPT_FOR = 1000
 let isPlanned = false
 

@@ -1,6 +1,6 @@
-//  Runs native/imports-mach-o.c on Linux: takes the place of dyld, with one file that the test has laid out in memory.
+//  Runs native/system/imports-mach-o.c on Linux: takes the place of dyld, with one file that the test has laid out in memory.
 
-#include "../../native/imports-mach-o.c"
+#include "../../native/system/imports-mach-o.c"
 
 static const struct mach_header *s_header;
 

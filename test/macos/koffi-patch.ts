@@ -44,7 +44,7 @@ function compilePatch(folder: string) {
 
 describe("the patch of koffi's file for macOS", () => {
   const folder = freshFolder()
-  const source = readFileSync(join(machine.project, 'native/koffi.c'), 'utf8')
+  const source = readFileSync(join(machine.project, 'native/threads/koffi-patch.c'), 'utf8')
   const names = source.match(/(?<=\{ ")(napi_\w+|mmap|munmap)(?=")/g) ?? []
 
   for (const { arch } of macs)

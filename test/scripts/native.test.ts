@@ -10,7 +10,7 @@ describe('setup of the addon', () => {
     sandbox = makeSandbox({ nodeHeaders: '/headers' })
     sandbox.write('native/addon.h', 'int x;')
     sandbox.write('native/addon.c', 'int a;')
-    sandbox.write('native/send.c', 'int b;')
+    sandbox.write('native/io/send.c', 'int b;')
   })
   afterEach(() => sandbox.remove())
 
@@ -56,7 +56,7 @@ describe('setup of the addon', () => {
     settleNative(sandbox.machine)
     assert.match(sandbox.said.join('\n'), /does not compile here.*\nsend\.c:1: error/)
     assert.equal(isNativeSettled(sandbox.machine), true)
-    sandbox.write('native/send.c', 'int y;')
+    sandbox.write('native/io/send.c', 'int y;')
     assert.equal(isNativeSettled(sandbox.machine), false)
   })
 })

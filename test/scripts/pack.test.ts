@@ -169,7 +169,7 @@ the end
     describe({ sources: {} })
     refusal(/it was built from other sources of libsodium/)
     describe({})
-    writeFileSync(join(folder, 'native/send.c'), '// changed')
+    writeFileSync(join(folder, 'native/io/send.c'), '// changed')
     refusal(/it was built from another native\/send\.c/)
     describe({})
     writeFileSync(join(folder, 'native/new.h'), '')
@@ -190,7 +190,7 @@ the end
     assert.equal(takeFromCache(own, target), true)
     assert.equal(readFileSync(join(built, 'czmq.node'), 'utf8'), 'built')
     assert.match(String(said), /^Taken from .*cache\/czmq\/prebuilt\/linux-x64-/)
-    writeFileSync(join(folder, 'native/send.c'), '// changed')
+    writeFileSync(join(folder, 'native/io/send.c'), '// changed')
     assert.equal(takeFromCache(own, target), false)
   })
 

@@ -2,8 +2,8 @@
 //
 //      keepActor (addresses: BigUint64Array)                        a context, the thread of an actor in it, three sockets
 
-#include "addon.h"
-#include "system.h"
+#include "../addon.h"
+#include "../system/system.h"
 #include <errno.h>
 #include <stdlib.h>
 

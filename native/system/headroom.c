@@ -5,7 +5,7 @@
 //  Descriptors are opened and threads started, and all of them ended again, in one step: a worker that is terminated
 //  leaves none.
 
-#include "addon.h"
+#include "../addon.h"
 #include <uv.h>
 
 enum { MOST_PROBES = 256 };

@@ -5,8 +5,8 @@
 //  is far enough ahead waits for blocks, about as long as fresh memory would have taken: at most once for each MiB that it sends, and
 //  hardly ever while blocks do not come back.
 
-#include "addon.h"
-#include "system.h"
+#include "../addon.h"
+#include "../system/system.h"
 #include <stdlib.h>
 
 typedef struct block_s block_t;

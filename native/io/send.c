@@ -6,7 +6,7 @@
 //                                                                   frame in the middle was refused
 //      textSender (socket: bigint)                                  sendText (text: string): undefined, or errno
 
-#include "addon.h"
+#include "../addon.h"
 #include <stdlib.h>
 #include <string.h>
 

@@ -13,8 +13,8 @@
 //  * It has a stack and a heap for each thread, which it never gives back: three mappings, of which a process has 65530. They are
 //    given back at the end of the worker.
 
-#include "addon.h"
-#include "imports.h"
+#include "../addon.h"
+#include "../system/imports.h"
 
 //  What mendKoffi is given
 enum { OWN, USUAL, MUSL, PATHS };

@@ -3,8 +3,8 @@
 //      signalled ()                                                 whether one has come whose listeners are still to be called, or may have
 //                                                                   come for a handler that is not libuv's
 
-#include "addon.h"
-#include "system.h"
+#include "../addon.h"
+#include "../system/system.h"
 
 static void
 s_look (uv_handle_t *handle, void *found)

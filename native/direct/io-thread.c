@@ -4,7 +4,7 @@
 
 #if defined (__linux__)
 #include "direct.h"
-#include "system.h"
+#include "../system/system.h"
 #include <errno.h>
 #include <poll.h>
 #include <stdatomic.h>

@@ -6,8 +6,8 @@
 //
 //  `ending` is what endContext of kept.c has answered.
 
-#include "addon.h"
-#include "system.h"
+#include "../addon.h"
+#include "../system/system.h"
 #include <errno.h>
 #include <stdlib.h>
 

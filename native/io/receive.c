@@ -7,7 +7,7 @@
 //      receiver (socket: bigint)                                    receive (flags: number): text, or -errno, or the
 //                                                                   frame itself where it is too long for text
 
-#include "addon.h"
+#include "../addon.h"
 #include <string.h>
 
 enum { FRAME_MORE = 1, FRAME_LARGE = 2 };

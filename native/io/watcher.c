@@ -5,7 +5,7 @@
 //
 //  After an error of the descriptor, libuv stops the watcher, and the callback gets true.
 
-#include "addon.h"
+#include "../addon.h"
 #include <stdlib.h>
 #include <uv.h>
 

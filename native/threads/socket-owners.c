@@ -5,7 +5,7 @@
 //      disown (address: bigint)                                     it has it no more
 //      isElsewhere (address: bigint)                                whether another thread has it
 
-#include "addon.h"
+#include "../addon.h"
 #include <stdlib.h>
 #include <uv.h>
 

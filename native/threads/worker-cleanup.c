@@ -17,8 +17,8 @@
 //
 //  `linger` in milliseconds, null for that of each socket.
 
-#include "addon.h"
-#include "system.h"
+#include "../addon.h"
+#include "../system/system.h"
 #include <stdlib.h>
 
 enum { ZMQ_LINGER = 17 };

@@ -6,7 +6,7 @@
 //  system, and libzmq would receive the next ones into fresh pages, which the system clears one by one. So while frames are being
 //  received, collected ones wait here, and each new frame frees as much as it has taken. JavaScript calls freeCollected soon after.
 
-#include "addon.h"
+#include "../addon.h"
 #include <stdlib.h>
 #include <uv.h>
 

@@ -2,7 +2,7 @@
 //
 //      directSockets ()        the functions, which packages/remote/src/transport/direct/native.ts describes; only on Linux
 
-#include "addon.h"
+#include "../addon.h"
 #include <stddef.h>
 
 #if defined (__linux__)

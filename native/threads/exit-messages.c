@@ -3,8 +3,8 @@
 //      leaveNote (id: number, text: string)                         written to stderr at the end of the worker, in the order of ids,
 //      takeNote (id: number)                                        unless it is taken back
 
-#include "addon.h"
-#include "system.h"
+#include "../addon.h"
+#include "../system/system.h"
 #include <stdlib.h>
 
 struct note_s {

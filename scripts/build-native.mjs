@@ -1,7 +1,7 @@
 // `npm run build:native`: compiles the addon, and says what is missing where that cannot be done.
 
+import { compileNative } from './compile/native.mjs'
 import { thisMachine } from './setup/machine.mjs'
-import { compileNative } from './setup/native.mjs'
 
 const problem = compileNative(thisMachine())
 if (problem !== null) {

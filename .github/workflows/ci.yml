@@ -211,7 +211,7 @@ jobs:
           mkdir -p node_modules/@czmq && cp -r packages/native-win32-x64 node_modules/@czmq
         shell: bash
       # The suite of npm run test:windows, without Wine
-      - run: node --import tsx scripts/windows/here.mjs
+      - run: node --import tsx scripts/test/windows/here.mjs
 
   # What a user does, on each of the seven platforms
   installed:

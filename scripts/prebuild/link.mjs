@@ -1,7 +1,7 @@
 // Compiles the addon for a target, and links it with the libraries to one file.
 
 import { basename } from 'node:path'
-import { nativeSources } from '../setup/native.mjs'
+import { nativeSources } from '../compile/native.mjs'
 import { flagsOf } from './compile.mjs'
 import { must, toolOf } from './job.mjs'
 

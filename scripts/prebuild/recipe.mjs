@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { nativeFiles } from '../setup/native.mjs'
+import { nativeFiles } from '../compile/native.mjs'
 import { readPatches } from './patches.mjs'
 import { readSources } from './sources.mjs'
 

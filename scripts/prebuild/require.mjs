@@ -10,7 +10,7 @@ import { SetupError } from '../setup/machine.mjs'
  * @param {string} name of the target
  */
 export function requireBuild({ project }, name) {
-  const args = ['scripts/build-prebuilt.mjs', '--target', name]
+  const args = ['scripts/prebuild/main.mjs', '--target', name]
   if (spawnSync(process.execPath, args, { cwd: project, stdio: 'inherit' }).status !== 0)
     throw new SetupError(`the file for ${name} could not be built`)
 }

@@ -3,7 +3,7 @@
 import { run, SetupError } from '../setup/machine.mjs'
 
 /** @typedef {import('../setup/machine.mjs').Machine} Machine */
-/** @typedef {import('../pack/tarballs.mjs').Tarball} Tarball */
+/** @typedef {import('./pack/tarballs.mjs').Tarball} Tarball */
 
 /**
  * @typedef {object} Package

@@ -2,7 +2,7 @@
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { ownPackages } from '../setup/own-packages.mjs'
+import { ownPackages } from '../compile/own-packages.mjs'
 
 /** @typedef {import('../setup/machine.mjs').Machine} Machine */
 

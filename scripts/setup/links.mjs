@@ -2,7 +2,7 @@
 
 import { existsSync, lstatSync, mkdirSync, realpathSync, rmSync, symlinkSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { ownPackages } from './own-packages.mjs'
+import { ownPackages } from '../compile/own-packages.mjs'
 
 /** @typedef {import('./machine.mjs').Machine} Machine */
 

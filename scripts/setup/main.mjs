@@ -1,11 +1,11 @@
 // The order of things: Node, system packages, npm packages, build.
 
-import { build, isBuilt } from './build.mjs'
-import { requireNode } from './engines.mjs'
+import { build, isBuilt } from '../compile/build.mjs'
+import { isNativeSettled, settleNative } from '../compile/native.mjs'
 import { areLinked, link } from './links.mjs'
 import { withLock } from './lock.mjs'
 import { SetupError } from './machine.mjs'
-import { isNativeSettled, settleNative } from './native.mjs'
+import { requireNode } from './node-version.mjs'
 import { arePackagesInstalled, installPackages } from './packages.mjs'
 import { installSystemPackages, missingFromSystem } from './system.mjs'
 

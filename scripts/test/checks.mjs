@@ -17,9 +17,9 @@ const quick = [
     name: 'format and lint',
     command: ['node_modules/@biomejs/biome/bin/biome', 'ci', '--colors=off', '--error-on-warnings', '.'],
   },
-  { name: 'layers', command: ['--import', 'tsx', 'scripts/check-layers.ts'] },
-  { name: 'generated code', command: ['--import', 'tsx', 'scripts/generate-raw.ts', '--check'] },
-  { name: 'generated options', command: ['--import', 'tsx', 'scripts/generate-options.ts', '--check'] },
+  { name: 'layers', command: ['--import', 'tsx', 'scripts/layers/main.ts'] },
+  { name: 'generated code', command: ['--import', 'tsx', 'scripts/generate/raw/main.ts', '--check'] },
+  { name: 'generated options', command: ['--import', 'tsx', 'scripts/generate/options/main.ts', '--check'] },
 ]
 /** The rules about promises need all types: as much time as all quick checks together. @type {Check[]} */
 const long = [

@@ -1,4 +1,4 @@
-// Made by `npm run generate` from src/raw/io/socket-options.ts and scripts/generate-options. Do not edit.
+// Made by `npm run generate` from src/raw/io/socket-options.ts and scripts/generate/options. Do not edit.
 /**
  * The options of a zsocket, each as libzmq has it.
  */

@@ -17,7 +17,7 @@ export function cliPath(): string {
   if (built) return file
   built = true
   process.once('exit', () => rmSync(FOLDER, { recursive: true, force: true }))
-  execFileSync(process.execPath, ['scripts/setup/bundle.mjs', join(FOLDER, 'dist')], { cwd: ROOT })
+  execFileSync(process.execPath, ['scripts/compile/bundle/main.mjs', join(FOLDER, 'dist')], { cwd: ROOT })
   return file
 }
 

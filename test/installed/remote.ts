@@ -1,4 +1,4 @@
-// Like the other files here, this runs in a project that has installed the tarballs: see scripts/windows/installed.mjs.
+// Like the other files here, this runs in a project that has installed the tarballs: see scripts/test/windows/installed.mjs.
 
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'

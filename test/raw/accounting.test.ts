@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
-import { unbound } from '../../scripts/generate-raw/unbound.ts'
+import { unbound } from '../../scripts/generate/raw/unbound.ts'
 import { C } from '../../src/raw/checked.ts'
 import { classes } from '../../src/raw/generated/index.ts'
 import { dataSymbols } from '../../src/raw/library/data-symbols.ts'

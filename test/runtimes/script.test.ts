@@ -3,17 +3,17 @@ import { spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { provide } from '../../scripts/runtimes/install.mjs'
-import { names, type Runtime, select } from '../../scripts/runtimes/list.mjs'
-import { judge, testFiles, waysOf } from '../../scripts/runtimes/suites.mjs'
-import { missing, report } from '../../scripts/runtimes/table.mjs'
+import { provide } from '../../scripts/test/runtimes/install.mjs'
+import { names, type Runtime, select } from '../../scripts/test/runtimes/list.mjs'
+import { judge, testFiles, waysOf } from '../../scripts/test/runtimes/suites.mjs'
+import { missing, report } from '../../scripts/test/runtimes/table.mjs'
 
 /** `npm run test:runtimes`, but for its runs. */
-describe('node scripts/test-runtimes.mjs', () => {
+describe('node scripts/test/runtimes/main.mjs', () => {
   const runtime: Runtime = { name: 'bun', kind: 'bun', package: 'none', version: '0.0.0', program: 'none' }
 
   it('says which runtimes there are when asked for another', () => {
-    const { status, stdout } = spawnSync(process.execPath, ['scripts/test-runtimes.mjs', 'node1'], {
+    const { status, stdout } = spawnSync(process.execPath, ['scripts/test/runtimes/main.mjs', 'node1'], {
       encoding: 'utf8',
     })
     assert.equal(status, 1)

@@ -4,7 +4,7 @@ import { copyFileSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { buildSync } from 'esbuild'
-import { checkExports, checkPatterns } from '../../scripts/setup/bundle/exports.mjs'
+import { checkExports, checkPatterns } from '../../scripts/compile/bundle/exports.mjs'
 import * as source from '../../src/index.ts'
 
 const PROJECT = join(import.meta.dirname, '../..')

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { checkLayers } from '../../scripts/check-layers.ts'
+import { checkLayers } from '../../scripts/layers/main.ts'
 
 /** A tree in which every import is allowed. */
 const good: Record<string, string> = {
@@ -379,7 +379,7 @@ describe('layer check', () => {
   })
 
   function run(): { status: number | null; stderr: string } {
-    const command = ['--import', 'tsx', 'scripts/check-layers.ts', root]
+    const command = ['--import', 'tsx', 'scripts/layers/main.ts', root]
     const { status, stderr } = spawnSync(process.execPath, command, { encoding: 'utf8' })
     return { status, stderr }
   }

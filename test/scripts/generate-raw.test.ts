@@ -4,12 +4,12 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { emit } from '../../scripts/generate-raw/emit.ts'
-import { type Headers, readHeaders } from '../../scripts/generate-raw/headers.ts'
-import { koffiPrototype } from '../../scripts/generate-raw/koffi-types.ts'
-import { notes } from '../../scripts/generate-raw/notes.ts'
-import { reviewNotes } from '../../scripts/generate-raw/review.ts'
-import { method } from '../../scripts/generate-raw/typescript-types.ts'
+import { emit } from '../../scripts/generate/raw/emit.ts'
+import { type Headers, readHeaders } from '../../scripts/generate/raw/headers.ts'
+import { koffiPrototype } from '../../scripts/generate/raw/koffi-types.ts'
+import { notes } from '../../scripts/generate/raw/notes.ts'
+import { reviewNotes } from '../../scripts/generate/raw/review.ts'
+import { method } from '../../scripts/generate/raw/typescript-types.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
 const MACROS = `
@@ -284,7 +284,7 @@ describe('the generated files', () => {
   })
 
   it('are the committed ones', async () => {
-    const script = join(ROOT, 'scripts/generate-raw.ts')
+    const script = join(ROOT, 'scripts/generate/raw/main.ts')
     const { stderr } = await promisify(execFile)(process.execPath, ['--import', 'tsx', script, '--check'], {
       cwd: ROOT,
     })

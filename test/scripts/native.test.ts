@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { isNativeSettled, settleNative } from '../../scripts/setup/native.mjs'
+import { isNativeSettled, settleNative } from '../../scripts/compile/native.mjs'
 import { makeSandbox, type Sandbox } from './sandbox.ts'
 
 describe('setup of the addon', () => {

@@ -121,7 +121,7 @@ describe('a release', () => {
   })
 
   it('is refused without --dry-run, with the commands for a person', () => {
-    const script = join(import.meta.dirname, '../../scripts/release.mjs')
+    const script = join(import.meta.dirname, '../../scripts/release/main.mjs')
     const { version } = JSON.parse(readFileSync(join(import.meta.dirname, '../../package.json'), 'utf8'))
     assert.throws(
       () => execFileSync(process.execPath, [script], { stdio: 'pipe' }),

@@ -71,7 +71,7 @@ export function installPackages({ write }: Sandbox): void {
   write('node_modules/esbuild/package.json', JSON.stringify({ type: 'module', exports: './main.js' }))
   write('node_modules/esbuild/main.js', bundler)
   for (const name of ['', '-runtime', '/lazy', '/modules', '/namespaces', '/parts'])
-    write(`scripts/setup/bundle${name}.mjs`, readFileSync(`scripts/setup/bundle${name}.mjs`, 'utf8'))
+    write(`scripts/compile/bundle${name}.mjs`, readFileSync(`scripts/compile/bundle${name}.mjs`, 'utf8'))
   write('node_modules/.package-lock.json', lockFile({ 'node_modules/typescript': lockEntry }))
 }
 

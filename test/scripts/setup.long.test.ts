@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { fits } from '../../scripts/setup/engines.mjs'
 import type { Machine } from '../../scripts/setup/machine.mjs'
 import { setUp } from '../../scripts/setup/main.mjs'
+import { fits } from '../../scripts/setup/node-version.mjs'
 import { installPackages, installSystem, lockFile, makeSandbox, type Sandbox } from './sandbox.ts'
 
 const aptGet = 'apt-get -q -o DPkg::Lock::Timeout=120'
@@ -412,7 +412,7 @@ describe('setup', () => {
 
     it('bundles again when the bundling changes', () => {
       rebuild()
-      sandbox.write('scripts/setup/bundle.mjs', `${sandbox.read('scripts/setup/bundle.mjs')}\n`)
+      sandbox.write('scripts/compile/bundle/main.mjs', `${sandbox.read('scripts/compile/bundle/main.mjs')}\n`)
       assert.deepEqual(rebuild(), ['tsc src'])
     })
 

@@ -3,8 +3,8 @@ import { execFile } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { trendOf } from '../../scripts/soak/judge.mjs'
-import { judged, type Result } from '../../scripts/soak/run.mjs'
+import { trendOf } from '../system/soak/judge.mjs'
+import { judged, type Result } from '../system/soak/run.mjs'
 
 /** Numbers that look random and are the same in every run: -1 to 1. */
 function noise(seed: number): () => number {
@@ -122,8 +122,10 @@ describe('a short soak', () => {
     const short = ['--minutes', '0.005', '--interval', '30', '--samples', String(samples)]
     const args = ['--only', only, '--out', folder, ...short]
     return new Promise((resolve) => {
-      execFile(process.execPath, ['scripts/soak.mjs', ...args, '--jobs', '2'], (error, out, errors) =>
-        resolve({ code: Number(error?.code ?? 0), output: out + errors }),
+      execFile(
+        process.execPath,
+        ['test/system/soak/main.mjs', ...args, '--jobs', '2'],
+        (error, out, errors) => resolve({ code: Number(error?.code ?? 0), output: out + errors }),
       )
     })
   }

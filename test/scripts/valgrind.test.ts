@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { findings, isOurs } from '../../scripts/memory/valgrind.mjs'
+import { findings, isOurs } from '../../scripts/test/memory/valgrind.mjs'
 
 const ADDON = '/x/build/Release/czmq.node'
 const NODE = '/usr/bin/node'

@@ -1,4 +1,4 @@
-// Made by `npm run generate` from the C headers and scripts/generate-raw/notes.ts. Do not edit.
+// Made by `npm run generate` from the C headers and scripts/generate/raw/notes.ts. Do not edit.
 import * as zactor from './zactor.ts'
 import * as zarmour from './zarmour.ts'
 import * as zauth from './zauth.ts'

@@ -1,4 +1,4 @@
-// Made by `npm run generate` from the C headers and scripts/generate-raw/notes.ts. Do not edit.
+// Made by `npm run generate` from the C headers and scripts/generate/raw/notes.ts. Do not edit.
 import type { Memory, Pointer, Ref } from '../types.ts'
 
 /** Prototypes of zdigest as koffi reads them. */

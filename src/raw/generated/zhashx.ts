@@ -1,4 +1,4 @@
-// Made by `npm run generate` from the C headers and scripts/generate-raw/notes.ts. Do not edit.
+// Made by `npm run generate` from the C headers and scripts/generate/raw/notes.ts. Do not edit.
 import type { ZhashxComparatorFn, ZhashxDeserializerFn, ZhashxDestructorFn, ZhashxDuplicatorFn, ZhashxFreeFn, ZhashxHashFn, ZhashxSerializerFn } from './callbacks.ts'
 import type { Memory, NativeFunction, Pointer, Ref, Variadic } from '../types.ts'
 

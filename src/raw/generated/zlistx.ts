@@ -1,4 +1,4 @@
-// Made by `npm run generate` from the C headers and scripts/generate-raw/notes.ts. Do not edit.
+// Made by `npm run generate` from the C headers and scripts/generate/raw/notes.ts. Do not edit.
 import type { ZlistxComparatorFn, ZlistxDestructorFn, ZlistxDuplicatorFn } from './callbacks.ts'
 import type { Memory, NativeFunction, Pointer, RawSocket, Ref } from '../types.ts'
 

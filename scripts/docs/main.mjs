@@ -1,0 +1,162 @@
+// `npm run test:docs`: looks at the reference that `npm run docs` has made. All links lead somewhere, and in a headless
+// Chromium pages render and the search finds functions by their name here and by their name in C. Without a Chromium only
+// the links are looked at, which with CI=true is a failure. With --screenshots PNGs are left in build/screenshots.
+
+import assert from 'node:assert/strict'
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:http'
+import { join, normalize } from 'node:path'
+import { findProgram, thisMachine } from '../setup/machine.mjs'
+import { Browser } from './browser.mjs'
+import { checkLinks } from './links.mjs'
+
+const FOLDER = 'build/docs'
+const TYPES = { html: 'text/html', css: 'text/css', js: 'text/javascript', svg: 'image/svg+xml' }
+/** A page of each kind, and what must be seen on it. */
+const SAMPLES = [
+  ['index.html', 'CZMQ'],
+  ['documents/On_the_command_line.html', 'czmq keygen'],
+  ['modules/index.zsocket.html', 'zsocket'],
+  ['functions/index.zsocket.bind.html', 'zsocket_bind'],
+  ['classes/index.Push.html', 'Push'],
+  ['classes/index.Certificate.html', 'generate'],
+  ['interfaces/index.LoadedLibrary.html', 'capabilities'],
+  ['types/index.Event.html', 'handshake'],
+  ['variables/index.library.html', 'ERR_CZMQ_LIBRARY'],
+]
+/** What somebody types, and the function that has to be among what is found. */
+const SEARCHES = [
+  ['zsocket.bind', 'functions/index.zsocket.bind.html'],
+  ['zsocket_bind', 'functions/index.zsocket.bind.html'],
+  ['zcert_set_meta', 'functions/index.zcert.setMeta.html'],
+  ['curveServer', 'functions/index.curveServer.html'],
+]
+
+const machine = thisMachine()
+let passed = 0
+let failed = 0
+let skipped = 0
+
+/**
+ * @param {string} name
+ * @param {() => void | Promise<void>} check
+ */
+async function test(name, check) {
+  try {
+    await check()
+    passed++
+    console.log(`✔ ${name}`)
+  } catch (error) {
+    failed++
+    console.log(`✖ ${name}\n${error instanceof Error ? error.message : error}`)
+  }
+}
+
+/** Serves the folder, as a web server would. */
+async function serve() {
+  const server = createServer(({ url = '/' }, response) => {
+    const path = join(FOLDER, normalize(decodeURIComponent(url.replace(/[?#].*/, ''))))
+    if (!existsSync(path)) return void response.writeHead(url === '/favicon.ico' ? 204 : 404).end()
+    const extension = /** @type {keyof typeof TYPES} */ (path.split('.').at(-1))
+    response.setHeader('content-type', TYPES[extension] ?? 'application/octet-stream').end(readFileSync(path))
+  })
+  await new Promise((resolve) => server.listen(0, '127.0.0.1', () => resolve(null)))
+  const { port } = /** @type {import('node:net').AddressInfo} */ (server.address())
+  return { url: `http://127.0.0.1:${port}/`, close: () => server.close() }
+}
+
+/**
+ * @param {Browser} browser
+ * @param {string} name
+ */
+async function keep(browser, name) {
+  if (!process.argv.includes('--screenshots')) return
+  mkdirSync('build/screenshots', { recursive: true })
+  writeFileSync(`build/screenshots/${name.replaceAll('/', '-')}.png`, await browser.screenshot())
+}
+
+/**
+ * @param {Browser} browser
+ * @param {string} url
+ */
+async function look(browser, url) {
+  for (const [path = '', text = ''] of SAMPLES)
+    await test(`${path} renders`, async () => {
+      browser.complaints.length = 0
+      await browser.visit(url + path)
+      // The page is shown when its script has come
+      await browser.until(`(() => {
+        const content = document.querySelector('.col-content')
+        if (!content?.innerText.includes(${JSON.stringify(text)})) return false
+        return content.getBoundingClientRect().height > 100
+      })()`)
+      const seen = await browser.evaluate(`(() => {
+        const broken = [...document.images].filter((each) => each.complete && each.naturalWidth === 0)
+        return broken.map((each) => each.src)
+      })()`)
+      await keep(browser, path)
+      assert.deepEqual([...seen, ...browser.complaints], [])
+    })
+}
+
+/**
+ * @param {Browser} browser
+ * @param {string} url
+ */
+async function search(browser, url) {
+  for (const [words = '', target = ''] of SEARCHES)
+    await test(`the search finds ${target} by ${words}`, async () => {
+      await browser.visit(`${url}index.html?${words}`)
+      // The page's script may not have come yet when the page is there
+      await browser.until(`(() => {
+        if (!document.querySelector('#tsd-search')?.open) {
+          document.querySelector('#tsd-search-trigger').click()
+          return false
+        }
+        const input = document.querySelector('#tsd-search-input')
+        input?.focus()
+        return input && document.activeElement === input
+      })()`)
+      await browser.type(words)
+      const found = `[...document.querySelectorAll('#tsd-search-results a')].map((each) => each.href)`
+      await browser
+        .until(`${found}.some((each) => each.endsWith(${JSON.stringify(target)}))`)
+        .catch(async () => {
+          assert.fail(`found: ${await browser.evaluate(`${found}.join(' ')`)}`)
+        })
+      await keep(browser, `search-${words}`)
+    })
+}
+
+async function inBrowser() {
+  const program = ['chromium', 'chromium-browser', 'google-chrome']
+    .map((name) => findProgram(machine, name))
+    .find(Boolean)
+  if (!program && process.env.CI === 'true')
+    return test('there is a chromium', () => assert.fail('pages and search were not looked at'))
+  if (!program) {
+    skipped += SAMPLES.length + SEARCHES.length
+    return console.log('- there is no chromium: pages and search were not looked at')
+  }
+  const { url, close } = await serve()
+  const browser = new Browser(program)
+  try {
+    await browser.open()
+    await look(browser, url)
+    await search(browser, url)
+  } finally {
+    await browser.close()
+    close()
+  }
+}
+
+if (existsSync(join(FOLDER, 'index.html'))) {
+  await test('all links lead somewhere', () => {
+    const { pages, links, problems } = checkLinks(FOLDER)
+    console.log(`  ${links} links on ${pages} pages`)
+    assert.deepEqual(problems, [])
+  })
+  await inBrowser()
+} else await test('there is a reference; npm run docs makes it', () => assert.fail(`no ${FOLDER}`))
+console.log(`${passed} passed, ${failed} failed${skipped > 0 ? `, ${skipped} skipped` : ''}`)
+process.exitCode = failed === 0 ? 0 : 1

@@ -1,0 +1,58 @@
+// Imports point down only. `node --import tsx scripts/layers/main.ts [folder]`
+//
+// The rules are in check-layers/rules.ts. ARCHITECTURE.md has the order of folders, and names the edges between siblings.
+
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { join, relative, resolve } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { circlesOf } from './circles.ts'
+import { readEdges } from './edges.ts'
+import { type Order, readOrders } from './order.ts'
+import { violationsOf } from './rules.ts'
+import { readSource, type Source, type Violation } from './source.ts'
+
+const roots = ['src', 'packages', 'examples', 'benchmark']
+const ignored = /(^|\/)(node_modules|dist|build|coverage)\//
+
+/** Every violation in the repository at `root`, in the order of files and lines. */
+export function checkLayers(root: string): Violation[] {
+  const map = join(root, 'ARCHITECTURE.md')
+  const [edges, orders] = [readEdges(map), readOrders(map)]
+  const sources = sourceFiles(root).map((path) => readSource(path, readFileSync(join(root, path), 'utf8')))
+  const found = sources.flatMap((source) =>
+    violationsOf(source, { edges: edges.named, orders }).sort((left, right) => left.line - right.line),
+  )
+  const ordered = sources.filter(({ path }) => orders.some(({ folder }) => path.startsWith(`${folder}/`)))
+  // One upward import closes many circles, which would only repeat its message
+  const circles = found.length > 0 ? [] : circlesOf(ordered)
+  return [...edges.violations, ...missingBlocks(sources, orders), ...found, ...circles]
+}
+
+/** Without a block, nothing in a package would be checked. */
+function missingBlocks(sources: readonly Source[], orders: readonly Order[]): Violation[] {
+  const folders = new Set(sources.flatMap(({ path }) => /^(?:packages\/[^/]+\/)?src(?=\/)/.exec(path) ?? []))
+  return [...folders]
+    .filter((folder) => !orders.some((order) => order.folder === folder))
+    .map((folder) => ({ file: 'ARCHITECTURE.md', line: 1, message: `has no block "layers ${folder}"` }))
+}
+
+function sourceFiles(root: string): string[] {
+  return roots
+    .map((folder) => join(root, folder))
+    .filter((folder) => existsSync(folder))
+    .flatMap((folder) => filesBelow(folder).map((file) => relative(root, join(folder, file))))
+    .filter((path) => /\.[cm]?[jt]sx?$/.test(path) && !ignored.test(path))
+    .sort()
+}
+
+function filesBelow(folder: string): string[] {
+  return readdirSync(folder, { recursive: true, encoding: 'utf8' })
+}
+
+function main(root: string): void {
+  const violations = checkLayers(root)
+  for (const { file, line, message } of violations) console.error(`${file}:${line}: ${message}`)
+  process.exitCode = violations.length === 0 ? 0 : 1
+}
+
+if (process.argv[1] === fileURLToPath(import.meta.url)) main(resolve(process.argv[2] ?? '.'))

@@ -1,0 +1,84 @@
+// `npm run build:prebuilt [-- --target NAME | --all] [--check-reproducible]`: makes packages/native-NAME/czmq.node, the addon and
+// libczmq with libzmq and libsodium in it, from the sources in packages/native/sources.json. NAME is one of scripts/prebuild/targets.mjs,
+// at first this machine's; `--arch arm64` means linux-arm64. For Debian and the like.
+// A build is kept in the user's cache folder (prebuild/cache.mjs), and made once for the same sources and compilers.
+
+import { copyFileSync, mkdirSync, readFileSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { parseArgs } from 'node:util'
+import { runScript, SetupError, thisMachine } from '../setup/machine.mjs'
+import { keepInCache, takeFromCache } from './cache.mjs'
+import { compileLibraries } from './compile.mjs'
+import { describe, inspect } from './inspect.mjs'
+import { provideLibraries } from './libraries.mjs'
+import { linkFile } from './link.mjs'
+import { fillPackage } from './package.mjs'
+import { common, requirePrograms } from './programs.mjs'
+import { readSources, unpackSources } from './sources.mjs'
+import { targetOf, targets } from './targets.mjs'
+
+/** @typedef {import('./targets.mjs').Target} Target */
+
+const machine = thisMachine()
+runScript('build:prebuilt', main)
+
+function main() {
+  const { values } = parseArgs({
+    options: {
+      arch: { type: 'string', default: machine.arch },
+      target: { type: 'string' },
+      all: { type: 'boolean', default: false },
+      'check-reproducible': { type: 'boolean', default: false },
+    },
+  })
+  const chosen = values.all ? targets : [targetOf(values.target ?? `linux-${values.arch}`)]
+  if (machine.nodeHeaders === null)
+    throw new SetupError("there are no Node headers beside this Node's program")
+  for (const target of chosen) {
+    if (values.all) machine.say(`@czmq/native-${target.name}`)
+    build(target, values['check-reproducible'])
+  }
+}
+
+/**
+ * @param {Target} target
+ * @param {boolean} twice whether a second build has to give the same file
+ */
+function build(target, twice) {
+  target.compiler.require(machine, target)
+  if (!twice && takeFromCache(machine, target)) return
+  requirePrograms(machine, common)
+  const file = buildIn(target, 'first', provideLibraries)
+  if (twice) compare(file, buildIn(target, 'second-in-a-longer-path', compileLibraries))
+  const facts = inspect(machine, target, file)
+  fillPackage(machine, target, file, facts)
+  keepInCache(machine, target)
+  for (const line of describe(facts)) console.log(line)
+}
+
+/**
+ * @param {Target} target
+ * @param {string} name
+ * @param {(job: import('./job.mjs').Job) => void} provide the archives of the libraries
+ */
+function buildIn(target, name, provide) {
+  const folder = join(machine.project, 'build/prebuild', `${target.name}-${name}`)
+  rmSync(folder, { recursive: true, force: true })
+  mkdirSync(folder, { recursive: true })
+  unpackSources(machine, folder)
+  const job = { machine, target, folder, date: readSources(machine).date }
+  provide(job)
+  return linkFile(job)
+}
+
+/**
+ * @param {string} file
+ * @param {string} other
+ */
+function compare(file, other) {
+  if (!readFileSync(file).equals(readFileSync(other))) {
+    copyFileSync(other, `${file}.second`)
+    throw new SetupError(`the second build differs: compare ${file} with ${file}.second`)
+  }
+  console.log('the second build is the same, byte for byte')
+}

@@ -1,0 +1,59 @@
+// Installs the tarballs as npm will install the published packages: it has to choose the native package itself.
+
+import { existsSync, mkdtempSync, readdirSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { SetupError, thisMachine } from '../../setup/machine.mjs'
+import { npmProgram } from './isolation.mjs'
+
+/** @typedef {import('../pack/tarballs.mjs').Tarball} Tarball */
+
+const options = ['--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error', '--prefer-offline']
+
+/** @param {Tarball} tarball */
+export function isNative({ name }) {
+  return name.startsWith('@czmq/native-')
+}
+
+/**
+ * Leaves out the packages that are built on czmq.
+ *
+ * @param {Tarball[]} packed
+ */
+export function onlyCzmq(packed) {
+  return packed.filter((each) => each.name === 'czmq' || isNative(each))
+}
+
+/**
+ * Installs the tarballs in an empty folder, without install scripts. Throws unless npm chose the target's native package and no other.
+ *
+ * @param {import('./isolation.mjs').World} world of a Node that runs npm
+ * @param {Tarball[]} packed
+ * @param {string} target such as `linux-x64-musl`
+ * @returns {string} the folder
+ */
+export function installed(world, packed, target) {
+  const folder = mkdtempSync(join(tmpdir(), 'czmq-installed-'))
+  const overrides = Object.fromEntries(
+    packed.filter(isNative).map(({ name, file }) => [name, `file:${file}`]),
+  )
+  writeFileSync(join(folder, 'package.json'), JSON.stringify({ private: true, type: 'module', overrides }))
+  const files = packed.filter((each) => !isNative(each)).map(({ file }) => file)
+  const [os, cpu, libc = 'glibc'] = target.split('-')
+  const platform = [`--os=${os}`, `--cpu=${cpu}`, `--libc=${libc}`]
+  world(folder, [npmProgram(thisMachine()), 'install', ...options, ...platform, ...files])
+  const chosen = packagesIn(folder, '@czmq').filter((name) => name.startsWith('native-'))
+  const found = [...chosen, ...packagesIn(folder, '@koromix')].join(', ')
+  if (found !== `native-${target}, koffi-${os}-${cpu}`)
+    throw new SetupError(`for ${target}, npm installed these native packages in ${folder}: ${found}`)
+  return folder
+}
+
+/**
+ * @param {string} folder
+ * @param {string} scope
+ */
+function packagesIn(folder, scope) {
+  const path = join(folder, 'node_modules', scope)
+  return existsSync(path) ? readdirSync(path) : []
+}

@@ -1,0 +1,93 @@
+// A world without compilers and without the libraries of the system.
+
+import { mkdirSync, mkdtempSync, realpathSync, symlinkSync } from 'node:fs'
+import { basename, delimiter, join } from 'node:path'
+import { excerpt, findProgram, run, SetupError } from '../../setup/machine.mjs'
+import { cacheFolder } from './tools.mjs'
+
+/** @typedef {import('../../setup/machine.mjs').Machine} Machine */
+/** @typedef {import('../../setup/machine.mjs').Outcome} Outcome */
+/**
+ * Runs Node in a folder, and answers what it printed; at the same time, if wanted, another Node.
+ *
+ * @typedef {(folder: string, args: string[], beside?: string[]) => string} World
+ */
+
+const libraries = /^lib(czmq|zmq|sodium)\.so/
+/** What programs need to reach the registry. */
+const ofNetwork = /^(NODE_EXTRA_CA_CERTS|(https?|no)_proxy)$/i
+/** Hides the files that come before `--`, then runs the two programs. Settings and the words of the first follow their number. */
+const script = `while [ "$1" != -- ]; do mount --bind /dev/null "$1" || exit 1; shift; done; shift; cd "$1"; shift
+settings=("\${@:2:$1}"); shift $(($1 + 1))
+count=$1; shift
+if [ "$count" -gt 0 ]; then env -i "\${settings[@]}" "\${@:1:count}" & other=$!; fi
+shift "$count"
+env -i "\${settings[@]}" "$@" || exit
+[ "$count" = 0 ] || wait "$other"`
+
+/**
+ * The home folder is kept in the user's cache folder, because package managers keep what they have downloaded there.
+ *
+ * @param {Machine} machine
+ * @param {string[]} node the words that start Node; its program comes last
+ * @param {string[]} path folders of programs beside Node
+ * @returns {World}
+ */
+export function hidden(machine, node, path = []) {
+  const problem = run(machine, 'unshare', ['-m', 'true'])
+  if (!problem.ok) throw new SetupError(`the libraries of the system cannot be hidden: ${problem.problem}`)
+  const files = libraryFiles(machine)
+  const own = mkdtempSync(join(machine.project, 'build/pack/world-'))
+  const programs = join(own, 'programs')
+  mkdirSync(programs)
+  symlinkSync(String(node.at(-1)), join(programs, 'node'))
+  const temporary = join(own, 'temporary')
+  mkdirSync(temporary)
+  const home = cacheFolder(machine, 'home')
+  mkdirSync(home, { recursive: true })
+  const network = Object.entries(machine.env).filter(([name]) => ofNetwork.test(name))
+  const settings = [
+    `PATH=${[programs, ...path].join(delimiter)}`,
+    `HOME=${home}`,
+    `TMPDIR=${temporary}`,
+    ...network.map((each) => each.join('=')),
+  ]
+  return (folder, args, beside) => {
+    const second = beside ? [...node, ...beside] : []
+    const counted = [settings, second].flatMap((each) => [String(each.length), ...each])
+    const words = [...files, '--', folder, ...counted, ...node, ...args]
+    const outcome = run(machine, 'unshare', ['-m', 'bash', '-c', script, 'bash', ...words])
+    if (!outcome.ok)
+      throw new SetupError(`${basename(folder)}: node ${args[0]} failed:\n${excerpt(outcome.problem)}`)
+    return outcome.output
+  }
+}
+
+/**
+ * The files themselves; links lead to them.
+ *
+ * @param {Machine} machine
+ */
+function libraryFiles(machine) {
+  const found = run(machine, 'find', [
+    '/lib/',
+    '/usr/lib/',
+    '/usr/local/lib/',
+    '-name',
+    'lib*.so*',
+    '-type',
+    'f',
+  ])
+  return found.output.split('\n').filter((path) => libraries.test(basename(path)))
+}
+
+/**
+ * The program of npm that Node comes with, to be run by Node itself.
+ *
+ * @param {Machine} machine
+ */
+export function npmProgram(machine) {
+  const npm = findProgram(machine, 'npm')
+  if (npm === null) throw new SetupError('there is no npm')
+  return realpathSync(npm)
+}

@@ -1,0 +1,104 @@
+// `npm run pack:check`: packs everything, and uses it as somebody does who has Node and npm only: no compiler, and no
+// libczmq, libzmq or libsodium of the system. It has to be root for that, to hide them in a mount namespace. With
+// `-- --arch arm64` the package for that processor is used, by a Node that qemu emulates. The first problem ends it; the last line
+// on stdout is like that of `npm test`: "N passed, N failed".
+
+import { rmSync } from 'node:fs'
+import { parseArgs } from 'node:util'
+import { run, runScript, SetupError, thisMachine } from '../../setup/machine.mjs'
+import { summaryLine } from '../../test/mocha.mjs'
+import { contentProblems } from '../pack/contents.mjs'
+import { tarballs } from '../pack/tarballs.mjs'
+import { nodeFor } from './emulation.mjs'
+import { installed, isNative, onlyCzmq } from './install.mjs'
+import { hidden } from './isolation.mjs'
+import { tryBundle, tryFirstMessage, tryOthers, tryPrograms } from './programs.mjs'
+import { tryProjects } from './projects.mjs'
+
+const machine = thisMachine()
+const options = /** @type {const} */ ({ arch: { type: 'string', default: machine.arch } })
+let passed = 0
+runScript('pack:check', () => {
+  let failed = 1
+  try {
+    main()
+    failed = 0
+  } finally {
+    console.log(summaryLine({ passed, failed, skipped: 0 }))
+  }
+})
+
+/** @param {string} what */
+function pass(what) {
+  passed++
+  console.log(what)
+}
+
+function main() {
+  const { values, positionals: projects } = parseArgs({ options, allowPositionals: true })
+  const { arch } = values
+  const node = nodeFor(machine, arch)
+  const packed = tarballs(machine)
+  if (!packed.some(({ name }) => name === `@czmq/native-linux-${arch}`))
+    throw new SetupError(`there is no package for ${arch}; run: npm run build:prebuilt -- --arch ${arch}`)
+  if (projects.length === 0) lookAt(packed)
+  const npm = hidden(machine, [process.execPath])
+  const folder = installed(npm, packed, `linux-${arch}`)
+  try {
+    if (projects.length === 0) {
+      const world = hidden(machine, node)
+      console.log(`Node ${world(folder, ['-p', 'process.version + " for " + process.arch']).trim()}`)
+      for (const attempt of [tryPrograms, tryOthers, tryBundle])
+        for (const line of attempt(world, folder, arch)) pass(line)
+    }
+    // Bundlers and compilers have native code themselves
+    if (arch !== machine.arch) return
+    if (projects.length === 0) {
+      pass(tryFirstMessage(npm, packed, `linux-${arch}`))
+      tryChoice(npm, packed)
+    }
+    for (const line of tryProjects(machine, packed, folder, projects)) pass(line)
+  } finally {
+    rmSync(folder, { recursive: true })
+  }
+}
+
+/**
+ * Installs czmq for each platform.
+ *
+ * @param {import('./isolation.mjs').World} npm
+ * @param {import('../pack/tarballs.mjs').Tarball[]} packed
+ */
+function tryChoice(npm, packed) {
+  for (const { name } of packed.filter(isNative)) {
+    rmSync(installed(npm, onlyCzmq(packed), name.replace('@czmq/native-', '')), { recursive: true })
+    pass(`npm chooses ${name}: fine`)
+  }
+}
+
+/**
+ * Looks at the tarballs without using them.
+ *
+ * @param {import('../pack/tarballs.mjs').Tarball[]} packed
+ */
+function lookAt(packed) {
+  for (const { file, bytes, entries } of packed)
+    console.log(`${(bytes / 1e6).toFixed(2)} MB  ${entries.length} files  ${file}`)
+  const problems = packed.flatMap((tarball) => [
+    ...contentProblems(machine, tarball),
+    ...toolProblems(['publint/src/cli.js', 'run', tarball.file, '--strict']),
+  ])
+  // What is in "later" only index.js asks for.
+  const rules = ['--exclude-entrypoints', 'later']
+  for (const { name, file } of packed)
+    if (!name.includes('native'))
+      problems.push(...toolProblems(['@arethetypeswrong/cli/dist/index.js', file, ...rules]))
+  if (problems.length > 0) throw new SetupError(problems.join('\n'))
+  pass('publint, attw, contents and links: fine')
+}
+
+/** @param {string[]} words a file in node_modules, and its arguments */
+function toolProblems([file, ...args]) {
+  const outcome = run(machine, process.execPath, [`node_modules/${file}`, ...args])
+  return outcome.ok ? [] : [`${file}:\n${outcome.problem}`]
+}

@@ -1,0 +1,83 @@
+// The bundlers, test runners and package managers that users have, in the versions of test/packed/package.json. They stay in the user's
+// cache folder, so that only the first run downloads them.
+
+import { createHash } from 'node:crypto'
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  utimesSync,
+} from 'node:fs'
+import { homedir } from 'node:os'
+import { join } from 'node:path'
+import { excerpt, run, SetupError } from '../../setup/machine.mjs'
+import { select } from '../../test/runtimes/list.mjs'
+
+/** @typedef {import('../../setup/machine.mjs').Machine} Machine */
+/** @typedef {{ modules: string, node: string }} Tools the folder `node_modules`, and the program of Node that runs them */
+
+/** Those of other versions of the list, half a gigabyte each. */
+const mostKept = 2
+const options = ['--ignore-scripts', '--no-package-lock', '--no-audit', '--no-fund', '--loglevel=error']
+
+/**
+ * Installs the tools if that has not been done.
+ *
+ * @param {Machine} machine
+ * @returns {Tools}
+ */
+export function provideTools(machine) {
+  const manifest = join(machine.project, 'test/packed/package.json')
+  // Some tools no longer run on the oldest Node that czmq runs on
+  const [node] = select(['node22'])
+  if (node === undefined) throw new SetupError('no Node 22 is pinned')
+  const program = `${node.package}@${node.version}`
+  const digest = createHash('sha256').update(readFileSync(manifest)).update(program).digest('hex')
+  const folder = join(cacheFolder(machine, 'tools'), digest.slice(0, 32))
+  if (!existsSync(folder)) install(machine, folder, manifest, program)
+  const now = new Date()
+  utimesSync(folder, now, now)
+  const modules = join(folder, 'node_modules')
+  return { modules, node: join(modules, node.package, node.program) }
+}
+
+/**
+ * @param {Machine} machine
+ * @param {string} folder
+ * @param {string} manifest
+ * @param {string} program
+ */
+function install(machine, folder, manifest, program) {
+  machine.say(`Installing the tools of ${manifest}`)
+  const fresh = `${folder}.${process.pid}`
+  mkdirSync(fresh, { recursive: true })
+  copyFileSync(manifest, join(fresh, 'package.json'))
+  const outcome = run(machine, 'npm', ['install', '--prefix', fresh, ...options, program])
+  if (!outcome.ok) {
+    rmSync(fresh, { recursive: true })
+    throw new SetupError(`npm install failed:\n${excerpt(outcome.problem)}`)
+  }
+  removeOld(join(folder, '../..'))
+  renameSync(fresh, folder)
+}
+
+/** @param {string} parent */
+function removeOld(parent) {
+  const age = (/** @type {string} */ path) => -statSync(path).mtimeMs
+  const all = readdirSync(parent).map((name) => join(parent, name))
+  for (const old of all.sort((one, other) => age(one) - age(other)).slice(mostKept))
+    rmSync(old, { recursive: true, force: true })
+}
+
+/**
+ * @param {Machine} machine
+ * @param {string} name
+ */
+export function cacheFolder({ env }, name) {
+  return join(env.XDG_CACHE_HOME || join(env.HOME || homedir(), '.cache'), 'czmq', name)
+}

@@ -1,0 +1,88 @@
+// Is anything in a tarball that nobody needs, and do the links in its documents lead somewhere?
+
+import { posix } from 'node:path'
+import { run } from '../../setup/machine.mjs'
+
+/** @typedef {import('../../setup/machine.mjs').Machine} Machine */
+/** @typedef {import('./tarballs.mjs').Tarball} Tarball */
+
+const expected = {
+  czmq: [
+    /^(README|CHANGELOG)\.md$|^LICENSE$|^package\.json$/,
+    /^dist\/[\w-]+\.c?js$/,
+    /^dist\/[\w-]+\.d\.c?ts$|^dist\/types\/(package\.json|.+\.d\.ts)$/,
+    /^docs\/guide\/[\w.-]+\.(md|svg)$/,
+    /^examples\/.+\.(ts|md)$/,
+  ],
+  remote: [
+    /^README\.md$|^LICENSE$|^package\.json$/,
+    /^docs\/[\w-]+\.md$/,
+    /^dist\/.+\.js$/,
+    /^dist\/[\w-]+\.(cjs|d\.c?ts)$|^dist\/types\/(package\.json|.+\.d\.ts)$/,
+  ],
+  engine: [
+    /^README\.md$|^LICENSE$|^package\.json$/,
+    /^dist\/.+\.js$/,
+    /^dist\/runtime\/(engine|host)\.py$/,
+    /^dist\/runtime\/node\.cjs$/,
+    /^dist\/[\w-]+\.(cjs|d\.c?ts)$|^dist\/types\/(package\.json|.+\.d\.ts)$/,
+  ],
+  device: [
+    /^README\.md$|^LICENSE$|^package\.json$/,
+    /^docs\/[\w-]+\.md$/,
+    /^dist\/.+\.js$/,
+    /^dist\/[\w-]+\.(cjs|d\.c?ts)$|^dist\/types\/(package\.json|.+\.d\.ts)$/,
+  ],
+  native: [/^README\.md$|^package\.json$|^versions\.json$|^czmq\.node$/, /^LICENSES\/[\w.+-]+\.txt$/],
+}
+const link = /\]\(([^)\s#]+)[^)]*\)/g
+
+/**
+ * @param {Machine} machine
+ * @param {Tarball} tarball
+ * @returns {string[]}
+ */
+export function contentProblems(machine, { name, file, entries }) {
+  const patterns = patternsOf(name)
+  const superfluous = entries.filter((path) => !patterns.some((pattern) => pattern.test(path)))
+  const absent = patterns.filter((pattern) => !entries.some((path) => pattern.test(path)))
+  const dead = entries
+    .filter((path) => path.endsWith('.md'))
+    .flatMap((path) =>
+      deadLinks(path, run(machine, 'tar', ['xzOf', file, `package/${path}`]).output, entries),
+    )
+  return [
+    ...superfluous.map((path) => `${name}: ${path} is superfluous`),
+    ...absent.map((pattern) => `${name}: nothing is like ${pattern}`),
+    ...dead.map((each) => `${name}: ${each}`),
+  ]
+}
+
+/** @param {string} name */
+function patternsOf(name) {
+  if (name === 'czmq') return expected.czmq
+  if (name === '@czmq/remote') return expected.remote
+  if (name === '@czmq/device') return expected.device
+  return name === '@czmq/engine' ? expected.engine : expected.native
+}
+
+/**
+ * @param {string} path
+ * @param {string} text
+ * @param {string[]} entries
+ */
+function deadLinks(path, text, entries) {
+  return [...text.matchAll(link)]
+    .map(([, target = '']) => target)
+    .filter((target) => !/^[a-z]+:/.test(target))
+    .filter((target) => !isThere(posix.join(posix.dirname(path), target), entries))
+    .map((target) => `${path} links to ${target}, which is not there`)
+}
+
+/**
+ * @param {string} path of a file or a folder
+ * @param {string[]} entries
+ */
+function isThere(path, entries) {
+  return entries.some((each) => each === path || each.startsWith(`${path}/`))
+}

@@ -1,0 +1,9 @@
+// `npm run pack`: makes the tarballs that are published, in build/pack/.
+
+import { runScript, thisMachine } from '../../setup/machine.mjs'
+import { tarballs } from './tarballs.mjs'
+
+runScript('pack', () => {
+  for (const { file, bytes, entries } of tarballs(thisMachine()))
+    console.log(`${file}  ${(bytes / 1e6).toFixed(2)} MB, ${entries.length} files`)
+})

@@ -1,0 +1,159 @@
+// The tarballs of czmq, of the packages that stand on it, and of those with native code. That of czmq is packed from a copy, because it
+// is not what is in the repository: it names the native packages, which are not published while nobody has packed them.
+
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { basename, dirname, join } from 'node:path'
+import { typesOf } from '../../compile/entries.mjs'
+import { ownPackages } from '../../compile/own-packages.mjs'
+import { packageFolder } from '../../prebuild/folders.mjs'
+import { staleness } from '../../prebuild/recipe.mjs'
+import { targets } from '../../prebuild/targets.mjs'
+import { excerpt, run, SetupError } from '../../setup/machine.mjs'
+import { declarations } from './declarations.mjs'
+import { adaptDocuments } from './documents.mjs'
+
+/** @typedef {import('../../setup/machine.mjs').Machine} Machine */
+/** @typedef {{ name: string, file: string, bytes: number, entries: string[] }} Tarball */
+
+const place = 'build/pack'
+const documents = ['README.md', 'CHANGELOG.md', 'LICENSE', 'docs/guide', 'examples']
+/** What only those need who have the repository. */
+const withheld = ['scripts', 'devDependencies', 'files']
+const mapComment = /\n\/\/# sourceMappingURL=.*\n?$/
+
+/**
+ * @param {Machine} machine
+ * @param {typeof targets} [chosen] whose native packages are packed
+ * @returns {Tarball[]} that of czmq first
+ */
+export function tarballs(machine, chosen = targets) {
+  const folder = join(machine.project, place)
+  rmSync(folder, { recursive: true, force: true })
+  mkdirSync(join(folder, 'czmq'), { recursive: true })
+  const natives = builtPackages(machine, chosen)
+  if (natives.length === 0) throw new SetupError('no native package is there; run: npm run build:prebuilt')
+  stage(machine, join(folder, 'czmq'), natives)
+  const others = ownPackages.map((each) => stageOther(machine, each, folder))
+  const staged = [join(folder, 'czmq'), ...others, ...natives.map(({ path }) => path)]
+  return staged.map((path) => pack(machine, path))
+}
+
+/**
+ * @param {Machine} machine
+ * @param {import('../../compile/own-packages.mjs').OwnPackage} other
+ * @param {string} parent
+ * @returns {string} its folder there
+ */
+function stageOther(machine, other, parent) {
+  const source = join(machine.project, other.folder)
+  const folder = join(parent, basename(other.folder))
+  cpSync(join(source, 'dist'), join(folder, 'dist'), {
+    recursive: true,
+    filter: (path) => !path.endsWith('.map'),
+  })
+  cpSync(join(machine.project, 'LICENSE'), join(folder, 'LICENSE'))
+  cpSync(join(source, 'README.md'), join(folder, 'README.md'))
+  if (existsSync(join(source, 'docs')))
+    cpSync(join(source, 'docs'), join(folder, 'docs'), { recursive: true })
+  adaptDocuments(folder, source)
+  const manifest = readJson(join(source, 'package.json'))
+  for (const each of withheld) delete manifest[each]
+  writeFileSync(join(folder, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`)
+  return folder
+}
+
+/**
+ * Those that were built; of the others it is said that users will not have them.
+ *
+ * @param {Machine} machine
+ * @param {typeof targets} [chosen]
+ * @returns {{ name: string, path: string }[]}
+ */
+export function builtPackages(machine, chosen = targets) {
+  const { version } = readJson(join(machine.project, 'package.json'))
+  const packages = chosen.map((target) => {
+    const path = packageFolder(machine, target)
+    return {
+      target,
+      path,
+      isBuilt: existsSync(join(path, 'czmq.node')),
+      ...readJson(join(path, 'package.json')),
+    }
+  })
+  for (const { name } of packages.filter(({ isBuilt }) => !isBuilt))
+    machine.say(`Not packed, because it is not built: ${name}`)
+  return packages
+    .filter(({ isBuilt }) => isBuilt)
+    .map(({ target, path, name, version: own }) => {
+      if (own !== version) throw new SetupError(`${name} has version ${own}, czmq has ${version}`)
+      const problem = staleness(machine, target, path)
+      if (problem !== null)
+        throw new SetupError(
+          `${name} is stale: ${problem}; run: npm run build:prebuilt -- --target ${target.name}`,
+        )
+      machine.say(`Packed: ${name}`)
+      return { name, path }
+    })
+}
+
+/**
+ * @param {Machine} machine
+ * @param {string} folder
+ * @param {{ name: string }[]} natives
+ */
+function stage(machine, folder, natives) {
+  for (const each of documents) cpSync(join(machine.project, each), join(folder, each), { recursive: true })
+  adaptDocuments(folder, machine.project)
+  const programs = readdirSync(join(machine.project, 'dist')).filter((name) => /\.c?js$/.test(name))
+  const manifest = readJson(join(machine.project, 'package.json'))
+  const modules = entriesOf(manifest)
+  const dist = join(machine.project, 'dist')
+  const types = modules.flatMap((each) => declarations(join(dist, 'types'), `${typesOf(dist, each)}.d.ts`))
+  const entries = modules.flatMap((each) => [`${each}.d.ts`, `${each}.d.cts`])
+  const described = ['package.json', ...types].map((each) => `types/${each}`)
+  for (const each of new Set([...programs, ...entries, ...described])) {
+    const target = join(folder, 'dist', each)
+    mkdirSync(dirname(target), { recursive: true })
+    // The sources that maps speak of are not in the package.
+    writeFileSync(target, readFileSync(join(machine.project, 'dist', each), 'utf8').replace(mapComment, '\n'))
+  }
+  for (const each of withheld) delete manifest[each]
+  manifest.optionalDependencies = Object.fromEntries(natives.map(({ name }) => [name, manifest.version]))
+  // The repository's names a source. Of the programs only these do something when they are imported.
+  const passive = [...modules, 'later']
+  manifest.sideEffects = programs
+    .filter((each) => !passive.includes(each.replace(/\.c?js$/, '')))
+    .map((each) => `./dist/${each}`)
+  writeFileSync(join(folder, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`)
+}
+
+/**
+ * The names of the modules that programs import.
+ *
+ * @param {{ exports: Record<string, string | { default: string }> }} manifest
+ * @returns {string[]}
+ */
+function entriesOf({ exports }) {
+  return Object.values(exports).flatMap((each) =>
+    typeof each === 'object' ? [basename(each.default, '.js')] : [],
+  )
+}
+
+/**
+ * @param {Machine} machine
+ * @param {string} folder
+ * @returns {Tarball}
+ */
+function pack(machine, folder) {
+  const options = ['--json', '--ignore-scripts', '--pack-destination', join(machine.project, place)]
+  const outcome = run(machine, 'npm', ['pack', folder, ...options])
+  if (!outcome.ok) throw new SetupError(`npm pack failed:\n${excerpt(outcome.problem)}`)
+  const [{ name, filename, size, files }] = JSON.parse(outcome.output)
+  const entries = files.map((/** @type {{ path: string }} */ { path }) => path)
+  return { name, file: join(machine.project, place, filename), bytes: size, entries }
+}
+
+/** @param {string} path */
+function readJson(path) {
+  return JSON.parse(readFileSync(path, 'utf8'))
+}

@@ -1,0 +1,21 @@
+// `npm run test:macos`: what Linux can check for macOS. It builds both native files, and runs the tests in test/macos. None of them runs
+// code on macOS. The last line on stdout is always "N passed, N failed".
+
+import { requirePrograms } from '../../prebuild/programs.mjs'
+import { requireBuild } from '../../prebuild/require.mjs'
+import { runScript, thisMachine } from '../../setup/machine.mjs'
+import { runMocha, showFailures, summaryLine } from '../mocha.mjs'
+
+const machine = thisMachine()
+runScript('test:macos', () => {
+  requirePrograms(machine, { 'llvm-objdump': 'llvm' })
+  for (const name of ['darwin-arm64', 'darwin-x64']) requireBuild(machine, name)
+})
+console.log(summaryLine(process.exitCode ? { passed: 0, failed: 1, skipped: 0 } : await test()))
+
+async function test() {
+  const result = await runMocha(['files', 'sources', 'koffi-patch'].map((name) => `test/macos/${name}.ts`))
+  showFailures(result)
+  if (result.failed > 0) process.exitCode = 1
+  return result
+}

@@ -1,0 +1,97 @@
+// `npm run test:musl`: tests @czmq/native-linux-x64-musl in Node and in Bun, with musl as their C library. For Debian on x64; the
+// installation from tarballs needs root. The last line on stdout is always "N passed, N failed".
+//
+//   npm run test:musl -- [--brief] [test files]
+//
+// --brief runs the part that a build server runs. With test files, only these are run.
+
+import { cpSync } from 'node:fs'
+import { basename, dirname, join } from 'node:path'
+import { parseArgs } from 'node:util'
+import { packageFolder } from '../../prebuild/folders.mjs'
+import { requireBuild } from '../../prebuild/require.mjs'
+import { targetOf } from '../../prebuild/targets.mjs'
+import { tarballs } from '../../release/pack/tarballs.mjs'
+import { thisMachine } from '../../setup/machine.mjs'
+import { groupsOf } from '../files.mjs'
+import { withoutExceptions } from '../native/suite.mjs'
+import { label, select } from '../runtimes/list.mjs'
+import { count, runSuite } from '../runtimes/suites.mjs'
+import { missing, report } from '../runtimes/table.mjs'
+import { testInstalled } from './installed.mjs'
+import { onMusl } from './runtimes.mjs'
+import { filesOf } from './suite.mjs'
+
+/** @typedef {import('../runtimes/table.mjs').Counts} Counts */
+/** @typedef {[title: string, run: () => Counts | Promise<Counts>]} Part */
+
+const machine = thisMachine()
+const target = targetOf('linux-x64-musl')
+/** @type {import('../runtimes/table.mjs').Row[]} */
+const rows = []
+try {
+  await main()
+} catch (error) {
+  rows.push(missing('musl', error instanceof Error ? error.message : String(error)))
+}
+process.exitCode = report(rows, 'counts')
+
+async function main() {
+  const { values, positionals } = parseArgs({
+    options: { brief: { type: 'boolean' } },
+    allowPositionals: true,
+  })
+  providePackage()
+  for (const runtime of select(positionals.length > 0 ? ['node20'] : ['node20', 'bun'])) {
+    const program = await onMusl(machine, runtime)
+    const parts =
+      positionals.length > 0
+        ? suites(program, positionals)
+        : partsOf(runtime, program, values.brief ? 'brief' : 'full')
+    for (const [way, run] of parts) {
+      console.log(`\n${label(runtime)} with musl, ${way}`)
+      const start = performance.now()
+      rows.push({
+        name: label(runtime),
+        way,
+        counts: await run(),
+        seconds: (performance.now() - start) / 1000,
+      })
+    }
+  }
+}
+
+/** Puts the native package where the tests and their child processes find it. */
+function providePackage() {
+  requireBuild(machine, target.name)
+  const modules = join(machine.project, 'build/musl/node_modules')
+  cpSync(packageFolder(machine, target), join(modules, `@czmq/native-${target.name}`), { recursive: true })
+  process.env.NODE_PATH = modules
+}
+
+/**
+ * @param {import('../runtimes/list.mjs').Runtime} runtime
+ * @param {string} program
+ * @param {'full' | 'brief'} extent
+ * @returns {Part[]}
+ */
+function partsOf(runtime, program, extent) {
+  if (runtime.kind === 'bun') return [['smoke', () => runSuite(runtime, program, 'poll', 'brief')]]
+  return [
+    ['smoke', () => runSuite(runtime, program, 'addon', 'brief')],
+    ['installed', () => testInstalled(machine, tarballs(machine, [target]), program)],
+    ...suites(program, filesOf(extent)),
+  ]
+}
+
+/**
+ * @param {string} node
+ * @param {string[]} files
+ * @returns {Part[]}
+ */
+function suites(node, files) {
+  return groupsOf(files).map((group) => [
+    basename(dirname(String(group[0]))),
+    () => count(node, ['scripts/test.mjs', '--mocha-only', ...withoutExceptions, ...group], process.env),
+  ])
+}

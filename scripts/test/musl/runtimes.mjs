@@ -1,0 +1,68 @@
+// Node and Bun with musl as their C library, on Debian, in build/musl. Bun is its makers' build for musl. npm has no such build of Node, so
+// the build for glibc gets musl's loader instead; on x64 the two C libraries have almost the same binary interface.
+// The paths are written into the programs, so child processes use musl too, whatever their environment is.
+
+import { createHash } from 'node:crypto'
+import { copyFileSync, existsSync, mkdirSync, readFileSync, renameSync, symlinkSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { putFolder } from '../../prebuild/folders.mjs'
+import { requirePrograms } from '../../prebuild/programs.mjs'
+import { excerpt, run, SetupError } from '../../setup/machine.mjs'
+import { provide } from '../runtimes/install.mjs'
+
+/** @typedef {import('../../setup/machine.mjs').Machine} Machine */
+/** @typedef {import('../runtimes/list.mjs').Runtime} Runtime */
+
+const loader = '/lib/ld-musl-x86_64.so.1'
+const symbols = join(import.meta.dirname, 'glibc-symbols.c')
+
+/**
+ * @param {Machine} machine
+ * @param {Runtime} runtime
+ * @returns {Promise<string>} its program for musl
+ */
+export async function onMusl(machine, runtime) {
+  const wanted =
+    runtime.kind === 'bun' ? { ...runtime, name: 'bun-musl', package: `${runtime.package}-musl` } : runtime
+  const place = await provide(wanted)
+  if ('problem' in place) throw new SetupError(`${wanted.name}: ${place.problem}`)
+  requirePrograms(machine, { 'ld-musl-config': 'musl', patchelf: 'patchelf', cc: 'gcc' })
+  const libraries = provideLibraries(machine)
+  const program = join(libraries, `${runtime.name}-${runtime.version}`, runtime.kind)
+  if (existsSync(program)) return program
+  const fresh = `${program}.new`
+  mkdirSync(dirname(program), { recursive: true })
+  copyFileSync(place.program, fresh)
+  if (runtime.kind === 'node') must(machine, 'patchelf', ['--set-interpreter', loader, fresh])
+  must(machine, 'patchelf', ['--set-rpath', libraries, fresh])
+  renameSync(fresh, program)
+  return program
+}
+
+/**
+ * A folder with the C++ libraries of the system. They need glibc's loader as a library, so the missing symbols take its name.
+ *
+ * @param {Machine} machine
+ */
+function provideLibraries(machine) {
+  const digest = createHash('sha256').update(readFileSync(symbols)).update(machine.nodeVersion).digest('hex')
+  const folder = join(machine.project, 'build/musl', digest.slice(0, 16))
+  if (existsSync(folder)) return folder
+  putFolder(folder, (fresh) => {
+    for (const name of ['libstdc++.so.6', 'libgcc_s.so.1'])
+      symlinkSync(join('/usr/lib/x86_64-linux-gnu', name), join(fresh, name))
+    const output = join(fresh, 'ld-linux-x86-64.so.2')
+    must(machine, 'cc', ['-shared', '-fPIC', '-nostdlib', '-O2', '-o', output, symbols])
+  })
+  return folder
+}
+
+/**
+ * @param {Machine} machine
+ * @param {string} program
+ * @param {string[]} args
+ */
+function must(machine, program, args) {
+  const outcome = run(machine, program, args)
+  if (!outcome.ok) throw new SetupError(`${program} failed:\n${excerpt(outcome.problem)}`)
+}

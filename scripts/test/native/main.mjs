@@ -1,0 +1,41 @@
+// `npm run test:native [-- --brief] [--built TARGET]`: tests of sockets, namespaces and hostile peers with the library that users get. It has drafts and
+// patches, unlike the system's. --brief leaves out the long tests. The file is built first, which needs Debian; --built takes one that is in
+// packages/native-TARGET already. The last line is like that of `npm test`.
+
+import { join } from 'node:path'
+import { parseArgs } from 'node:util'
+import { packageFolder } from '../../prebuild/folders.mjs'
+import { requireBuild } from '../../prebuild/require.mjs'
+import { targetOf } from '../../prebuild/targets.mjs'
+import { thisMachine } from '../../setup/machine.mjs'
+import { testFiles } from '../files.mjs'
+import { runInGroups, showFailures, summaryLine } from '../mocha.mjs'
+import { nativeSuite, withoutExceptions } from './suite.mjs'
+
+const result = await main().catch((error) => {
+  console.error(`test:native: ${error instanceof Error ? error.message : error}`)
+  return { passed: 0, failed: 1, skipped: 0 }
+})
+console.log(summaryLine(result))
+process.exitCode = result.failed === 0 ? 0 : 1
+
+async function main() {
+  const { values } = parseArgs({ options: { brief: { type: 'boolean' }, built: { type: 'string' } } })
+  useNativePackage(values.built)
+  const files = testFiles(values.brief ? 'quick' : 'all').filter(
+    (file) =>
+      nativeSuite.test(file) || (process.platform === 'linux' && /^test\/(attacks|fuzz)\//.test(file)),
+  )
+  const counts = await runInGroups(files, withoutExceptions)
+  showFailures(counts)
+  return counts
+}
+
+/** @param {string | undefined} built the name of a target */
+function useNativePackage(built) {
+  const machine = thisMachine()
+  const target = targetOf(built ?? `${process.platform}-${process.arch}`)
+  if (built === undefined) requireBuild(machine, target.name)
+  process.env.CZMQ_LIBRARY = join(packageFolder(machine, target), 'czmq.node')
+  process.env.DRAFTS = 'required'
+}

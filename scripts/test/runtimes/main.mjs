@@ -1,0 +1,89 @@
+// `npm run test:runtimes`: the tests of the sockets on other versions of Node, and on Bun and Deno.
+// The last line on stdout is always "N passed, N failed".
+//
+//   node scripts/test/runtimes/main.mjs [node20 node22 node24 node26 bun deno] [--brief | --exits] [--skip-missing]
+//
+// With --exits Node gets only the tests of how processes and threads end. With --brief every runtime gets the small suite, which Bun and Deno always get. A runtime that cannot be
+// fetched is a failure, unless --skip-missing.
+
+import { spawnSync } from 'node:child_process'
+import { parseArgs } from 'node:util'
+import { provide } from './install.mjs'
+import { label, select } from './list.mjs'
+import { runSuite, waysOf } from './suites.mjs'
+import { missing, report } from './table.mjs'
+
+/** @typedef {import('./list.mjs').Runtime} Runtime */
+/** @typedef {import('./suites.mjs').Extent} Extent */
+/** @typedef {import('./table.mjs').Row} Row */
+
+const options = /** @type {const} */ ({
+  brief: { type: 'boolean' },
+  exits: { type: 'boolean' },
+  'skip-missing': { type: 'boolean' },
+})
+
+process.exitCode = await main(process.argv.slice(2))
+
+/** @param {string[]} args */
+async function main(args) {
+  try {
+    const { values, positionals } = parseArgs({ args, options, allowPositionals: true })
+    const rows = await testAll(select(positionals), extentOf(values))
+    return report(rows, values['skip-missing'] ? 'is skipped' : 'counts')
+  } catch (error) {
+    return report(
+      [missing('test:runtimes', error instanceof Error ? error.message : String(error))],
+      'counts',
+    )
+  }
+}
+
+/**
+ * @param {{ brief?: boolean, exits?: boolean }} values
+ * @returns {Extent}
+ */
+function extentOf({ brief, exits }) {
+  if (brief) return 'brief'
+  return exits ? 'exits' : 'full'
+}
+
+/**
+ * @param {Runtime[]} runtimes
+ * @param {Extent} extent
+ * @returns {Promise<Row[]>}
+ */
+async function testAll(runtimes, extent) {
+  const setup = spawnSync(process.execPath, ['scripts/setup.mjs', 'test'], { stdio: 'inherit' })
+  if (setup.status !== 0) throw new Error('setup failed')
+  // Fetched side by side, because that waits for the network; run one by one, because tests measure time
+  const places = await Promise.all(runtimes.map((each) => provide(each)))
+  /** @type {Row[]} */
+  const rows = []
+  for (const [index, runtime] of runtimes.entries()) {
+    const place = places[index]
+    if (place === undefined) continue
+    if ('problem' in place) rows.push(missing(label(runtime), place.problem))
+    else rows.push(...(await runAll(runtime, place.program, extent)))
+  }
+  return rows
+}
+
+/**
+ * @param {Runtime} runtime
+ * @param {string} program
+ * @param {Extent} extent
+ * @returns {Promise<Row[]>}
+ */
+async function runAll(runtime, program, extent) {
+  /** @type {Row[]} */
+  const rows = []
+  for (const way of waysOf(runtime, extent)) {
+    const name = label(runtime)
+    console.log(`\n${name}, ${way}`)
+    const start = performance.now()
+    const counts = await runSuite(runtime, program, way, extent)
+    rows.push({ name, way, counts, seconds: (performance.now() - start) / 1000 })
+  }
+  return rows
+}

@@ -1,0 +1,44 @@
+// `npm run test:slow -- reaper|io [MILLISECONDS] [test files]`: the tests while threads of libzmq are slow, as on a machine
+// that is busy with other things. What fails has counted on them: that a name is free again, or a descriptor closed, at once.
+// The last line is like that of `npm test`.
+
+import { mkdirSync } from 'node:fs'
+import { join } from 'node:path'
+import { run, thisMachine } from '../../setup/machine.mjs'
+import { runMocha, showFailures, summaryLine } from '../mocha.mjs'
+
+/** Which threads, and how many milliseconds they sleep at most before they do anything: so that the tests still end in time. */
+const threads = { reaper: ['SLOW_REAPER', '40'], io: ['SLOW_IO', '4'] }
+
+process.exitCode = await main(process.argv.slice(2))
+
+/** @param {string[]} args */
+async function main([which = '', ...rest]) {
+  const [variable, usual] = threads[/** @type {keyof typeof threads} */ (which)] ?? []
+  if (!variable || !usual) {
+    console.error('test:slow: say whether the reaper or the io threads are slow')
+    return 2
+  }
+  const isTime = /^\d+$/.test(rest[0] ?? '')
+  process.env[variable] = isTime ? rest.shift() : usual
+  const { library, problem } = build()
+  if (problem) {
+    console.error(`test:slow: ${problem}`)
+    return 1
+  }
+  process.env.LD_PRELOAD = library
+  const result = await runMocha(rest)
+  showFailures(result)
+  console.log(summaryLine(result))
+  return result.failed === 0 ? 0 : 1
+}
+
+function build() {
+  const folder = join(import.meta.dirname, '../../../build/slow')
+  const library = join(folder, 'threads.so')
+  mkdirSync(folder, { recursive: true })
+  const source = join(import.meta.dirname, 'slow/threads.c')
+  const options = ['-shared', '-fPIC', '-O2', '-Wall', '-Wextra', '-Werror']
+  const { ok, problem } = run(thisMachine(), 'cc', [...options, '-o', library, source, '-ldl'])
+  return { library, problem: ok ? '' : problem }
+}

@@ -1,0 +1,41 @@
+// The tests of `npm run test:windows` on Windows itself, in the Node that runs this script: for hosted machines. It needs the packages of
+// `npm ci`, and that of czmq with native code in node_modules. The last line on stdout is always "N passed, N failed".
+
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { closeSync, openSync, readFileSync } from 'node:fs'
+import { compileTests } from '../../../test/helpers/compiled.ts'
+import { showFailures } from '../mocha.mjs'
+import { report } from '../runtimes/table.mjs'
+import { runGroup } from './mocha.mjs'
+import { groupsOf } from './suite.mjs'
+
+/** @typedef {import('./wine.mjs').Wine} Wine */
+/** @typedef {import('../runtimes/table.mjs').Row} Row */
+
+/** Takes the place of Wine, and this Node that of the one for Wine. @type {Wine} */
+const here = {
+  async run(_node, args, { log, deadline, env }) {
+    const file = openSync(log, 'w')
+    const options = { env: { ...process.env, ...env }, timeout: deadline }
+    const child = spawn(process.execPath, args, { ...options, stdio: ['ignore', file, file] })
+    closeSync(file)
+    const [status, signal] = await once(child, 'exit')
+    return { status, signal, late: child.killed, output: readFileSync(log, 'utf8') }
+  },
+  end: () => {},
+}
+
+const groups = groupsOf(process.argv.slice(2), 'full')
+const compiled = compileTests(groups.flatMap(({ files }) => files))
+/** @type {Row[]} */
+const rows = []
+for (const group of groups) {
+  const start = performance.now()
+  const task = { wine: here, modules: 'node_modules', compiled, node: 'node', only: undefined }
+  const counts = await runGroup(task, group)
+  showFailures(counts)
+  const seconds = (performance.now() - start) / 1000
+  rows.push({ name: `node ${process.versions.node}`, way: group.title, counts, seconds })
+}
+process.exitCode = report(rows, 'counts')

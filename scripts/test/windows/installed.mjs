@@ -1,0 +1,108 @@
+// Installs the tarballs with npm for Windows, in an empty folder and without install scripts, and runs the tests of test/installed there.
+
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { availableParallelism, loadavg, tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { startPasswordServer } from '../../../packages/device/test/bed/passwords.ts'
+import { startTelnetd } from '../../../packages/device/test/bed/telnetd.ts'
+import { requirePrograms } from '../../prebuild/programs.mjs'
+import { targetOf } from '../../prebuild/targets.mjs'
+import { npmProgram } from '../../release/check-pack/isolation.mjs'
+import { tarballs } from '../../release/pack/tarballs.mjs'
+import { excerpt, run, SetupError } from '../../setup/machine.mjs'
+import { runMocha } from './mocha.mjs'
+import { windowsPath } from './wine.mjs'
+
+/** @typedef {import('../../setup/machine.mjs').Machine} Machine */
+/** @typedef {import('../judge.mjs').Result} Result */
+/** @typedef {import('./mocha.mjs').Task} Task */
+
+/** From npm install to the first message, unless more processes want to run than the machine has CPU cores. */
+const mostSeconds = 15
+const install = ['install', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error']
+
+/**
+ * Packs all packages, and installs them for Windows with the npm of this machine, which fills npm's cache, too.
+ *
+ * @param {Machine} machine
+ */
+export function installedProject(machine) {
+  requirePrograms(machine, { busybox: 'busybox-static' })
+  const packed = tarballs(machine, [targetOf('win32-x64')])
+  const folder = emptyProject()
+  const { ssh2 } = JSON.parse(readFileSync(join(machine.project, 'package.json'), 'utf8')).devDependencies
+  const options = ['--prefix', folder, '--os=win32', '--cpu=x64', '--force', '--prefer-offline']
+  npm(machine, [...install, ...options, ...packed.map(({ file }) => file), `ssh2@${ssh2}`])
+  const own = packed.filter(({ name }) => /^czmq$|native/.test(name)).map(({ file }) => file)
+  return {
+    firstMessage: (/** @type {Task} */ task) => firstMessage(machine, own, task),
+    test: (/** @type {Task} */ task) => test(folder, task),
+    remove: () => rmSync(folder, { recursive: true, force: true }),
+  }
+}
+
+/** Its path has a space and a letter outside ASCII, like the folders of many users. */
+function emptyProject() {
+  const folder = mkdtempSync(join(tmpdir(), 'czmq Zoë-'))
+  writeFileSync(join(folder, 'package.json'), '{ "private": true, "type": "module" }\n')
+  return folder
+}
+
+/**
+ * @param {Machine} machine
+ * @param {string[]} args
+ */
+function npm(machine, args) {
+  const outcome = run(machine, 'npm', args)
+  if (!outcome.ok) throw new SetupError(`npm ${args[0]} failed:\n${excerpt(outcome.problem)}`)
+  return outcome.output.trim()
+}
+
+/**
+ * @param {Machine} machine
+ * @param {string[]} files the tarballs of czmq and of its native file
+ * @param {Task} task
+ * @returns {Promise<Result>}
+ */
+async function firstMessage(machine, files, { wine, node }) {
+  const cwd = emptyProject()
+  const setting = (/** @type {string} */ name) => npm(machine, ['config', 'get', name])
+  const cache = ['--offline', `--cache=${windowsPath(setting('cache'))}`, `--registry=${setting('registry')}`]
+  const command = [windowsPath(npmProgram(machine)), ...install, ...cache, ...files.map(windowsPath)]
+  const options = { cwd, log: join(cwd, 'output.txt'), deadline: 300_000 }
+  cpSync(join(machine.project, 'examples/push-pull/socket.ts'), join(cwd, 'hello.mjs'))
+  const start = performance.now()
+  const installed = await wine.run(node, command, options)
+  const { status, output } = installed.status === 0 ? await wine.run(node, ['hello.mjs'], options) : installed
+  const seconds = (performance.now() - start) / 1000
+  rmSync(cwd, { recursive: true, force: true })
+  const limit = mostSeconds * Math.max(1, (loadavg()[0] ?? 0) / availableParallelism())
+  const text = `${seconds.toFixed(1)} s after npm install (at this load at most ${limit.toFixed(0)}), with exit code ${status}: ${output}`
+  console.log(`  ${text}`)
+  const failures = status === 0 && output === 'hello\n' && seconds <= limit ? [] : [text]
+  return {
+    passed: 1 - failures.length,
+    failed: failures.length,
+    skipped: 0,
+    failures,
+    problems: [],
+    times: {},
+  }
+}
+
+/**
+ * @param {string} folder
+ * @param {Task} task
+ */
+async function test(folder, task) {
+  for (const name of ['installed', 'helpers'])
+    cpSync(join(task.compiled, 'test', name), join(folder, name), { recursive: true })
+  const files = readdirSync(join(folder, 'installed')).map((name) => join(folder, 'installed', name))
+  const [ssh, telnet] = await Promise.all([startPasswordServer(), startTelnetd()])
+  try {
+    const ports = { CZMQ_TEST_SSH: String(ssh.port), CZMQ_TEST_TELNET: String(telnet.port) }
+    return await runMocha(task, files.map(windowsPath), ports)
+  } finally {
+    await Promise.all([ssh.stop(), telnet.stop()])
+  }
+}

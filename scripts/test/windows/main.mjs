@@ -1,0 +1,93 @@
+// `npm run test:windows`: tests of the sockets, of namespaces, and of how processes and threads end, in Node for Windows, which Wine runs.
+// The last line on stdout is always "N passed, N failed".
+//
+//   npm run test:windows -- [node20 node22] [--brief | --installed] [--only TEXT] [test files]
+//
+// --brief runs the part that a build server runs, in the newest Node. --installed runs only the tests of the installed tarballs.
+// --only runs the tests whose names contain the text.
+
+import { join } from 'node:path'
+import { parseArgs } from 'node:util'
+import { compileTests } from '../../../test/helpers/compiled.ts'
+import { thisMachine } from '../../setup/machine.mjs'
+import { showFailures } from '../mocha.mjs'
+import { missing, report } from '../runtimes/table.mjs'
+import { installedProject } from './installed.mjs'
+import { runGroup } from './mocha.mjs'
+import { nodes, providePackages } from './packages.mjs'
+import { groupsOf } from './suite.mjs'
+import { wineFor } from './wine.mjs'
+
+/** @typedef {import('../runtimes/table.mjs').Row} Row */
+/** @typedef {import('./packages.mjs').WindowsNode} WindowsNode */
+/** @typedef {import('./suite.mjs').Group} Group */
+/** @typedef {import('./mocha.mjs').Task} Task */
+/** @typedef {[title: string, run: (task: Task) => Promise<import('../judge.mjs').Result>]} Part */
+
+const options = /** @type {const} */ ({
+  brief: { type: 'boolean' },
+  installed: { type: 'boolean' },
+  only: { type: 'string' },
+})
+
+process.exitCode = await main(process.argv.slice(2))
+
+/** @param {string[]} args */
+async function main(args) {
+  try {
+    const { values, positionals } = parseArgs({ args, options, allowPositionals: true })
+    const chosen = nodes.filter(({ name }) => positionals.includes(name))
+    const files = positionals.filter((each) => !chosen.some(({ name }) => name === each))
+    const groups = values.installed ? [] : groupsOf(files, values.brief ? 'brief' : 'full')
+    const isInstalled = values.installed ?? (!values.brief && files.length === 0)
+    const usual = values.brief ? nodes.slice(-1) : nodes
+    return report(
+      await testAll(chosen.length > 0 ? chosen : usual, { groups, isInstalled, only: values.only }),
+      'counts',
+    )
+  } catch (error) {
+    return report([missing('windows', error instanceof Error ? error.message : String(error))], 'counts')
+  }
+}
+
+/**
+ * @param {WindowsNode[]} chosen
+ * @param {{ groups: Group[], isInstalled: boolean, only: string | undefined }} plan
+ * @returns {Promise<Row[]>}
+ */
+async function testAll(chosen, { groups, isInstalled, only }) {
+  const machine = thisMachine()
+  const modules = providePackages(machine)
+  const compiled = compileTests(groups.flatMap(({ files }) => files))
+  const project = isInstalled ? installedProject(machine) : null
+  /** @type {Part[]} */
+  const parts = groups.map((group) => [group.title, (task) => runGroup(task, group)])
+  if (project) parts.push(['install', project.firstMessage], ['packages', project.test])
+  const wine = wineFor(machine)
+  /** @type {Row[]} */
+  const rows = []
+  try {
+    for (const { name, version } of chosen) {
+      const task = { wine, modules, compiled, node: join(modules, name, 'bin/node.exe'), only }
+      for (const part of parts) rows.push(await runPart(`node ${version}`, part, task))
+    }
+  } finally {
+    wine.end()
+    project?.remove()
+  }
+  return rows
+}
+
+/**
+ * @param {string} name of the runtime
+ * @param {Part} part
+ * @param {Task} task
+ * @returns {Promise<Row>}
+ */
+async function runPart(name, [title, run], task) {
+  console.log(`\n${name}, ${title}`)
+  const start = performance.now()
+  const counts = await run(task)
+  showFailures(counts)
+  return { name, way: title, counts, seconds: (performance.now() - start) / 1000 }
+}

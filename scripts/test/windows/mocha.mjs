@@ -1,0 +1,86 @@
+// Runs test files in Node for Windows, by mocha, and counts.
+
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join, relative } from 'node:path'
+import { configuration } from '../files.mjs'
+import { judge } from '../judge.mjs'
+import { readReport } from '../mocha.mjs'
+import { tests } from './exceptions.mjs'
+import { windowsPath } from './wine.mjs'
+
+/** @typedef {import('../judge.mjs').Result} Result */
+
+/**
+ * @typedef {object} Task
+ * @property {import('./wine.mjs').Wine} wine
+ * @property {string} modules packages for Windows
+ * @property {string} compiled folder with the tests as JavaScript
+ * @property {string} node the path of node.exe
+ * @property {string | undefined} only text in the names of the tests to run
+ * @property {number} [deadline] in milliseconds
+ */
+
+/** After that a process is killed: most faults at its end show as one that never ends. */
+const deadlines = { brief: 15 * 60_000, full: 60 * 60_000 }
+
+/**
+ * Runs tests of the sources.
+ *
+ * @param {Task} task
+ * @param {import('./suite.mjs').Group} group
+ */
+export function runGroup(task, { title, files }) {
+  const js = (/** @type {string} */ file) =>
+    `./${relative('.', join(task.compiled, file)).replace(/\.ts$/, '.js')}`
+  const deadline = title === 'brief' ? deadlines.brief : deadlines.full
+  return runMocha({ ...task, deadline }, [`--require=${js('test/helpers/hooks.ts')}`, ...files.map(js)], {
+    CZMQ_TEST_COMPILED: windowsPath(task.compiled),
+    NODE_PATH: windowsPath(task.modules),
+  })
+}
+
+/**
+ * @param {Task} task
+ * @param {string[]} args test files, and further options
+ * @param {Record<string, string>} env
+ * @returns {Promise<Result>}
+ */
+export async function runMocha({ wine, node, only, deadline = deadlines.brief }, args, env) {
+  const folder = mkdtempSync(join(tmpdir(), 'czmq-windows-'))
+  const reportFile = join(folder, 'report.json')
+  // A file, because the pattern is too long for a command line
+  const config = join(folder, 'mocha.json')
+  // As in test/helpers/child.ts
+  const timeout = 5 * configuration().timeout
+  writeFileSync(
+    config,
+    JSON.stringify({ timeout, reporter: 'scripts/test/reporter.cjs', grep: `/${pattern(only)}/` }),
+  )
+  try {
+    const { status, signal, late, output } = await wine.run(
+      node,
+      ['--expose-gc', 'node_modules/mocha/bin/mocha.js', `--config=${windowsPath(config)}`, ...args],
+      {
+        log: join(folder, 'output.txt'),
+        deadline,
+        env: { ...env, CZMQ_TEST_REPORT: windowsPath(reportFile) },
+      },
+    )
+    process.stdout.write(output)
+    return judge({ status, signal, silent: late }, readReport(reportFile))
+  } finally {
+    rmSync(folder, { recursive: true, force: true })
+  }
+}
+
+/**
+ * What the name of a test must match.
+ *
+ * @param {string} [only]
+ */
+function pattern(only) {
+  const escaped = (/** @type {string} */ text) => text.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&')
+  const without = tests.map((name) => `(?!.*${escaped(name)})`)
+  return `^${without.join('')}${only ? `.*${escaped(only)}` : ''}`
+}

@@ -1,0 +1,111 @@
+// Runs programs for Windows by Wine, each with a time limit.
+
+import { spawn, spawnSync } from 'node:child_process'
+import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { findProgram, run, SetupError } from '../../setup/machine.mjs'
+import { installByApt } from '../../setup/system.mjs'
+
+/** @typedef {import('../../setup/machine.mjs').Machine} Machine */
+/** @typedef {{ status: number | null, signal: string | null, late: boolean, output: string }} Ending */
+
+/**
+ * A place where Windows programs run: its registry and drives are in a folder of the clone.
+ *
+ * @typedef {object} Wine
+ * @property {(program: string, args: string[], options: Options) => Promise<Ending>} run
+ * @property {() => void} end ends whatever still runs there
+ */
+
+/**
+ * @typedef {object} Options
+ * @property {string} log where the program writes: what Node gets there from Wine must be files
+ * @property {number} deadline milliseconds after which it is killed
+ * @property {Record<string, string>} [env]
+ * @property {string} [cwd] the project by default
+ */
+
+/**
+ * Installs Wine if it is missing and this may be done.
+ *
+ * @param {Machine} machine
+ * @returns {Wine}
+ */
+export function wineFor(machine) {
+  if (findProgram(machine, 'wine') === null) installByApt(machine, ['wine', 'wine64'], 'Wine')
+  const prefix = join(machine.project, 'build/windows/wine')
+  mkdirSync(prefix, { recursive: true })
+  const env = {
+    // What npm gives to its scripts has paths of this system
+    ...Object.fromEntries(Object.entries(machine.env).filter(([name]) => !/^npm_/i.test(name))),
+    WINEPREFIX: prefix,
+    WINEDEBUG: '-all',
+    // Neither Mono nor Gecko, for which Wine would open a window, nor its debugger, which turns a crash into exit code 0
+    WINEDLLOVERRIDES: 'mscoree,mshtml,winedbg.exe=',
+    // The encoding of file names
+    LC_ALL: 'C.UTF-8',
+    NO_COLOR: '1',
+  }
+  // Without pipes, which the services that Wine starts would keep open
+  const quiet = /** @type {const} */ ({ env, stdio: 'ignore', timeout: 600_000 })
+  // Wine stays for a minute after each program, so that the next one need not start it again
+  spawnSync('wineserver', ['-p60'], quiet)
+  // Node needs Windows 10, and Debian's Wine begins as Windows 7
+  if (spawnSync('wine', ['winecfg', '-v', 'win10'], quiet).status !== 0)
+    throw new SetupError(`Wine does not start in ${prefix}. Remove that folder, and try again.`)
+  return {
+    run: (program, args, options) => start(options.cwd ?? machine.project, [program, ...args], env, options),
+    end: () => void run(machine, 'wineserver', ['-k'], { WINEPREFIX: prefix }),
+  }
+}
+
+/**
+ * The path of a file as programs in Wine see it. On Windows itself it stays as it is.
+ *
+ * @param {string} path
+ */
+export function windowsPath(path) {
+  return process.platform === 'win32' ? path : `Z:${path.replaceAll('/', '\\')}`
+}
+
+/**
+ * @param {string} cwd
+ * @param {string[]} args
+ * @param {NodeJS.ProcessEnv} env
+ * @param {Options} options
+ * @returns {Promise<Ending>}
+ */
+function start(cwd, args, env, { log, deadline, env: more }) {
+  const file = openSync(log, 'w')
+  const input = openSync('/dev/null', 'r')
+  // A group of its own, so that what the program has started ends with it
+  const child = spawn('wine', args, {
+    cwd,
+    env: { ...env, ...more },
+    stdio: [input, file, file],
+    detached: true,
+  })
+  for (const each of [file, input]) closeSync(each)
+  let late = false
+  const timer = setTimeout(() => {
+    late = true
+    endGroup(child.pid)
+  }, deadline)
+  return new Promise((resolve, reject) => {
+    child.once('error', reject)
+    child.once('exit', (status, signal) => {
+      clearTimeout(timer)
+      resolve({ status, signal, late, output: readFileSync(log, 'utf8') })
+    })
+  })
+}
+
+/** @param {number | undefined} leader */
+function endGroup(leader) {
+  if (leader === undefined) return
+  try {
+    process.kill(-leader, 'SIGKILL')
+  } catch {
+    // It has just ended
+  }
+}

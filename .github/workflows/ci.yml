@@ -185,7 +185,7 @@ jobs:
         if: matrix.arch == 'arm64'
       - run: npm run setup
       - run: cp -r packages/native-darwin-${{ matrix.arch }} node_modules/@czmq
-      - run: node test/runtimes/smoke.mjs
+      - run: node test/package/runtimes/smoke.mjs
       # Tests of missing programs are skipped
       - run: CI=false npm run test:native -- --built darwin-${{ matrix.arch }}
 
@@ -238,7 +238,7 @@ jobs:
         node examples/sockets/curve.ts
         npm install --ignore-scripts ./czmq-remote-[0-9]*.tgz ./czmq-engine-[0-9]*.tgz ./czmq-device-[0-9]*.tgz mocha@12
         cp -r repository/test .
-        npx --no -- mocha --timeout 120000 test/installed/remote.ts test/installed/engine.ts
+        npx --no -- mocha --timeout 120000 test/package/installed/remote.ts test/package/installed/engine.ts
         npx --no -- czmq-device --help
     steps:
       - uses: actions/checkout@v4

@@ -6,7 +6,7 @@ import { Certificate } from '../../src/index.ts'
 import { blocksOf, isSaid } from '../docs/blocks.ts'
 import { freshFolder } from '../helpers/folder.ts'
 import { freePort } from '../helpers/port.ts'
-import { compiled, Program } from '../peers/program.ts'
+import { compiled, Program } from '../system/peers/program.ts'
 import { binFolder, czmq, killLeft, outcome } from './command.ts'
 
 const PORT = /(?<=:)55\d\d\b/g

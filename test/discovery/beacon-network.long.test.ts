@@ -217,7 +217,7 @@ describeNetwork('Beacon in a network', () => {
   for (const [situation, expected] of Object.entries(endings)) {
     it(`lets a process end that ${situation}`, async () => {
       if (situation === 'waits for what comes') peer = new Peer(host(1), PORT, 'from C', 'nothing')
-      const { stdout, code, signal, stderr } = await runChild('beacon.ts', {
+      const { stdout, code, signal, stderr } = await runChild('test/discovery/children/beacon.ts', {
         args: [situation],
         execArgv: ['--expose-gc'],
       })

@@ -13,7 +13,7 @@ describe('the page about threads', () => {
     it(`has a program ${index + 1} that says ${saying.trim()}`, async () => {
       const name = `threads-page-${index}.ts`
       const source = (programs[index] ?? '').replace("'czmq'", "'../../src/index.js'")
-      const file = compiledPath(join('test/children', name))
+      const file = compiledPath(name)
       writeFileSync(file, source)
       const { code, signal, stdout, stderr } = await runChild(name)
       assert.deepEqual(

@@ -11,7 +11,7 @@ import {
   type Socket,
   zmq,
 } from '../../src/index.ts'
-import { apis } from '../sockets-of-all-apis.ts'
+import { apis } from '../helpers/sockets-of-all-apis.ts'
 
 const { publicKey, secretKey } = Certificate.generate()
 const mechanisms = {

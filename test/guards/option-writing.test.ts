@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { C, Certificate, Dealer, Pull, zmq } from '../../src/index.ts'
-import { apis } from '../sockets-of-all-apis.ts'
+import { apis } from '../helpers/sockets-of-all-apis.ts'
 
 const { publicKey, secretKey } = Certificate.generate()
 const withGssapi = C.zmq_has('gssapi') === 1

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { Certificate, Pull, Push, zmq } from '../../src/index.ts'
 import type { OptionName } from '../../src/raw/io/socket-options.ts'
-import { apis } from '../sockets-of-all-apis.ts'
+import { apis } from '../helpers/sockets-of-all-apis.ts'
 
 const { publicKey, secretKey } = Certificate.generate()
 const servers: Record<string, Partial<Record<OptionName, unknown>>> = {

@@ -1,5 +1,4 @@
 import { type ChildProcess, spawn } from 'node:child_process'
-import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { compiledPath, compiledText } from './compiled.ts'
 
@@ -35,9 +34,9 @@ export interface RunOptions {
   onOutput?: (stdout: string, child: ChildProcess) => void
 }
 
-/** Runs `test/children/<name>` in a process of its own. */
-export async function runChild(name: string, options: RunOptions = {}): Promise<Outcome> {
-  const file = compiledPath(join('test/children', name))
+/** Runs a program, given by its path in the repository, in a process of its own. */
+export async function runChild(path: string, options: RunOptions = {}): Promise<Outcome> {
+  const file = compiledPath(path)
   return run([...(options.execArgv ?? []), file, ...(options.args ?? [])], options)
 }
 

@@ -5,7 +5,7 @@ import { createRequire } from 'node:module'
 
 export const isWindows: boolean = process.platform === 'win32'
 
-/** Whether `kill` delivers a signal. On Windows it kills at once: test/platforms/windows.test.ts presses Ctrl-C instead. */
+/** Whether `kill` delivers a signal. On Windows it kills at once: test/system/platforms/windows.test.ts presses Ctrl-C instead. */
 export const hasSignals: boolean = !isWindows
 
 function bound(library: string | null, prototype: string): (...args: unknown[]) => number {

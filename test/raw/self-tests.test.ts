@@ -33,7 +33,7 @@ describe('the self-tests of libczmq', () => {
   it('pass through C, but for those that are slow or not alone', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'czmq-self-tests-'))
     const fast = exported.filter((each) => !SKIPPED.includes(each))
-    const outcome = await runChild('self-tests.ts', { args: fast, cwd: folder })
+    const outcome = await runChild('test/raw/children/self-tests.ts', { args: fast, cwd: folder })
     rmSync(folder, { recursive: true })
     assert.deepEqual(
       { code: outcome.code, signal: outcome.signal, ended: outcome.stderr.trim().split('\n') },

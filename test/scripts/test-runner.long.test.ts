@@ -102,7 +102,7 @@ describe('test files', () => {
     const [quick, long] = [testFiles('quick'), testFiles('long')]
     assert.deepEqual([...quick, ...long].sort(), testFiles('all').sort())
     assert.ok(quick.includes('test/zstr/index.test.ts'))
-    assert.ok(long.includes('test/exit/exit.long.test.ts'))
+    assert.ok(long.includes('test/system/exit/exit.long.test.ts'))
   })
 })
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { connect } from 'node:net'
 import { Authenticator, Context, Pull, types } from '../../src/index.ts'
-import { command, frame, greeting, property } from '../attacks/zmtp.ts'
+import { command, frame, greeting, property } from '../system/attacks/zmtp.ts'
 
 /** A client by hand, which says about itself what it likes. */
 const CLAIMS = Buffer.concat([

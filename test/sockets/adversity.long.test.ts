@@ -9,7 +9,7 @@ import { closeAll, codeOf, freeAddress, join, open, transports, turn, upTo } fro
 const children = new Set<ChildProcess>()
 
 function start(program: string, address: string, amount = 0): ChildProcess {
-  const file = compiledPath('test/children/sockets-adversity.ts')
+  const file = compiledPath('test/helpers/children/sockets-adversity.ts')
   const child = spawn(process.execPath, [file, program, address, String(amount)], {
     stdio: ['ignore', 'pipe', 'inherit'],
   })
@@ -310,7 +310,7 @@ describe('asynchronous sockets in adversity', () => {
       ]
       for (const [behaviour, program, amount, check] of programs) {
         it(behaviour, async () => {
-          const outcome = await runChild('sockets-adversity.ts', {
+          const outcome = await runChild('test/helpers/children/sockets-adversity.ts', {
             args: [program, '-', String(amount)],
             env: { CZMQ_EVENT_LOOP: way },
             execArgv: ['--expose-gc'],

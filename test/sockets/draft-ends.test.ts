@@ -149,7 +149,7 @@ describe('the end of draft sockets', () => {
     })
 
     it(`a worker can be terminated while they receive, and leaves nothing (${way})`, async () => {
-      const outcome = await runChild('draft-worker.ts', { env })
+      const outcome = await runChild('test/sockets/children/draft-worker.ts', { env })
       assert.deepEqual(outcome, { code: 0, signal: null, stdout: 'true\n', stderr: '' })
     })
   }

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { Pull, Push } from '../../src/index.ts'
 import { addonOrigin } from '../../src/raw/library/addon.ts'
-import { idleSituations, lingering, MESSAGES, waiting } from '../children/sockets-situations.ts'
 import { type Outcome, type RunOptions, runChild, runCode } from '../helpers/child.ts'
+import { idleSituations, lingering, MESSAGES, waiting } from '../helpers/children/sockets-situations.ts'
 import { hasSignals } from '../helpers/system.ts'
 import { closeAll, open, upTo } from './ends.ts'
 
@@ -44,7 +44,7 @@ const env: { PEER?: string; SOURCE?: string } = {}
 const DEADLINE = 110_000
 
 async function run(way: string, situation: string, ending: Ending, place: string, options: RunOptions = {}) {
-  return runChild('sockets-exit.ts', {
+  return runChild('test/helpers/children/sockets-exit.ts', {
     args: [situation, ending.name, place],
     env: { ...env, CZMQ_EVENT_LOOP: way, ...(ending.listener && { LISTENER: '1' }) },
     deadline: DEADLINE,

@@ -4,8 +4,8 @@ import { createServer, type Socket } from 'node:net'
 import { join as joinPath } from 'node:path'
 import { buffer } from 'node:stream/consumers'
 import { Context, Dealer, library, Pull, Push } from '../../src/index.ts'
-import * as zmtp from '../attacks/zmtp.ts'
 import { freshFolder } from '../helpers/folder.ts'
+import * as zmtp from '../system/attacks/zmtp.ts'
 import { join, upTo } from './ends.ts'
 
 const HANDSHAKE = [zmtp.greeting('NULL', { minor: 1 }), zmtp.command('READY', zmtp.metadata('DEALER'))]

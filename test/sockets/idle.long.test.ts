@@ -2,9 +2,9 @@ import assert from 'node:assert/strict'
 import { capability } from '../../src/index.ts'
 import { runChild } from '../helpers/child.ts'
 
-/** Runs a scenario of `test/children/idle-sockets.ts`, which prints its result and then ends by itself. */
+/** Runs a scenario of `test/sockets/children/idle-sockets.ts`, which prints its result and then ends by itself. */
 async function result(scenario: string, way: string, place = 'main'): Promise<string> {
-  const { stdout, stderr, code } = await runChild('idle-sockets.ts', {
+  const { stdout, stderr, code } = await runChild('test/sockets/children/idle-sockets.ts', {
     args: [scenario, place],
     execArgv: ['--expose-gc'],
     env: { CZMQ_EVENT_LOOP: way },

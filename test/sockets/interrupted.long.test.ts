@@ -11,7 +11,7 @@ for (const way of ['addon', 'poll']) {
   describe(`asynchronous sockets that signals interrupt (${way})`, () => {
     for (const [scenario, [title, result]] of Object.entries(expected))
       it(title, async () => {
-        const { stdout, stderr, code } = await runChild('interrupted.ts', {
+        const { stdout, stderr, code } = await runChild('test/sockets/children/interrupted.ts', {
           args: [scenario],
           env: { CZMQ_EVENT_LOOP: way },
         })

@@ -5,7 +5,9 @@ describe('a worker that is terminated while its socket is observed', () => {
   // The first test compiles the sources
   for (const way of ['addon', 'poll']) {
     it(`leaves the sockets of other threads alone, and the process ends (${way})`, async () => {
-      const outcome = await runChild('observed-worker.ts', { env: { CZMQ_EVENT_LOOP: way } })
+      const outcome = await runChild('test/sockets/children/observed-worker.ts', {
+        env: { CZMQ_EVENT_LOOP: way },
+      })
       assert.deepEqual(outcome, { code: 0, signal: null, stdout: 'still there\n', stderr: '' })
     })
   }

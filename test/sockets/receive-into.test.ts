@@ -4,7 +4,9 @@ import { runChild } from '../helpers/child.ts'
 for (const way of ['addon', 'poll']) {
   describe(`receiveInto (${way})`, () => {
     it('fills memory of the caller, and gives what does not fit there', async function () {
-      const outcome = await runChild('receive-into.ts', { env: { CZMQ_EVENT_LOOP: way } })
+      const outcome = await runChild('test/sockets/children/receive-into.ts', {
+        env: { CZMQ_EVENT_LOOP: way },
+      })
       if (way === 'addon' && /ERR_CZMQ_ADDON/.test(outcome.stderr)) this.skip()
       assert.deepEqual([outcome.code, outcome.stderr], [0, ''])
       assert.deepEqual(JSON.parse(outcome.stdout), {

@@ -51,7 +51,7 @@ describe('send', () => {
   })
 
   it('loses no later message when a peer disconnects in the middle of one', async () => {
-    const { code, stdout, stderr } = await runChild('partial-send.ts')
+    const { code, stdout, stderr } = await runChild('test/sockets/children/partial-send.ts')
     assert.deepEqual(
       { code, stderr, arrived: new Set(stdout.trim().split('\n')) },
       { code: 0, stderr: '', arrived: new Set(['3']) },

@@ -12,7 +12,7 @@ describe('random sequences of calls on sockets of all classes', function () {
 
   for (const way of ['addon', 'poll']) {
     it(`end nothing, hang nothing, and leave nothing unsettled (${way}, seed ${SEED})`, async () => {
-      const { code, signal, stdout, stderr } = await runChild('sequences.ts', {
+      const { code, signal, stdout, stderr } = await runChild('test/sockets/children/sequences.ts', {
         args: [String(SEED), String(DURATION)],
         execArgv: ['--expose-gc', '--no-warnings'],
         env: { CZMQ_EVENT_LOOP: way },

@@ -21,7 +21,7 @@ describeNetwork('a process with beacons ends as Node ends it, and prints nothing
 
   async function assertEnds(situation: string, place: string): Promise<void> {
     for (const [ending, expected] of Object.entries(CODES)) {
-      const { code, signal, stdout, stderr } = await runChild('beacon-exit.ts', {
+      const { code, signal, stdout, stderr } = await runChild('test/zbeacon/children/beacon-exit.ts', {
         args: [situation, ending, place],
       })
       assert.deepEqual({ code, signal, stdout }, { code: expected, signal: null, stdout: 'ready\n' }, stderr)
@@ -40,7 +40,7 @@ describeNetwork('a process with beacons ends as Node ends it, and prints nothing
   it('by a signal while it is blocked in zbeacon.recv, or lets its listener run', async () => {
     const args = ['blocked in zbeacon.recv', 'none', 'the main thread']
     for (const listener of ['', '1']) {
-      const { code, signal, stdout } = await runChild('beacon-exit.ts', {
+      const { code, signal, stdout } = await runChild('test/zbeacon/children/beacon-exit.ts', {
         args,
         env: { LISTENER: listener },
         interrupt: 'SIGINT',
@@ -94,7 +94,7 @@ describeNetwork('a process with beacons ends as Node ends it, and prints nothing
   })
 
   it('and the beacon of a worker that is terminated falls silent', async () => {
-    const { stdout, stderr, code } = await runChild('beacon-worker.ts')
+    const { stdout, stderr, code } = await runChild('test/zbeacon/children/beacon-worker.ts')
     assert.deepEqual({ stdout, stderr, code }, { stdout: 'silent\nsilent\n', stderr: '', code: 0 })
   })
 })

@@ -120,7 +120,9 @@ describe('configuration files', () => {
 
   it('of strangers mean the same here and in C, and end nothing', async () => {
     for (const seed of ['20', '4711']) {
-      const { stderr, code, signal } = await runChild('zconfig-fuzz.ts', { args: [seed] })
+      const { stderr, code, signal } = await runChild('test/zconfig/children/zconfig-fuzz.ts', {
+        args: [seed],
+      })
       assert.deepEqual({ code, signal }, { code: 0, signal: null }, stderr)
       const [agreed, valid] = stderr.split(' ').map(Number)
       assert.ok(Number(agreed) > 9900 && Number(valid) > 900, stderr)

@@ -102,7 +102,7 @@ describe('zconfig in all its states', () => {
   })
 
   it('is destroyed in worker threads, whose stack is small, in all shapes', async () => {
-    const { stdout, stderr, code, signal } = await runChild('zconfig-worker.ts')
+    const { stdout, stderr, code, signal } = await runChild('test/zconfig/children/zconfig-worker.ts')
     assert.deepEqual(
       { stdout, stderr, code, signal },
       { stdout: '20000 256\n', stderr: '', code: 0, signal: null },

@@ -176,7 +176,7 @@ describe('a zloop that is interrupted', () => {
   })
 
   it('ends with a worker that is terminated, and works in one', async () => {
-    const { code, signal, stdout, stderr } = await runChild('zloop-worker.ts')
+    const { code, signal, stdout, stderr } = await runChild('test/zloop/children/zloop-worker.ts')
     assert.deepEqual({ code, signal, stderr }, { code: 0, signal: null, stderr: '' })
     assert.deepEqual(JSON.parse(stdout), { calls: 3, ERR: 'ERR_INVALID_ARG_TYPE', terminated: 1 })
   })

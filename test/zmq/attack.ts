@@ -1,6 +1,6 @@
 import { writeSync } from 'node:fs'
 import { CzmqError, zctx, zmq, zsocket } from '../../src/index.ts'
-import { detached, lyingAboutItsSize, outOfBounds } from '../fuzz/views.ts'
+import { detached, lyingAboutItsSize, outOfBounds } from '../system/fuzz/views.ts'
 
 /** Calls functions with arguments that nobody should give, in a process that may die of it. */
 

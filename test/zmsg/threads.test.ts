@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { runChild } from '../helpers/child.ts'
 
 async function run(what: string): Promise<unknown> {
-  const { code, signal, stdout, stderr } = await runChild('messages.ts', {
+  const { code, signal, stdout, stderr } = await runChild('test/zmsg/children/messages.ts', {
     args: [what],
   })
   assert.deepEqual({ code, signal, stderr }, { code: 0, signal: null, stderr: '' })

@@ -9,14 +9,16 @@ describe('zstr, by the addon and without it', () => {
   it('exchanges the same and fails alike', async function () {
     if (!existsSync(ADDON)) this.skip()
     const [byAddon, byKoffi] = await Promise.all(
-      ['addon', 'poll'].map((way) => runChild('text-exchange.ts', { env: { CZMQ_EVENT_LOOP: way } })),
+      ['addon', 'poll'].map((way) =>
+        runChild('test/zstr/children/text-exchange.ts', { env: { CZMQ_EVENT_LOOP: way } }),
+      ),
     )
     assert.deepEqual([byAddon?.code, byAddon?.stderr], [0, ''])
     assert.deepEqual(JSON.parse(byAddon?.stdout ?? ''), JSON.parse(byKoffi?.stdout ?? ''))
   })
 
   it('keeps a frame that is larger than text can be', async () => {
-    const { code, stderr, stdout } = await runChild('text-too-long.ts')
+    const { code, stderr, stdout } = await runChild('test/zstr/children/text-too-long.ts')
     assert.deepEqual([code, stderr, stdout], [0, '', 'EMSGSIZE 536870889\n300000000\n'])
   })
 })

@@ -1,4 +1,4 @@
-// The projects of test/packed: each uses the packages through a bundler, a test runner, a compiler or a package manager, as its
+// The projects of test/package/packed: each uses the packages through a bundler, a test runner, a compiler or a package manager, as its
 // users do.
 
 import {
@@ -34,7 +34,7 @@ const messages = ['hello over TCP', 'hello with CURVE']
  * @returns {Generator<string>} what was tried
  */
 export function* tryProjects(machine, packed, installed, wanted) {
-  const sources = join(machine.project, 'test/packed')
+  const sources = join(machine.project, 'test/package/packed')
   const tools = provideTools(machine)
   const folder = mkdtempSync(join(tmpdir(), 'czmq-projects-'))
   const world = hidden(machine, [tools.node], [join(tools.modules, '.bin'), '/usr/bin', '/bin'])

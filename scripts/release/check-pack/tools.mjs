@@ -1,4 +1,4 @@
-// The bundlers, test runners and package managers that users have, in the versions of test/packed/package.json. They stay in the user's
+// The bundlers, test runners and package managers that users have, in the versions of test/package/packed/package.json. They stay in the user's
 // cache folder, so that only the first run downloads them.
 
 import { createHash } from 'node:crypto'
@@ -16,7 +16,7 @@ import {
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { excerpt, run, SetupError } from '../../setup/machine.mjs'
-import { select } from '../../test/runtimes/list.mjs'
+import { select } from '../../test/package/runtimes/list.mjs'
 
 /** @typedef {import('../../setup/machine.mjs').Machine} Machine */
 /** @typedef {{ modules: string, node: string }} Tools the folder `node_modules`, and the program of Node that runs them */
@@ -32,7 +32,7 @@ const options = ['--ignore-scripts', '--no-package-lock', '--no-audit', '--no-fu
  * @returns {Tools}
  */
 export function provideTools(machine) {
-  const manifest = join(machine.project, 'test/packed/package.json')
+  const manifest = join(machine.project, 'test/package/packed/package.json')
   // Some tools no longer run on the oldest Node that czmq runs on
   const [node] = select(['node22'])
   if (node === undefined) throw new SetupError('no Node 22 is pinned')

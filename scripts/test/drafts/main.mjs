@@ -14,9 +14,9 @@ const tests = [
   'test/sockets/from-handle.test.ts',
   'test/guards/sockets.test.ts',
   'test/zsock/draft.test.ts',
-  'test/attacks/drafts.test.ts',
-  'test/fuzz/fuzz.long.test.ts',
-  'test/fuzz/lifecycle.long.test.ts',
+  'test/system/attacks/drafts.test.ts',
+  'test/system/fuzz/fuzz.long.test.ts',
+  'test/system/fuzz/lifecycle.long.test.ts',
 ]
 
 process.exitCode = await main(process.argv.slice(2))

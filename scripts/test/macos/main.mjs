@@ -1,4 +1,4 @@
-// `npm run test:macos`: what Linux can check for macOS. It builds both native files, and runs the tests in test/macos. None of them runs
+// `npm run test:macos`: what Linux can check for macOS. It builds both native files, and runs the tests in test/package/macos. None of them runs
 // code on macOS. The last line on stdout is always "N passed, N failed".
 
 import { requirePrograms } from '../../prebuild/programs.mjs'
@@ -14,7 +14,9 @@ runScript('test:macos', () => {
 console.log(summaryLine(process.exitCode ? { passed: 0, failed: 1, skipped: 0 } : await test()))
 
 async function test() {
-  const result = await runMocha(['files', 'sources', 'koffi-patch'].map((name) => `test/macos/${name}.ts`))
+  const result = await runMocha(
+    ['files', 'sources', 'koffi-patch'].map((name) => `test/package/macos/${name}.ts`),
+  )
   showFailures(result)
   if (result.failed > 0) process.exitCode = 1
   return result

@@ -9,20 +9,20 @@ import { join } from 'node:path'
 /** @typedef {'full' | 'brief' | 'exits'} Extent */
 /** @typedef {{ passed: number, failed: number, skipped: number }} Counts */
 
-const smoke = 'test/runtimes/smoke.mjs'
+const smoke = 'test/package/runtimes/smoke.mjs'
 const folders = ['test/sockets', 'test/security', 'test/discovery', 'test/info', 'test/event-loop']
 /** How processes and threads end, whatever they have: signals, `process.exit`, exceptions, `terminate`. */
 const exits = [
-  'test/exit',
+  'test/system/exit',
   'test/sockets/exit.long.test.ts',
-  'test/agents/exit.long.test.ts',
+  'test/system/agents/exit.long.test.ts',
   'test/zbeacon/exit.long.test.ts',
   'test/zloop/lifecycle.test.ts',
   'test/zpoller/signals.test.ts',
   'test/zsock/signals.test.ts',
   'test/zmsg/interrupt.test.ts',
-  'test/threads',
-  'test/collection',
+  'test/system/threads',
+  'test/system/collection',
 ]
 /** No suite may hang a build: the full one watches over itself, and this is far longer than the small one takes. */
 const smokeDeadline = 180_000

@@ -8,7 +8,7 @@ const exceptions = {
     'over ipc',
     'clients by ipc',
   ],
-  'Windows has no signals; test/platforms/windows.test.ts presses Ctrl-C instead': [
+  'Windows has no signals; test/system/platforms/windows.test.ts presses Ctrl-C instead': [
     'that is stopped',
     'ends with 0, so that the listener can run',
     'test/sockets/interrupted.long.test.ts',
@@ -25,7 +25,7 @@ const exceptions = {
     'puts clients off whose files it cannot read',
     'throws EMFILE at once',
     'when no file descriptor is left',
-    'test/agents/room.test.ts',
+    'test/system/agents/room.test.ts',
   ],
   'Windows cannot watch pipes, only sockets': [
     'polls descriptors',

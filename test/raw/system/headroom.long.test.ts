@@ -8,7 +8,9 @@ const EMFILE = 24
 
 describe('a process without free descriptors or threads', () => {
   it('gets EMFILE instead of a socket, however many descriptors are left', async () => {
-    const { code, signal, stdout, stderr } = await runChild('headroom.ts', { args: ['descriptors'] })
+    const { code, signal, stdout, stderr } = await runChild('test/raw/system/children/headroom.ts', {
+      args: ['descriptors'],
+    })
     assert.deepEqual(
       { code, signal, stdout, stderr },
       { code: 0, signal: null, stdout: 'EMFILE\n', stderr: '' },
@@ -16,7 +18,9 @@ describe('a process without free descriptors or threads', () => {
   })
 
   it('gets EAGAIN instead of a socket when there are too many threads', async () => {
-    const { code, signal, stdout, stderr } = await runChild('headroom.ts', { args: ['threads'] })
+    const { code, signal, stdout, stderr } = await runChild('test/raw/system/children/headroom.ts', {
+      args: ['threads'],
+    })
     assert.deepEqual(
       { code, signal, stdout, stderr },
       { code: 0, signal: null, stdout: 'EAGAIN\n', stderr: '' },

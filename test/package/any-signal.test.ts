@@ -1,0 +1,22 @@
+import { equal, ok } from 'node:assert/strict'
+import { once } from 'node:events'
+import { setImmediate } from 'node:timers/promises'
+import { anySignal as device } from '../../packages/device/src/session/any-signal.ts'
+import { anySignal as engine } from '../../packages/engine/src/schedule/any-signal.ts'
+import { anySignal as remote } from '../../packages/remote/src/common/abort-signals.ts'
+
+// Each package has its own copy, because engine and device work without any other package of this repository
+for (const [name, anySignal] of Object.entries({ device, engine, remote }))
+  describe(`anySignal of @czmq/${name}`, () => {
+    it('is aborted by a timeout that nothing else refers to', async () => {
+      const signal = anySignal(new AbortController().signal, AbortSignal.timeout(50))
+      await setImmediate()
+      ok(globalThis.gc)
+      globalThis.gc()
+      // The timer of a signal does not keep the process running
+      const running = setInterval(() => {}, 1000)
+      if (!signal.aborted) await once(signal, 'abort')
+      clearInterval(running)
+      equal((signal.reason as Error).name, 'TimeoutError')
+    })
+  })

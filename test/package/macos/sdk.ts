@@ -1,0 +1,26 @@
+// What the tests of `npm run test:macos` share. They run on Linux, with the headers and the symbol list of macOS that zig includes.
+
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { librariesOfZig } from '../../../scripts/prebuild/compilers/zig.mjs'
+import { targets } from '../../../scripts/prebuild/targets.mjs'
+import { thisMachine } from '../../../scripts/setup/machine.mjs'
+
+export const machine = thisMachine()
+export const macs = targets.filter(({ name }) => name.startsWith('darwin-'))
+export const headers = join(librariesOfZig(machine), 'libc/include/any-macos-any')
+
+/** The C names of what libSystem exports. */
+export function systemSymbols(): Set<string> {
+  const list = readFileSync(join(librariesOfZig(machine), 'libc/darwin/libSystem.tbd'), 'utf8')
+  return new Set(list.match(/(?<=\s_)\w+/g))
+}
+
+/** The first group of each match in the files of `src`. */
+export function inSources(pattern: RegExp): string[] {
+  const folder = join(machine.project, 'src')
+  const found = readdirSync(folder, { recursive: true, encoding: 'utf8' })
+    .filter((name) => name.endsWith('.ts'))
+    .flatMap((name) => [...readFileSync(join(folder, name), 'utf8').matchAll(pattern)])
+  return [...new Set(found.map(([, group = '']) => group))].sort()
+}

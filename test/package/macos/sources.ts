@@ -1,0 +1,65 @@
+import assert from 'node:assert/strict'
+import { spawnSync } from 'node:child_process'
+import { writeFileSync } from 'node:fs'
+import { constants } from 'node:os'
+import { join } from 'node:path'
+import { targetOf } from '../../../scripts/prebuild/targets.mjs'
+import { MACOS } from '../../../src/common/platform.ts'
+import { freshFolder } from '../../helpers/folder.ts'
+import { inSources, machine, systemSymbols } from './sdk.ts'
+
+const HEADERS = ['dlfcn', 'errno', 'fcntl', 'poll', 'pthread', 'signal', 'sys/resource', 'sys/socket']
+/** Bound only on Linux or only on Windows; or part of libzmq and libczmq. */
+const ELSEWHERE = /^(sched_[gs]etaffinity|pthread_\w+join_np|closesocket|_[a-z]\w+|[A-Z]\w+|c?z\w+)$/
+
+describe('the sources on macOS', () => {
+  const folder = freshFolder()
+
+  /** Lets the compiler check conditions against the headers of macOS. */
+  function assertInC(conditions: string[]): void {
+    const target = targetOf('darwin-arm64')
+    const file = join(folder(), 'conditions.c')
+    const includes = HEADERS.map((name) => `#include <${name}.h>`)
+    writeFileSync(
+      file,
+      [...includes, ...conditions.map((each) => `_Static_assert (${each}, "");`)].join('\n'),
+    )
+    const compiler = target.compiler.tool(machine, target, 'cc')
+    const { status, stderr } = spawnSync(compiler, ['-c', '-o', `${file}.o`, file], { encoding: 'utf8' })
+    assert(conditions.length > 0)
+    assert.equal(status, 0, stderr)
+  }
+
+  it('have the constants of its headers', () => {
+    assertInC(Object.entries(MACOS.constants).map(([name, value]) => `${name} == ${value}`))
+  })
+
+  it('write an errno as a number only if it is the same there', () => {
+    const numbers = inSources(/\berrno: (\d+)/g)
+    const named = inSources(/const (E[A-Z]+) = \d+$/gm)
+    const used = Object.entries(constants.errno).filter(
+      ([name, value]) => named.includes(name) || numbers.includes(String(value)),
+    )
+    assertInC(used.map(([name, value]) => `${name} == ${value}`))
+  })
+
+  it('bind only functions that libSystem has', () => {
+    const bound = inSources(/\.func\('[^'(]*?(\w+)\(/g).filter((name) => !ELSEWHERE.test(name))
+    const known = systemSymbols()
+    assert(bound.includes('pthread_create'))
+    assert.deepEqual(
+      bound.filter((name) => !known.has(name)),
+      [],
+    )
+  })
+
+  it('declare variadic functions as such, because arm64 passes their arguments on the stack', () => {
+    const variadic = inSources(/(\w+)\([^()]*, \.\.\.\)'/g)
+    const fixed = inSources(/\.func\('[^'(]*?(\w+)\([^.']*'/g)
+    assert(variadic.includes('zsock_bind'))
+    assert.deepEqual(
+      fixed.filter((name) => variadic.includes(name) || /^(fcntl|ioctl|open|syscall|\w*printf)$/.test(name)),
+      [],
+    )
+  })
+})

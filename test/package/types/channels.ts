@@ -1,0 +1,11 @@
+// The traces that sockets publish are those that `SocketChannels` describes. Nothing here runs: `tsc` is the test.
+
+import type { SocketChannels, SocketTrace } from '../../../src/index.ts'
+import type { ChannelName, Details, Identity } from '../../../src/sockets/io/diagnostics.ts'
+
+type Published = {
+  [Name in ChannelName as `czmq:socket:${Name}`]: Details<Name> & Identity & Pick<SocketTrace, 'socket'>
+}
+
+export const publishedIsDescribed = (traces: Published): SocketChannels => traces
+export const describedIsPublished = (traces: SocketChannels): Published => traces

@@ -1,0 +1,217 @@
+import type * as zeromq from 'zeromq'
+import type * as zeromqDraft from 'zeromq/draft.js'
+import type * as ours from '../../../src/index.ts'
+import type * as classes from '../../../src/sockets/classes/index.ts'
+import type * as draft from '../../../src/sockets/draft/index.ts'
+
+/**
+ * Proves at compile time that what a program written for zeromq.js calls is here, takes the same arguments and gives
+ * what it expects. Nothing of this runs: `tsc` is the test.
+ */
+
+/** Compiles only for `true`, and names what is wrong otherwise. */
+type Expect<_Holds extends true> = never
+type Extends<Left, Right> = [Left] extends [Right] ? true : { expected: Right; found: Left }
+
+/** What is about other classes of the two packages, which cannot be the same, and is compared on its own. */
+type Elsewhere = 'context' | 'events'
+
+type Call = (...values: never) => unknown
+type Names<T> = Exclude<keyof T, Elsewhere>
+type Missing<Theirs, Ours> = Exclude<keyof Theirs, keyof Ours>
+
+/** What a call gives; where theirs gives nothing, ours may give something, but not later. */
+type Gives<Given, Expected> =
+  Extends<Expected, void> extends true
+    ? Given extends Promise<unknown>
+      ? { expected: Expected; found: Given }
+      : true
+    : Extends<Expected, Promise<void>> extends true
+      ? Extends<Given, Promise<unknown>>
+      : Extends<Given, Expected>
+
+/**
+ * Whether one function can stand for another. TypeScript compares methods both ways, so that one which takes less would
+ * pass; lists of parameters it compares as all other values.
+ */
+type CanStandFor<Ours, Theirs> = [Ours, Theirs] extends [
+  (...values: infer Taken) => infer Given,
+  (...values: infer Values) => infer Expected,
+]
+  ? Extends<Values, Taken> extends true
+    ? Gives<Given, Expected>
+    : { expected: Taken; found: Values }
+  : { expected: Theirs; found: Ours }
+
+/** Methods whose arguments ours does not take, or whose result is something else. */
+type WrongMethods<Theirs, Ours> = {
+  [Name in Names<Theirs>]: Theirs[Name] extends Call
+    ? Name extends keyof Ours
+      ? CanStandFor<Ours[Name], Theirs[Name]> extends true
+        ? never
+        : Name
+      : Name
+    : never
+}[Names<Theirs>]
+
+/** Properties whose value is something else, or that do not take the value. */
+type WrongProperties<Theirs, Ours> = {
+  [Name in Names<Theirs>]: Theirs[Name] extends Call
+    ? never
+    : Name extends keyof Ours
+      ? Extends<Ours[Name], Theirs[Name]> extends true
+        ? Extends<Theirs[Name], Ours[Name]> extends true
+          ? never
+          : Name
+        : Name
+      : Name
+}[Names<Theirs>]
+
+/** `type` is compared as a number: theirs is a const enum, which no other type can be. */
+type Comparable<T> = Omit<T, 'type' | typeof Symbol.asyncIterator>
+type Mismatch<Theirs, Ours> =
+  | Missing<Theirs, Ours>
+  | WrongMethods<Comparable<Theirs>, Comparable<Ours>>
+  | WrongProperties<Comparable<Theirs>, Comparable<Ours>>
+
+type Instance<T> = T extends new (...values: never) => infer I ? I : never
+type Mismatches<Theirs, Ours> = {
+  [Name in keyof Theirs & keyof Ours as Mismatch<Instance<Theirs[Name]>, Instance<Ours[Name]>> extends never
+    ? never
+    : Name]: Mismatch<Instance<Theirs[Name]>, Instance<Ours[Name]>>
+}
+
+type OptionsOf<T> = T extends new (options?: infer O) => object ? NonNullable<O> : never
+/** Options that ours does not know, or not with these values: an object may have more properties than its type. */
+type WrongOptions<Theirs, Ours> =
+  | Missing<Theirs, Ours>
+  | (Extends<Omit<Theirs, 'context'>, Ours> extends true ? never : 'values')
+type OptionsMismatches<Theirs, Ours> = {
+  [Name in keyof Theirs & keyof Ours as WrongOptions<
+    OptionsOf<Theirs[Name]>,
+    OptionsOf<Ours[Name]>
+  > extends never
+    ? never
+    : Name]: WrongOptions<OptionsOf<Theirs[Name]>, OptionsOf<Ours[Name]>>
+}
+
+type Nothing = Record<never, never>
+type TheirSocketNames =
+  | 'Pair'
+  | 'Publisher'
+  | 'Subscriber'
+  | 'Request'
+  | 'Reply'
+  | 'Dealer'
+  | 'Router'
+  | 'Pull'
+  | 'Push'
+  | 'XPublisher'
+  | 'XSubscriber'
+  | 'Stream'
+type Their = Pick<typeof zeromq, TheirSocketNames>
+
+/** That the comparison sees what it is for. */
+interface Example {
+  take(value: string | number, options?: { id?: string }): void
+  give(): string
+}
+interface Narrow {
+  take(value: string, options?: { id?: string }): void
+  give(): string
+}
+interface Vague {
+  take(value: string | number, options?: { id?: string }): void
+  give(): string | null
+}
+
+/** Ours tells of more protocol errors than theirs lists: those of WebSockets, and what only a later libzmq knows. */
+type MoreCodes = 'handshake:error:protocol'
+/** Events that are not what listeners written for zeromq.js take. */
+type WrongEvents = {
+  [Type in zeromq.EventType]: ours.EventOfType<Type> extends zeromq.EventOfType<Type> ? never : Type
+}[zeromq.EventType]
+
+export type Checks = [
+  Expect<Extends<Mismatch<Example, Example>, never>>,
+  Expect<Extends<'take', Mismatch<Example, Narrow>>>,
+  Expect<Extends<'give', Mismatch<Example, Vague>>>,
+  // Everything that can be imported by name is there; of the types those that are named here.
+  Expect<Extends<Exclude<keyof typeof zeromq, 'default'>, keyof typeof ours>>,
+  // Every class is there, every member fits, and every option that a constructor takes is taken.
+  Expect<Extends<TheirSocketNames, keyof typeof classes>>,
+  Expect<Extends<Exclude<keyof typeof zeromqDraft, 'default'>, keyof typeof draft>>,
+  Expect<Extends<Nothing, Mismatches<Their, typeof classes>>>,
+  Expect<Extends<Nothing, Mismatches<typeof zeromqDraft, typeof draft>>>,
+  Expect<Extends<Nothing, OptionsMismatches<Their, typeof classes>>>,
+  Expect<Extends<Nothing, OptionsMismatches<typeof zeromqDraft, typeof draft>>>,
+  Expect<Extends<ours.SocketOptions<classes.Dealer>['context'], ours.Context | undefined>>,
+  Expect<Extends<keyof zeromq.RouterConnectOptions, keyof ours.RouterConnectOptions>>,
+  Expect<Extends<keyof zeromq.StreamConnectOptions, keyof ours.StreamConnectOptions>>,
+  // What only subclasses can call.
+  Expect<CanStandFor<ours.Dealer['getBoolOption'], zeromq.Dealer['getBoolOption']>>,
+  Expect<CanStandFor<ours.Dealer['setBoolOption'], zeromq.Dealer['setBoolOption']>>,
+  Expect<CanStandFor<ours.Dealer['getInt32Option'], zeromq.Dealer['getInt32Option']>>,
+  Expect<CanStandFor<ours.Dealer['setInt32Option'], zeromq.Dealer['setInt32Option']>>,
+  Expect<CanStandFor<ours.Dealer['getUint32Option'], zeromq.Dealer['getUint32Option']>>,
+  Expect<CanStandFor<ours.Dealer['setUint32Option'], zeromq.Dealer['setUint32Option']>>,
+  Expect<CanStandFor<ours.Dealer['getInt64Option'], zeromq.Dealer['getInt64Option']>>,
+  Expect<CanStandFor<ours.Dealer['setInt64Option'], zeromq.Dealer['setInt64Option']>>,
+  Expect<CanStandFor<ours.Dealer['getUint64Option'], zeromq.Dealer['getUint64Option']>>,
+  Expect<CanStandFor<ours.Dealer['setUint64Option'], zeromq.Dealer['setUint64Option']>>,
+  Expect<CanStandFor<ours.Dealer['getStringOption'], zeromq.Dealer['getStringOption']>>,
+  Expect<CanStandFor<ours.Dealer['setStringOption'], zeromq.Dealer['setStringOption']>>,
+  // What is bound can be awaited, and connected to.
+  Expect<Extends<Awaited<ReturnType<classes.Pull['bind']>>, string>>,
+  // The named types.
+  Expect<Extends<ours.Message, zeromq.Message>>,
+  Expect<Extends<zeromq.Message, ours.Message>>,
+  Expect<Extends<ours.MessageLike, zeromq.MessageLike>>,
+  Expect<Extends<zeromq.MessageLike, ours.MessageLike>>,
+  Expect<Extends<ours.Readable, zeromq.Readable>>,
+  Expect<Extends<ours.Writable, zeromq.Writable>>,
+  Expect<Extends<ours.Readable<[ours.Message, ours.Message]>, zeromq.Readable<[ours.Message, ours.Message]>>>,
+  Expect<
+    Extends<
+      ours.Writable<ours.MessageLike, [{ group: string }]>,
+      zeromq.Writable<ours.MessageLike, [{ group: string }]>
+    >
+  >,
+  // What a loop over a socket gives.
+  Expect<Extends<IteratedBy<classes.Pull>, IteratedBy<zeromq.Pull>>>,
+  Expect<Extends<IteratedBy<classes.Stream>, IteratedBy<zeromq.Stream>>>,
+  // The context and its options.
+  Expect<Extends<Mismatch<zeromq.Context, ours.Context>, never>>,
+  Expect<Extends<WrongOptions<OptionsOf<typeof zeromq.Context>, ours.ContextOptions>, never>>,
+  Expect<CanStandFor<ours.Context['getBoolOption'], zeromq.Context['getBoolOption']>>,
+  Expect<CanStandFor<ours.Context['setBoolOption'], zeromq.Context['setBoolOption']>>,
+  Expect<CanStandFor<ours.Context['getInt32Option'], zeromq.Context['getInt32Option']>>,
+  Expect<CanStandFor<ours.Context['setInt32Option'], zeromq.Context['setInt32Option']>>,
+  // Observers and their events.
+  Expect<Extends<classes.Pull['events'], ours.Observer>>,
+  Expect<Extends<Mismatch<Omit<zeromq.Observer, 'on' | 'off' | 'receive'>, ours.Observer>, never>>,
+  Expect<Extends<Missing<zeromq.Observer, ours.Observer>, never>>,
+  Expect<Extends<[classes.Pull], ConstructorParameters<typeof ours.Observer>>>,
+  Expect<Extends<zeromq.EventType, ours.EventType>>,
+  Expect<Extends<ours.EventType, zeromq.EventType>>,
+  Expect<Extends<WrongEvents, MoreCodes>>,
+  Expect<
+    Extends<zeromq.EventOfType<MoreCodes>['error']['code'], ours.EventOfType<MoreCodes>['error']['code']>
+  >,
+  Expect<Extends<[zeromq.EventType, (event: ours.Event) => void], Parameters<ours.Observer['on']>>>,
+  Expect<Extends<[zeromq.EventType, (event: ours.Event) => void], Parameters<ours.Observer['off']>>>,
+  // Proxies.
+  Expect<Extends<Mismatch<Omit<zeromq.Proxy, 'frontEnd' | 'backEnd'>, ours.Proxy>, never>>,
+  Expect<Extends<ours.Proxy<classes.Router, classes.Dealer>['frontEnd'], classes.Router>>,
+  Expect<Extends<ours.Proxy<classes.Router, classes.Dealer>['backEnd'], classes.Dealer>>,
+  Expect<Extends<[classes.Router, classes.Dealer], ConstructorParameters<typeof ours.Proxy>>>,
+  // The rest.
+  Expect<Extends<typeof ours.capability, typeof zeromq.capability>>,
+  Expect<Extends<keyof typeof zeromq.capability, keyof typeof ours.capability>>,
+  Expect<CanStandFor<typeof ours.curveKeyPair, typeof zeromq.curveKeyPair>>,
+  Expect<Extends<typeof ours.version, typeof zeromq.version>>,
+  Expect<Extends<typeof ours.context, ours.Context>>,
+]
+
+type IteratedBy<T extends { [Symbol.asyncIterator](): AsyncIterator<unknown, undefined> }> =
+  ReturnType<T[typeof Symbol.asyncIterator]> extends AsyncIterator<infer M, undefined> ? M : never

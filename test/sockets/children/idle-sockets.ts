@@ -1,0 +1,188 @@
+/** Sockets on which no call waits; run as `idle-sockets.ts <scenario> <place>`. */
+import { isMainThread, Worker, workerData } from 'node:worker_threads'
+import {
+  Dealer,
+  Dish,
+  Pull,
+  Push,
+  Radio,
+  Router,
+  type Socket,
+  Subscriber,
+  XPublisher,
+} from '../../../src/index.ts'
+
+const LIMIT = { timeout: 60_000 }
+
+function delay(milliseconds: number): Promise<void> {
+  return new Promise((resolve) => setTimeout(resolve, milliseconds))
+}
+
+/** Long enough for the I/O thread of the sockets to answer three times, and for a timer that looks at idle sockets. */
+async function settled(): Promise<void> {
+  const [pull, push] = [new Pull(), new Push()]
+  push.connect(await pull.bind('tcp://127.0.0.1:*'))
+  for (let count = 0; count < 3; count++) {
+    await push.send('')
+    await pull.receive(LIMIT)
+    await delay(60)
+  }
+  pull.close()
+  push.close()
+}
+
+/** A port may be free only some time after its socket was closed. */
+async function bindAgain(socket: Socket, address: string): Promise<void> {
+  for (const end = Date.now() + LIMIT.timeout; ; await delay(5)) {
+    try {
+      return void (await socket.bind(address))
+    } catch (error) {
+      if (Date.now() > end) throw error
+    }
+  }
+}
+
+/** Bytes in Buffers, and in memory altogether, once nothing is left to be collected. */
+async function used(): Promise<[buffers: number, all: number]> {
+  for (let count = 0; count < 5; count++) {
+    globalThis.gc?.()
+    await delay(20)
+  }
+  const { arrayBuffers, external, rss } = process.memoryUsage()
+  return [arrayBuffers + external, rss]
+}
+
+/** Ways to receive `count` messages and drop them. */
+const drops: ((pull: Pull, count: number) => Promise<unknown>)[] = [
+  async (pull, count) => {
+    for (let received = 0; received < count; received++) await pull.receive(LIMIT)
+  },
+  async (pull, count) => {
+    for (let received = 0; received < count; ) received += (await pull.receiveMany(100, LIMIT)).length
+  },
+  (pull, count) => {
+    const ending = new AbortController()
+    const deliver = (messages: unknown[]): void => {
+      count -= messages.length
+      if (count === 0) ending.abort()
+    }
+    return pull.consume(deliver, { signal: ending.signal }).catch(() => undefined)
+  },
+]
+
+const scenarios: Record<string, () => Promise<unknown>> = {
+  async 'a new publisher'() {
+    using subscriber = new Subscriber()
+    subscriber.subscribe('news')
+    using publisher = new XPublisher()
+    publisher.connect(await subscriber.bind('tcp://127.0.0.1:*'))
+    return String(await publisher.receive(LIMIT))
+  },
+
+  async 'a restarted publisher'() {
+    using subscriber = new Subscriber({ reconnectInterval: 5 })
+    subscriber.subscribe('news')
+    const before = new XPublisher()
+    const address = await before.bind('tcp://127.0.0.1:*')
+    subscriber.connect(address)
+    await before.receive(LIMIT)
+    before.close()
+    using after = new XPublisher()
+    await bindAgain(after, address)
+    return String(await after.receive(LIMIT))
+  },
+
+  async 'a restarted client with a name'() {
+    using router = new Router()
+    const address = await router.bind('tcp://127.0.0.1:*')
+    const answers: string[] = []
+    for (const text of ['before', 'after']) {
+      using client = new Dealer({ routingId: 'ada' })
+      client.connect(address)
+      await client.send(text)
+      answers.push(String(await router.receive(LIMIT)))
+      client.close()
+      await settled()
+    }
+    return answers.join(' ')
+  },
+
+  async 'a new radio'() {
+    using dish = new Dish()
+    dish.join('news')
+    using radio = new Radio()
+    radio.connect(await dish.bind('tcp://127.0.0.1:*'))
+    for (let count = 0; count < 100; count++) {
+      radio.trySend(String(count), { group: 'news' })
+      await delay(10)
+    }
+    const first = dish.tryReceive()
+    return first && Number(String(first[0])) < 99
+  },
+
+  /** Milliseconds of CPU time while there are messages that nobody reads. */
+  async 'unread messages'() {
+    const sockets: Socket[] = []
+    for (let count = 0; count < 50; count++) {
+      const [pull, push] = [new Pull(), new Push()]
+      push.connect(await pull.bind('tcp://127.0.0.1:*'))
+      await push.sendMany(['one', 'two', 'three'])
+      sockets.push(pull, push)
+    }
+    await settled()
+    const before = process.cpuUsage()
+    await delay(1000)
+    const { user, system } = process.cpuUsage(before)
+    for (const each of sockets) each.close()
+    return (user + system) / 1000 < 300
+  },
+
+  /** Whether less than 1 MB stays after each way to receive 8 MB in messages of each size. */
+  async 'dropped messages'() {
+    const results: boolean[] = []
+    for (const drop of drops) {
+      using pull = new Pull()
+      using push = new Push()
+      push.connect(await pull.bind('tcp://127.0.0.1:*'))
+      for (const size of [8_000_000, 2_000_000, 4000]) {
+        const [before] = await used()
+        const count = 8_000_000 / size
+        await Promise.all([drop(pull, count), push.sendMany(Array(count).fill(Buffer.alloc(size)))])
+        results.push((await used())[0] - before < 1_000_000)
+      }
+    }
+    return results.join(' ')
+  },
+
+  /** Whether memory that subscribers of the same process share is freed when all have received it. */
+  async 'a shared message'() {
+    using publisher = new XPublisher()
+    const address = await publisher.bind('inproc://shared')
+    const subscribers = [new Subscriber(), new Subscriber()]
+    for (const each of subscribers) {
+      each.connect(address)
+      each.subscribe('')
+    }
+    const message = Buffer.alloc(50_000_000, 1)
+    const [, before] = await used()
+    await publisher.send(message)
+    for (const each of subscribers) await each.receive(LIMIT)
+    const [, after] = await used()
+    for (const each of subscribers) each.close()
+    return after - before < message.length / 2
+  },
+
+  async 'nobody refers to it'() {
+    const address = await new Pull().bind('tcp://127.0.0.1:*')
+    const { gc } = globalThis
+    const collecting = setInterval(() => gc?.(), 20)
+    using next = new Pull()
+    await bindAgain(next, address)
+    clearInterval(collecting)
+    return 'closed'
+  },
+}
+
+const [, file = '', scenario = '', place] = process.argv
+if (isMainThread && place === 'worker') new Worker(file, { workerData: scenario })
+else console.log(await scenarios[isMainThread ? scenario : (workerData as string)]?.())

@@ -1,0 +1,76 @@
+/** Sockets while thousands of signals a second interrupt calls of libzmq; run as `interrupted.ts <scenario>`. */
+import { constants } from 'node:os'
+// biome-ignore lint/suspicious/noShadowRestrictedNames: this is its name in ZeroMQ
+import { Proxy, Pull, Push, pollOnce } from '../../../src/index.ts'
+import { koffi } from '../../../src/raw/library/koffi.ts'
+
+const SIGALRM = constants.signals.SIGALRM
+const FRAMES = 10
+const LIMIT = { timeout: 60_000 }
+
+/** Has the system send a signal that nobody listens to, every `microseconds`; 0 stops it. */
+function interrupt(microseconds: bigint): void {
+  const libc = koffi.load(null)
+  const harmless: unknown = libc.func('void *dlsym(void *, const char *)')(null, 'labs')
+  libc.func('void *signal(int, void *)')(SIGALRM, harmless)
+  const times = BigInt64Array.of(0n, microseconds, 0n, microseconds)
+  libc.func('int setitimer(int, void *, void *)')(0, times, null)
+}
+
+const scenarios: Record<string, () => Promise<unknown>> = {
+  /** How often a socket without a message or a peer was ready. */
+  async questions() {
+    using pull = new Pull()
+    using push = new Push()
+    let wrong = 0
+    interrupt(30n)
+    for (let count = 0; count < 3000; count++) wrong += Number(pull.readable) + Number(push.writable)
+    for (let count = 0; count < 20; count++)
+      wrong += (await pollOnce([pull], { timeout: 1 }).catch(() => [])).length
+    interrupt(0n)
+    return wrong
+  },
+
+  /** How many messages have passed whole. */
+  async proxy() {
+    const [source, front, back, sink] = [new Push(), new Pull(), new Push(), new Pull()]
+    source.connect(await front.bind('inproc://front'))
+    sink.connect(await back.bind('inproc://back'))
+    const proxy = new Proxy(front, back)
+    const running = proxy.run()
+    interrupt(30n)
+    let whole = 0
+    for (let round = 0; round < 20; round++) {
+      const frames = Array.from({ length: FRAMES }, (_, index) => `${round}.${index}`)
+      for (let count = 0; count < 100; count++) await source.send(frames)
+      for (let count = 0; count < 100; count++) {
+        const received = await sink.receive(LIMIT)
+        if (received.join() === frames.join()) whole++
+      }
+    }
+    interrupt(0n)
+    proxy.terminate()
+    await running
+    source.close()
+    sink.close()
+    return whole
+  },
+
+  /** How many messages have reached a call that waited for them. */
+  async receive() {
+    using pull = new Pull()
+    using push = new Push()
+    push.connect(await pull.bind('inproc://waiting'))
+    interrupt(30n)
+    let received = 0
+    for (let count = 0; count < 300; count++) {
+      const waiting = pull.receive(LIMIT)
+      await push.send(String(count))
+      if (String(await waiting) === String(count)) received++
+    }
+    interrupt(0n)
+    return received
+  },
+}
+
+console.log(await scenarios[process.argv[2] ?? '']?.())

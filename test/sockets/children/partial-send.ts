@@ -1,0 +1,50 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import { isMainThread, Worker, workerData } from 'node:worker_threads'
+import { Context, Pull, Push } from '../../../src/index.ts'
+
+/**
+ * Prints how many of three messages arrive after a peer, in another thread, has disconnected while a message of many frames
+ * was sent to it. That takes luck, so there are several rounds, and it disconnects at another moment in each.
+ */
+
+const ROUNDS = 8
+const FRAMES = Array.from({ length: 40 }, () => Buffer.alloc(2 << 20))
+
+interface Task {
+  address: string
+  /** The first is 1 when the message is about to be sent. */
+  cells: Int32Array
+  delay: number
+}
+
+if (isMainThread) for (let round = 0; round < ROUNDS; round++) console.log(await arrivedAfter(round))
+else leaveAfter(workerData as Task)
+
+async function arrivedAfter(delay: number): Promise<number> {
+  using push = new Push({ context: new Context(), linger: 0 })
+  const address = await push.bind('tcp://127.0.0.1:*')
+  const cells = new Int32Array(new SharedArrayBuffer(4))
+  const worker = new Worker(new URL(import.meta.url), { workerData: { address, cells, delay } })
+  const ended = new Promise((resolve) => worker.once('exit', resolve))
+  while (!push.writable) await sleep(1)
+  Atomics.store(cells, 0, 1)
+  Atomics.notify(cells, 0)
+  push.trySend(FRAMES)
+  await ended
+  while (push.writable) await sleep(1)
+  using next = new Pull({ context: new Context() })
+  next.connect(address)
+  while (!push.writable) await sleep(1)
+  const sent = ['one', 'two', 'three'].map((text) => push.trySend([text, 'x']))
+  let arrived = 0
+  while (arrived < sent.length && (await next.receive({ timeout: 5000 }).catch(() => null))) arrived++
+  return arrived
+}
+
+function leaveAfter({ address, cells, delay }: Task): void {
+  const pull = new Pull({ context: new Context(), linger: 0, receiveHighWaterMark: 0 })
+  pull.connect(address)
+  Atomics.wait(cells, 0, 0)
+  Atomics.wait(cells, 0, 1, delay)
+  pull.close()
+}

@@ -1,0 +1,77 @@
+import assert from 'node:assert/strict'
+import { runCode } from '../../helpers/child.ts'
+
+describe('zproxy and zgossip whose thread ends', () => {
+  it('throw EPIPE at once, while it starts and afterwards', async () => {
+    const { stdout, stderr, code } = await runCode(
+      `
+      import { syncBuiltinESMExports } from 'node:module'
+      import workerThreads from 'node:worker_threads'
+      import { zgossip, zproxy } from '$src/index.ts'
+      const { Worker } = workerThreads
+      let last
+      const terminated = class extends Worker {
+        constructor(...options) {
+          super(...options)
+          void this.terminate()
+        }
+      }
+      const kept = class extends Worker {
+        constructor(...options) {
+          super(...options)
+          last = this
+        }
+      }
+      const use = (type) => { workerThreads.Worker = type; syncBuiltinESMExports() }
+      const attempt = (name, action) => {
+        const began = performance.now()
+        let outcome = 'done'
+        try { action() } catch (error) { outcome = error.code }
+        console.log(name, outcome, performance.now() - began < 10000 ? 'soon' : 'late')
+      }
+      use(terminated)
+      attempt('zproxy.new', () => zproxy.new())
+      attempt('zgossip.new', () => zgossip.new())
+      use(kept)
+      const proxy = zproxy.new()
+      void last.terminate()
+      attempt('pause', () => zproxy.pause(proxy))
+      attempt('destroy', () => zproxy.destroy(proxy))
+      const gossip = zgossip.new()
+      void last.terminate()
+      attempt('status', () => zgossip.status(gossip))
+      attempt('destroy', () => zgossip.destroy(gossip))`,
+    )
+    const expected = [
+      'zproxy.new EPIPE soon',
+      'zgossip.new EPIPE soon',
+      'pause EPIPE soon',
+      'destroy done soon',
+      'status EPIPE soon',
+      'destroy done soon',
+      '',
+    ]
+    assert.deepEqual({ stdout, stderr, code }, { stdout: expected.join('\n'), stderr: '', code: 0 })
+  })
+})
+
+describe('where Node refuses threads', () => {
+  it('agents are refused with its code, and leave nothing that holds up the end', async () => {
+    const [flag = ''] = ['--permission', '--experimental-permission'].filter((each) =>
+      process.allowedNodeEnvironmentFlags.has(each),
+    )
+    const { stdout, stderr, code } = await runCode(
+      `
+      import { Authenticator, Context, Gossip, zauth, zctx, zproxy } from '$src/index.ts'
+      const starts = [
+        () => new Authenticator({ context: new Context() }),
+        () => zauth.new(zctx.new()),
+        () => zproxy.new(),
+        () => new Gossip(),
+      ]
+      for (const start of starts) try { start() } catch (error) { console.log(error.code) }`,
+      { execArgv: [flag, '--allow-fs-read=*', '--allow-addons'] },
+    )
+    assert.deepEqual({ stdout, code }, { stdout: 'ERR_ACCESS_DENIED\n'.repeat(4), code: 0 }, stderr)
+  })
+})

@@ -1,0 +1,58 @@
+import assert from 'node:assert/strict'
+import { createSocket } from 'node:dgram'
+import { capability, Datagram, zctx, zmq, zsock, zsocket } from '../../../src/index.ts'
+import { runCode } from '../../helpers/child.ts'
+import { closeAll, open } from '../../sockets/ends.ts'
+import { Random } from './random.ts'
+import * as zmtp from './zmtp.ts'
+
+const SEED = 20_260
+const COUNT = 400
+
+describe(`hostile bytes (seed ${SEED}) on bound draft sockets`, () => {
+  before(function () {
+    if (!capability.draft) this.skip()
+  })
+
+  afterEach(closeAll)
+
+  for (const kind of ['Server', 'Client', 'Radio', 'Dish', 'Gather', 'Scatter', 'Peer', 'Channel'])
+    it(`${kind} lets nobody in, and others go on`, async () => {
+      const env = { SINGLE: JSON.stringify({ seed: SEED, count: COUNT, kinds: [kind] }) }
+      const { stdout, ...end } = await runCode("import '$test/system/attacks/victims/single.ts'", { env })
+      assert.deepEqual(end, { code: 0, signal: null, stderr: '' })
+      const { insiders: _, ...report } = JSON.parse(stdout)
+      assert.deepEqual(report, { done: COUNT, leaks: [], breaches: [], answers: true })
+    })
+
+  it('a Datagram takes any bytes, from anybody', async () => {
+    const random = new Random(SEED)
+    const datagram = open(new Datagram())
+    const port = Number((await datagram.bind('udp://127.0.0.1:*')).split(':').at(-1))
+    const peer = createSocket('udp4')
+    for (let count = 0; count < COUNT; count++) {
+      const size = random.pick(0, 1, 2, 64, 300, 9000)
+      const bytes = random.chance(30) ? zmtp.greeting('NULL') : random.bytes(size)
+      await new Promise((resolve) => peer.send(bytes, port, '127.0.0.1', resolve))
+      datagram.tryReceive()
+    }
+    const again = setInterval(() => peer.send('honest', port, '127.0.0.1'), 100)
+    for await (const [, data] of datagram) if (String(data) === 'honest') break
+    clearInterval(again)
+    peer.close()
+  })
+
+  it('a RADIO and a DISH cannot be reached by datagrams', () => {
+    const endpoint = 'udp://127.0.0.1:5555'
+    using context = zctx.new()
+    for (const type of [zmq.RADIO, zmq.DISH]) {
+      const ofContext = zsocket.new(context, type)
+      using ofItsOwn = zsock.new(type)
+      for (const use of ['bind', 'connect'] as const) {
+        assert.throws(() => zsocket[use](ofContext, endpoint), { code: 'ENOTSUP' })
+        assert.throws(() => zsock[use](ofItsOwn, endpoint), { code: 'ENOTSUP' })
+      }
+      assert.throws(() => zsock.attach(ofItsOwn, endpoint, 'bind'), { code: 'ENOTSUP' })
+    }
+  })
+})

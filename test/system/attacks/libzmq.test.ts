@@ -1,0 +1,307 @@
+import assert from 'node:assert/strict'
+import { readdirSync } from 'node:fs'
+import {
+  Context,
+  library,
+  Pair,
+  Pull,
+  Reply,
+  Request,
+  zctx,
+  zmq,
+  zmsg,
+  zpoller,
+  zsocket,
+} from '../../../src/index.ts'
+import { runCode } from '../../helpers/child.ts'
+import { eventually } from '../../security/authentication.ts'
+import { Peer } from './peer.ts'
+import * as zmtp from './zmtp.ts'
+
+const KNOWN = Object.values(zmq.version()).join('.') === '4.3.4'
+/** The library of our packages, in which packages/native/patches fixes some of this. */
+const PATCHED = library.path.endsWith('czmq.node')
+const ABORTED = {
+  code: null,
+  signal: 'SIGABRT',
+  stdout: '',
+  stderr: 'Assertion failed: !_io_error (src/stream_engine_base.cpp:331)\n',
+}
+const READY = (type: string) =>
+  Buffer.concat([zmtp.greeting('NULL'), zmtp.command('READY', zmtp.metadata(type))])
+
+interface Flood {
+  pings: number
+  /** Whether messages have to wait at the high-water mark. */
+  full: boolean
+  reads: boolean
+  options: object
+}
+
+/** How a PULL fares whose peer sends more than fits, perhaps PINGs behind, and resets. */
+async function afterFlood(flood: Flood) {
+  const env = { FLOOD: JSON.stringify(flood) }
+  const { code, signal, stdout, stderr } = await runCode("import '$test/system/attacks/victims/flooded.ts'", {
+    env,
+  })
+  return { code, signal, stdout, stderr }
+}
+
+const ALIVE = { code: 0, signal: null, stdout: 'alive\n', stderr: '' }
+const FULL = { receiveHighWaterMark: 8 }
+
+/**
+ * Defects of libzmq 4.3.4 that a peer can use, and nothing here can mend: each is in docs/guide/security-attacks.md. When a
+ * test fails with another version, what the guide says of it must be looked at again.
+ */
+describe('libzmq', () => {
+  let context: Context
+  let peers: Peer[] = []
+
+  beforeEach(() => {
+    context = new Context()
+  })
+
+  afterEach(() => {
+    for (const each of peers) each.destroy()
+    peers = []
+    context.close()
+  })
+
+  const peerTo = async (address: string, type: string) => {
+    const peer = new Peer(address)
+    peers.push(peer)
+    peer.write(READY(type))
+    await peer.has(64 + 20, 5000)
+    return peer
+  }
+
+  it('4.3.4 ends the process of a ROUTER when a peer has taken the next id that it gives', async function () {
+    if (!KNOWN) return this.skip()
+    const { signal, stderr } = await runCode(`
+      import { C, Dealer, Router, zmq } from '$src/index.ts'
+      const router = new Router()
+      const address = await router.bind('tcp://127.0.0.1:*')
+      const connect = async (id) => {
+        const dealer = new Dealer({ linger: 0 })
+        if (id) C.zmq_setsockopt(dealer.handle.pointer, zmq.ROUTING_ID, id, id.length)
+        dealer.connect(address)
+        await dealer.send('hello')
+        return (await router.receive())[0]
+      }
+      const next = Buffer.from(await connect())
+      next.writeUInt32BE((next.readUInt32BE(1) + 1) >>> 0, 1)
+      await connect(next)
+      await connect()`)
+    assert.equal(signal, 'SIGABRT')
+    assert.match(stderr, /^Assertion failed: ok \(.*socket_base.cpp:\d+\)\n$/)
+  })
+
+  it('4.3.4 ends the process over a message of several frames, when the socket conflates', async function () {
+    if (!KNOWN) return this.skip()
+    const { signal, stderr } = await runCode(`
+      import { Pull, Push } from '$src/index.ts'
+      const pull = new Pull({ conflate: true, linger: 0 })
+      const push = new Push({ linger: 0 })
+      push.connect(await pull.bind('tcp://127.0.0.1:*'))
+      const receive = async () => { for await (const _ of pull); }
+      void receive()
+      for (;;) await push.send(['a', 'b'])`)
+    assert.equal(signal, 'SIGABRT')
+    assert.match(stderr, /^Assertion failed: !_more \(.*fq.cpp:112\)\n$/)
+  })
+
+  it('4.3.4 ends the process over a PING behind more messages than fit, when the peer has reset', async function () {
+    if (!KNOWN) return this.skip()
+    const outcome = await afterFlood({ pings: 50, full: true, reads: true, options: FULL })
+    assert.deepEqual(outcome, PATCHED ? ALIVE : ABORTED)
+  })
+
+  it('4.3.4 ends the process over a heartbeat of its own, when more messages came than fit and the peer has reset', async function () {
+    if (!KNOWN) return this.skip()
+    const options = { ...FULL, heartbeatInterval: 500, heartbeatTimeout: 30_000 }
+    const outcome = await afterFlood({ pings: 0, full: true, reads: PATCHED, options })
+    assert.deepEqual(outcome, PATCHED ? ALIVE : ABORTED)
+  })
+
+  it('of our packages ends when a bound socket is closed in the same moment as its peer', async function () {
+    // Another one waits for ever in one round of fifty or so
+    if (!PATCHED) return this.skip()
+    const { code, stderr } = await runCode(`
+      import { Context, Dealer, Router } from '$src/index.ts'
+      for (let round = 0; round < 500; round++) {
+        const [ours, theirs] = [new Context(), new Context()]
+        const [router, dealer] = [new Router({ context: ours }), new Dealer({ context: theirs, linger: 0 })]
+        dealer.connect(await router.bind('tcp://127.0.0.1:*'))
+        await dealer.send('hello')
+        const [id = ''] = await router.receive()
+        dealer.close()
+        for (const end = performance.now() + (round % 30) / 100; performance.now() < end; );
+        router.trySend([id, 'goodbye'])
+        router.close()
+        ours.close()
+        theirs.close()
+      }`)
+    assert.deepEqual({ code, stderr }, { code: 0, stderr: '' })
+  })
+
+  it('goes on when there are neither PINGs nor heartbeats', async () => {
+    assert.deepEqual(await afterFlood({ pings: 0, full: true, reads: true, options: FULL }), ALIVE)
+  })
+
+  it('goes on when the number of messages is not limited', async () => {
+    const options = { receiveHighWaterMark: 0, heartbeatInterval: 500 }
+    assert.deepEqual(await afterFlood({ pings: 50, full: false, reads: true, options }), ALIVE)
+  })
+
+  it('goes on when clients reset that somebody is just deciding about, whatever is decided', async () => {
+    const { code, stdout, stderr } = await runCode(
+      `
+      import { Authenticator, Context, Pull } from '$src/index.ts'
+      import { Peer } from '$test/system/attacks/peer.ts'
+      import * as zmtp from '$test/system/attacks/zmtp.ts'
+      const pings = Buffer.concat(Array(20).fill(zmtp.command('PING', Buffer.alloc(2))))
+      const metadata = zmtp.metadata('PUSH')
+      const bytes = {
+        NULL: [zmtp.greeting('NULL'), zmtp.command('READY', metadata)],
+        PLAIN: [
+          Buffer.concat([zmtp.greeting('PLAIN'), zmtp.command('HELLO', zmtp.credentials('a', 'b'))]),
+          zmtp.command('INITIATE', metadata),
+        ],
+      }
+      const attack = async (mechanism, status) => {
+        const context = new Context()
+        const authenticator = new Authenticator({ context })
+        const asked = new Promise((resolve) => {
+          authenticator.use(() => new Promise((decide) => resolve(() => decide({ status }))))
+        })
+        const server = new Pull({ context, linger: 0, zapDomain: 'x', plainServer: mechanism === 'PLAIN' })
+        const peer = new Peer(await server.bind('tcp://127.0.0.1:*'))
+        peer.write(bytes[mechanism][0])
+        const decide = await asked
+        peer.write(Buffer.concat([bytes[mechanism][1], pings]))
+        peer.reset()
+        await peer.gone()
+        const decisions = authenticator[Symbol.asyncIterator]()
+        decide()
+        const { value } = await decisions.next()
+        // Until its socket is closed libzmq has taken in what was decided
+        server.close()
+        context.close()
+        return value.status
+      }
+      const all = ['NULL', 'PLAIN'].flatMap((each) => [200, 300, 400, 500].map((status) => attack(each, status)))
+      console.log(String(await Promise.all(all)))`,
+    )
+    const expected = '200,300,400,500,200,300,400,500\n'
+    assert.deepEqual({ code, stdout, stderr }, { code: 0, stdout: expected, stderr: '' })
+  })
+
+  it('4.3.4 loses an answer of a REP after a request without an envelope whose peer has gone', async function () {
+    if (!KNOWN) return this.skip()
+    using server = new Reply({ context, linger: 0 })
+    const { events } = server
+    const address = await server.bind('tcp://127.0.0.1:*')
+    const strike = async () => {
+      const peer = await peerTo(address, 'REQ')
+      peer.write(zmtp.frame('no envelope'))
+      await peer.end()
+      for (let type = ''; type !== 'disconnect'; ) ({ type } = await events.receive({ timeout: 30_000 }))
+    }
+    const ask = async (timeout: number) => {
+      using client = new Request({ context, linger: 0 })
+      client.connect(address)
+      await client.send('question')
+      await server.send(await server.receive({ timeout: 30_000 }))
+      return await client.receive({ timeout }).then(String, ({ code }) => code)
+    }
+    // Not each time, where libzmq's own thread has to wait for a processor
+    do await strike()
+    while ((await ask(500)) !== 'EAGAIN')
+    assert.equal(await ask(30_000), 'question')
+  })
+
+  it('says that a REP can be read after a request without an envelope, when there is nothing', async () => {
+    const owner = zctx.new()
+    const server = zsocket.new(owner, zmq.REP)
+    const port = zsocket.bind(server, 'tcp://127.0.0.1:*')
+    const peer = await peerTo(`tcp://127.0.0.1:${port}`, 'REQ')
+    peer.write(zmtp.frame('no envelope'))
+    const poller = zpoller.new(server)
+    assert.equal(zpoller.wait(poller, 5000), server)
+    // What waits here would wait until somebody else asks
+    assert.equal(zmsg.recvNowait(server), null)
+    zpoller.destroy(poller)
+    zctx.destroy(owner)
+  })
+
+  it('4.3.4 keeps connections to a PAIR that has a peer, if they say something, as long as the socket lives', async function () {
+    if (!KNOWN) return this.skip()
+    const first = new Pair({ context, linger: 0 })
+    using server = new Pair({ context, linger: 0 })
+    const address = await server.bind('tcp://127.0.0.1:*')
+    first.connect(address)
+    let read = 0
+    const reading = (async () => {
+      for await (const _ of server) read++
+    })()
+    await first.send('hello')
+    await eventually(() => read === 1)
+    for (let count = 0; count < 20; count++) await peerTo(address, 'PAIR')
+    for (let round = 2; round < 4; round++) {
+      for (const each of peers) each.write(zmtp.frame('hello'))
+      await first.send('still served')
+      await eventually(() => read >= round)
+    }
+    const before = readdirSync('/proc/self/fd').length
+    for (const each of peers) void each.end().catch(() => {})
+    const kept = await Promise.all(
+      peers.map(async (each) =>
+        each.gone(1000).then(
+          () => 0,
+          () => 1,
+        ),
+      ),
+    )
+    const sum = kept.reduce<number>((total, each) => total + each, 0)
+    assert.ok(sum > 0, 'all are gone')
+    first.close()
+    server.close()
+    await reading
+    await Promise.all(peers.map(async (each) => each.gone(10_000)))
+    await eventually(() => readdirSync('/proc/self/fd').length < before)
+  })
+
+  it('4.3.4 answers a PING without a time to live with bytes of messages before', async function () {
+    if (!KNOWN) return this.skip()
+    using server = new Pull({ context, linger: 0 })
+    const peer = await peerTo(await server.bind('tcp://127.0.0.1:*'), 'PUSH')
+    peer.write(zmtp.frame('a message of 24 letters.'))
+    await server.receive({ timeout: 30_000 })
+    const before = peer.received.length
+    peer.write(zmtp.command('PING'))
+    assert.ok(await peer.has(before + 23, 5000))
+    assert.equal(peer.received.subarray(before + 2, before + 7).toString('latin1'), '\x04PONG')
+    assert.equal(peer.received.length, before + 2 + 5 + 16)
+  })
+
+  it('takes a subscription of 1 MB apart when its peer goes', async () => {
+    const { code, stdout, stderr } = await runCode(
+      `
+      import { XPublisher } from '$src/index.ts'
+      import { Peer } from '$test/system/attacks/peer.ts'
+      import * as zmtp from '$test/system/attacks/zmtp.ts'
+      const server = new XPublisher({ linger: 0 })
+      const peer = new Peer(await server.bind('tcp://127.0.0.1:*'))
+      peer.write(zmtp.greeting('NULL'))
+      peer.write(zmtp.command('READY', zmtp.metadata('SUB')))
+      peer.write(zmtp.frame(Buffer.alloc(1_000_000, 1)))
+      const [subscribed] = await server.receive({ timeout: 30_000 })
+      await peer.end()
+      const [unsubscribed] = await server.receive({ timeout: 30_000 })
+      console.log(subscribed.length, unsubscribed.length)
+      server.close()`,
+    )
+    assert.deepEqual({ code, stdout, stderr }, { code: 0, stdout: '1000000 1000000\n', stderr: '' })
+  })
+})

@@ -1,0 +1,135 @@
+import assert from 'node:assert/strict'
+import { C, type Handle, zctx, zsocket, zstr } from '../../../src/index.ts'
+import { type Outcome, runChild, runCode } from '../../helpers/child.ts'
+import { situations } from '../../helpers/children/exit-situations.ts'
+import { hasSignals } from '../../helpers/system.ts'
+
+type Zsocket = Handle<'zsocket'>
+
+const PULL = 7
+
+/** A way to end, and what Node makes of it. */
+interface Ending {
+  name: string
+  signal?: 'SIGINT' | 'SIGTERM'
+  listener?: true
+  expected: { code: number | null; signal: string | null; stdout: string; stderr: RegExp }
+}
+
+const boom = /^\S+exit\.js:\d+\n.*\n.*\^\n\nError: boom\n(?: {4}at .*\n)+\nNode\.js .*\n$/
+const endings: Ending[] = [
+  { name: 'a normal end', expected: { code: 0, signal: null, stdout: 'ready\n', stderr: /^$/ } },
+  { name: 'process.exit', expected: { code: 7, signal: null, stdout: 'ready\n', stderr: /^$/ } },
+  { name: 'an uncaught exception', expected: { code: 1, signal: null, stdout: 'ready\n', stderr: boom } },
+  { name: 'an unhandled rejection', expected: { code: 1, signal: null, stdout: 'ready\n', stderr: boom } },
+  ...(hasSignals ? (['SIGINT', 'SIGTERM'] as const) : []).flatMap((signal): Ending[] => [
+    { name: 'a signal', signal, expected: { code: null, signal, stdout: 'ready\n', stderr: /^$/ } },
+    {
+      name: 'a signal',
+      signal,
+      listener: true,
+      expected: { code: 5, signal: null, stdout: 'ready\nlistener\n', stderr: /^$/ },
+    },
+  ]),
+]
+
+/** The blocking call returns, so that the listener can run. */
+function interrupted(ending: Ending): Ending {
+  return { ...ending, expected: { ...ending.expected, stdout: 'ready\nreturned\nlistener\n' } }
+}
+
+let peer: Zsocket
+let peerAddress = ''
+
+function runEnding(situation: string, place: string, { name, signal, listener }: Ending): Promise<Outcome> {
+  return runChild('test/helpers/children/exit.ts', {
+    args: [situation, name, place],
+    env: { PEER: peerAddress, ...(listener && { LISTENER: '1' }) },
+    ...(signal && { interrupt: signal }),
+  })
+}
+
+function assertEnds({ code, signal, stdout, stderr }: Outcome, { expected, ...ending }: Ending): void {
+  const what = JSON.stringify(ending)
+  const { stderr: pattern, ...rest } = expected
+  assert.deepEqual({ code, signal, stdout }, rest, `${what}: ${stderr}`)
+  assert.match(stderr, pattern, what)
+}
+
+async function assertEndsAsNodeDoes(situation: string, place: string): Promise<void> {
+  const outcomes = await Promise.all(endings.map((each) => runEnding(situation, place, each)))
+  for (const [index, outcome] of outcomes.entries()) assertEnds(outcome, endings[index] as Ending)
+}
+
+function countDelivered(): number {
+  let count = 0
+  while (zstr.recv(peer) === 'last words') count++
+  return count
+}
+
+describe('a process ends as Node ends it, and prints nothing', () => {
+  beforeEach(() => {
+    const context = zctx.new()
+    peer = zsocket.new(context, PULL)
+    peerAddress = `tcp://127.0.0.1:${zsocket.bind(peer, 'tcp://127.0.0.1:*')}`
+    C.zsock_set_rcvtimeo(peer.pointer, 500)
+  })
+
+  afterEach(() => peer.owner?.destroy())
+
+  for (const situation of [
+    'nothing',
+    ...Object.keys(situations).filter((each) => !each.startsWith('blocked')),
+  ]) {
+    it(`with ${situation} of the main thread`, () => assertEndsAsNodeDoes(situation, 'the main thread'))
+  }
+
+  for (const place of ['a worker', 'a terminated worker', 'a worker that exits']) {
+    it(`with nothing of ${place}`, () => assertEndsAsNodeDoes('nothing', place))
+    it(`with everything of ${place}`, () => assertEndsAsNodeDoes('everything', place))
+  }
+
+  for (const situation of Object.keys(situations).filter((each) => each.startsWith('blocked'))) {
+    it(`with a worker ${situation}`, async () => {
+      const cases = ['a worker', 'a terminated worker'].flatMap((place) =>
+        endings.slice(0, 3).map((each) => ({ place, each })),
+      )
+      await Promise.all(
+        cases.map(async ({ place, each }) => assertEnds(await runEnding(situation, place, each), each)),
+      )
+    })
+
+    it(`with the main thread ${situation}, which signals end or interrupt`, async () => {
+      const signals = endings
+        .filter((each) => each.signal)
+        .map((each) => (each.listener ? interrupted(each) : each))
+      await Promise.all(
+        signals.map(async (each) => assertEnds(await runEnding(situation, 'the main thread', each), each)),
+      )
+    })
+  }
+
+  for (const situation of ['a message that lingers', 'a message that lingers for ever']) {
+    for (const place of ['the main thread', 'a worker that exits']) {
+      it(`and delivers ${situation} of ${place}, however it ends but by the signal itself`, async () => {
+        const graceful = endings.filter((each) => !each.signal || each.listener)
+        await Promise.all(graceful.map((each) => runEnding(situation, place, each)))
+        assert.equal(countDelivered(), graceful.length)
+      })
+    }
+  }
+
+  it('and waits for an absent peer as long as the message lingers, but not for ever', async () => {
+    // The clock is the same in all processes; that of this one would begin when it has read what the other says
+    const { code, stdout } = await runCode(`
+      import { writeSync } from 'node:fs'
+      import * as library from '$src/index.ts'
+      import { situations } from '$test/helpers/children/exit-situations.ts'
+      const kept = situations['a message for an absent peer'](library)
+      writeSync(1, String(process.hrtime.bigint()))
+      process.exit(7)`)
+    assert.equal(code, 7)
+    const waited = process.hrtime.bigint() - BigInt(stdout)
+    assert.ok(waited >= 299_000_000n, `${waited} ns`)
+  })
+})

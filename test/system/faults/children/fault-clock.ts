@@ -1,0 +1,176 @@
+/**
+ * A program whose time of day is set, a day ahead and a day back, while it works: `fault-clock <file of the clock> <folder>`. It
+ * prints what each part of it has seen, and ends while a message lingers.
+ */
+import { writeFileSync, writeSync } from 'node:fs'
+import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads'
+import {
+  type Authenticator,
+  Certificate,
+  CertificateStore,
+  curveClient,
+  curveServer,
+  Dealer,
+  Publisher,
+  Pull,
+  Push,
+  Router,
+  types,
+  zctx,
+  zmq,
+  zpoller,
+  zsocket,
+  zstr,
+} from '../../../../src/index.ts'
+
+const [, , clock = '', folder = ''] = process.argv
+/** Nobody listens on the port of the discard protocol. */
+const ABSENT = 'tcp://127.0.0.1:9'
+
+/** The file is mapped, so it must stay the same one. */
+function jump(seconds: number): void {
+  writeFileSync(clock, new Uint8Array(BigInt64Array.of(BigInt(seconds)).buffer), { flag: 'r+' })
+}
+
+function say(what: string, ...seen: unknown[]): void {
+  writeSync(1, `${what}: ${seen.join(' ')}\n`)
+}
+
+function pause(milliseconds: number): Promise<void> {
+  return new Promise((resolve) => setTimeout(resolve, milliseconds))
+}
+
+/** How many milliseconds something takes. */
+async function duration(step: () => unknown): Promise<number> {
+  const start = performance.now()
+  await step()
+  return Math.round(performance.now() - start)
+}
+
+/** A context whose message nobody takes. */
+function lingering(milliseconds: number): ReturnType<typeof zctx.new> {
+  const context = zctx.new()
+  zctx.setLinger(context, milliseconds)
+  const socket = zsocket.new(context, zmq.PUSH)
+  zsocket.connect(socket, ABSENT)
+  zstr.send(socket, 'to nobody')
+  return context
+}
+
+async function heartbeats(seconds: number): Promise<void> {
+  const options = { heartbeatInterval: 50, heartbeatTimeout: 20_000, heartbeatTimeToLive: 20_000 }
+  const [router, dealer] = [new Router(options), new Dealer({ ...options, linger: 0 })]
+  let breaks = 0
+  for (const each of [router, dealer]) each.events.on('disconnect', () => breaks++)
+  dealer.connect(await router.bind('tcp://127.0.0.1:*'))
+  for (let round = 0; round < 20; round++) {
+    if (round === 5) jump(seconds)
+    await dealer.send(String(round))
+    await router.send(await router.receive())
+    await dealer.receive()
+    await pause(10)
+  }
+  say('connections broken', breaks)
+  for (const each of [dealer, router]) each.close()
+}
+
+async function timeouts(seconds: number): Promise<void> {
+  const pull = new Pull()
+  setTimeout(() => jump(seconds), 20)
+  say('a time-out of 100 ms', await duration(() => pull.receive({ timeout: 100 }).catch(() => undefined)))
+  pull.close()
+  const loop = new types.Loop()
+  let calls = 0
+  loop.timer(30, 3, () => {
+    jump(calls++ % 2 ? 0 : seconds)
+  })
+  say('three times 30 ms', await duration(() => loop.run()))
+  const context = zctx.new()
+  const poller = zpoller.new(zsocket.new(context, zmq.PULL))
+  const worker = new Worker(new URL(import.meta.url), { argv: [clock], workerData: { jump: seconds } })
+  await new Promise((resolve) => worker.once('message', resolve))
+  worker.postMessage('go')
+  say('a poll of 150 ms', await duration(() => zpoller.wait(poller, 150)))
+  await new Promise((resolve) => worker.once('exit', resolve))
+  context.destroy()
+}
+
+async function authentication(seconds: number): Promise<void> {
+  const store = new CertificateStore(folder)
+  const certificate = Certificate.generate()
+  const pull = new Pull()
+  const authenticator: Authenticator = curveServer(pull, { certificate, allow: store })
+  authenticator.limit({ rate: 50 })
+  const address = await pull.bind('tcp://127.0.0.1:*')
+  const client = (mine: Certificate) => {
+    const push = new Push({ linger: 0 })
+    curveClient(push, { serverKey: certificate.publicKey, certificate: mine })
+    return push
+  }
+  for (const at of [0, seconds]) {
+    jump(at)
+    const mine = Certificate.generate()
+    await store.add(mine)
+    const push = client(mine)
+    push.connect(address)
+    await push.send('let in')
+    await pull.receive()
+    push.close()
+    await store.remove(mine.publicKey)
+    const refused = client(mine)
+    const refusal = new Promise((resolve) => refused.events.once('handshake:error:auth', resolve))
+    refused.connect(address)
+    await refusal
+    refused.close()
+  }
+  say('a client whose certificate comes and goes', 'let in, then refused')
+  pull.close()
+  authenticator.close()
+}
+
+/** One waits for a message that lingers, the other one for ever, until it is terminated. */
+async function workers(seconds: number): Promise<void> {
+  const data = (linger: number) => ({ argv: [clock], workerData: { jump: seconds, linger } })
+  const waiting = new Worker(new URL(import.meta.url), data(150))
+  const elapsed = await new Promise((resolve) => waiting.once('message', resolve))
+  say('a worker whose message lingers 150 ms', elapsed)
+  const stuck = new Worker(new URL(import.meta.url), data(-1))
+  await new Promise((resolve) => stuck.once('message', resolve))
+  // Nothing tells that it has entered the call
+  await pause(200)
+  say('a worker is terminated', await duration(() => stuck.terminate()))
+}
+
+/** Sets the clock while the main thread blocks, or lets a message linger itself. */
+async function inWorker({ jump: seconds, linger }: { jump: number; linger?: number }): Promise<void> {
+  if (linger === undefined) {
+    parentPort?.once('message', () => setTimeout(() => jump(seconds), 50))
+    parentPort?.postMessage('ready')
+    return
+  }
+  // Binds what is needed
+  lingering(0).destroy()
+  jump(seconds)
+  if (linger < 0) parentPort?.postMessage('waits')
+  const elapsed = await duration(() => lingering(linger).destroy())
+  parentPort?.postMessage(elapsed)
+}
+
+async function inMainThread(): Promise<void> {
+  for (const day of [86_400, -86_400]) {
+    jump(0)
+    const before = Date.now()
+    jump(day)
+    say('the clock', Math.round((Date.now() - before) / 1000))
+    for (const part of [heartbeats, timeouts, authentication, workers]) {
+      jump(0)
+      await part(day)
+    }
+  }
+  new Publisher().close()
+  lingering(150)
+  jump(86_400)
+  say('ends', 'now')
+}
+
+await (isMainThread ? inMainThread() : inWorker(workerData as { jump: number }))

@@ -1,0 +1,51 @@
+/**
+ * `fault-network server <address> <address>`, `fault-network client <address> <address>`: two connections, the first with
+ * heartbeats and the second without. The client asks over the first one what it is told on stdin. Both print what happens.
+ */
+import { writeSync } from 'node:fs'
+import { createInterface } from 'node:readline'
+import { Dealer, Router, type Socket } from '../../../../src/index.ts'
+
+const [, , role = '', ...addresses] = process.argv
+const beats = { heartbeatInterval: 100, heartbeatTimeout: 300 }
+const reconnects = { linger: 0, reconnectInterval: 20, connectTimeout: 500 }
+
+function say(text: string): void {
+  writeSync(1, `${text}\n`)
+}
+
+function tellOf(socket: Socket, name: string): void {
+  for (const type of ['accept', 'connect', 'disconnect'] as const)
+    socket.events.on(type, () => say(`${name} ${type}`))
+}
+
+async function serve(): Promise<void> {
+  const sockets = { beating: new Router(beats), plain: new Router() }
+  const bound: string[] = []
+  for (const [index, [name, socket]] of Object.entries(sockets).entries()) {
+    tellOf(socket, name)
+    bound.push(await socket.bind(addresses[index] ?? ''))
+  }
+  say(`bound ${bound.join(' ')}`)
+  const answer = async (router: Router) => {
+    for await (const message of router) await router.send(message)
+  }
+  await Promise.all(Object.values(sockets).map(answer))
+}
+
+async function ask(): Promise<void> {
+  const sockets = { beating: new Dealer({ ...beats, ...reconnects }), plain: new Dealer(reconnects) }
+  for (const [index, [name, socket]] of Object.entries(sockets).entries()) {
+    tellOf(socket, name)
+    socket.connect(addresses[index] ?? '')
+    await socket.send('hello')
+    say(`${name} ${String(await socket.receive())}`)
+  }
+  const print = async () => {
+    for await (const [text] of sockets.beating) say(`answer ${String(text)}`)
+  }
+  void print()
+  for await (const line of createInterface(process.stdin)) await sockets.beating.send(line)
+}
+
+await (role === 'server' ? serve() : ask())

@@ -1,0 +1,117 @@
+import { type ChildProcess, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { readFileSync } from 'node:fs'
+import { compiledPath } from '../../helpers/compiled.ts'
+import { settled, until } from './fault.ts'
+
+const running = new Set<Peer>()
+
+/** How to start a process of its own. */
+export interface PeerOptions {
+  /** The path of the program in the repository. */
+  program?: string
+  args?: string[]
+  /** What starts it, for example `['ip', 'netns', 'exec', 'host']`. */
+  by?: string[]
+  env?: NodeJS.ProcessEnv
+  /** Options of Node. */
+  execArgv?: string[]
+}
+
+/** Another process, which prints lines and can be stopped and killed. */
+export class Peer {
+  readonly #child: ChildProcess
+  /** All that it has printed. */
+  readonly lines: string[] = []
+  #rest = ''
+  #read = 0
+  #wake: () => void = () => undefined
+
+  constructor({
+    program = 'test/system/faults/children/fault-peer.ts',
+    args = [],
+    by = [],
+    env,
+    execArgv = [],
+  }: PeerOptions) {
+    const [command = '', ...more] = [...by, process.execPath, ...execArgv, compiledPath(program), ...args]
+    this.#child = spawn(command, more, {
+      stdio: ['pipe', 'pipe', 'inherit'],
+      env: { ...process.env, ...env },
+    })
+    this.#child.stdin?.on('error', () => undefined)
+    this.#child.stdout?.setEncoding('utf8').on('data', (text: string) => this.#take(text))
+    this.#child.once('close', () => this.#wake())
+    running.add(this)
+  }
+
+  #take(text: string): void {
+    const lines = (this.#rest + text).split('\n')
+    this.#rest = lines.pop() ?? ''
+    this.lines.push(...lines)
+    this.#wake()
+  }
+
+  get pid(): number {
+    return this.#child.pid ?? 0
+  }
+
+  get ended(): boolean {
+    return this.#child.exitCode !== null || this.#child.signalCode !== null
+  }
+
+  /** The next line that was not read. */
+  async line(): Promise<string> {
+    while (this.#read >= this.lines.length) {
+      if (this.ended) throw new Error(`${this.#child.spawnargs.join(' ')} ended: ${this.#child.exitCode}`)
+      await settled(
+        `a line of ${this.#child.spawnargs.join(' ')}`,
+        new Promise<void>((resolve) => {
+          this.#wake = resolve
+        }),
+      )
+    }
+    return this.lines[this.#read++] ?? ''
+  }
+
+  /** Waits until it has printed a line. */
+  async says(line: string): Promise<void> {
+    await until(`${this.pid} says ${line}`, () => this.lines.includes(line) || this.ended)
+    if (!this.lines.includes(line))
+      throw new Error(`it ended before it said ${line}: ${this.lines.join(' ')}`)
+  }
+
+  tell(line: string): void {
+    this.#child.stdin?.write(`${line}\n`)
+  }
+
+  /** SIGSTOP; resolves when it has stopped. */
+  async stop(): Promise<void> {
+    this.#child.kill('SIGSTOP')
+    await until(`${this.pid} has stopped`, () => / T /.test(readFileSync(`/proc/${this.pid}/stat`, 'utf8')))
+  }
+
+  /** SIGCONT. */
+  goOn(): void {
+    this.#child.kill('SIGCONT')
+  }
+
+  /** SIGKILL; resolves when it has gone, and all that it said was read. */
+  async kill(): Promise<void> {
+    this.#child.kill('SIGKILL')
+    await this.end()
+  }
+
+  /** Waits for its end. */
+  async end(): Promise<number | null> {
+    if (!this.ended || !this.#child.stdout?.destroyed)
+      await settled(() => `its end; it has said: ${this.lines.join(', ')}`, once(this.#child, 'close'))
+    running.delete(this)
+    return this.#child.exitCode
+  }
+}
+
+/** Kills all that still run. */
+export async function endPeers(): Promise<void> {
+  for (const each of running) await each.kill()
+}

@@ -1,0 +1,130 @@
+/**
+ * Gives the functions of `C` values that cannot be their arguments: in each position, behind others of the right type. None may
+ * reach C, so the pointers beside them may be wrong. The argument is a {@link Task} as JSON, as in child.ts.
+ */
+import { ftruncateSync, openSync, writeSync } from 'node:fs'
+import { types } from 'node:util'
+import { C } from '../../../src/index.ts'
+import { MSG_T_SIZE } from '../../../src/raw/types.ts'
+import { ANYTHING } from './arguments.ts'
+import { anything, CallersError, hostile } from './hostile.ts'
+import { complaint } from './oracle.ts'
+import type { Finding, Tally, Task } from './task.ts'
+
+type Callable = (...args: unknown[]) => unknown
+
+const task: Task = JSON.parse(process.argv[2] ?? '{}')
+const trace = openSync(task.trace, 'w')
+const findings: Finding[] = []
+const tally: Tally = { calls: 0, cases: 0, situations: 0, outcomes: {} }
+const stopAt = performance.now() + task.milliseconds
+/** No parameter takes it. */
+const NEVER = Symbol('never')
+/** More than any function has. */
+const MANY = 12
+
+/** What an error calls the types of parameters: a value of the type, and whether another one may be taken for it. */
+const TYPES: readonly [RegExp, unknown, (value: unknown) => boolean][] = [
+  [/an array.* a number/, [0], isList],
+  [/an array/, [null], isList],
+  [/a pointer of C, which/, 1n, (value) => typeof value === 'bigint'],
+  [
+    /a Uint8Array or a pointer/,
+    new Uint8Array(MSG_T_SIZE),
+    (value) => typeof value === 'bigint' || ArrayBuffer.isView(value),
+  ],
+  [/a function or a pointer/, 1n, (value) => typeof value === 'bigint' || typeof value === 'function'],
+  [/a string/, 'a', (value) => typeof value === 'string'],
+  [/an item to poll/, { socket: 1n, fd: 0, events: 1, revents: 0 }, isList],
+  [/a number|a size/, 0, (value) => typeof value === 'number' || typeof value === 'bigint'],
+  [/a boolean/, true, (value) => typeof value === 'boolean'],
+]
+
+function isList(value: unknown): boolean {
+  return !types.isProxy(value) && Array.isArray(value)
+}
+
+const values: [string, unknown][] = [
+  ...Object.entries(hostile).map(([name, make]): [string, unknown] => [name, make()]),
+  ...anything(task.seed, ANYTHING).map((value, index): [string, unknown] => [`anything ${index}`, value]),
+]
+
+/** The error of a call that must not come to C. */
+function refusal(call: Callable, args: readonly unknown[]): Error & { code?: unknown } {
+  tally.calls++
+  try {
+    call(...args)
+  } catch (error) {
+    if (error instanceof Error) return error
+  }
+  throw new CallersError('it came to C')
+}
+
+/** How many parameters it has; null where there may be any number. */
+function countOf(call: Callable): number | null {
+  const { message } = refusal(
+    call,
+    Array.from({ length: MANY }, () => NEVER),
+  )
+  const [, count] = /"arguments\[(\d+)\]" argument is one too many/.exec(message) ?? []
+  return count === undefined ? null : Number(count)
+}
+
+function tryFunction(name: string, index: number): void {
+  note(index, name)
+  const call = C[name as keyof typeof C] as Callable
+  const count = countOf(call)
+  const fitting: unknown[] = []
+  while (count === null || fitting.length < count) {
+    const rest = Array.from({ length: (count ?? MANY) - fitting.length - 1 }, () => NEVER)
+    const { message } = refusal(call, [...fitting, NEVER, ...rest])
+    const [, parameter = ''] = /^The "([^"]+)" argument/.exec(message) ?? []
+    const type = TYPES.find(([expected]) => expected.test(message))
+    // Variable arguments have their types from the format
+    if (count === null && (parameter === 'format' || parameter.startsWith('variadic') || !type)) return
+    if (!type) throw new CallersError(`what does it want? ${message}`)
+    for (let at = 0; at < (task.some ?? values.length); at++) {
+      const [what, value] = values[(index * 31 + fitting.length * 7 + at) % values.length] as [
+        string,
+        unknown,
+      ]
+      const isNull = value === null || value === undefined
+      if (type[2](value) || (isNull && message.includes('or null'))) continue
+      note(index, `${name}, ${parameter}: ${what}`)
+      const error = refusal(call, [...fitting, value, ...rest])
+      const wrong = complaint(error)
+      if (wrong !== null)
+        findings.push({ plan: task.plan, index, complaint: `${name}, ${parameter}, ${what}: ${wrong}` })
+    }
+    fitting.push(type[1])
+  }
+}
+
+function note(index: number, text: string): void {
+  ftruncateSync(trace, 0)
+  writeSync(trace, `${task.plan} ${index}\n${text}\n`, 0)
+}
+
+/** Those of the headers and ours, as far as the library has them. */
+async function names(): Promise<string[]> {
+  const [{ classes }, { composedNames }] = await Promise.all([
+    import('../../../src/raw/generated/index.ts'),
+    import('../../../src/raw/compat/index.ts'),
+  ])
+  const all = [...Object.values(classes).flatMap((each) => Object.keys(each.prototypes)), ...composedNames()]
+  return [...new Set(all)].filter((name) => name in C && name.includes(task.only ?? '')).sort()
+}
+
+const all = await names()
+for (const [index, name] of all.entries()) {
+  if (index < task.first || index >= task.last || performance.now() > stopAt) continue
+  try {
+    tryFunction(name, index)
+  } catch (error) {
+    findings.push({ plan: task.plan, index, complaint: `${name}: ${String(error)}` })
+  }
+  tally.cases++
+  tally.outcomes[`C.${name}`] = [1, 0]
+}
+console.log(`\n${JSON.stringify({ findings, tally })}`)
+process.exit(findings.length > 0 ? 1 : 0)

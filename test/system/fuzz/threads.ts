@@ -1,0 +1,59 @@
+import { once } from 'node:events'
+import { MessageChannel, receiveMessageOnPort, Worker } from 'node:worker_threads'
+import { type AnySocket, type Pointer, zctx, zmq, zpoller, zsocket, zstr } from '../../../src/index.ts'
+import type { Answer, Beginning, Request } from './other-thread.ts'
+
+/** Another thread, which is given objects of this one while this one waits. */
+
+/** So long a call may take there; longer is a hang. */
+const DEADLINE = 30_000
+
+export class OtherThread {
+  readonly #port
+  readonly #ended: Promise<unknown>
+  readonly #context = zctx.new()
+  /** Has a message when the other thread is done. */
+  readonly #done = zsocket.new(this.#context, zmq.PULL)
+
+  constructor(given: Pick<Beginning, 'seed' | 'only' | 'udpPort'>) {
+    const { port1, port2 } = new MessageChannel()
+    this.#port = port1
+    const endpoint = 'inproc://other-thread'
+    zsocket.bind(this.#done, endpoint)
+    const context = zctx.underlying(this.#context) as Pointer
+    const workerData: Beginning = { ...given, port: port2, context, endpoint }
+    const worker = new Worker(new URL('./other-thread.js', import.meta.url), {
+      workerData,
+      transferList: [port2],
+    })
+    this.#ended = once(worker, 'exit')
+  }
+
+  /**
+   * Has it call an operation on an object of this thread, which meanwhile waits in a poll: also for that object, where it is
+   * a socket. Answers null where the object cannot be sent.
+   */
+  call(request: Request, polled: AnySocket | null): Answer | null {
+    try {
+      this.#port.postMessage(request)
+    } catch {
+      return null
+    }
+    const poller = zpoller.new(this.#done)
+    if (polled) zpoller.add(poller, polled)
+    try {
+      if (zpoller.wait(poller, DEADLINE) !== this.#done) throw new Error('the other thread does not answer')
+      zstr.recv(this.#done)
+    } finally {
+      zpoller.destroy(poller)
+    }
+    return receiveMessageOnPort(this.#port)?.message as Answer
+  }
+
+  /** Ends it, and waits for that. */
+  async end(): Promise<void> {
+    this.#port.postMessage(null)
+    await this.#ended
+    zctx.destroy(this.#context)
+  }
+}

@@ -1,0 +1,59 @@
+import assert from 'node:assert/strict'
+import { runChild, runCode } from '../../helpers/child.ts'
+
+/** With STRESS in the environment (`npm run stress`) it is fifty times as much, and the numbers are printed. */
+const LONG = process.env.STRESS !== undefined
+
+/** What may be taken for growth of memory, in bytes for each message or socket: less than any leak would be. */
+const runs = [
+  { what: 'messages', count: LONG ? 10_000_000 : 200_000, most: LONG ? 1 : 50 },
+  { what: 'sockets', count: LONG ? 100_000 : 5_000, most: LONG ? 300 : 1_500 },
+]
+
+describe('the memory of asynchronous sockets does not grow', function () {
+  this.timeout(LONG ? 900_000 : 180_000)
+
+  for (const way of ['addon', 'poll']) {
+    for (const { what, count, most } of runs) {
+      it(`with ${count} ${what} (${way})`, async () => {
+        const outcome = await runChild('test/system/stress/children/sockets-stress.ts', {
+          args: [what, String(count)],
+          env: { CZMQ_EVENT_LOOP: way },
+          execArgv: ['--expose-gc'],
+          deadline: LONG ? 800_000 : 170_000,
+        })
+        assert.deepEqual([outcome.code, outcome.stderr], [0, ''])
+        if (LONG) process.stdout.write(`      ${way}: ${outcome.stdout}`)
+        const { growth } = JSON.parse(outcome.stdout) as { growth: number }
+        assert.ok(growth < most, outcome.stdout)
+      })
+    }
+  }
+})
+
+/** It takes 5 GiB of memory. */
+if (LONG) {
+  describe('a frame of more than 2 GiB', function () {
+    this.timeout(300_000)
+
+    for (const way of ['addon', 'poll']) {
+      it(`arrives whole (${way})`, async () => {
+        const { stdout, stderr } = await runCode(
+          `
+          import { Pull, Push } from '$src/index.ts'
+          const pull = new Pull()
+          await pull.bind('inproc://large')
+          const push = new Push()
+          push.connect('inproc://large')
+          const sent = Buffer.allocUnsafe(2 ** 31 + 5)
+          sent[sent.length - 1] = 77
+          await push.send(sent)
+          const [frame] = await pull.receive()
+          console.log(frame.length === sent.length, frame.at(-1))`,
+          { env: { CZMQ_EVENT_LOOP: way } },
+        )
+        assert.equal(stdout, 'true 77\n', stderr)
+      })
+    }
+  })
+}

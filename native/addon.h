@@ -1,27 +1,27 @@
-//  What the files of the addon share. Each of them says at its beginning what it has for JavaScript:
+//  Types and functions that the files of the addon share. The head of each file lists what it exports to JavaScript.
 //
-//      addon.c         the module, and the end of an environment
-//      watcher.c       tells the event loop when a ZeroMQ socket is ready
-//      receive.c       receives frames
-//      lent.c          large frames that are received without a copy
-//      send.c          sends frames
-//      blocks.c        memory for large frames that are sent
-//      room.c          whether the system has room for a context
-//      kept.c          the sockets and contexts of a worker, which are ended together with it
-//      ending.c        contexts that are being terminated, for which the end of the process waits
-//      actor.c         native actors of a worker
-//      owners.c        which thread has which socket
-//      notes.c         what a worker says when it is terminated
-//      koffi.c         faults of koffi in workers
-//      signals.c       whether a signal has come
-//      imports.h       replaces functions that another file imports
-//      direct.h        TCP and IPC sockets without libzmq, for @czmq/remote
-//      system.h        what differs between systems: posix.c and windows.c
+//      module.c                    registers the exports; cleans up when an environment ends
+//      addon.c                     shared functions
+//      io/watcher.c                notifies the event loop when a ZeroMQ socket is ready
+//      io/receive.c, io/send.c     receive and send frames
+//      io/receive-pool.c           large frames that are received without a copy
+//      io/send-pool.c              reusable memory for large frames that are sent
+//      io/signals.c                detects whether a signal for the program interrupted a call
+//      threads/worker-cleanup.c    closes the sockets and contexts of a worker when it ends
+//      threads/context-end.c       terminates contexts in the background; process exit waits for them
+//      threads/actors.c            the native actors of a worker
+//      threads/socket-owners.c     records which thread owns each socket
+//      threads/exit-messages.c     messages that a worker prints if it is terminated
+//      threads/koffi-patch.c       works around two bugs of koffi in workers
+//      system/headroom.c           checks that there are enough descriptors and threads for a context
+//      system/imports.h            replaces functions that another shared library imports
+//      system/system.h             what differs between operating systems
+//      direct/direct.h             TCP and IPC sockets without libzmq, for @czmq/remote
 //
-//  Nothing of ZeroMQ is linked: configure() is given the addresses of the functions, so this serves whichever library
-//  was loaded. What JavaScript calls runs on the thread of its environment; a worker thread has an instance of its own.
+//  The addon does not link with ZeroMQ. configure() receives the addresses of the functions, so it works with whichever library
+//  was loaded. Exported functions run on the thread of their environment; each worker thread has its own instance.
 //
-//  What a message passes through is in one file with its callers, so that the compiler can inline it.
+//  Code on the path of a message is in the same file as its callers, so that the compiler can inline it.
 
 #ifndef ADDON_H_INCLUDED
 #define ADDON_H_INCLUDED
@@ -63,9 +63,9 @@ typedef struct {
 } functions_t;
 
 typedef struct watcher_s watcher_t;
-typedef struct kept_s kept_t;
+typedef struct tracked_s tracked_t;
 typedef struct actor_s actor_t;
-typedef struct note_s note_t;
+typedef struct exit_message_s exit_message_t;
 
 enum { BUCKETS = 256 };
 
@@ -86,11 +86,11 @@ typedef struct {
     size_t open;                        //  Watchers whose close callback has not come
     napi_async_cleanup_hook_handle hook;
     message_t message;                  //  What drain receives into
-    kept_t *kept [BUCKETS];             //  Sockets and contexts of a worker, by address
+    tracked_t *kept [BUCKETS];             //  Sockets and contexts of a worker, by address
     uint64_t *shared;                   //  Where its own workers put the address of a context; NULL if nowhere
     napi_ref shared_reference;          //  Keeps that memory
     actor_t *actors;
-    note_t *notes [BUCKETS];            //  By number
+    exit_message_t *notes [BUCKETS];            //  By number
     mapping_t koffi [KOFFI_MAPPINGS];   //  Of a worker; NULL where there is none
 } instance_t;
 
@@ -121,7 +121,7 @@ addon_receive (const functions_t *zmq, message_t *message, void *socket, int fla
 //  --------------------------------------------------------------------------
 //  addon.c
 
-//  Answers NULL.
+//  Throws an error in JavaScript, and returns NULL.
 napi_value
     addon_throw (napi_env env, const char *message);
 
@@ -156,23 +156,23 @@ typedef struct {
 } export_t;
 
 extern const export_t
-    watcher_exports [], receive_exports [], send_exports [], room_exports [],
-    kept_exports [], ending_exports [], actor_exports [], owners_exports [],
-    notes_exports [], koffi_exports [], signals_exports [], lent_exports [], direct_exports [];
+    watcher_exports [], receive_exports [], send_exports [], headroom_exports [],
+    worker_cleanup_exports [], context_end_exports [], actor_exports [], socket_owners_exports [],
+    exit_messages_exports [], koffi_exports [], signals_exports [], receive_pool_exports [], direct_exports [];
 
 //  --------------------------------------------------------------------------
 //  Once a process, before anything else of these files; false when the system refuses
 
 bool
-    blocks_begin (void);
+    send_pool_begin (void);
 bool
-    lent_begin (void);
+    receive_pool_begin (void);
 bool
-    ending_begin (void);
+    context_end_begin (void);
 bool
-    owners_begin (void);
+    socket_owners_begin (void);
 bool
-    kept_begin (void);
+    worker_cleanup_begin (void);
 bool
     koffi_begin (void);
 
@@ -182,71 +182,71 @@ bool
 void
     watcher_close_all (instance_t *instance);
 void
-    kept_end_all (instance_t *instance);
+    worker_cleanup_end_all (instance_t *instance);
 
 //  The thread has the functions of a library, which those that have none of their own may use at their end.
 void
-    kept_configured (instance_t *instance);
+    worker_cleanup_configured (instance_t *instance);
 void
     actor_end_all (instance_t *instance);
 void
-    owners_end_all (instance_t *instance);
+    socket_owners_end_all (instance_t *instance);
 void
-    notes_write_all (instance_t *instance);
+    exit_messages_write_all (instance_t *instance);
 void
     koffi_end_all (instance_t *instance);
 
 //  --------------------------------------------------------------------------
-//  lent.c
+//  receive-pool.c
 
 //  Takes the frame that was received last, and makes a Buffer of its memory.
 napi_status
-    lent_buffer (instance_t *instance, napi_value *buffer);
+    receive_pool_buffer (instance_t *instance, napi_value *buffer);
 
 //  So many bytes were received. JavaScript must call freeCollected later.
 void
-    lent_make_room (size_t bytes);
+    receive_pool_release (size_t bytes);
 
 //  What freeCollected does.
 void
-    lent_end_all (void);
+    receive_pool_end_all (void);
 
 //  --------------------------------------------------------------------------
-//  blocks.c
+//  send-pool.c
 
 //  Can block for a millisecond. NULL if there is no memory.
 void *
-    blocks_allocate (size_t size);
+    send_pool_allocate (size_t size);
 
 //  Called by libzmq, in any thread.
 void
-    blocks_free (void *data, void *hint);
+    send_pool_free (void *data, void *hint);
 
 //  --------------------------------------------------------------------------
-//  ending.c
+//  context-end.c
 
 //  A context that is being terminated, in any thread of the process.
-typedef struct ending_s ending_t;
-struct ending_s {
+typedef struct context_end_s context_end_t;
+struct context_end_s {
     functions_t zmq;
     uint32_t id;
     void *context;
     int32_t linger;
     bool later;                         //  Not before the end of the process
-    ending_t *next;                     //  In s_endings
-    ending_t *sibling;                  //  Of the same worker
+    context_end_t *next;                     //  In s_endings
+    context_end_t *sibling;                  //  Of the same worker
 };
 
 //  A context that is about to be terminated: from now on the end of the process waits for it.
-ending_t *
-    ending_new (functions_t *zmq, void *context, int32_t linger, bool later);
+context_end_t *
+    context_end_new (functions_t *zmq, void *context, int32_t linger, bool later);
 
 //  Terminates the context on a thread of its own, and frees this. False when there can be no thread: the context stays.
 bool
-    ending_start (ending_t *self);
+    context_end_start (context_end_t *self);
 
 //  --------------------------------------------------------------------------
-//  actor.c
+//  actors.c
 
 //  The actor with this context, if there is one, is another thread's now.
 void

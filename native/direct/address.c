@@ -49,7 +49,7 @@ s_set (int descriptor, int level, int option, int value)
     setsockopt (descriptor, level, option, &value, sizeof (value));
 }
 
-//  TCP enlarges its buffers by itself, IPC does not. What does not fit is copied once more, and sent by the standby thread.
+//  TCP enlarges its buffers by itself, IPC does not. What does not fit is copied once more, and sent by the I/O thread.
 enum { IPC_BUFFER_SIZE = 1 << 20 };
 
 //  Accepted TCP connections inherit the options of their listener.

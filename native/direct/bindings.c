@@ -66,7 +66,7 @@ s_on_collected (napi_env env, void *data, void *hint)
     (void) hint;
     direct_t *socket = ((handle_t *) data)->socket;
     if (socket)
-        standby_close (socket, socket->settings.linger);
+        io_thread_close (socket, socket->settings.linger);
     free (data);
 }
 
@@ -78,7 +78,7 @@ s_wrap (napi_env env, direct_t *socket)
     handle_t *handle = (handle_t *) malloc (sizeof (handle_t));
     if (!handle || napi_create_external (env, handle, s_on_collected, NULL, &external) != napi_ok) {
         free (handle);
-        standby_close (socket, 0);
+        io_thread_close (socket, 0);
         return s_number (env, -ENOMEM);
     }
     handle->socket = socket;
@@ -90,7 +90,7 @@ s_notifier (napi_env env, napi_callback_info info)
 {
     (void) info;
     int descriptor = eventfd (0, EFD_NONBLOCK | EFD_CLOEXEC);
-    direct_t *socket = descriptor < 0? NULL: standby_open (NOTIFIER, descriptor, NULL, &(settings_t) { .linger = 0 });
+    direct_t *socket = descriptor < 0? NULL: io_thread_open (NOTIFIER, descriptor, NULL, &(settings_t) { .linger = 0 });
     return socket? s_wrap (env, socket): s_number (env, -errno);
 }
 
@@ -126,7 +126,7 @@ s_open (napi_env env, napi_callback_info info, direct_kind_t kind)
     int descriptor = kind == LISTENER? address_listen (host, port): address_connect (host, port);
     if (descriptor < 0)
         return s_number (env, descriptor);
-    direct_t *socket = standby_open (kind, descriptor, call.socket, &settings);
+    direct_t *socket = io_thread_open (kind, descriptor, call.socket, &settings);
     return socket? s_wrap (env, socket): s_number (env, -errno);
 }
 
@@ -147,7 +147,7 @@ s_accept (napi_env env, napi_callback_info info)
 {
     call_t call;
     CHECK (s_arguments (env, info, &call));
-    direct_t *socket = standby_take (call.socket);
+    direct_t *socket = io_thread_take (call.socket);
     return socket? s_wrap (env, socket): s_number (env, -errno);
 }
 
@@ -158,7 +158,7 @@ s_news (napi_env env, napi_callback_info info)
     struct iovec list;
     CHECK (s_arguments (env, info, &call));
     CHECK (s_bytes (env, call.values [1], &list));
-    return s_number (env, (int64_t) standby_news (call.socket, (int32_t *) list.iov_base, list.iov_len / sizeof (int32_t)));
+    return s_number (env, (int64_t) io_thread_news (call.socket, (int32_t *) list.iov_base, list.iov_len / sizeof (int32_t)));
 }
 
 static napi_value
@@ -201,7 +201,7 @@ s_read (napi_env env, napi_callback_info info)
     if ((uint64_t) offset >= target.iov_len)
         return addon_throw (env, "the offset is outside of the buffer");
     pthread_mutex_lock (&call.socket->lock);
-    ssize_t size = stream_read (call.socket, (uint8_t *) target.iov_base + offset, target.iov_len - (size_t) offset);
+    ssize_t size = connection_read (call.socket, (uint8_t *) target.iov_base + offset, target.iov_len - (size_t) offset);
     pthread_mutex_unlock (&call.socket->lock);
     return s_number (env, size);
 }
@@ -210,7 +210,7 @@ static bool
 s_write_locked (direct_t *socket, struct iovec *parts, size_t count)
 {
     pthread_mutex_lock (&socket->lock);
-    bool is_held = stream_write (socket, parts, count);
+    bool is_held = connection_write (socket, parts, count);
     pthread_mutex_unlock (&socket->lock);
     return is_held;
 }
@@ -255,7 +255,7 @@ s_flush (napi_env env, napi_callback_info info)
     CHECK (s_arguments (env, info, &call));
     pthread_mutex_lock (&call.socket->lock);
     if (!call.socket->blocked)
-        stream_flush (call.socket);
+        connection_flush (call.socket);
     pthread_mutex_unlock (&call.socket->lock);
     return NULL;
 }
@@ -281,7 +281,7 @@ s_pinged (napi_env env, napi_callback_info info)
     CHECK (s_arguments (env, info, &call));
     CHECK (napi_get_value_uint32 (env, call.values [1], &time_to_live));
     pthread_mutex_lock (&call.socket->lock);
-    bool needs_pong = stream_pinged (call.socket, time_to_live);
+    bool needs_pong = connection_pinged (call.socket, time_to_live);
     pthread_mutex_unlock (&call.socket->lock);
     return s_boolean (env, needs_pong);
 }
@@ -294,7 +294,7 @@ s_close (napi_env env, napi_callback_info info)
     CHECK (s_arguments (env, info, &call));
     CHECK (napi_get_value_int32 (env, call.values [1], &linger));
     call.handle->socket = NULL;
-    standby_close (call.socket, linger);
+    io_thread_close (call.socket, linger);
     return NULL;
 }
 

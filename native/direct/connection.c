@@ -11,8 +11,6 @@
 enum { SIGNATURE_SIZE = 10, VERSION_SIZE = 11, GREETING_SIZE = 64 };
 //  A message that follows another within this many nanoseconds is held back, up to this many bytes, to share a system call.
 enum { BURST_TIME = 200000, BURST_SIZE = 16384 };
-//  Beyond this many bytes that JavaScript has not read, the peer has to wait.
-enum { MOST_AHEAD = 64 << 20 };
 //  If JavaScript reads this many bytes in a tick, reading ahead would only slow it down by another copy.
 enum { FAST_READING = 4 << 20 };
 //  The work for one connection before others have their turn.
@@ -51,11 +49,11 @@ s_leave_rest_to_standby (direct_t *self)
 {
     self->blocked = self->output.size > 0;
     if (self->blocked)
-        standby_await (self);
+        wakeup_await (self);
 }
 
 void
-stream_flush (direct_t *self)
+connection_flush (direct_t *self)
 {
     if (self->output.size == 0)
         return;
@@ -83,7 +81,7 @@ static void
 s_write_now (direct_t *self, struct iovec *parts, size_t count)
 {
     if (!self->blocked)
-        stream_flush (self);
+        connection_flush (self);
     if (self->blocked || self->error) {
         s_enqueue (self, parts, count, 0);
         return;
@@ -99,7 +97,7 @@ s_write_bytes (direct_t *self, uint8_t *bytes, size_t size)
 }
 
 bool
-stream_write (direct_t *self, struct iovec *parts, size_t count)
+connection_write (direct_t *self, struct iovec *parts, size_t count)
 {
     if (self->blocked || count != 1 || parts->iov_len >= BURST_SIZE) {
         s_write_now (self, parts, count);
@@ -107,17 +105,17 @@ stream_write (direct_t *self, struct iovec *parts, size_t count)
     }
     s_enqueue (self, parts, count, 0);
     if (self->output.size < BURST_SIZE && uv_hrtime () - self->flushed_at < BURST_TIME) {
-        standby_flush_soon ();
+        wakeup_flush_soon ();
         return true;
     }
-    stream_flush (self);
+    connection_flush (self);
     self->flushed_at = uv_hrtime ();
     return false;
 }
 
 //  Peers of ZMTP 1.0 get only the signature, and peers of 2.0 the major version, too. JavaScript sends them the rest.
 void
-stream_greet (direct_t *self)
+connection_greet (direct_t *self)
 {
     const uint8_t *peer = self->peer_version;
     bool has_version = peer [0] == 0xFF && (peer [SIGNATURE_SIZE - 1] & 1);
@@ -131,7 +129,7 @@ stream_greet (direct_t *self)
     }
     //  libzmq takes a heartbeat for a fault until it has sent its READY
     if (is_current && self->received > GREETING_SIZE)
-        self->next_ping = standby_now () + (uint64_t) self->settings.interval;
+        self->next_ping = wakeup_now () + (uint64_t) self->settings.interval;
 }
 
 static size_t
@@ -151,12 +149,12 @@ s_receive (direct_t *self, uint8_t *target, size_t size)
     self->received += (size_t) count;
     self->expires_at = 0;
     if (!self->next_ping)
-        stream_greet (self);
+        connection_greet (self);
     return (size_t) count;
 }
 
 ssize_t
-stream_read (direct_t *self, uint8_t *target, size_t size)
+connection_read (direct_t *self, uint8_t *target, size_t size)
 {
     size_t count = queue_take (&self->input, target, size);
     if (count < size)
@@ -171,16 +169,10 @@ stream_read (direct_t *self, uint8_t *target, size_t size)
 }
 
 bool
-stream_wants_input (const direct_t *self)
-{
-    return !self->input_ended && self->input.size < MOST_AHEAD;
-}
-
-bool
-stream_read_ahead (direct_t *self)
+connection_read_ahead (direct_t *self)
 {
     size_t before = self->input.size;
-    for (int turn = 0; turn < CHUNKS_AT_ONCE && stream_wants_input (self); turn++) {
+    for (int turn = 0; turn < CHUNKS_AT_ONCE && wakeup_wants_input (self); turn++) {
         struct iovec space = queue_reserve (&self->input);
         if (space.iov_len == 0) {
             s_fail (self, ENOMEM);
@@ -204,12 +196,12 @@ s_expect_input (direct_t *self, uint64_t deadline)
 }
 
 bool
-stream_pinged (direct_t *self, uint32_t time_to_live)
+connection_pinged (direct_t *self, uint32_t time_to_live)
 {
     self->peer_pings = true;
     self->peer_time_to_live = time_to_live;
     if (time_to_live > 0 && self->input.size == 0)
-        s_expect_input (self, standby_now () + time_to_live);
+        s_expect_input (self, wakeup_now () + time_to_live);
     return !self->blocked;
 }
 
@@ -220,7 +212,7 @@ s_ping (direct_t *self, uint64_t now)
     uint8_t ping [] = { 4, 7, 4, 'P', 'I', 'N', 'G', (uint8_t) (tenths >> 8), (uint8_t) tenths };
     self->next_ping = now + (uint64_t) self->settings.interval;
     //  Reading counts as a reply. epoll reports only a lot of room, so a peer that reads slowly is noticed by trying.
-    stream_flush (self);
+    connection_flush (self);
     if (!self->blocked)
         s_write_bytes (self, ping, sizeof (ping));
     if (self->settings.timeout > 0)
@@ -254,7 +246,7 @@ s_pong (direct_t *self)
 }
 
 void
-stream_beat (direct_t *self, uint64_t now)
+connection_beat (direct_t *self, uint64_t now)
 {
     if (!self->next_ping || self->error)
         return;
@@ -269,10 +261,10 @@ stream_beat (direct_t *self, uint64_t now)
 
 //  Input for a closed descriptor resets the connection, and then the system discards what it has not sent. So that counts, too.
 bool
-stream_finish (direct_t *self)
+connection_finish (direct_t *self)
 {
-    stream_flush (self);
-    stream_read_ahead (self);
+    connection_flush (self);
+    connection_read_ahead (self);
     queue_take (&self->input, NULL, SIZE_MAX);
     int unsent = 0;
     return self->error || (self->output.size == 0 && (ioctl (self->descriptor, UNSENT_BYTES, &unsent) != 0 || unsent == 0));

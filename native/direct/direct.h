@@ -1,13 +1,14 @@
 //  Direct sockets: TCP and IPC sockets that JavaScript reads and writes in its own thread. @czmq/remote speaks ZMTP on them, and
 //  docs/internals/remote.md says why. Linux only.
 //
-//      direct.c            the functions for JavaScript
-//      direct-address.c    listening, connecting, and the addresses of peers
-//      direct-stream.c     one connection: its bytes, its greeting and its heartbeats
-//      direct-queue.c      bytes that wait
-//      direct-standby.c    all sockets of the process, and the thread that serves them while JavaScript is busy or has ended
+//      bindings.c      the functions for JavaScript
+//      io-thread.c     all sockets of the process, and the thread that serves them while JavaScript is busy or has ended
+//      connection.c    one connection: its bytes, its greeting and its heartbeats
+//      wakeup.c        what that thread waits for
+//      address.c       listening, connecting, and the addresses of peers
+//      queue.c         queues of bytes
 //
-//  The standby thread has one lock for all sockets, and each connection has its own. They are taken in that order. JavaScript needs only
+//  The I/O thread has one lock for all sockets, and each connection has its own. They are taken in that order. JavaScript needs only
 //  the second to read and write.
 
 #ifndef DIRECT_H_INCLUDED
@@ -39,7 +40,7 @@ typedef struct {
     uint8_t opening [128];              //  Our greeting and READY
 } settings_t;
 
-//  A notifier is an eventfd by which the standby thread wakes one thread of JavaScript.
+//  A notifier is an eventfd by which the I/O thread wakes one thread of JavaScript.
 typedef enum { NOTIFIER, LISTENER, CONNECTION } direct_kind_t;
 
 typedef struct direct_s direct_t;
@@ -48,7 +49,7 @@ struct direct_s {
     int descriptor;
     settings_t settings;
 
-    //  Under the lock of the standby thread
+    //  Under the lock of the I/O thread
     direct_t *notifier;
     bool has_news;                      //  Connections or bytes wait here, which the descriptor does not show
     direct_t *accepted;                 //  Of a listener: the first connection that JavaScript has not taken; of that: the next
@@ -68,7 +69,7 @@ struct direct_s {
     bool blocked;                       //  The system takes no more output
     size_t taken;                       //  Bytes that JavaScript has read since the last tick
     bool keeps_up;                      //  Since then it has read all that had arrived, or a lot
-    bool reads_ahead;                   //  The standby thread reads until JavaScript keeps up again
+    bool reads_ahead;                   //  The I/O thread reads until JavaScript keeps up again
     bool owes_pong;
     uint64_t pong_due_at;               //  0 unless that PONG is delayed
     uint64_t received_at_tick;
@@ -80,7 +81,7 @@ struct direct_s {
 };
 
 //  --------------------------------------------------------------------------
-//  direct-queue.c
+//  queue.c
 
 //  Free space at the end, of which queue_commit adds what was filled. It is empty if there is no memory.
 struct iovec
@@ -105,7 +106,7 @@ bool
     queue_trim (void);
 
 //  --------------------------------------------------------------------------
-//  direct-address.c. A host is an IP address, or a path if the port is negative. The first two return a descriptor, or -errno.
+//  address.c. A host is an IP address, or a path if the port is negative. The first two return a descriptor, or -errno.
 
 int
     address_listen (const char *host, int port);
@@ -123,69 +124,94 @@ void
     address_of_peer (int descriptor, char *text, size_t size);
 
 //  --------------------------------------------------------------------------
-//  direct-stream.c. The caller has the lock of the connection.
+//  connection.c. The caller has the lock of the connection.
 
 //  Sends as much of the opening as the peer's greeting allows so far.
 void
-    stream_greet (direct_t *self);
+    connection_greet (direct_t *self);
 
 //  Returns the number of bytes, which is less than `size` if no more have arrived; -errno at the end.
 ssize_t
-    stream_read (direct_t *self, uint8_t *target, size_t size);
+    connection_read (direct_t *self, uint8_t *target, size_t size);
 
 //  Takes a whole message. True if it is held back for more to follow: then the caller flushes soon.
 bool
-    stream_write (direct_t *self, struct iovec *parts, size_t count);
+    connection_write (direct_t *self, struct iovec *parts, size_t count);
 void
-    stream_flush (direct_t *self);
+    connection_flush (direct_t *self);
 
 //  Moves what has arrived to the input queue. True if JavaScript must be notified.
 bool
-    stream_read_ahead (direct_t *self);
-bool
-    stream_wants_input (const direct_t *self);
+    connection_read_ahead (direct_t *self);
 
 //  JavaScript has read a PING. True if a PONG is needed: otherwise output is waiting, which counts as one.
 bool
-    stream_pinged (direct_t *self, uint32_t time_to_live);
+    connection_pinged (direct_t *self, uint32_t time_to_live);
 
 //  Sends the heartbeats that are due, and ends the connection if the peer's are missing.
 void
-    stream_beat (direct_t *self, uint64_t now);
+    connection_beat (direct_t *self, uint64_t now);
 
 //  Of a closed connection: discards input and sends output. True if nothing is left to send.
 bool
-    stream_finish (direct_t *self);
+    connection_finish (direct_t *self);
 
 //  --------------------------------------------------------------------------
-//  direct-standby.c
-
-//  In milliseconds.
-uint64_t
-    standby_now (void);
+//  io-thread.c
 
 //  Takes the descriptor. NULL, with errno, if the system refuses.
 direct_t *
-    standby_open (direct_kind_t kind, int descriptor, direct_t *notifier, const settings_t *settings);
+    io_thread_open (direct_kind_t kind, int descriptor, direct_t *notifier, const settings_t *settings);
 
 //  Takes the socket, and frees it when its output is sent or `linger` is over.
 void
-    standby_close (direct_t *self, int32_t linger);
+    io_thread_close (direct_t *self, int32_t linger);
 
 //  The next connection of a listener; or NULL, with errno.
 direct_t *
-    standby_take (direct_t *listener);
+    io_thread_take (direct_t *listener);
 
 //  Lists descriptors of sockets that have news, and returns their number.
 size_t
-    standby_news (direct_t *notifier, int32_t *descriptors, size_t most);
+    io_thread_news (direct_t *notifier, int32_t *descriptors, size_t most);
+
+//  --------------------------------------------------------------------------
+//  wakeup.c
+
+struct epoll_event;
+
+//  Opens the descriptors; false, with errno, if the system refuses. What could be opened stays for the next attempt.
+bool
+    wakeup_open (void);
+
+//  The monotonic time in milliseconds.
+uint64_t
+    wakeup_now (void);
+
+//  epoll_ctl; true if it succeeds.
+bool
+    wakeup_watch (int set, int operation, int descriptor, uint32_t events);
+
+//  epoll_wait, for the I/O thread; and how other threads end that wait.
+int
+    wakeup_wait (struct epoll_event *events, int most, int timeout);
+void
+    wakeup_signal (void);
+
+//  Whether the input queue of a connection has space.
+bool
+    wakeup_wants_input (const direct_t *self);
 
 //  Has the thread continue when a connection is ready for what it waits for. The caller has the lock of the connection.
 void
-    standby_await (direct_t *self);
+    wakeup_await (direct_t *self);
 
 //  Has the thread send output that is held back, in case JavaScript does not get to it.
 void
-    standby_flush_soon (void);
+    wakeup_flush_soon (void);
+bool
+    wakeup_is_flush_due (void);
+void
+    wakeup_clear_flush (void);
 
 #endif

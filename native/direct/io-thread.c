@@ -1,4 +1,4 @@
-//  The standby thread does for direct sockets what programs expect of libzmq's I/O thread, also while JavaScript is busy: it accepts
+//  This thread does for direct sockets what programs expect of libzmq's I/O thread, also while JavaScript is busy: it accepts
 //  and greets peers, exchanges heartbeats, sends what is queued, and reads ahead. A message does not wake it. It looks for unread input
 //  at each tick instead, and waits only for connections that are behind.
 
@@ -7,7 +7,6 @@
 #include "../system/system.h"
 #include <errno.h>
 #include <poll.h>
-#include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
@@ -24,40 +23,9 @@ static direct_t **s_sockets;            //  By descriptor. An event may be of an
 static struct epoll_event *s_unread;    //  Room for an event of each
 static int s_capacity;
 static size_t s_served;                 //  The number of listeners and connections
-static int s_awaited = -1;              //  The epoll set for which the thread waits
 static int s_inputs = -1;               //  The epoll set of all input, for ticks
-static int s_wakeup = -1;
 static bool s_started;
 static bool s_ticking;
-static atomic_bool s_holding;           //  Output was held back since the thread last flushed
-
-uint64_t
-standby_now (void)
-{
-    return uv_hrtime () / 1000000;
-}
-
-static bool
-s_watch (int set, int operation, int descriptor, uint32_t events)
-{
-    return epoll_ctl (set, operation, descriptor, &(struct epoll_event) { events, { .fd = descriptor } }) == 0;
-}
-
-void
-standby_await (direct_t *self)
-{
-    uint32_t events = (self->blocked? EPOLLOUT: 0) | (self->reads_ahead && stream_wants_input (self)? EPOLLIN: 0);
-    if (events && !s_watch (s_awaited, EPOLL_CTL_MOD, self->descriptor, events | EPOLLONESHOT))
-        if (!s_watch (s_awaited, EPOLL_CTL_ADD, self->descriptor, events | EPOLLONESHOT))
-            shutdown (self->descriptor, SHUT_RDWR);
-}
-
-void
-standby_flush_soon (void)
-{
-    if (!s_holding && !atomic_exchange (&s_holding, true))
-        eventfd_write (s_wakeup, 1);
-}
 
 //  --------------------------------------------------------------------------
 //  The table of sockets
@@ -85,7 +53,7 @@ static direct_t *
 s_add (direct_kind_t kind, int descriptor, direct_t *notifier, const settings_t *settings)
 {
     if (!s_make_room (descriptor)
-    ||  (kind != NOTIFIER && !s_watch (s_inputs, EPOLL_CTL_ADD, descriptor, EPOLLIN)))
+    ||  (kind != NOTIFIER && !wakeup_watch (s_inputs, EPOLL_CTL_ADD, descriptor, EPOLLIN)))
         return NULL;
     direct_t *self = (direct_t *) malloc (sizeof (direct_t));
     if (!self)
@@ -153,8 +121,8 @@ s_accept (direct_t *listener)
         errno = ENOMEM;
         return NULL;
     }
-    stream_read_ahead (self);
-    stream_greet (self);
+    connection_read_ahead (self);
+    connection_greet (self);
     return self;
 }
 
@@ -173,7 +141,7 @@ s_accept_ahead (direct_t *listener)
 static void
 s_linger (direct_t *self)
 {
-    if (stream_finish (self) || standby_now () >= self->closes_at)
+    if (connection_finish (self) || wakeup_now () >= self->closes_at)
         s_destroy (self);
 }
 
@@ -181,16 +149,16 @@ static void
 s_read_ahead (direct_t *self)
 {
     self->reads_ahead = true;
-    if (stream_read_ahead (self))
+    if (connection_read_ahead (self))
         s_notify (self);
-    standby_await (self);
+    wakeup_await (self);
 }
 
 static void
 s_on_ready (direct_t *self)
 {
     uint64_t received = self->received;
-    stream_flush (self);
+    connection_flush (self);
     if (self->reads_ahead)
         s_read_ahead (self);
     self->owes_pong |= self->received > received;
@@ -244,7 +212,7 @@ s_tick (uint64_t now)
             pthread_mutex_lock (&self->lock);
             self->keeps_up = false;
             self->taken = 0;
-            stream_beat (self, now);
+            connection_beat (self, now);
             pthread_mutex_unlock (&self->lock);
         }
     }
@@ -253,14 +221,14 @@ s_tick (uint64_t now)
 static void
 s_flush_held (void)
 {
-    s_holding = false;
+    wakeup_clear_flush ();
     for (int descriptor = 0; descriptor < s_capacity; descriptor++) {
         direct_t *self = s_connection (descriptor);
         if (!self)
             continue;
         pthread_mutex_lock (&self->lock);
         if (!self->blocked)
-            stream_flush (self);
+            connection_flush (self);
         pthread_mutex_unlock (&self->lock);
     }
 }
@@ -271,15 +239,15 @@ s_run (void *unused)
     uint64_t tick_at = 0, flush_at = UINT64_MAX;
     for (int timeout = 0;;) {
         struct epoll_event events [AT_ONCE];
-        int count = epoll_wait (s_awaited, events, AT_ONCE, timeout);
+        int count = wakeup_wait (events, AT_ONCE, timeout);
         pthread_mutex_lock (&s_lock);
         s_dispatch (events, count, s_on_ready);
-        uint64_t now = standby_now ();
+        uint64_t now = wakeup_now ();
         if (now >= flush_at) {
             s_flush_held ();
             flush_at = UINT64_MAX;
         }
-        if (s_holding && flush_at == UINT64_MAX)
+        if (wakeup_is_flush_due () && flush_at == UINT64_MAX)
             flush_at = now + FLUSH_DELAY;
         if (now >= tick_at) {
             s_tick (now);
@@ -296,7 +264,7 @@ static void
 s_at_exit (void)
 {
     pthread_mutex_lock (&s_lock);
-    uint64_t start = standby_now ();
+    uint64_t start = wakeup_now ();
     for (bool waits = true; waits;) {
         waits = false;
         for (int descriptor = 0; descriptor < s_capacity; descriptor++) {
@@ -305,7 +273,7 @@ s_at_exit (void)
                 continue;
             uint64_t end = self->closes_at? self->closes_at: start + (uint64_t) self->settings.linger;
             pthread_mutex_lock (&self->lock);
-            waits |= self->received > 0 && !stream_finish (self) && standby_now () < end;
+            waits |= self->received > 0 && !connection_finish (self) && wakeup_now () < end;
             pthread_mutex_unlock (&self->lock);
         }
         if (waits)
@@ -318,10 +286,7 @@ s_at_exit (void)
 static bool
 s_start (void)
 {
-    if ((s_awaited < 0 && (s_awaited = epoll_create1 (EPOLL_CLOEXEC)) < 0)
-    ||  (s_inputs < 0 && (s_inputs = epoll_create1 (EPOLL_CLOEXEC)) < 0)
-    ||  (s_wakeup < 0 && (s_wakeup = eventfd (0, EFD_NONBLOCK | EFD_CLOEXEC)) < 0)
-    ||  (!s_watch (s_awaited, EPOLL_CTL_ADD, s_wakeup, EPOLLIN | EPOLLET) && errno != EEXIST))
+    if (!wakeup_open () || (s_inputs < 0 && (s_inputs = epoll_create1 (EPOLL_CLOEXEC)) < 0))
         return false;
     s_started = system_at_exit (s_at_exit) && system_start_thread (s_run, NULL);
     if (!s_started)
@@ -333,7 +298,7 @@ s_start (void)
 //  For the threads of JavaScript
 
 direct_t *
-standby_open (direct_kind_t kind, int descriptor, direct_t *notifier, const settings_t *settings)
+io_thread_open (direct_kind_t kind, int descriptor, direct_t *notifier, const settings_t *settings)
 {
     pthread_mutex_lock (&s_lock);
     direct_t *self = s_started || s_start ()? s_add (kind, descriptor, notifier, settings): NULL;
@@ -342,9 +307,9 @@ standby_open (direct_kind_t kind, int descriptor, direct_t *notifier, const sett
         close (descriptor);
     else
     if (kind == CONNECTION)
-        stream_greet (self);
+        connection_greet (self);
     if (self && !s_ticking) {
-        eventfd_write (s_wakeup, 1);
+        wakeup_signal ();
         s_ticking = true;
     }
     pthread_mutex_unlock (&s_lock);
@@ -353,11 +318,11 @@ standby_open (direct_kind_t kind, int descriptor, direct_t *notifier, const sett
 }
 
 void
-standby_close (direct_t *self, int32_t linger)
+io_thread_close (direct_t *self, int32_t linger)
 {
     pthread_mutex_lock (&s_lock);
     self->notifier = NULL;
-    self->closes_at = standby_now () + (uint64_t) linger;
+    self->closes_at = wakeup_now () + (uint64_t) linger;
     if (self->kind == CONNECTION)
         s_linger (self);
     else
@@ -366,7 +331,7 @@ standby_close (direct_t *self, int32_t linger)
 }
 
 direct_t *
-standby_take (direct_t *listener)
+io_thread_take (direct_t *listener)
 {
     pthread_mutex_lock (&s_lock);
     direct_t *self = listener->accepted? s_take (listener): s_accept (listener);
@@ -377,7 +342,7 @@ standby_take (direct_t *listener)
 }
 
 size_t
-standby_news (direct_t *notifier, int32_t *descriptors, size_t most)
+io_thread_news (direct_t *notifier, int32_t *descriptors, size_t most)
 {
     size_t count = 0;
     eventfd_t ignored;

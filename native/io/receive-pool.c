@@ -1,10 +1,11 @@
-//  Large frames whose memory JavaScript uses without a copy.
+//  Large received frames, whose memory JavaScript uses without a copy.
 //
-//      freeCollected ()                                             frees the frames that wait here
+//      freeCollected ()        frees the frames in the pool
 //
 //  The garbage collector releases such frames dozens at a time. If they were freed together, malloc would return their memory to the
 //  system, and libzmq would receive the next ones into fresh pages, which the system clears one by one. So while frames are being
-//  received, collected ones wait here, and each new frame frees as much as it has taken. JavaScript calls freeCollected soon after.
+//  received, garbage-collected frames stay in a pool, and each new frame frees as many bytes of the pool as it has allocated.
+//  JavaScript calls freeCollected soon after.
 
 #include "../addon.h"
 #include <stdlib.h>
@@ -27,7 +28,7 @@ static size_t s_collected_bytes;
 static bool s_is_receiving;
 
 bool
-lent_begin (void)
+receive_pool_begin (void)
 {
     return uv_mutex_init (&s_mutex) == 0;
 }
@@ -55,13 +56,13 @@ s_free_collected (size_t bytes, bool is_receiving)
 }
 
 void
-lent_make_room (size_t bytes)
+receive_pool_release (size_t bytes)
 {
     s_free_collected (bytes, true);
 }
 
 void
-lent_end_all (void)
+receive_pool_end_all (void)
 {
     s_free_collected (SIZE_MAX, false);
 }
@@ -85,7 +86,7 @@ s_on_collected (napi_env env, void *data, void *hint)
 }
 
 napi_status
-lent_buffer (instance_t *instance, napi_value *buffer)
+receive_pool_buffer (instance_t *instance, napi_value *buffer)
 {
     functions_t *zmq = &instance->zmq;
     lent_t *self = (lent_t *) malloc (sizeof (lent_t));
@@ -110,11 +111,11 @@ s_free_all (napi_env env, napi_callback_info info)
 {
     (void) env;
     (void) info;
-    lent_end_all ();
+    receive_pool_end_all ();
     return NULL;
 }
 
-const export_t lent_exports [] = {
+const export_t receive_pool_exports [] = {
     { "freeCollected", s_free_all },
     { NULL, NULL }
 };

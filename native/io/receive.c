@@ -1,11 +1,11 @@
-//  Receives frames: all that have come, or one.
+//  Receives frames: one, or all that have arrived. Each function returns -errno if it fails.
 //
 //      drain (socket: bigint, slab: Uint8Array, offset: number, frames: Int32Array, large: Buffer[], most: number)
-//                                                                   the number of frames, or -errno
-//      into (socket: bigint, room: Uint8Array, more: Int32Array)    receives a frame: its size when it fits and no other
-//                                                                   follows, else itself; or -errno
-//      receiver (socket: bigint)                                    receive (flags: number): text, or -errno, or the
-//                                                                   frame itself where it is too long for text
+//          receives up to `most` messages, and returns the number of frames
+//      receiveInto (socket: bigint, target: Uint8Array, more: Int32Array)
+//          receives one frame; returns its size if it fits into `target` and is the last of its message, otherwise the frame
+//      receiver (socket: bigint)
+//          returns receive (flags: number), which returns a string, or the frame if it is too long for a string
 
 #include "../addon.h"
 #include <string.h>
@@ -40,7 +40,7 @@ s_large_frame (instance_t *instance, napi_value *buffer)
     size_t size = instance->zmq.msg_size (&instance->message);
     void *data = instance->zmq.msg_data (&instance->message);
     if (size >= SHARED_SIZE && size < SHARED_MOST && instance->zmq.msg_get (&instance->message, ZMQ_SHARED) == 0)
-        return lent_buffer (instance, buffer);
+        return receive_pool_buffer (instance, buffer);
     napi_status status = napi_create_buffer_copy (env, size, data, NULL, buffer);
     s_free_copied (instance, size);
     return status;
@@ -123,7 +123,7 @@ s_drain (napi_env env, napi_callback_info info)
             messages++;
     }
     if (large > 0)
-        lent_make_room (large_bytes);
+        receive_pool_release (large_bytes);
     napi_value result;
     CHECK (napi_create_int32 (env, frames, &result));
     return result;
@@ -221,7 +221,7 @@ s_receiver (napi_env env, napi_callback_info info)
 
 const export_t receive_exports [] = {
     { "drain", s_drain },
-    { "into", s_into },
+    { "receiveInto", s_into },
     { "receiver", s_receiver },
     { NULL, NULL }
 };

@@ -1,9 +1,9 @@
-//  Memory for copies of large frames, which libzmq's threads give back when the frames are sent.
+//  Memory blocks for copies of large frames. libzmq's threads return a block to the pool when its frame has been sent.
 //
-//  Copying into memory that was just used is cheap. Fresh memory is not, because the system clears it page by page. So blocks are reused.
-//  A sender that is faster than its connection would still need a fresh block for each frame, up to the high-water mark. So a sender that
-//  is far enough ahead waits for blocks, about as long as fresh memory would have taken: at most once for each MiB that it sends, and
-//  hardly ever while blocks do not come back.
+//  Copying into recently used memory is cheap. Fresh memory is not, because the system clears it page by page. So blocks are reused.
+//  A sender that is faster than its connection would still need a fresh block for each frame, up to the high-water mark. So a sender
+//  that is far enough ahead waits for a block, about as long as fresh memory would have taken. It waits at most once per MiB, and
+//  rarely while no blocks are returned.
 
 #include "../addon.h"
 #include "../system/system.h"
@@ -34,7 +34,7 @@ static size_t s_allocated_bytes;        //  Likewise
 static int s_waits_left = PATIENCE;
 
 bool
-blocks_begin (void)
+send_pool_begin (void)
 {
     return uv_mutex_init (&s_mutex) == 0 && uv_cond_init (&s_returned) == 0;
 }
@@ -72,7 +72,7 @@ s_wait_and_take (size_t capacity)
 }
 
 void *
-blocks_allocate (size_t size)
+send_pool_allocate (size_t size)
 {
     size_t capacity = (size + BLOCK_UNIT - 1) / BLOCK_UNIT * BLOCK_UNIT;
     uv_mutex_lock (&s_mutex);
@@ -108,7 +108,7 @@ s_keep (block_t *self)
 }
 
 void
-blocks_free (void *data, void *hint)
+send_pool_free (void *data, void *hint)
 {
     (void) hint;
     block_t *self = (block_t *) data - 1;

@@ -26,12 +26,12 @@ s_send_large (bound_t *self, const void *data, size_t size, int flags)
 {
     functions_t *zmq = &self->instance->zmq;
     message_t message;
-    void *block = blocks_allocate (size);
+    void *block = send_pool_allocate (size);
     if (!block)
         return s_send_copy (self, data, size, flags);
     memcpy (block, data, size);
-    if (zmq->msg_init_data (&message, block, size, blocks_free, NULL) != 0) {
-        blocks_free (block, NULL);
+    if (zmq->msg_init_data (&message, block, size, send_pool_free, NULL) != 0) {
+        send_pool_free (block, NULL);
         return s_send_copy (self, data, size, flags);
     }
     int result;

@@ -1,7 +1,7 @@
-//  Tells a signal that concerns the program from others, when one has interrupted a call.
+//  After a signal has interrupted a call, decides whether that signal was meant for the program.
 //
-//      signalled ()                                                 whether one has come whose listeners are still to be called, or may have
-//                                                                   come for a handler that is not libuv's
+//      signalled ()        true if JavaScript listeners of a signal are still to be called, or if a handler other than libuv's may
+//                          have run
 
 #include "../addon.h"
 #include "../system/system.h"

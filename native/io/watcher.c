@@ -1,9 +1,9 @@
-//  Tells the event loop when a ZeroMQ socket is ready.
+//  Notifies the event loop when a ZeroMQ socket is ready.
 //
-//      watch (descriptor: number, callback: () => void)             a watcher, stopped and unreferenced
+//      watch (descriptor: number, callback: () => void)             returns a watcher, stopped and unreferenced
 //      start, stop, reference, unreference, close (watcher)
 //
-//  After an error of the descriptor, libuv stops the watcher, and the callback gets true.
+//  After an error on the descriptor, libuv stops the watcher, and the callback receives true.
 
 #include "../addon.h"
 #include <stdlib.h>

@@ -1,9 +1,8 @@
-//  Whether the system has room for a context.
+//  Checks that the process can get the descriptors and threads that a context needs, because libzmq aborts if it cannot.
 //
-//      room (descriptors: number, threads: number)                  0, or errno when the system does not have so many
+//      checkHeadroom (descriptors: number, threads: number)         0, or errno if the system refuses that many
 //
-//  Descriptors are opened and threads started, and all of them ended again, in one step: a worker that is terminated
-//  leaves none.
+//  It opens the descriptors, starts the threads and releases all of them in one call, so a terminated worker leaks none.
 
 #include "../addon.h"
 #include <uv.h>
@@ -75,7 +74,7 @@ s_room (napi_env env, napi_callback_info info)
     return answer;
 }
 
-const export_t room_exports [] = {
-    { "room", s_room },
+const export_t headroom_exports [] = {
+    { "checkHeadroom", s_room },
     { NULL, NULL }
 };

@@ -1,4 +1,4 @@
-//  What each system does in its own way: posix.c and windows.c. Everything else is libuv's.
+//  Functions that differ between operating systems: see posix.c and windows.c. Everything else uses libuv.
 
 #ifndef SYSTEM_H_INCLUDED
 #define SYSTEM_H_INCLUDED

@@ -1,6 +1,6 @@
-//  Native actors of a worker, each with a context of its own, which is ended together with the worker.
+//  The native actors of a worker. Each has its own context, which is terminated when the worker ends.
 //
-//      keepActor (addresses: BigUint64Array)                        a context, the thread of an actor in it, three sockets
+//      keepActor (addresses: BigUint64Array)        registers a context, the actor's thread in it, and three sockets
 
 #include "../addon.h"
 #include "../system/system.h"

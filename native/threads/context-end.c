@@ -1,10 +1,9 @@
-//  Contexts that are being terminated, each on a thread of its own. The end of the process waits for them as long as they
-//  may linger.
+//  Terminates contexts, each on its own thread. Process exit waits for them, for at most their linger time.
 //
-//      endAtExit (context: bigint)                                  in any thread: when no JavaScript runs any more
-//      hasEnded (ending: number, milliseconds: number)              waits so long
+//      endAtExit (context: bigint)                      terminates a context after all JavaScript has ended; from any thread
+//      hasEnded (id: number, milliseconds: number)      waits up to `milliseconds` for a context to terminate; returns whether it did
 //
-//  `ending` is what endContext of kept.c has answered.
+//  `id` is the result of endContext in worker-cleanup.c.
 
 #include "../addon.h"
 #include "../system/system.h"
@@ -13,7 +12,7 @@
 
 static uv_mutex_t s_mutex;              //  For the two below
 static uv_cond_t s_ended;
-static ending_t *s_endings;
+static context_end_t *s_endings;
 static uint32_t s_last_id;
 
 //  When the end of the process says that it waits, and lets signals end it.
@@ -29,7 +28,7 @@ static int64_t
 s_patience (int64_t waited)
 {
     int64_t patience = 0;
-    for (ending_t *each = s_endings; each; each = each->next) {
+    for (context_end_t *each = s_endings; each; each = each->next) {
         if (each->linger < 0)
             return -1;
         int64_t left = each->linger == 0? 0: (int64_t) each->linger + GRACE - waited;
@@ -40,10 +39,10 @@ s_patience (int64_t waited)
 }
 
 static void
-s_forget_ending (ending_t *self)
+s_forget_ending (context_end_t *self)
 {
     uv_mutex_lock (&s_mutex);
-    ending_t **link = &s_endings;
+    context_end_t **link = &s_endings;
     while (*link != self)
         link = &(*link)->next;
     *link = self->next;
@@ -55,7 +54,7 @@ s_forget_ending (ending_t *self)
 static void *
 s_terminate (void *argument)
 {
-    ending_t *self = (ending_t *) argument;
+    context_end_t *self = (context_end_t *) argument;
     while (self->zmq.ctx_term (self->context) != 0 && self->zmq.error_number () == EINTR);
     s_forget_ending (self);
     return NULL;
@@ -68,7 +67,7 @@ s_at_exit (void)
     uint64_t start = uv_hrtime ();
     bool warned = false;
     uv_mutex_lock (&s_mutex);
-    for (ending_t *each = s_endings; each; each = each->next)
+    for (context_end_t *each = s_endings; each; each = each->next)
         if (each->later) {
             each->later = false;
             if (!system_start_thread (s_terminate, each))
@@ -93,15 +92,15 @@ s_at_exit (void)
 }
 
 bool
-ending_begin (void)
+context_end_begin (void)
 {
     return uv_mutex_init (&s_mutex) == 0 && uv_cond_init (&s_ended) == 0 && system_at_exit (s_at_exit);
 }
 
-ending_t *
-ending_new (functions_t *zmq, void *context, int32_t linger, bool later)
+context_end_t *
+context_end_new (functions_t *zmq, void *context, int32_t linger, bool later)
 {
-    ending_t *self = (ending_t *) calloc (1, sizeof (ending_t));
+    context_end_t *self = (context_end_t *) calloc (1, sizeof (context_end_t));
     if (!self)
         return NULL;
     self->zmq = *zmq;
@@ -117,7 +116,7 @@ ending_new (functions_t *zmq, void *context, int32_t linger, bool later)
 }
 
 bool
-ending_start (ending_t *self)
+context_end_start (context_end_t *self)
 {
     bool started = system_start_thread (s_terminate, self);
     if (!started)
@@ -132,7 +131,7 @@ s_end_at_exit (napi_env env, napi_callback_info info)
     void *context;
     int32_t linger;
     CHECK (addon_address_and_linger (env, info, &instance, &context, &linger));
-    if (!ending_new (&instance->zmq, context, linger, true))
+    if (!context_end_new (&instance->zmq, context, linger, true))
         return addon_throw (env, "out of memory");
     return NULL;
 }
@@ -140,7 +139,7 @@ s_end_at_exit (napi_env env, napi_callback_info info)
 static bool
 s_is_ending (uint32_t id)
 {
-    ending_t *each = s_endings;
+    context_end_t *each = s_endings;
     while (each && each->id != id)
         each = each->next;
     return each != NULL;
@@ -165,7 +164,7 @@ s_has_ended (napi_env env, napi_callback_info info)
     return answer;
 }
 
-const export_t ending_exports [] = {
+const export_t context_end_exports [] = {
     { "endAtExit", s_end_at_exit },
     { "hasEnded", s_has_ended },
     { NULL, NULL }

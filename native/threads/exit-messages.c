@@ -1,39 +1,39 @@
-//  What a worker wants to have said when it is terminated and runs no more JavaScript.
+//  Messages that are written to stderr when a worker ends, also if it is terminated and cannot run JavaScript.
 //
-//      leaveNote (id: number, text: string)                         written to stderr at the end of the worker, in the order of ids,
-//      takeNote (id: number)                                        unless it is taken back
+//      setExitMessage (id: number, text: string)        adds a message; messages are written in the order of their ids
+//      clearExitMessage (id: number)                    removes it
 
 #include "../addon.h"
 #include "../system/system.h"
 #include <stdlib.h>
 
-struct note_s {
+struct exit_message_s {
     uint32_t id;
     size_t size;
-    note_t *next;
+    exit_message_t *next;
     char text [];
 };
 
 //  What points to the first note that is not before this one.
-static note_t **
+static exit_message_t **
 s_place (instance_t *instance, uint32_t id)
 {
-    note_t **link = &instance->notes [id % BUCKETS];
+    exit_message_t **link = &instance->notes [id % BUCKETS];
     while (*link && (*link)->id < id)
         link = &(*link)->next;
     return link;
 }
 
-static note_t *
-s_let_go (note_t **link)
+static exit_message_t *
+s_let_go (exit_message_t **link)
 {
-    note_t *found = *link;
+    exit_message_t *found = *link;
     *link = found->next;
     return found;
 }
 
 static napi_value
-s_leave_note (napi_env env, napi_callback_info info)
+s_set_message (napi_env env, napi_callback_info info)
 {
     size_t count = 2, size;
     napi_value arguments [2];
@@ -42,14 +42,14 @@ s_leave_note (napi_env env, napi_callback_info info)
     CHECK (napi_get_cb_info (env, info, &count, arguments, NULL, (void **) &instance));
     CHECK (napi_get_value_uint32 (env, arguments [0], &id));
     CHECK (napi_get_value_string_utf8 (env, arguments [1], NULL, 0, &size));
-    note_t *note = (note_t *) malloc (sizeof (note_t) + size + 1);
+    exit_message_t *note = (exit_message_t *) malloc (sizeof (exit_message_t) + size + 1);
     if (!note)
         return addon_throw (env, "out of memory");
     if (napi_get_value_string_utf8 (env, arguments [1], note->text, size + 1, &note->size) != napi_ok) {
         free (note);
         return addon_throw (env, "the note cannot be read");
     }
-    note_t **link = s_place (instance, id);
+    exit_message_t **link = s_place (instance, id);
     note->id = id;
     note->next = *link;
     *link = note;
@@ -57,7 +57,7 @@ s_leave_note (napi_env env, napi_callback_info info)
 }
 
 static napi_value
-s_take_note (napi_env env, napi_callback_info info)
+s_clear_message (napi_env env, napi_callback_info info)
 {
     size_t count = 1;
     napi_value argument;
@@ -65,19 +65,19 @@ s_take_note (napi_env env, napi_callback_info info)
     uint32_t id;
     CHECK (napi_get_cb_info (env, info, &count, &argument, NULL, (void **) &instance));
     CHECK (napi_get_value_uint32 (env, argument, &id));
-    note_t **link = s_place (instance, id);
+    exit_message_t **link = s_place (instance, id);
     if (*link && (*link)->id == id)
         free (s_let_go (link));
     return NULL;
 }
 
 //  The bucket whose first note was left first; NULL when there is none.
-static note_t **
+static exit_message_t **
 s_first (instance_t *instance)
 {
-    note_t **first = NULL;
+    exit_message_t **first = NULL;
     for (size_t index = 0; index < BUCKETS; index++) {
-        note_t **each = &instance->notes [index];
+        exit_message_t **each = &instance->notes [index];
         if (*each && (!first || (*each)->id < (*first)->id))
             first = each;
     }
@@ -85,18 +85,18 @@ s_first (instance_t *instance)
 }
 
 void
-notes_write_all (instance_t *instance)
+exit_messages_write_all (instance_t *instance)
 {
-    note_t **link;
+    exit_message_t **link;
     while ((link = s_first (instance))) {
-        note_t *note = s_let_go (link);
+        exit_message_t *note = s_let_go (link);
         system_complain (note->text, note->size);
         free (note);
     }
 }
 
-const export_t notes_exports [] = {
-    { "leaveNote", s_leave_note },
-    { "takeNote", s_take_note },
+const export_t exit_messages_exports [] = {
+    { "setExitMessage", s_set_message },
+    { "clearExitMessage", s_clear_message },
     { NULL, NULL }
 };

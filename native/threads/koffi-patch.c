@@ -1,22 +1,22 @@
-//  koffi in worker threads.
+//  Works around two bugs of koffi 3.3.4 in worker threads.
 //
-//      mendKoffi (own: string, usual: string, musl: string)         in a worker, before koffi begins: the path of this file, and those
-//                                                                   of koffi's for this system and for musl, or ""
+//      patchKoffi (own: string, usual: string, musl: string)        call it in a worker before koffi is loaded, with the paths of this
+//                                                                   addon and of koffi's files for this system and for musl (or "")
 //
-//  koffi 3.3.4 has two faults there, so it gets other functions than those of Node and the system. Where its file is another one than
-//  expected, everything stays as it is. Node unloads koffi when the last worker ends that uses it, and would load one without these
-//  functions then; so the file stays in the process, and this one, too.
+//  It replaces some functions that koffi imports from Node and the system. If koffi's file is not the expected one, nothing is
+//  patched. Node would unload koffi when the last worker that uses it ends, and later load it unpatched. So both koffi's file and
+//  this addon stay loaded.
 //
-//  * When the worker is being terminated, N-API refuses what koffi does. So it throws, which is refused, too; and then
-//    node-addon-api ends the process, unless it was compiled with NODE_API_SWALLOW_UNTHROWABLE_EXCEPTIONS. Its napi_throw does not mind
-//    that nobody can be told any more. The call of koffi answers nothing then, and the worker ends at its next step.
-//  * It has a stack and a heap for each thread, which it never gives back: three mappings, of which a process has 65530. They are
-//    given back at the end of the worker.
+//  * While a worker is being terminated, N-API calls fail. koffi then throws, which fails too, and node-addon-api aborts the
+//    process unless it was compiled with NODE_API_SWALLOW_UNTHROWABLE_EXCEPTIONS. Our napi_throw ignores that failure. The koffi
+//    call then returns undefined, and the worker ends at its next step.
+//  * koffi maps a stack and a heap for each thread and never unmaps them: three mappings, of the 65530 that a process may have.
+//    They are unmapped here when the worker ends.
 
 #include "../addon.h"
 #include "../system/imports.h"
 
-//  What mendKoffi is given
+//  What patchKoffi is given
 enum { OWN, USUAL, MUSL, PATHS };
 enum { PATH_SIZE = 4096 };
 
@@ -233,7 +233,7 @@ s_open (const char *path)
 }
 
 static void
-s_mend (instance_t *instance, char paths [PATHS] [PATH_SIZE])
+s_patch (instance_t *instance, char paths [PATHS] [PATH_SIZE])
 {
 #if defined (__GLIBC__) || !defined (__linux__)
     const char *koffi = paths [USUAL];
@@ -267,7 +267,7 @@ koffi_end_all (instance_t *instance)
 #else
 
 static void
-s_mend (instance_t *instance, char paths [PATHS] [PATH_SIZE])
+s_patch (instance_t *instance, char paths [PATHS] [PATH_SIZE])
 {
     (void) instance;
     (void) paths;
@@ -288,7 +288,7 @@ koffi_end_all (instance_t *instance)
 #endif
 
 static napi_value
-s_mend_koffi (napi_env env, napi_callback_info info)
+s_patch_koffi (napi_env env, napi_callback_info info)
 {
     size_t count = PATHS;
     napi_value arguments [PATHS];
@@ -297,11 +297,11 @@ s_mend_koffi (napi_env env, napi_callback_info info)
     CHECK (napi_get_cb_info (env, info, &count, arguments, NULL, (void **) &instance));
     for (size_t index = 0; index < PATHS; index++)
         CHECK (napi_get_value_string_utf8 (env, arguments [index], paths [index], PATH_SIZE, NULL));
-    s_mend (instance, paths);
+    s_patch (instance, paths);
     return NULL;
 }
 
 const export_t koffi_exports [] = {
-    { "mendKoffi", s_mend_koffi },
+    { "patchKoffi", s_patch_koffi },
     { NULL, NULL }
 };

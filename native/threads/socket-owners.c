@@ -1,9 +1,9 @@
-//  Which thread has which socket, in the whole process. An address says nothing of its thread; so another thread that is
-//  given one asks here, and nobody who sends or receives does.
+//  A process-wide table of the thread that owns each socket. It is consulted only when a thread is given a socket's address,
+//  never for sending or receiving.
 //
-//      own (address: bigint)                                        this thread has it now, whoever had it before
-//      disown (address: bigint)                                     it has it no more
-//      isElsewhere (address: bigint)                                whether another thread has it
+//      own (address: bigint)                makes this thread the owner, replacing any previous one
+//      disown (address: bigint)             removes this thread as the owner
+//      isElsewhere (address: bigint)        whether another thread is the owner
 
 #include "../addon.h"
 #include <stdlib.h>
@@ -86,7 +86,7 @@ s_is_elsewhere (napi_env env, napi_callback_info info)
 }
 
 void
-owners_end_all (instance_t *instance)
+socket_owners_end_all (instance_t *instance)
 {
     uv_mutex_lock (&s_mutex);
     for (size_t index = 0; index < OWNER_BUCKETS; index++)
@@ -103,12 +103,12 @@ owners_end_all (instance_t *instance)
 }
 
 bool
-owners_begin (void)
+socket_owners_begin (void)
 {
     return uv_mutex_init (&s_mutex) == 0;
 }
 
-const export_t owners_exports [] = {
+const export_t socket_owners_exports [] = {
     { "own", s_own },
     { "disown", s_disown },
     { "isElsewhere", s_is_elsewhere },

@@ -1,21 +1,21 @@
-//  The sockets and contexts of a worker.
+//  Tracks the sockets and contexts of a worker, and closes them when the worker ends.
 //
-//  A worker that is terminated runs no more JavaScript. So its sockets are opened and closed here, each in one step, and
-//  what is open at the end of its environment is ended on threads of their own, because nothing may hold up the worker.
+//  A terminated worker runs no more JavaScript. So its sockets are opened and closed here, each in one call. Whatever is still open
+//  when its environment ends is closed on other threads, because the worker must not block.
 //
 //      openSocket (kind: number, context: bigint, type: number, linger)
-//                                                                   a socket, or -errno; `kind` as in kind_t, the context 0n for
-//                                                                   those of CZMQ's own
-//      closeSocket (socket: bigint)                                 whether it was one of these
-//      keepSocket (socket: bigint, poller: bigint | null)           one that was opened elsewhere; or a void ** of a poller
-//                                                                   that must end before it
-//      keepContext (context: bigint, linger)
-//      keepShared (address: BigUint64Array)                         a context of which the address is in that memory at the end, or 0n
-//      setLinger (address: bigint, linger)                          of a socket or a context that is kept
-//      endContext (context: bigint, linger)                         a number for hasEnded; 0 when no thread can be started
-//      forget (address: bigint)                                     a socket that another thread has now, or an actor's context
+//                                                   returns a socket, or -errno; `kind` is a kind_t; context 0n is CZMQ's own
+//      closeSocket (socket: bigint)                 closes a tracked socket; returns false for any other
+//      keepSocket (socket: bigint, poller: bigint | null)
+//                                                   tracks a socket that was opened elsewhere; `poller` is the void ** of a poller
+//                                                   to destroy before the socket
+//      keepContext (context: bigint, linger)        tracks a context
+//      keepShared (address: BigUint64Array)         tracks the context whose address is in this memory when the worker ends, if any
+//      setLinger (address: bigint, linger)          changes the linger of a tracked socket or context
+//      endContext (context: bigint, linger)         starts to terminate it; returns an id for hasEnded, or 0 if no thread can start
+//      forget (address: bigint)                     stops tracking a socket that another thread now owns, or an actor's context
 //
-//  `linger` in milliseconds, null for that of each socket.
+//  `linger` is in milliseconds; null means each socket's own.
 
 #include "../addon.h"
 #include "../system/system.h"
@@ -29,23 +29,23 @@ static functions_t s_functions;         //  Of the thread that was configured la
 //  A socket of a context, one that CZMQ counts in its own, a zsock_t there, a context.
 typedef enum { PLAIN, COUNTED, ZSOCK, WHOLE_CONTEXT } kind_t;
 
-struct kept_s {
+struct tracked_s {
     void *address;
     kind_t kind;
     int32_t linger;                     //  Milliseconds
     void *poller;                       //  A void **, or NULL
-    kept_t *next;
+    tracked_t *next;
 };
 
 //  What a worker leaves.
 typedef struct {
     functions_t zmq;
-    kept_t *sockets;
-    ending_t *contexts;
+    tracked_t *sockets;
+    context_end_t *contexts;
 } remains_t;
 
 static void
-s_close_kept (functions_t *zmq, kept_t *self)
+s_close_kept (functions_t *zmq, tracked_t *self)
 {
     if (self->kind == COUNTED)
         zmq->zsys_close (self->address, NULL, 0);
@@ -63,10 +63,10 @@ s_settle (void *argument)
 {
     remains_t *self = (remains_t *) argument;
     //  First of all sockets: libzmq sends events by blocking calls, also to a socket that is closed
-    for (kept_t *each = self->sockets; each; each = each->next)
+    for (tracked_t *each = self->sockets; each; each = each->next)
         self->zmq.socket_monitor (each->kind == ZSOCK? self->zmq.zsock_resolve (each->address): each->address, NULL, 0);
     while (self->sockets) {
-        kept_t *each = self->sockets;
+        tracked_t *each = self->sockets;
         self->sockets = each->next;
         if (each->poller)
             self->zmq.poller_destroy (each->poller);
@@ -76,30 +76,30 @@ s_settle (void *argument)
         free (each);
     }
     while (self->contexts) {
-        ending_t *each = self->contexts;
+        context_end_t *each = self->contexts;
         self->contexts = each->sibling;
-        ending_start (each);
+        context_end_start (each);
     }
     free (self);
     return NULL;
 }
 
 //  What points to the address, or to where it would be.
-static kept_t **
+static tracked_t **
 s_place (instance_t *instance, void *address)
 {
-    kept_t **link = &instance->kept [((uintptr_t) address >> 6) % BUCKETS];
+    tracked_t **link = &instance->kept [((uintptr_t) address >> 6) % BUCKETS];
     while (*link && (*link)->address != address)
         link = &(*link)->next;
     return link;
 }
 
-static kept_t *
+static tracked_t *
 s_keep (instance_t *instance, void *address, kind_t kind, int32_t linger)
 {
-    kept_t **link = s_place (instance, address);
+    tracked_t **link = s_place (instance, address);
     if (!*link) {
-        *link = (kept_t *) calloc (1, sizeof (kept_t));
+        *link = (tracked_t *) calloc (1, sizeof (tracked_t));
         if (!*link)
             return NULL;
         (*link)->address = address;
@@ -110,23 +110,23 @@ s_keep (instance_t *instance, void *address, kind_t kind, int32_t linger)
 }
 
 //  It is the caller's now; NULL when it was not there.
-static kept_t *
+static tracked_t *
 s_let_go (instance_t *instance, void *address)
 {
-    kept_t **link = s_place (instance, address), *found = *link;
+    tracked_t **link = s_place (instance, address), *found = *link;
     if (found)
         *link = found->next;
     return found;
 }
 
 bool
-kept_begin (void)
+worker_cleanup_begin (void)
 {
     return uv_mutex_init (&s_mutex) == 0;
 }
 
 void
-kept_configured (instance_t *instance)
+worker_cleanup_configured (instance_t *instance)
 {
     uv_mutex_lock (&s_mutex);
     s_functions = instance->zmq;
@@ -148,7 +148,7 @@ s_keep_shared_context (instance_t *instance)
 }
 
 void
-kept_end_all (instance_t *instance)
+worker_cleanup_end_all (instance_t *instance)
 {
     s_keep_shared_context (instance);
     if (instance->shared_reference)
@@ -157,7 +157,7 @@ kept_end_all (instance_t *instance)
     remains_t *remains = NULL;
     for (size_t index = 0; index < BUCKETS; index++)
         while (instance->kept [index]) {
-            kept_t *each = instance->kept [index];
+            tracked_t *each = instance->kept [index];
             if (!remains) {
                 remains = (remains_t *) calloc (1, sizeof (remains_t));
                 if (!remains)
@@ -170,7 +170,7 @@ kept_end_all (instance_t *instance)
                 remains->sockets = each;
                 continue;
             }
-            ending_t *ending = ending_new (&instance->zmq, each->address, each->linger, false);
+            context_end_t *ending = context_end_new (&instance->zmq, each->address, each->linger, false);
             if (ending) {
                 ending->sibling = remains->contexts;
                 remains->contexts = ending;
@@ -227,7 +227,7 @@ s_close_socket (napi_env env, napi_callback_info info)
     int32_t none;
     napi_value answer;
     CHECK (addon_address_and_linger (env, info, &instance, &socket, &none));
-    kept_t *kept = s_let_go (instance, socket);
+    tracked_t *kept = s_let_go (instance, socket);
     if (kept)
         s_close_kept (&instance->zmq, kept);
     CHECK (napi_get_boolean (env, kept != NULL, &answer));
@@ -251,7 +251,7 @@ s_keep_socket (napi_env env, napi_callback_info info)
         CHECK (napi_get_value_bigint_uint64 (env, arguments [1], &poller, &lossless));
     if (!instance->configured || socket == 0 || (poller && !instance->zmq.poller_destroy))
         return addon_throw (env, "keepSocket was called with other arguments");
-    kept_t *kept = s_keep (instance, (void *) (uintptr_t) socket, PLAIN, OWN_LINGER);
+    tracked_t *kept = s_keep (instance, (void *) (uintptr_t) socket, PLAIN, OWN_LINGER);
     if (!kept)
         return addon_throw (env, "out of memory");
     kept->poller = (void *) (uintptr_t) poller;
@@ -295,7 +295,7 @@ s_set_linger (napi_env env, napi_callback_info info)
     void *address;
     int32_t linger;
     CHECK (addon_address_and_linger (env, info, &instance, &address, &linger));
-    kept_t *kept = *s_place (instance, address);
+    tracked_t *kept = *s_place (instance, address);
     if (kept)
         kept->linger = linger;
     return NULL;
@@ -309,10 +309,10 @@ s_end_context (napi_env env, napi_callback_info info)
     int32_t linger;
     napi_value answer;
     CHECK (addon_address_and_linger (env, info, &instance, &context, &linger));
-    ending_t *ending = ending_new (&instance->zmq, context, linger, false);
+    context_end_t *ending = context_end_new (&instance->zmq, context, linger, false);
     uint32_t id = ending? ending->id: 0;
     free (s_let_go (instance, context));
-    if (ending && !ending_start (ending))
+    if (ending && !context_end_start (ending))
         id = 0;
     CHECK (napi_create_uint32 (env, id, &answer));
     return answer;
@@ -330,7 +330,7 @@ s_forget (napi_env env, napi_callback_info info)
     return NULL;
 }
 
-const export_t kept_exports [] = {
+const export_t worker_cleanup_exports [] = {
     { "openSocket", s_open_socket },
     { "closeSocket", s_close_socket },
     { "keepSocket", s_keep_socket },

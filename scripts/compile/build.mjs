@@ -21,9 +21,7 @@ import { ownPackages } from './own-packages.mjs'
 
 const common = ['package.json', 'package-lock.json', 'tsconfig.json', 'tsconfig.build.json', 'src']
 
-const bundling = ['', '/lazy', '/modules', '/exports', '/parts'].map(
-  (name) => `scripts/compile/bundle${name}.mjs`,
-)
+const bundling = 'scripts/compile/bundle'
 const entries = 'scripts/compile/entries.mjs'
 
 /** @param {import('./own-packages.mjs').OwnPackage} own */
@@ -39,7 +37,7 @@ const targets = [
     sources: 'src',
     config: 'tsconfig.build.json',
     output: 'dist',
-    inputs: [...common, ...bundling, entries],
+    inputs: [...common, bundling, entries],
     bundle: 'scripts/compile/bundle/main.mjs',
     manifest: 'package.json',
   },
@@ -183,14 +181,14 @@ function fingerprint(machine, target) {
 }
 
 /**
- * @param {string} path a file, or a folder whose files in TypeScript and Python are meant
+ * @param {string} path a file, or a folder whose files in TypeScript, JavaScript and Python are meant
  * @returns {string[]}
  */
 function sourceFiles(path) {
   if (!existsSync(path)) return []
   if (/\.(json|mjs)$/.test(path)) return [path]
   return readdirSync(path, { recursive: true, encoding: 'utf8' })
-    .filter((name) => /\.([cm]?ts|py)$/.test(name))
+    .filter((name) => /\.([cm]?ts|mjs|py)$/.test(name))
     .sort()
     .map((name) => join(path, name))
 }

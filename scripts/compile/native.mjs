@@ -1,22 +1,15 @@
-// Compiles the addon in native/ to build/Release/czmq.node, where the package finds it. The compiler is called
-// directly: a few files of C need no Python, and no download of headers that Node's own package has.
+// Has node-gyp-build compile the addon in native/ whenever its sources have changed.
 
 import { createHash } from 'node:crypto'
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { excerpt, findProgram, run } from '../setup/machine.mjs'
 
 /** @typedef {import('../setup/machine.mjs').Machine} Machine */
 
 const folder = 'native'
-const output = 'build/Release/czmq.node'
+const output = 'native/build/Release/czmq.node'
 const stamp = 'build/setup/native.stamp'
-const flags = ['-std=gnu11', '-O2', '-fPIC', '-fvisibility=hidden', '-Wall', '-Wextra', '-Werror']
-/** Symbols of Node are found in the process that loads the addon, which stays: koffi and the end of the process call it. */
-const linkFlags = {
-  darwin: ['-bundle', '-undefined', 'dynamic_lookup'],
-  other: ['-shared', '-Wl,-z,nodelete'],
-}
 
 /**
  * What the addon is made from: its sources and headers.
@@ -78,28 +71,19 @@ export function settleNative(machine) {
 
 /**
  * @param {Machine} machine
- * @param {{ flags?: string[], output?: string }} [special] more flags, and another file, for a build that is examined
  * @returns {string | null} what went wrong
  */
-export function compileNative(machine, special = {}) {
-  const missing = lacks(machine)
-  if (missing !== null) return `there is no ${missing}`
-  const target = special.output ?? join(machine.project, output)
-  mkdirSync(dirname(target), { recursive: true })
-  const link = machine.platform === 'darwin' ? linkFlags.darwin : linkFlags.other
-  const include = `-I${machine.nodeHeaders}`
-  const outcome = run(machine, 'cc', [
-    ...flags,
-    ...(special.flags ?? []),
-    ...link,
-    include,
-    '-o',
-    `${target}.new`,
-    ...nativeSources(machine),
-  ])
-  if (!outcome.ok) return outcome.problem
-  renameSync(`${target}.new`, target)
-  return null
+function compileNative(machine) {
+  const outcome = run(machine, 'npm', ['run', '--silent', 'build:native'], {
+    // Also if an older build still loads
+    npm_config_build_from_source: 'true',
+    // Without a download of the headers
+    npm_config_nodedir: dirname(dirname(String(machine.nodeHeaders))),
+    JOBS: 'max',
+    // node-gyp would link with a C++ compiler, which need not be installed
+    LINK: 'cc',
+  })
+  return outcome.ok ? null : outcome.problem
 }
 
 /**
@@ -109,13 +93,16 @@ export function compileNative(machine, special = {}) {
 function lacks(machine) {
   if (machine.platform === 'win32') return 'support for Windows'
   if (findProgram(machine, 'cc') === null) return 'a C compiler'
+  const tool = ['make', 'python3'].find((name) => findProgram(machine, name) === null)
+  if (tool !== undefined) return tool
   return machine.nodeHeaders === null ? "Node's headers" : null
 }
 
 /** @param {Machine} machine */
 function digest(machine) {
-  const hash = createHash('sha256').update(machine.nodeVersion).update(flags.join(' '))
-  for (const file of nativeFiles(machine)) hash.update(file).update(readFileSync(join(machine.project, file)))
+  const hash = createHash('sha256').update(machine.nodeVersion)
+  for (const file of [...nativeFiles(machine), `${folder}/binding.gyp`])
+    hash.update(file).update(readFileSync(join(machine.project, file)))
   return hash.digest('hex')
 }
 

@@ -16,8 +16,8 @@ import { installSystemPackages, missingFromSystem } from './system.mjs'
 /** @type {Record<string, Need[]>} */
 const profiles = {
   start: ['library'],
-  test: ['library', 'headers', 'compiler', 'networks', 'python'],
-  benchmark: ['library', 'headers', 'compiler'],
+  test: ['library', 'headers', 'compiler', 'gyp', 'networks', 'python'],
+  benchmark: ['library', 'headers', 'compiler', 'gyp'],
   build: [],
 }
 

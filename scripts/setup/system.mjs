@@ -6,13 +6,14 @@ import { hasLibrary, isInMacPrefix } from './library.mjs'
 import { excerpt, findProgram, isInSystemFolder, pathList, run, SetupError } from './machine.mjs'
 
 /** @typedef {import('./machine.mjs').Machine} Machine */
-/** @typedef {'library' | 'headers' | 'compiler' | 'networks' | 'python'} Need */
+/** @typedef {'library' | 'headers' | 'compiler' | 'gyp' | 'networks' | 'python'} Need */
 
 /** @type {Record<Need, { title: string, isThere: (machine: Machine) => boolean, apt: string[] }>} */
 const catalogue = {
   library: { title: 'libczmq', isThere: hasLibrary, apt: ['libczmq4'] },
   headers: { title: 'the headers czmq.h and zmq.h', isThere: hasHeaders, apt: ['libczmq-dev'] },
   compiler: { title: 'a C compiler', isThere: hasCompiler, apt: ['gcc', 'libc6-dev'] },
+  gyp: { title: 'make and Python, for node-gyp', isThere: hasGypTools, apt: ['make', 'python3'] },
   networks: { title: 'the program ip', isThere: hasNetworks, apt: ['iproute2'] },
   python: { title: 'the Python package zmq', isThere: hasPython, apt: ['python3-zmq'] },
 }
@@ -44,6 +45,16 @@ function hasCompiler(machine) {
   if (findProgram(machine, 'cc') === null) return false
   // On Debian gcc does not bring the C library's headers along.
   return machine.platform !== 'linux' || isInSystemFolder(machine, ['/usr/include'], 'stdio.h')
+}
+
+/**
+ * Only a project with an addon needs them.
+ *
+ * @param {Machine} machine
+ */
+function hasGypTools(machine) {
+  if (!existsSync(join(machine.project, 'native/binding.gyp'))) return true
+  return ['make', 'python3'].every((name) => findProgram(machine, name) !== null)
 }
 
 /**
@@ -174,7 +185,8 @@ function aptCommand(packages, sudo) {
  * @param {Machine} machine
  */
 function brewInstall(missing, machine) {
-  if (missing.includes('compiler')) throw new SetupError('a C compiler missing. Run: xcode-select --install')
+  if (missing.includes('compiler') || missing.includes('gyp'))
+    throw new SetupError('a C compiler missing. Run: xcode-select --install')
   if (findProgram(machine, 'brew') === null) {
     throw new SetupError(`${titles(missing)} missing. Install Homebrew, then run: brew install czmq`)
   }

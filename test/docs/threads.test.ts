@@ -11,7 +11,7 @@ const SAYINGS = ['done by a worker\n', 'done by a worker\n', 'ERR_INVALID_ARG_TY
 describe('the page about threads', () => {
   SAYINGS.forEach((saying, index) => {
     it(`has a program ${index + 1} that says ${saying.trim()}`, async () => {
-      const name = `threads-page-${index}.ts`
+      const name = `test/docs/threads-page-${index}.ts`
       const source = (programs[index] ?? '').replace("'czmq'", "'../../src/index.js'")
       const file = compiledPath(name)
       writeFileSync(file, source)

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 type Addon = Record<string, (...values: unknown[]) => unknown>
 
 /** The one that setup builds. */
-const FOLDER = process.env.CZMQ_PREBUILD ?? join(import.meta.dirname, '../..')
+const FOLDER = process.env.CZMQ_PREBUILD ?? join(import.meta.dirname, '../../native')
 const FILE = join(FOLDER, 'build/Release/czmq.node')
 
 describe('the addon, in wrong hands', () => {

@@ -4,28 +4,32 @@ import { makeSandbox, type Sandbox } from './sandbox.ts'
 
 describe('setup of the addon', () => {
   let sandbox: Sandbox
-  const compiler = 'while [ "$1" != -o ]; do shift; done; to=$2; shift 2; /bin/cat "$@" > "$to"'
+  const build =
+    'mkdir -p native/build/Release; echo "$npm_config_nodedir $npm_config_build_from_source" > native/build/Release/czmq.node'
 
   beforeEach(() => {
-    sandbox = makeSandbox({ nodeHeaders: '/headers' })
+    sandbox = makeSandbox({ nodeHeaders: '/node/include/node' })
+    sandbox.write('native/binding.gyp', '{}')
     sandbox.write('native/addon.h', 'int x;')
     sandbox.write('native/addon.c', 'int a;')
     sandbox.write('native/io/send.c', 'int b;')
+    sandbox.program('npm', `PATH=/usr/bin:/bin; ${build}`)
+    for (const name of ['make', 'python3']) sandbox.program(name)
   })
   afterEach(() => sandbox.remove())
 
-  it('compiles it where there are a compiler and headers', () => {
-    sandbox.program('cc', compiler)
+  it("has node-gyp-build compile it with Node's own headers", () => {
+    sandbox.program('cc')
     assert.equal(isNativeSettled(sandbox.machine), false)
     settleNative(sandbox.machine)
-    assert.equal(sandbox.read('build/Release/czmq.node'), 'int a;int b;')
-    assert.match(sandbox.calls()[0] ?? '', /^cc .*-I\/headers .*native\/addon\.c native\/send\.c$/)
+    assert.deepEqual(sandbox.calls(), ['npm run --silent build:native'])
+    assert.equal(sandbox.read('native/build/Release/czmq.node'), '/node true\n')
     assert.equal(isNativeSettled(sandbox.machine), true)
   })
 
   it('compiles it again when any of its sources or headers changes, and when there is a new one', () => {
-    sandbox.program('cc', compiler)
-    for (const name of ['addon.c', 'send.c', 'addon.h', 'receive.c']) {
+    sandbox.program('cc')
+    for (const name of ['addon.c', 'io/send.c', 'addon.h', 'io/receive.c', 'binding.gyp']) {
       settleNative(sandbox.machine)
       assert.equal(isNativeSettled(sandbox.machine), true)
       sandbox.write(`native/${name}`, 'int y;')
@@ -39,12 +43,12 @@ describe('setup of the addon', () => {
       'Without a C compiler the addon is not built; sockets use poll(2), which is somewhat slower',
     ])
     assert.equal(isNativeSettled(sandbox.machine), true)
-    sandbox.program('cc', compiler)
+    sandbox.program('cc')
     assert.equal(isNativeSettled(sandbox.machine), false, 'a compiler was installed since')
   })
 
   it("says once that Node's headers are missing", () => {
-    sandbox.program('cc', compiler)
+    sandbox.program('cc')
     sandbox.machine.nodeHeaders = null
     settleNative(sandbox.machine)
     assert.match(sandbox.said.join(), /Without Node's headers/)
@@ -52,7 +56,8 @@ describe('setup of the addon', () => {
   })
 
   it('goes on when it does not compile, and tries again when it has changed', () => {
-    sandbox.program('cc', 'echo "send.c:1: error" >&2; exit 1')
+    sandbox.program('cc')
+    sandbox.program('npm', 'echo "send.c:1: error" >&2; exit 1')
     settleNative(sandbox.machine)
     assert.match(sandbox.said.join('\n'), /does not compile here.*\nsend\.c:1: error/)
     assert.equal(isNativeSettled(sandbox.machine), true)

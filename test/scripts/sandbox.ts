@@ -68,18 +68,10 @@ function writeProject({ write }: Sandbox): void {
 export function installPackages({ write }: Sandbox): void {
   write('node_modules/typescript/package.json', '{}')
   write('node_modules/typescript/bin/tsc', compiler)
-  write('node_modules/esbuild/package.json', JSON.stringify({ type: 'module', exports: './main.js' }))
-  write('node_modules/esbuild/main.js', bundler)
-  for (const name of ['', '-runtime', '/lazy', '/modules', '/namespaces', '/parts'])
-    write(`scripts/compile/bundle${name}.mjs`, readFileSync(`scripts/compile/bundle${name}.mjs`, 'utf8'))
+  // The real bundler needs the real sources
+  for (const name of ['bundle/main', 'engine-runtime']) write(`scripts/compile/${name}.mjs`, '')
   write('node_modules/.package-lock.json', lockFile({ 'node_modules/typescript': lockEntry }))
 }
-
-const bundler = `
-export async function build() {
-  return { metafile: { inputs: {}, outputs: {} }, outputFiles: [] }
-}
-`
 
 const compiler = `
 const fs = require('node:fs')

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { cpSync, mkdirSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { installPackages, makeSandbox, type Sandbox } from './sandbox.ts'
@@ -14,6 +14,8 @@ describe('node scripts/setup.mjs', () => {
     sandbox = makeSandbox()
     installPackages(sandbox)
     cpSync('scripts/setup', join(sandbox.machine.project, 'scripts/setup'), { recursive: true })
+    for (const name of ['build', 'entries', 'native', 'own-packages'])
+      sandbox.write(`scripts/compile/${name}.mjs`, readFileSync(`scripts/compile/${name}.mjs`, 'utf8'))
     cpSync('scripts/setup.mjs', join(sandbox.machine.project, 'scripts/setup.mjs'))
   })
   afterEach(() => sandbox.remove())

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { runChild } from '../helpers/child.ts'
 
-const ADDON = join(import.meta.dirname, '../../build/Release/czmq.node')
+const ADDON = join(import.meta.dirname, '../../native/build/Release/czmq.node')
 
 describe('zstr, by the addon and without it', () => {
   it('exchanges the same and fails alike', async function () {

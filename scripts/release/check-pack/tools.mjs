@@ -62,7 +62,7 @@ function install(machine, folder, manifest, program) {
     rmSync(fresh, { recursive: true })
     throw new SetupError(`npm install failed:\n${excerpt(outcome.problem)}`)
   }
-  removeOld(join(folder, '../..'))
+  removeOld(join(folder, '..'))
   renameSync(fresh, folder)
 }
 

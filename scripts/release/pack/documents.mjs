@@ -21,7 +21,7 @@ export function adaptDocuments(folder, origin) {
     const text = readFileSync(file, 'utf8').replace(ofRepository, '')
     const isLost = (/** @type {string} */ target) => {
       const from = relative(folder, resolve(dirname(file), target))
-      return (from.startsWith('../..') || !existsSync(join(folder, from))) && existsSync(join(origin, from))
+      return (from.startsWith('..') || !existsSync(join(folder, from))) && existsSync(join(origin, from))
     }
     writeFileSync(
       file,

@@ -3,8 +3,8 @@
 
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { compileNative } from '../../compile/native.mjs'
-import { SetupError, thisMachine } from '../../setup/machine.mjs'
+import { nativeSources } from '../../compile/native.mjs'
+import { run, SetupError, thisMachine } from '../../setup/machine.mjs'
 import { runSanitized } from './sanitizers.mjs'
 import { runValgrind } from './valgrind.mjs'
 
@@ -46,11 +46,11 @@ function check(name) {
   if (found === undefined) throw new SetupError(`${name} is neither ${Object.keys(checks).join(' nor ')}`)
   const machine = thisMachine()
   const folder = join(machine.project, 'build/memory', name)
-  mkdirSync(folder, { recursive: true })
-  const problem = compileNative(machine, {
-    flags: found.flags,
-    output: join(folder, 'build/Release/czmq.node'),
-  })
-  if (problem !== null) throw new SetupError(problem)
+  mkdirSync(join(folder, 'build/Release'), { recursive: true })
+  const outcome = run(machine, 'cc', [
+    ...['-std=gnu11', '-O2', '-fPIC', '-fvisibility=hidden', '-shared', '-Wl,-z,nodelete', ...found.flags],
+    ...[`-I${machine.nodeHeaders}`, '-o', join(folder, 'build/Release/czmq.node'), ...nativeSources(machine)],
+  ])
+  if (!outcome.ok) throw new SetupError(outcome.problem)
   return found.check(machine, folder)
 }

@@ -24,7 +24,8 @@ async function main() {
   useNativePackage(values.built)
   const files = testFiles(values.brief ? 'quick' : 'all').filter(
     (file) =>
-      nativeSuite.test(file) || (process.platform === 'linux' && /^test\/(attacks|fuzz)\//.test(file)),
+      nativeSuite.test(file) ||
+      (process.platform === 'linux' && /^test\/system\/(attacks|fuzz)\//.test(file)),
   )
   const counts = await runInGroups(files, withoutExceptions)
   showFailures(counts)

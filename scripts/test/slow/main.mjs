@@ -37,7 +37,7 @@ function build() {
   const folder = join(import.meta.dirname, '../../../build/slow')
   const library = join(folder, 'threads.so')
   mkdirSync(folder, { recursive: true })
-  const source = join(import.meta.dirname, 'slow/threads.c')
+  const source = join(import.meta.dirname, 'threads.c')
   const options = ['-shared', '-fPIC', '-O2', '-Wall', '-Wextra', '-Werror']
   const { ok, problem } = run(thisMachine(), 'cc', [...options, '-o', library, source, '-ldl'])
   return { library, problem: ok ? '' : problem }

@@ -13,14 +13,14 @@ import { isLeftOut } from './exceptions.mjs'
 /** Folders of `test`; each is run in a process of its own. */
 const full = [
   ...[
-    'platforms',
+    'system/platforms',
     'sockets',
     'security',
     'discovery',
     'info',
     'event-loop',
-    'exit',
-    'threads',
+    'system/exit',
+    'system/threads',
     'certificates',
   ],
   ...['zctx', 'zsocket', 'zstr', 'zsock', 'zmsg', 'zframe', 'zpoller', 'zloop', 'zmq', 'zsys', 'zauth'],
@@ -30,7 +30,13 @@ const full = [
 
 /** One process. None of these tests depends on how fast the machine is. */
 const brief = [
-  ...['platforms/exit', 'platforms/windows', 'sockets/classes', 'security/curve', 'sockets/draft'],
+  ...[
+    'system/platforms/exit',
+    'system/platforms/windows',
+    'sockets/classes',
+    'security/curve',
+    'sockets/draft',
+  ],
   ...['sockets/frame-sizes', 'sockets/receive-into', 'sockets/send-text', 'zstr/index'],
 ].map((name) => `test/${name}.test.ts`)
 

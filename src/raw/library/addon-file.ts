@@ -1,4 +1,4 @@
-import { dirname, resolve } from 'node:path'
+import { basename, resolve } from 'node:path'
 import type { Addon } from './addon-interface.ts'
 import { ownRequire } from './own-file.ts'
 import { selfContained } from './platform-package.ts'
@@ -17,7 +17,7 @@ export interface AddonFile extends AddonOrigin {
 }
 
 /** Changed together with what the addon exports: one that was built for other sources would be called wrongly. */
-const INTERFACE = 10
+const INTERFACE = 11
 
 let found: AddonFile | null | undefined
 
@@ -40,11 +40,16 @@ function find(): AddonFile | null {
   return (inPackage === null ? null : open(inPackage, 'package')) ?? built()
 }
 
-/** `CZMQ_PREBUILD` names another folder than that of this package, such as one with a build for sanitizers. */
+/**
+ * The addon that node-gyp-build finds: in `build/Release`, `build/Debug` or `prebuilds` of this package's folder `native`.
+ * `CZMQ_PREBUILD` names another folder, such as one with a build for sanitizers.
+ */
 function built(): AddonFile | null {
   try {
-    const folder = process.env.CZMQ_PREBUILD || dirname(ownRequire.resolve('czmq/package.json'))
-    return open(resolve(folder, 'build/Release/czmq.node'), 'build')
+    const folder = process.env.CZMQ_PREBUILD || resolve(ownRequire.resolve('czmq/package.json'), '../native')
+    const path: string = ownRequire('node-gyp-build').resolve(folder)
+    // node-gyp-build also looks beside Node's program, where the addon of another package may be
+    return basename(path).startsWith('czmq') ? open(path, 'build') : null
   } catch {
     return null
   }

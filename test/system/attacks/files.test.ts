@@ -97,7 +97,7 @@ describe('hostile files', () => {
     zcert.savePublic(certificate, join(folder(), 'outside'))
     zauth.configureCurve(auth, '*', directory)
     assert.ok(!comesIn('CURVE', keyBytes(outside.publicKey)))
-    for (const user of ['../outside', `${folder()}/outside`, '../..', '/'])
+    for (const user of ['../outside', `${folder()}/outside`, '..', '/'])
       assert.ok(!comesIn('PLAIN', user, ''), user)
   })
 

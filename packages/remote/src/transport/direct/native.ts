@@ -1,4 +1,4 @@
-/** The direct sockets of czmq's addon (`native/direct.h`). They are not a public API of czmq: both packages always have the same version. */
+/** The direct sockets of czmq's addon (`native/direct/direct.h`). They are not a public API of czmq: both packages always have the same version. */
 
 import { AsyncResource } from 'node:async_hooks'
 import { library } from 'czmq'

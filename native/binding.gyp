@@ -1,0 +1,14 @@
+# The addon, for platforms and installations without a native package: `npm run build:native`.
+# This file is not in the root, because `node-gyp rebuild` deletes the folder `build` beside it.
+{
+  'targets': [{
+    'target_name': 'czmq',
+    'sources': [
+      '<!@(node -p "fs.readdirSync(\'.\', { recursive: true }).filter((f) => /[.]c$/.test(f) && !/^build/.test(f)).join(\' \')")',
+    ],
+    'cflags': ['-std=gnu11', '-O2', '-fvisibility=hidden'],
+    'xcode_settings': { 'OTHER_CFLAGS': ['-std=gnu11', '-O2', '-fvisibility=hidden'] },
+    # The addon must stay loaded, because koffi and the exit handlers call it
+    'conditions': [['OS!="mac" and OS!="win"', { 'ldflags': ['-Wl,-z,nodelete'] }]],
+  }],
+}

@@ -71,7 +71,7 @@ export class Gossip {
     const pipe = borrow(zsocketKind, socketOf(this.#node, 'node'), this.#node)
     this.#core = new Core(pipe, 'borrowed')
     this.#receiver = new Receiver(this.#core)
-    this.#core.belongTo(this)
+    this.#core.setOwner(this)
     registry.register(this, this.#core, this.#core)
   }
 

@@ -27,7 +27,7 @@ export interface Attachable {
  *
  * @returns What `bind` has returned, and the real endpoint.
  */
-export function binding<Result>(
+export function checkedBind<Result>(
   { handle, socket }: Attachable,
   address: string,
   bind: () => Result,
@@ -59,7 +59,7 @@ export function bindFailure(syscall: string, socket: Pointer, address: string, t
 }
 
 /** Connects a socket by `connect`, which throws if that fails. */
-export function connecting({ handle, socket }: Attachable, address: string, connect: () => void): void {
+export function checkedConnect({ handle, socket }: Attachable, address: string, connect: () => void): void {
   refuseConnect(socket, address)
   withIpv6(socket, address, () => withWireLimit(socket, connect))
   noteConnected(socket)

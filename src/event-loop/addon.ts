@@ -1,10 +1,10 @@
 import { setTimeout } from 'node:timers'
 import { addon } from '../raw/library/addon.ts'
 import type { Addon } from '../raw/library/addon-interface.ts'
-import type { EventLoop, Watcher } from './watcher.ts'
+import type { IoBackend, Watcher } from './watcher.ts'
 
 /** uv_poll by the addon; null where there is none for this platform and it was not built. */
-export function addonLoop(): EventLoop | null {
+export function addonBackend(): IoBackend | null {
   const found = addon()
   return (
     found && {
@@ -15,7 +15,7 @@ export function addonLoop(): EventLoop | null {
         if (into.large.length > 0) freeLater(found)
         return count
       },
-      into: found.into,
+      receiveInto: found.receiveInto,
       sender: found.sender,
       partsSender: found.partsSender,
     }
@@ -24,13 +24,13 @@ export function addonLoop(): EventLoop | null {
 
 /** Milliseconds for which the memory of collected frames is kept for the next ones; `native/io/receive-pool.c` says why. */
 const KEPT_FOR = 1000
-let isPlanned = false
+let isScheduled = false
 
 function freeLater(addon: Addon): void {
-  if (isPlanned) return
-  isPlanned = true
+  if (isScheduled) return
+  isScheduled = true
   setTimeout(() => {
-    isPlanned = false
+    isScheduled = false
     addon.freeCollected()
   }, KEPT_FOR).unref()
 }

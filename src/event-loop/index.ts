@@ -1,13 +1,13 @@
 import { CzmqError, invalidVariable } from '../common/errors.ts'
 import { platform } from '../common/platform.ts'
 import { hasLibuv } from '../raw/library/addon-file.ts'
-import { addonLoop } from './addon.ts'
-import { pollLoop } from './poll.ts'
-import type { EventLoop } from './watcher.ts'
+import { addonBackend } from './addon.ts'
+import { pollBackend } from './poll.ts'
+import type { IoBackend } from './watcher.ts'
 // Workers inherit its shared memory, so it is loaded even if this thread never uses poll(2)
 import './thread-pool.ts'
 
-export type { EventLoop, Frames, Send, SendParts, Watcher } from './watcher.ts'
+export type { Frames, IoBackend, Send, SendParts, Watcher } from './watcher.ts'
 export { FRAME_LARGE, FRAME_MORE, MOST_PARTS, SMALL_SIZE } from './watcher.ts'
 
 const NOT_BUILT =
@@ -18,7 +18,7 @@ const ON_WINDOWS =
   'On Windows, asynchronous sockets need Node.js and the addon. The addon is in the package @czmq/native-win32-x64, which npm installs with czmq.'
 const NO_POLL = "CZMQ_EVENT_LOOP is 'poll', but Windows has no poll(2). Unset it."
 
-let chosen: EventLoop | undefined
+let chosen: IoBackend | undefined
 
 /**
  * This thread's way to learn that sockets are ready: the addon where there is one, else `poll(2)`. The environment
@@ -27,24 +27,24 @@ let chosen: EventLoop | undefined
  * @throws TypeError `ERR_INVALID_ARG_VALUE` when the variable has another value: it would choose nothing.
  * @throws {@link CzmqError} `ERR_CZMQ_ADDON` when the addon was asked for and cannot be had.
  */
-export function eventLoop(): EventLoop {
+export function ioBackend(): IoBackend {
   chosen ??= choose(process.env.CZMQ_EVENT_LOOP)
   return chosen
 }
 
-function choose(way: string | undefined): EventLoop {
+function choose(way: string | undefined): IoBackend {
   if (way && way !== 'addon' && way !== 'poll')
     throw invalidVariable('CZMQ_EVENT_LOOP', "'addon' or 'poll'", way)
   if (platform.isWindows) return chooseOnWindows(way)
-  if (way === 'poll') return pollLoop()
-  const loop = addonLoop()
+  if (way === 'poll') return pollBackend()
+  const loop = addonBackend()
   if (!loop && way === 'addon') throw new CzmqError('ERR_CZMQ_ADDON', hasLibuv() ? NOT_BUILT : NOT_NODE)
-  return loop ?? pollLoop()
+  return loop ?? pollBackend()
 }
 
-function chooseOnWindows(way: string | undefined): EventLoop {
+function chooseOnWindows(way: string | undefined): IoBackend {
   if (way === 'poll') throw new CzmqError('ERR_CZMQ_ADDON', NO_POLL)
-  const loop = addonLoop()
+  const loop = addonBackend()
   if (loop) return loop
   throw new CzmqError('ERR_CZMQ_ADDON', ON_WINDOWS)
 }

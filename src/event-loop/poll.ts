@@ -5,7 +5,7 @@ import { bindMessages, sendFrame } from '../raw/io/messages.ts'
 import { descriptorCalls } from '../raw/system/descriptors.ts'
 import { bindThreadEnd, closeDescriptorAtThreadEnd } from '../raw/threads/thread-end.ts'
 import { poolUser } from './thread-pool.ts'
-import type { EventLoop, Watcher } from './watcher.ts'
+import type { IoBackend, Watcher } from './watcher.ts'
 
 /**
  * Readiness without an addon: one `poll(2)` at a time on a thread of libuv, over all descriptors that are watched and
@@ -16,7 +16,7 @@ import type { EventLoop, Watcher } from './watcher.ts'
  */
 
 /** Milliseconds between two looks at descriptors for which no call waits. */
-const GLANCE = 50
+const IDLE_INTERVAL = 50
 
 interface Watched {
   readonly descriptor: number
@@ -29,7 +29,7 @@ interface Watched {
 const watched = new Set<Watched>()
 /** All that are started. */
 const started = new Set<Watched>()
-let glances: NodeJS.Timeout | undefined
+let idleTimer: NodeJS.Timeout | undefined
 let pipe: [number, number] | undefined
 /** What the call that is under way waits for; null when there is none. */
 let waiting: Set<Watched> | null = null
@@ -41,7 +41,7 @@ let pause: NodeJS.Timeout | undefined
  * The way that needs no addon. Its functions are bound here, when the first socket is made: while that goes on, a
  * worker should not be terminated.
  */
-export function pollLoop(): EventLoop {
+export function pollBackend(): IoBackend {
   descriptorCalls()
   bindDrain()
   bindMessages()
@@ -50,7 +50,7 @@ export function pollLoop(): EventLoop {
     way: 'poll',
     watch,
     drain: drainFrames,
-    into: receiveInto,
+    receiveInto: receiveInto,
     sender:
       (socket) =>
       (frame, flags = DONTWAIT) =>
@@ -94,16 +94,16 @@ function update(self: Watched): void {
 
 function begin(self: Watched): void {
   started.add(self)
-  glances ??= setInterval(glance, GLANCE).unref()
+  idleTimer ??= setInterval(pollIdle, IDLE_INTERVAL).unref()
 }
 
 function end(self: Watched): void {
   if (!started.delete(self) || started.size > 0) return
-  clearInterval(glances)
-  glances = undefined
+  clearInterval(idleTimer)
+  idleTimer = undefined
 }
 
-function glance(): void {
+function pollIdle(): void {
   const members = [...started].filter((each) => !each.referenced)
   if (members.length === 0) return
   const ready = descriptorCalls().look(members.map((each) => each.descriptor))
@@ -135,20 +135,20 @@ function wait(): void {
   const { inPool, milliseconds } = poolUser().begin()
   if (inPool) {
     waiting = new Set(members)
-    descriptorCalls().poll(descriptors, milliseconds, (ready) => tell(members, ready))
+    descriptorCalls().poll(descriptors, milliseconds, (ready) => notify(members, ready))
     return
   }
   const ready = descriptorCalls().look(descriptors)
-  if (ready.includes(true)) tell(members, ready)
-  else pause = setTimeout(goOn, milliseconds)
+  if (ready.includes(true)) notify(members, ready)
+  else pause = setTimeout(resume, milliseconds)
 }
 
-function goOn(): void {
+function resume(): void {
   poolUser().end(false)
   wait()
 }
 
-function tell(members: Watched[], [woken = false, ...ready]: boolean[]): void {
+function notify(members: Watched[], [woken = false, ...ready]: boolean[]): void {
   waiting = null
   poolUser().end(woken || ready.includes(true))
   if (woken) descriptorCalls().drain(wakePipe()[0])

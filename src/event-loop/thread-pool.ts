@@ -17,17 +17,17 @@ const SHORT = 20
 const LONGEST_PAUSE = 100
 
 /** How many threads can be told apart. More than that share places, and still are more than libuv has. */
-const PLACES = 64
+const SLOTS = 64
 /** Where the times begin, behind the number of places that were taken. */
 const TIMES = 8
 
 /** What the threads share. */
 export function newPool(): SharedArrayBuffer {
-  return new SharedArrayBuffer(TIMES + PLACES * 8)
+  return new SharedArrayBuffer(TIMES + SLOTS * 8)
 }
 
 /** How a thread waits next: in a thread of libuv's, or by a pause after which it looks. */
-export interface Turn {
+export interface WaitPlan {
   readonly inPool: boolean
   readonly milliseconds: number
 }
@@ -36,7 +36,7 @@ export interface Turn {
 export class PoolUser {
   /** When each thread has taken one of libuv's; 0 when it has none. */
   readonly #times: Float64Array
-  readonly #place: number
+  readonly #slot: number
   /** How many threads libuv has. */
   readonly #threads: number
   /** 0 as long as messages keep coming. */
@@ -44,24 +44,24 @@ export class PoolUser {
 
   constructor(pool: SharedArrayBuffer, threads: number) {
     this.#times = new Float64Array(pool, TIMES)
-    this.#place = Atomics.add(new Int32Array(pool), 0, 1) % PLACES
+    this.#slot = Atomics.add(new Int32Array(pool), 0, 1) % SLOTS
     this.#threads = threads
   }
 
   /** Begins to wait. */
-  begin(now = Date.now()): Turn {
-    this.#times[this.#place] = 0
+  begin(now = Date.now()): WaitPlan {
+    this.#times[this.#slot] = 0
     // A worker that was terminated cannot say that it waits no more
     const taken = this.#times.reduce((sum, each) => (now - each <= 2 * LONG ? sum + 1 : sum), 0)
     const isScarce = taken >= this.#threads - 1
     if (isScarce && this.#pause > 0) return { inPool: false, milliseconds: this.#pause }
-    this.#times[this.#place] = now
+    this.#times[this.#slot] = now
     return { inPool: true, milliseconds: isScarce ? SHORT : LONG }
   }
 
   /** Has waited; says whether something came. */
   end(came: boolean): void {
-    this.#times[this.#place] = 0
+    this.#times[this.#slot] = 0
     this.#pause = came ? 0 : Math.min(this.#pause * 2 || SHORT, LONGEST_PAUSE)
   }
 }

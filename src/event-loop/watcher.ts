@@ -14,7 +14,7 @@ export interface Watcher {
   close: () => void
 }
 
-/** Frames that {@link EventLoop.drain} has received. */
+/** Frames that {@link IoBackend.drain} has received. */
 export interface Frames {
   /** Where the small ones are. */
   slab: Buffer
@@ -43,7 +43,7 @@ export const MOST_PARTS = 8
 export type SendParts = (...frames: (Uint8Array | string)[]) => number | undefined
 
 /** One way to learn that sockets are ready. */
-export interface EventLoop {
+export interface IoBackend {
   readonly way: 'addon' | 'poll'
   watch: (descriptor: number, onReady: () => void) => Watcher
   /**
@@ -55,7 +55,7 @@ export interface EventLoop {
    * Receives one frame into memory of the caller: its size when it fits and no other frame follows, else the frame;
    * or -errno. `more[0]` becomes {@link FRAME_MORE} or 0.
    */
-  into: (socket: Pointer, room: Uint8Array, more: Int32Array) => number | Buffer
+  receiveInto: (socket: Pointer, target: Uint8Array, more: Int32Array) => number | Buffer
   /** How frames are sent on a socket; not to be used any more when the socket is closed. */
   sender: (socket: Pointer) => Send
   /** The same for whole messages, if that is faster than sending frame by frame. */

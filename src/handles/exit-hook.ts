@@ -4,22 +4,22 @@
  */
 
 /** Something to do before the process, or this worker thread, ends. */
-export interface Ending {
+export interface ExitHook {
   end: () => void
 }
 
-const endings = new Set<Ending>()
+const hooks = new Set<ExitHook>()
 let first: (() => void) | undefined
 let hooked = false
 
-/** Runs `ending.end()` at exit, last registered first, unless {@link forgetEnding} comes before. */
-export function beforeExit(ending: Ending): void {
-  endings.add(ending)
+/** Runs `ending.end()` at exit, last registered first, unless {@link removeExitHook} comes before. */
+export function beforeExit(ending: ExitHook): void {
+  hooks.add(ending)
   hook()
 }
 
 /** Runs `step` at exit, when nothing has been ended yet; in place of an earlier one. */
-export function beforeEndings(step: () => void): void {
+export function beforeExitHooks(step: () => void): void {
   first = step
   hook()
 }
@@ -31,16 +31,16 @@ function hook(): void {
 }
 
 /** The object was destroyed earlier. */
-export function forgetEnding(ending: Ending): void {
-  endings.delete(ending)
+export function removeExitHook(ending: ExitHook): void {
+  hooks.delete(ending)
 }
 
 /** One that was ended together with its owner is not ended again, and one that throws does not stop the others. */
 function endAll(): void {
   const failures: unknown[] = []
   if (first) attempt(first, failures)
-  for (const each of [...endings].reverse()) {
-    if (endings.delete(each)) attempt(() => each.end(), failures)
+  for (const each of [...hooks].reverse()) {
+    if (hooks.delete(each)) attempt(() => each.end(), failures)
   }
   if (failures.length > 0) throw failures[0]
 }

@@ -1,8 +1,17 @@
 import { CzmqError, illegalConstructor, invalidType } from '../common/errors.ts'
 import { isElsewhere } from '../raw/threads/socket-owners.ts'
 import type { Pointer } from '../raw/types.ts'
-import { debugging, place } from './leak-reports.ts'
-import { alive, begin, borrowed, detach, end, endChildren, type Kind, type State } from './object-state.ts'
+import { creationStack, debugging } from './leak-reports.ts'
+import {
+  borrowedError,
+  detach,
+  end,
+  endChildren,
+  type Kind,
+  livePointer,
+  type State,
+  track,
+} from './object-state.ts'
 
 export { diagnostics, type Kind, liveHandles, type Reason } from './object-state.ts'
 
@@ -55,8 +64,8 @@ export class Handle<Name extends string = string> {
    * @throws {@link CzmqError} `ERR_CZMQ_DESTROYED` or `ERR_CZMQ_TAKEN` when the object was destroyed or taken.
    */
   get pointer(): Pointer {
-    const pointer = alive(this.#state)
-    this.#state.user?.()
+    const pointer = livePointer(this.#state)
+    this.#state.onUse?.()
     return pointer
   }
 
@@ -72,7 +81,7 @@ export class Handle<Name extends string = string> {
    */
   destroy(): void {
     const state = this.#state
-    if (state.ownership === 'borrowed' && state.owner) throw borrowed(state)
+    if (state.ownership === 'borrowed' && state.owner) throw borrowedError(state)
     end(state, 'asked')
   }
 
@@ -143,8 +152,8 @@ function build<Name extends string>(
     owner: ownerState,
     children: null,
     watchers: null,
-    user: null,
-    place: debugging() ? place() : '',
+    onUse: null,
+    place: debugging() ? creationStack() : '',
     end: () => end(state, 'exit'),
   }
   if (ownerState) {
@@ -152,7 +161,7 @@ function build<Name extends string>(
     ownerState.children.add(state)
   }
   const handle = make(state, owner) as Handle<Name>
-  if (ownership === 'owned') begin(state, handle)
+  if (ownership === 'owned') track(state, handle)
   return handle
 }
 
@@ -190,8 +199,8 @@ export function pointerOf<Name extends string>(
   const state = stateOf(value)
   if (state === undefined || state.kind !== kind)
     throw invalidType(name, `a ${kind.name}${hint(value)}`, value)
-  if (state.pointer === null) return alive(state)
-  state.user?.()
+  if (state.pointer === null) return livePointer(state)
+  state.onUse?.()
   return state.pointer
 }
 
@@ -203,12 +212,12 @@ export function pointerOf<Name extends string>(
 export function socketOf(value: unknown, name: string): Pointer {
   const state = stateOf(value)
   if (state !== undefined && state.socket !== null) {
-    state.user?.()
+    state.onUse?.()
     return state.socket
   }
   if (state?.kind.socket === undefined)
     throw invalidType(name, `a socket: a zsocket, a zsock or a zactor${hint(value)}`, value)
-  return alive(state)
+  return livePointer(state)
 }
 
 /**
@@ -223,7 +232,7 @@ export function ownedPointerOf<Name extends string>(
 ): Pointer {
   const pointer = pointerOf(kind, value, name)
   const state = stateOf(value) as State
-  if (state.ownership === 'borrowed') throw borrowed(state)
+  if (state.ownership === 'borrowed') throw borrowedError(state)
   return pointer
 }
 
@@ -247,7 +256,7 @@ export function own(handle: AnyHandle): void {
   state.owner?.children?.delete(state)
   state.owner = null
   state.ownership = 'owned'
-  begin(state, handle)
+  track(state, handle)
 }
 
 /**
@@ -285,7 +294,7 @@ export function onDestroy(handle: AnyHandle, watcher: () => void): () => void {
 /** Runs `user` whenever a namespace is about to use the object, until it is destroyed; it must not throw. One at a time. */
 export function onUse(handle: AnyHandle, user: (() => void) | null): void {
   const state = stateOf(handle)
-  if (state) state.user = user
+  if (state) state.onUse = user
 }
 
 /**

@@ -1,8 +1,8 @@
 import { writeSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { ownUrl } from '../raw/library/own-file.ts'
-import { leaveNote } from '../raw/threads/worker-cleanup.ts'
-import { beforeEndings } from './exit-hook.ts'
+import { setExitMessage } from '../raw/threads/worker-cleanup.ts'
+import { beforeExitHooks } from './exit-hook.ts'
 
 /** Something that is reported when it still exists at exit. */
 interface Reportable {
@@ -46,7 +46,7 @@ export function debugging(): boolean {
 }
 
 /** The lines of the caller's program that are making a handle. */
-export function place(): string {
+export function creationStack(): string {
   const lines = stack().split('\n').slice(1)
   const own = new URL(ownUrl.endsWith('/raw/library/own-file.ts') ? '../..' : '.', ownUrl)
   const skipped = [own.href, fileURLToPath(own), 'node:internal', '(<anonymous>)']
@@ -77,12 +77,15 @@ export function leaked({ kind: { name: kind }, place }: Reportable): void {
 /** From now on the handle is among those that are open, and reported if it still is at exit. */
 export function opened(handle: Reportable): void {
   const { kind, place } = handle
-  open.set(handle, leaveNote(message(`a ${kind.name} was still open when its worker was terminated`, place)))
+  open.set(
+    handle,
+    setExitMessage(message(`a ${kind.name} was still open when its worker was terminated`, place)),
+  )
   if (hooked) return
   hooked = true
-  beforeEndings(() => {
-    for (const [{ kind, place }, takeNote] of open) {
-      takeNote?.()
+  beforeExitHooks(() => {
+    for (const [{ kind, place }, clearMessage] of open) {
+      clearMessage?.()
       report(message(`a ${kind.name} is still open at exit`, place))
     }
   })

@@ -1,7 +1,7 @@
 import { CzmqError } from '../common/errors.ts'
 import { disown, own as ownSocket } from '../raw/threads/socket-owners.ts'
 import type { Pointer } from '../raw/types.ts'
-import { beforeExit, type Ending, forgetEnding } from './exit-hook.ts'
+import { beforeExit, type ExitHook, removeExitHook } from './exit-hook.ts'
 import { closed, type Diagnostics, debugging, leaked, opened, reports } from './leak-reports.ts'
 
 /**
@@ -26,7 +26,7 @@ export interface Kind<Name extends string> {
 }
 
 /** What is known about one C object. The handle refers to it, and nothing that it refers to is the handle. */
-export interface State extends Ending {
+export interface State extends ExitHook {
   readonly kind: Kind<string>
   pointer: Pointer | null
   /** The libzmq socket, as long as there is one. */
@@ -36,7 +36,7 @@ export interface State extends Ending {
   children: Set<State> | null
   watchers: Set<() => void> | null
   /** Told whenever the pointer is about to be used. */
-  user: (() => void) | null
+  onUse: (() => void) | null
   /** Where it was made, when debugging is on. */
   readonly place: string
 }
@@ -45,7 +45,7 @@ const live = new Map<string, number>()
 const registry = new FinalizationRegistry<State>(collect)
 
 /** From here on the object is ours to destroy. */
-export function begin(state: State, handle: object): void {
+export function track(state: State, handle: object): void {
   const { kind } = state
   live.set(kind.name, (live.get(kind.name) ?? 0) + 1)
   if (kind.collected || debugging()) registry.register(handle, state, state)
@@ -60,10 +60,10 @@ function addressesOf({ pointer, socket }: State): Set<Pointer> {
 }
 
 /** From here on it is not: it was destroyed or taken. */
-function cease(state: State): void {
+function untrack(state: State): void {
   live.set(state.kind.name, (live.get(state.kind.name) ?? 0) - 1)
   registry.unregister(state)
-  if (state.kind.endsAtExit) forgetEnding(state)
+  if (state.kind.endsAtExit) removeExitHook(state)
   if (state.place) closed(state)
   if (state.socket !== null) for (const each of addressesOf(state)) disown(each)
 }
@@ -85,7 +85,7 @@ export function endChildren(state: State, reason: Reason): void {
 
 export function detach(state: State, ownership: 'destroyed' | 'taken', reason: Reason = 'asked'): void {
   if (state.place && reason === 'collected' && state.ownership === 'owned') leaked(state)
-  if (state.ownership === 'owned') cease(state)
+  if (state.ownership === 'owned') untrack(state)
   state.pointer = null
   state.socket = null
   state.ownership = ownership
@@ -99,7 +99,7 @@ function collect(state: State): void {
   else detach(state, 'destroyed', 'collected')
 }
 
-export function alive(state: State): Pointer {
+export function livePointer(state: State): Pointer {
   if (state.pointer !== null) return state.pointer
   const { name } = state.kind
   if (state.ownership !== 'taken') throw new CzmqError('ERR_CZMQ_DESTROYED', `This ${name} was destroyed`)
@@ -109,7 +109,7 @@ export function alive(state: State): Pointer {
   )
 }
 
-export function borrowed(state: State): CzmqError {
+export function borrowedError(state: State): CzmqError {
   return new CzmqError(
     'ERR_CZMQ_BORROWED',
     `This ${state.kind.name} belongs to a ${state.owner?.kind.name}, and is destroyed with it`,

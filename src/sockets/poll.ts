@@ -112,7 +112,7 @@ class Poll<S extends ReadableSocket> implements AsyncIterableIterator<PollEvent<
     this.#waiters.push(waiter)
     this.#serve()
     if (this.#waiters.size > 0) {
-      waiter.limit(timeout, this.#options?.signal, () => {
+      waiter.armTimeoutAndSignal(timeout, this.#options?.signal, () => {
         this.#waiters.remove(waiter)
         this.#parkLater()
       })

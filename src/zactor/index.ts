@@ -30,7 +30,7 @@ import {
 } from '../handles/socket-kinds.ts'
 import { RCVTIMEO } from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
-import { patiently } from '../raw/io/interruptible.ts'
+import { callInterruptibly } from '../raw/io/interruptible.ts'
 import type { Pointer } from '../raw/types.ts'
 import * as zgossip from '../zgossip/index.ts'
 import { zgossipKind } from '../zgossip/kind.ts'
@@ -110,7 +110,7 @@ export function send(self: AnyActor, command: string, ...args: string[]): readon
  */
 export function recv(self: Zgossip | Zmonitor | Zactor): Zmsg | null {
   const socket = resolve(self)
-  const message = patiently(() => C.zmsg_recv(socket), socket, RCVTIMEO)
+  const message = callInterruptibly(() => C.zmsg_recv(socket), socket, RCVTIMEO)
   return message ? adopt(zmsgKind, message) : nothingReceived('zmsg_recv')
 }
 

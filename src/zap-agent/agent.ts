@@ -8,7 +8,7 @@ import { PasswordMap, type Passwords } from '../zap/passwords.ts'
 import { Policy } from '../zap/policy.ts'
 import { encodeReply, FAILED, LATER, REFUSED, type Verdict, type ZapStatus } from '../zap/reply.ts'
 import { isMalformed, parseRequest, type ZapRequest } from '../zap/request.ts'
-import { NotNow } from '../zap/temporary-failure.ts'
+import { TemporaryFailure } from '../zap/temporary-failure.ts'
 import { RateLimit } from './limits.ts'
 import { Link } from './link.ts'
 import { ZapSocket } from './socket.ts'
@@ -103,7 +103,7 @@ export class Agent {
     try {
       this.#consider(envelope, parsed)
     } catch (error) {
-      this.#reply(envelope, parsed, error instanceof NotNow ? LATER : FAILED)
+      this.#reply(envelope, parsed, error instanceof TemporaryFailure ? LATER : FAILED)
     }
   }
 

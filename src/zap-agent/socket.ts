@@ -1,5 +1,5 @@
 import { constants } from 'node:os'
-import { eventLoop, type Watcher } from '../event-loop/index.ts'
+import { ioBackend, type Watcher } from '../event-loop/index.ts'
 import { DONTWAIT, POLLIN, SNDMORE } from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
 import { moreFollows, receiveBytes, sendFrame } from '../raw/io/messages.ts'
@@ -44,7 +44,7 @@ export class ZapSocket {
     this.#lent = lent
     this.#pointer = lent.socket
     this.#onRequests = onRequests
-    this.#watcher = eventLoop().watch(descriptorOf(this.#pointer), () => this.#receive())
+    this.#watcher = ioBackend().watch(descriptorOf(this.#pointer), () => this.#receive())
     this.#watcher.start()
     this.#watcher.ref()
     // Somebody may have asked before

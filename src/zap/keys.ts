@@ -1,7 +1,7 @@
 import { directoryState, readCertificates } from '../certificates/directory.ts'
 import type { Metadata } from '../certificates/metadata.ts'
 import type { Warn } from './link.ts'
-import { isPassing, NotNow } from './temporary-failure.ts'
+import { isTransient, TemporaryFailure } from './temporary-failure.ts'
 
 /** Which clients may come in with CURVE. */
 export interface Keys {
@@ -9,7 +9,7 @@ export interface Keys {
    * What is known about a key, 40 characters of Z85; null when it may not come in.
    *
    * @param moment - Requests of the same moment had all come before the first of them was looked at.
-   * @throws NotNow
+   * @throws TemporaryFailure
    */
   lookup(publicKey: string, moment: number): Metadata | null
 }
@@ -68,7 +68,7 @@ export class KeyDirectory implements Keys {
     const passing: Error[] = []
     const problems = new Set<string>()
     const report = (_path: string, error: Error) => {
-      if (isPassing(error)) passing.push(error)
+      if (isTransient(error)) passing.push(error)
       else problems.add(error.message)
     }
     const state = directoryState(this.#path, report)
@@ -77,7 +77,7 @@ export class KeyDirectory implements Keys {
       this.#tell(problems)
     }
     this.#state = state === '' || passing.length > 0 ? null : state
-    if (passing.length > 0) throw new NotNow()
+    if (passing.length > 0) throw new TemporaryFailure()
   }
 
   /** Each is reported once, until it is fixed. */

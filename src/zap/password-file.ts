@@ -7,7 +7,7 @@ import type { PasswordFileSource } from '../raw/threads/zap-agent.ts'
 import type { Warn } from './link.ts'
 import { LineProblems, type PasswordTable, readPasswordLines } from './password-lines.ts'
 import { matches, type Passwords } from './passwords.ts'
-import { isPassing, NotNow } from './temporary-failure.ts'
+import { isTransient, TemporaryFailure } from './temporary-failure.ts'
 
 /** What is secret in a file of passwords. */
 export const PASSWORDS = 'the passwords'
@@ -60,7 +60,7 @@ export class PasswordFile implements Passwords {
     } catch (error) {
       this.#state = null
       this.#lines = new KnownLines()
-      if (isPassing(error)) throw new NotNow()
+      if (isTransient(error)) throw new TemporaryFailure()
       this.#tell(`no user can connect: ${(error as Error).message}`, ': ')
     }
   }

@@ -3,7 +3,7 @@ import { digest, type PasswordTable } from './password-lines.ts'
 
 /** Who may come in with PLAIN. */
 export interface Passwords {
-  /** @throws NotNow */
+  /** @throws TemporaryFailure */
   accepts(username: Uint8Array, password: Uint8Array): boolean
 }
 

@@ -2,9 +2,9 @@
 const PASSING = new Set<unknown>(['EMFILE', 'ENFILE', 'ENOMEM', 'EAGAIN', 'EIO'])
 
 /** Who may come in cannot be read at the moment: the client is to try again, where a refusal would be for good. */
-export class NotNow extends Error {}
+export class TemporaryFailure extends Error {}
 
 /** Whether what went wrong says nothing about the file. */
-export function isPassing(error: unknown): boolean {
+export function isTransient(error: unknown): boolean {
   return PASSING.has((error as NodeJS.ErrnoException).code)
 }

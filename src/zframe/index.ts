@@ -28,10 +28,10 @@ import {
 } from '../handles/handle.ts'
 import { type Zframe, zframeKind } from '../handles/message-kinds.ts'
 import type { AnySocket } from '../handles/socket-kinds.ts'
-import { atOnce } from '../raw/binding/eintr.ts'
+import { retryOnEintr } from '../raw/binding/eintr.ts'
 import { RCVTIMEO, SNDTIMEO } from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
-import { patiently } from '../raw/io/interruptible.ts'
+import { callInterruptibly } from '../raw/io/interruptible.ts'
 import { cast, type Pointer } from '../raw/types.ts'
 import { contentOf, copyContent, newFrame, reserve } from './content.ts'
 
@@ -104,7 +104,7 @@ export function destroy(self: Zframe): void {
  */
 export function recv(source: AnySocket): Zframe | null {
   const socket = socketOf(source, 'source')
-  const frame = patiently(() => C.zframe_recv(socket), socket, RCVTIMEO)
+  const frame = callInterruptibly(() => C.zframe_recv(socket), socket, RCVTIMEO)
   return frame ? adopt(zframeKind, frame) : nothingReceived('zframe_recv', socket)
 }
 
@@ -136,7 +136,7 @@ export function send(self: Zframe, dest: AnySocket, flags = 0): void {
   const socket = socketOf(dest, 'dest')
   if (checked & MORE) refuseParts(socket)
   const call = () => C.zframe_send([frame], socket, checked)
-  const result = checked & DONTWAIT ? atOnce(call)() : patiently(call, socket, SNDTIMEO)
+  const result = checked & DONTWAIT ? retryOnEintr(call)() : callInterruptibly(call, socket, SNDTIMEO)
   if (result === -1) throw transferFailure('zframe_send', socket)
   if (!reused) taken(self)
 }

@@ -7,7 +7,7 @@ import type { AnySocket } from '../handles/socket-kinds.ts'
 import { RCVTIMEO, SNDTIMEO } from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
 import { endBrokenMessage } from '../raw/io/broken-message.ts'
-import { patiently } from '../raw/io/interruptible.ts'
+import { callInterruptibly } from '../raw/io/interruptible.ts'
 import { lastErrno } from '../raw/library/errno.ts'
 import { cast } from '../raw/types.ts'
 import { forgetAllBut } from './lent.ts'
@@ -22,7 +22,7 @@ import { framesOf } from './pointer.ts'
  */
 export function recv(source: AnySocket): Zmsg | null {
   const socket = socketOf(source, 'source')
-  const message = patiently(() => C.zmsg_recv(socket), socket, RCVTIMEO)
+  const message = callInterruptibly(() => C.zmsg_recv(socket), socket, RCVTIMEO)
   return message ? adopt(zmsgKind, message) : nothingReceived('zmsg_recv', socket)
 }
 
@@ -68,7 +68,7 @@ function transfer(self: Zmsg, dest: AnySocket, call: 'zmsg_send' | 'zmsg_sendm')
   const socket = socketOf(dest, 'dest')
   const size = C.zmsg_size(message)
   if (size > 1) refuseParts(socket)
-  if (patiently(() => C[call]([message], socket), socket, SNDTIMEO) === 0) {
+  if (callInterruptibly(() => C[call]([message], socket), socket, SNDTIMEO) === 0) {
     taken(self)
     return
   }

@@ -1,7 +1,7 @@
 import { endpoint as checkedEndpoint, text } from '../common/arguments.ts'
 import { CzmqError, invalidType, invalidValue } from '../common/errors.ts'
 import { forgetAddress } from '../endpoints/attached-addresses.ts'
-import { bindFailure, binding, checkBindable, connecting } from '../endpoints/attaching.ts'
+import { bindFailure, checkBindable, checkedBind, checkedConnect } from '../endpoints/attaching.ts'
 import { unbinding } from '../endpoints/bound-endpoints.ts'
 import { failure } from '../guards/failure.ts'
 import { refuseDisconnect } from '../guards/sockets.ts'
@@ -49,7 +49,7 @@ export function bind(self: Zsock, address: string): number {
     if (port === -1) throw bindFailure('zsock_bind', socket, checked, tried)
     return port
   }
-  return binding({ handle: self, socket }, checked, () =>
+  return checkedBind({ handle: self, socket }, checked, () =>
     range ? bindWithin(range, bindOnce) : bindOnce(checked) || portOf(pointer, checked),
   ).result
 }
@@ -135,7 +135,7 @@ export function unbind(self: Zsock, address: string): void {
 export function connect(self: Zsock, address: string): void {
   const pointer = zsockPointer(self)
   const checked = checkedEndpoint('address', address)
-  connecting({ handle: self, socket: socketOf(self, 'self') }, checked, () => {
+  checkedConnect({ handle: self, socket: socketOf(self, 'self') }, checked, () => {
     if (C.zsock_connect(pointer, '%s', checked) === -1) throw failure('zsock_connect', { address: checked })
   })
 }

@@ -13,16 +13,16 @@
 import { address, bytes, endpoint, integer, milliseconds, sizeOf } from '../common/arguments.ts'
 import { invalidType, invalidValue } from '../common/errors.ts'
 import { forgetAddress } from '../endpoints/attached-addresses.ts'
-import { bindFailure, binding, connecting } from '../endpoints/attaching.ts'
+import { bindFailure, checkedBind, checkedConnect } from '../endpoints/attaching.ts'
 import { unbinding } from '../endpoints/bound-endpoints.ts'
 import { failure, transferFailure } from '../guards/failure.ts'
 import { refuseDisconnect, refuseParts, socketType } from '../guards/sockets.ts'
 import { borrowSocket, destroyHandle, isHandle, pointerOf } from '../handles/handle.ts'
 import { type Zsocket, zsocketKind } from '../handles/socket-kinds.ts'
-import { atOnce } from '../raw/binding/eintr.ts'
+import { retryOnEintr } from '../raw/binding/eintr.ts'
 import { RCVTIMEO, SNDTIMEO } from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
-import { patiently, waitPatiently } from '../raw/io/interruptible.ts'
+import { callInterruptibly, waitPatiently } from '../raw/io/interruptible.ts'
 import type { Pointer } from '../raw/types.ts'
 import { type Zctx, zctxKind } from '../zctx/kind.ts'
 import { make } from './make.ts'
@@ -261,7 +261,7 @@ function pointerOfSocket(socket: Zsocket): Pointer {
 export function bind(socket: Zsocket, address: string): number {
   const pointer = pointerOfSocket(socket)
   const checked = endpoint('address', address)
-  const { result, endpoint: real } = binding({ handle: socket, socket: pointer }, checked, () => {
+  const { result, endpoint: real } = checkedBind({ handle: socket, socket: pointer }, checked, () => {
     const port = C.zsocket_bind(pointer, '%s', checked)
     if (port === -1) throw bindFailure('zsocket_bind', pointer, checked)
     return port
@@ -295,7 +295,7 @@ export function unbind(socket: Zsocket, address: string): void {
 export function connect(socket: Zsocket, address: string): void {
   const pointer = pointerOfSocket(socket)
   const checked = endpoint('address', address)
-  connecting({ handle: socket, socket: pointer }, checked, () => {
+  checkedConnect({ handle: socket, socket: pointer }, checked, () => {
     if (C.zsocket_connect(pointer, '%s', checked) === -1)
       throw failure('zsocket_connect', { address: checked })
   })
@@ -352,7 +352,7 @@ export function sendmem(socket: Zsocket, data: Uint8Array, flags = 0): void {
   const options = integer('flags', flags, 0, FRAME_FLAGS)
   if (options & FRAME_MORE) refuseParts(pointer)
   const send = () => C.zsocket_sendmem(pointer, checked, sizeOf(checked), options)
-  const result = options & FRAME_DONTWAIT ? atOnce(send)() : patiently(send, pointer, SNDTIMEO)
+  const result = options & FRAME_DONTWAIT ? retryOnEintr(send)() : callInterruptibly(send, pointer, SNDTIMEO)
   if (result === -1) throw transferFailure('zsocket_sendmem', pointer)
 }
 
@@ -370,7 +370,7 @@ const FRAME_DONTWAIT = 4
  */
 export function signal(socket: Zsocket): void {
   const pointer = pointerOfSocket(socket)
-  if (patiently(() => C.zsocket_signal(pointer), pointer, SNDTIMEO) === -1)
+  if (callInterruptibly(() => C.zsocket_signal(pointer), pointer, SNDTIMEO) === -1)
     throw transferFailure('zsocket_signal', pointer)
 }
 
@@ -382,6 +382,6 @@ export function signal(socket: Zsocket): void {
  */
 export function wait(socket: Zsocket): void {
   const pointer = pointerOfSocket(socket)
-  if (patiently(() => C.zsocket_wait(pointer), pointer, RCVTIMEO) === -1)
+  if (callInterruptibly(() => C.zsocket_wait(pointer), pointer, RCVTIMEO) === -1)
     throw transferFailure('zsocket_wait', pointer)
 }

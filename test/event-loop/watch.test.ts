@@ -1,19 +1,19 @@
 import assert from 'node:assert/strict'
 import { closeSync, readSync } from 'node:fs'
-import { addonLoop } from '../../src/event-loop/addon.ts'
-import { pollLoop } from '../../src/event-loop/poll.ts'
-import type { EventLoop, Watcher } from '../../src/event-loop/watcher.ts'
+import { addonBackend } from '../../src/event-loop/addon.ts'
+import { pollBackend } from '../../src/event-loop/poll.ts'
+import type { IoBackend, Watcher } from '../../src/event-loop/watcher.ts'
 import { descriptorCalls } from '../../src/raw/system/descriptors.ts'
 import { runCode } from '../helpers/child.ts'
 
-const loops: [string, () => EventLoop | null][] = [
-  ['addon', addonLoop],
-  ['poll', pollLoop],
+const loops: [string, () => IoBackend | null][] = [
+  ['addon', addonBackend],
+  ['poll', pollBackend],
 ]
 
 for (const [way, make] of loops) {
   describe(`watching descriptors (${way})`, () => {
-    let loop: EventLoop
+    let loop: IoBackend
     let [readable, writable] = [-1, -1]
     let watchers: Watcher[] = []
 
@@ -100,10 +100,10 @@ for (const [way, make] of loops) {
     ] as const) {
       it(`the process ${keeps}`, async () => {
         const outcome = await runCode(
-          `import { eventLoop } from '$src/event-loop/index.ts'
+          `import { ioBackend } from '$src/event-loop/index.ts'
            import { descriptorCalls } from '$src/raw/system/descriptors.ts'
            const [readable, writable] = descriptorCalls().pipe()
-           const watcher = eventLoop().watch(readable, () => { console.log('told'); watcher.close() })
+           const watcher = ioBackend().watch(readable, () => { console.log('told'); watcher.close() })
            watcher.start()
            watcher.${reference}()
            setTimeout(() => descriptorCalls().poke(writable), 300).unref()
@@ -117,12 +117,12 @@ for (const [way, make] of loops) {
 
     it('lets exceptions of a callback reach the process, and goes on', async () => {
       const outcome = await runCode(
-        `import { eventLoop } from '$src/event-loop/index.ts'
+        `import { ioBackend } from '$src/event-loop/index.ts'
          import { descriptorCalls } from '$src/raw/system/descriptors.ts'
          const [readable, writable] = descriptorCalls().pipe()
          let calls = 0
          process.on('uncaughtException', (error) => console.log(error.message))
-         const watcher = eventLoop().watch(readable, () => {
+         const watcher = ioBackend().watch(readable, () => {
            if (++calls === 2) watcher.close()
            throw new Error('thrown ' + calls)
          })

@@ -3,7 +3,7 @@ import { runCode } from '../helpers/child.ts'
 
 /** What a program prints that imports the lifecycle. */
 async function run(program: string): Promise<{ stdout: string; stderr: string; code: number | null }> {
-  return runCode(`import { beforeExit, forgetEnding } from '$src/handles/exit-hook.ts'
+  return runCode(`import { beforeExit, removeExitHook } from '$src/handles/exit-hook.ts'
     const ending = (name) => ({ end: () => console.log(name) })
     ${program}`)
 }
@@ -17,14 +17,14 @@ describe('the exit hook', () => {
 
   it('does not end what was forgotten', async () => {
     const { stdout } = await run(
-      "const a = ending('a'); beforeExit(a); beforeExit(ending('b')); forgetEnding(a)",
+      "const a = ending('a'); beforeExit(a); beforeExit(ending('b')); removeExitHook(a)",
     )
     assert.equal(stdout, 'b\n')
   })
 
   it('does not end what an earlier ending has forgotten', async () => {
     const { stdout } = await run(
-      "const a = ending('a'); beforeExit(a); beforeExit({ end: () => forgetEnding(a) })",
+      "const a = ending('a'); beforeExit(a); beforeExit({ end: () => removeExitHook(a) })",
     )
     assert.equal(stdout, '')
   })

@@ -52,7 +52,7 @@ describe('the addon, in wrong hands', () => {
       'hasEnded',
       'keepActor',
       'keepShared',
-      'leaveNote',
+      'setExitMessage',
     ])
       for (const each of [...values, [1n]]) assert.throws(() => addon[name]?.(...each), Error, name)
   })

@@ -10,10 +10,10 @@ describe('a socket that waits in both directions', () => {
     const pending = Promise.allSettled([dealer.receive(), dealer.send('nobody is there')])
     await turn()
     let kicks = 0
-    const { kick } = core
-    core.kick = () => {
+    const { servePending } = core
+    core.servePending = () => {
       kicks++
-      kick.call(core)
+      servePending.call(core)
     }
     for (let each = 0; each < 20; each++) await turn()
     dealer.close()

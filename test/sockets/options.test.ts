@@ -298,7 +298,7 @@ describe('how many messages are taken ahead', () => {
   for (const [name, make, most] of receiveHighWaterMarkCases) {
     it(`${most} for ${name}`, () => {
       using socket = make()
-      assert.equal(internals(socket).receiver.most, most)
+      assert.equal(internals(socket).receiver.prefetchLimit, most)
     })
   }
 })

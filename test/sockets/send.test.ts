@@ -210,17 +210,17 @@ describe('send', () => {
     const controller = new AbortController()
     const sent = upTo(1000).map(() => codeOf(push.send('x', { signal: controller.signal })))
     const last = codeOf(push.send('stays'))
-    const { kick } = Core.prototype
+    const { servePending } = Core.prototype
     let looks = 0
-    Core.prototype.kick = function (this: Core) {
+    Core.prototype.servePending = function (this: Core) {
       looks++
-      kick.call(this)
+      servePending.call(this)
     }
     try {
       controller.abort()
       await Promise.all(sent)
     } finally {
-      Core.prototype.kick = kick
+      Core.prototype.servePending = servePending
     }
     assert.equal(looks, 1)
     push.close()

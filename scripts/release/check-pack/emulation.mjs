@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { targetOf } from '../../prebuild/targets.mjs'
 import { excerpt, findProgram, run, SetupError } from '../../setup/machine.mjs'
-import { select } from '../../test/package/runtimes/list.mjs'
+import { select } from '../../test/runtimes/list.mjs'
 
 /** @typedef {import('../../setup/machine.mjs').Machine} Machine */
 

@@ -16,7 +16,7 @@ import {
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { excerpt, run, SetupError } from '../../setup/machine.mjs'
-import { select } from '../../test/package/runtimes/list.mjs'
+import { select } from '../../test/runtimes/list.mjs'
 
 /** @typedef {import('../../setup/machine.mjs').Machine} Machine */
 /** @typedef {{ modules: string, node: string }} Tools the folder `node_modules`, and the program of Node that runs them */

@@ -52,7 +52,7 @@ export class Inbox {
     if (timeout === 0) throw timedOut()
     const waiter = new Waiter<ReceivedBeacon>()
     this.#waiters.push(waiter)
-    waiter.limit(timeout, options?.signal, () => {
+    waiter.armTimeoutAndSignal(timeout, options?.signal, () => {
       this.#waiters.remove(waiter)
       this.#onChange(this.waiting)
     })

@@ -11,7 +11,7 @@ import type { Callable } from './declaration.ts'
  */
 
 /** Repeats a function that never waits until no signal interrupts it. */
-export function atOnce(call: Callable): Callable {
+export function retryOnEintr(call: Callable): Callable {
   return (...args) => {
     for (;;) {
       const result: unknown = call(...args)
@@ -22,9 +22,9 @@ export function atOnce(call: Callable): Callable {
   }
 }
 
-/** Repeats a function like {@link atOnce} if its last argument says that it must not wait. */
+/** Repeats a function like {@link retryOnEintr} if its last argument says that it must not wait. */
 function unlessItWaits(call: Callable, mustNotWait: (last: number) => boolean): Callable {
-  const now = atOnce(call)
+  const now = retryOnEintr(call)
   return (...args) => (mustNotWait(args.at(-1) as number) ? now(...args) : call(...args))
 }
 
@@ -37,7 +37,7 @@ const TAKES_TIMEOUT = /^zmq_poll(?:er_wait(?:_all)?)?$/
 
 /** The function of libczmq or libzmq with this name, repeated after a signal whenever it does not wait. */
 export function uninterrupted(name: string, call: Callable): Callable {
-  if (NEVER_WAITS.test(name)) return atOnce(call)
+  if (NEVER_WAITS.test(name)) return retryOnEintr(call)
   if (TAKES_FLAGS.test(name)) return unlessItWaits(call, (flags) => (flags & DONTWAIT) !== 0)
   if (TAKES_TIMEOUT.test(name)) return unlessItWaits(call, (timeout) => timeout === 0)
   return call

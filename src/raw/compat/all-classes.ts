@@ -1,6 +1,6 @@
 // A file of its own, so that a program that only uses sockets does not load the compositions of all classes.
 
-import type { Composition } from './composition.ts'
+import type { CompatFunction } from './composition.ts'
 import { vaLists } from './va-lists.ts'
 import { zauth } from './zauth.ts'
 import { zbeacon } from './zbeacon.ts'
@@ -12,7 +12,7 @@ import { zsocket } from './zsocket.ts'
 import { zsocketOptions } from './zsocket-options.ts'
 import { zsockopt } from './zsockopt.ts'
 
-const compositions: Record<string, Composition> = {
+const compositions: Record<string, CompatFunction> = {
   ...zctx,
   ...zsocket,
   ...zsocketOptions,
@@ -26,6 +26,6 @@ const compositions: Record<string, Composition> = {
 }
 
 /** Returns all functions that `C` composes, by name. */
-export function allCompositions(): Readonly<Record<string, Composition>> {
+export function allCompositions(): Readonly<Record<string, CompatFunction>> {
   return compositions
 }

@@ -1,7 +1,7 @@
 import { bind, isExported } from '../binding/bind.ts'
 import type { Callable } from '../binding/declaration.ts'
 import { allCompositions } from './all-classes.ts'
-import type { Composition } from './composition.ts'
+import type { CompatFunction } from './composition.ts'
 import { type VaListFunctions, vaLists } from './va-lists.ts'
 import type { ZauthCompatFunctions } from './zauth.ts'
 import type { ZbeaconCompatFunctions } from './zbeacon.ts'
@@ -33,7 +33,7 @@ export interface ComposedFunctions
 /** Functions of libzmq, `zsock` and `zsys` are not composed, except those with a `va_list`. */
 const NATIVE = /^z(?:mq|sock|sys)_/
 /** Enough for asynchronous sockets. */
-const common: Record<string, Composition> = { ...zctx, ...zsocket, ...vaLists }
+const common: Record<string, CompatFunction> = { ...zctx, ...zsocket, ...vaLists }
 
 /** Whether `C` composes this function where the library does not export it. */
 export function isComposed(name: string): boolean {
@@ -46,13 +46,13 @@ export function composedNames(): string[] {
 }
 
 /** How `C` composes a function; null for others. */
-export function compositionOf(name: string): Composition | null {
+export function compositionOf(name: string): CompatFunction | null {
   const compositions = Object.hasOwn(common, name) || NATIVE.test(name) ? common : allCompositions()
   return Object.hasOwn(compositions, name) ? (compositions[name] ?? null) : null
 }
 
 /** The library's own function where it exports the name (CZMQ 2 and 3), else ours. */
 export function bindComposed(name: string): Callable {
-  const { prototype, variadic, isOurs, compose } = compositionOf(name) as Composition
+  const { prototype, variadic, isOurs, compose } = compositionOf(name) as CompatFunction
   return !isOurs && isExported(name) ? bind(name, prototype, variadic) : compose
 }

@@ -1,7 +1,7 @@
 import { bindDeclared } from '../binding/bind.ts'
 import type { Callable } from '../binding/declaration.ts'
 import type { Pointer, RawSocket, Variadic } from '../types.ts'
-import type { Composition } from './composition.ts'
+import type { CompatFunction } from './composition.ts'
 
 /** Functions that take a `va_list`, which only C can make: here it is an array. */
 export interface VaListFunctions {
@@ -21,7 +21,7 @@ function native(name: string): Callable {
   return found
 }
 
-export const vaLists: Record<keyof VaListFunctions, Composition> = {
+export const vaLists: Record<keyof VaListFunctions, CompatFunction> = {
   zsock_vsend: {
     prototype: 'int zsock_vsend(void * self, const char * picture, va_list argptr)',
     isOurs: true,

@@ -2,7 +2,7 @@ import { allocate, free } from '../binding/memory.ts'
 import { setErrno } from '../library/errno.ts'
 import { type AgentLink, openAgent, type ZapAgent } from '../threads/zap-agent.ts'
 import { cast, type Pointer, type Ref, type Variadic } from '../types.ts'
-import type { Composition } from './composition.ts'
+import type { CompatFunction } from './composition.ts'
 import { contextOf, start } from './zctx.ts'
 import { formatted } from './zsocket.ts'
 
@@ -94,11 +94,11 @@ function dismiss(self: Pointer): Authentication {
 }
 
 /** Never the library's own, which ends the process over a second one. */
-function ours(prototype: string): Pick<Composition, 'prototype' | 'isOurs'> {
+function ours(prototype: string): Pick<CompatFunction, 'prototype' | 'isOurs'> {
   return { prototype, isOurs: true }
 }
 
-export const zauth: Record<keyof ZauthCompatFunctions, Composition> = {
+export const zauth: Record<keyof ZauthCompatFunctions, CompatFunction> = {
   zauth_new: { ...ours('void * zauth_new(void * ctx)'), compose: (ctx: Pointer) => newZauth(ctx) },
   zauth_destroy: {
     ...ours('void zauth_destroy(_Inout_ void ** self_p)'),

@@ -1,7 +1,7 @@
 import { CzmqError } from '../../common/errors.ts'
 import { allocate, free } from '../binding/memory.ts'
 import { cast, type Pointer, type Ref } from '../types.ts'
-import type { Composition } from './composition.ts'
+import type { CompatFunction } from './composition.ts'
 import { type Actor, command, hasRoomForActors, startActor, stopActor } from './zbeacon-actor.ts'
 import { contextOf } from './zctx.ts'
 
@@ -116,7 +116,7 @@ function copyOf(data: Uint8Array | null, size: number): Uint8Array {
   return Uint8Array.from((data ?? new Uint8Array(0)).subarray(0, size))
 }
 
-export const zbeacon: Record<keyof ZbeaconCompatFunctions, Composition> = {
+export const zbeacon: Record<keyof ZbeaconCompatFunctions, CompatFunction> = {
   zbeacon_new: { prototype: 'void * zbeacon_new(void * ctx, int port_nbr)', compose: create },
   zbeacon_destroy: {
     prototype: 'void zbeacon_destroy(_Inout_ void ** self_p)',

@@ -1,6 +1,6 @@
 import { native } from '../binding/native.ts'
 import type { Pointer } from '../types.ts'
-import type { Composition } from './composition.ts'
+import type { CompatFunction } from './composition.ts'
 
 /** Functions that had another name in CZMQ 2. */
 export interface ZcertstoreCompatFunctions {
@@ -8,7 +8,7 @@ export interface ZcertstoreCompatFunctions {
   zcertstore_dump(self: Pointer<'zcertstore_t'>): void
 }
 
-export const zcertstore: Record<keyof ZcertstoreCompatFunctions, Composition> = {
+export const zcertstore: Record<keyof ZcertstoreCompatFunctions, CompatFunction> = {
   zcertstore_dump: {
     prototype: 'void zcertstore_dump(void * self)',
     compose: (self: Pointer<'zcertstore_t'>) => native.zcertstore_print(self),

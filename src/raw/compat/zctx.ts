@@ -14,7 +14,7 @@ import {
   setKeptLinger,
 } from '../threads/worker-cleanup.ts'
 import { cast, type Pointer, type Ref } from '../types.ts'
-import type { Composition } from './composition.ts'
+import type { CompatFunction } from './composition.ts'
 
 /** The context class of CZMQ 2 and 3. */
 export interface ZctxFunctions {
@@ -250,7 +250,7 @@ function withSockets({ underlying, shadow, sockets }: Context): Pointer[] {
   return underlying && !shadow ? [underlying, ...sockets] : [...sockets]
 }
 
-function setting(name: 'iothreads' | 'linger' | 'pipehwm' | 'sndhwm' | 'rcvhwm'): Composition {
+function setting(name: 'iothreads' | 'linger' | 'pipehwm' | 'sndhwm' | 'rcvhwm'): CompatFunction {
   return {
     prototype: `void zctx_set_${name}(void * self, int ${name})`,
     compose: (self: Pointer, value: number) => {
@@ -261,7 +261,7 @@ function setting(name: 'iothreads' | 'linger' | 'pipehwm' | 'sndhwm' | 'rcvhwm')
   }
 }
 
-export const zctx: Record<keyof ZctxFunctions, Composition> = {
+export const zctx: Record<keyof ZctxFunctions, CompatFunction> = {
   zctx_new: { prototype: 'void * zctx_new()', compose: () => register({}) },
   zctx_destroy: {
     prototype: 'void zctx_destroy(_Inout_ void ** self_p)',

@@ -6,7 +6,7 @@ import { moreFollows, receiveBytes } from '../io/messages.ts'
 import { poll } from '../io/poll.ts'
 import { openSocket } from '../threads/worker-cleanup.ts'
 import { cast, type Pointer, type Ref } from '../types.ts'
-import type { Composition } from './composition.ts'
+import type { CompatFunction } from './composition.ts'
 import { closeSocket, contextOf, start } from './zctx.ts'
 
 /** The monitor class of CZMQ 3. The library's own `zmonitor` is an actor. */
@@ -130,7 +130,7 @@ function message(frames: readonly string[]): Pointer<'zmsg_t'> {
   return made
 }
 
-export const zmonitor: Record<keyof ZmonitorCompatFunctions, Composition> = {
+export const zmonitor: Record<keyof ZmonitorCompatFunctions, CompatFunction> = {
   zmonitor_new: { prototype: 'void * zmonitor_new(void * ctx, void * socket, int events)', compose: create },
   zmonitor_destroy: {
     prototype: 'void zmonitor_destroy(_Inout_ void ** self_p)',

@@ -2,7 +2,7 @@ import * as zmq from '../generated/constants.ts'
 import { agentOf, endAgent, request, startAgent } from '../threads/agents.ts'
 import { giveAway } from '../threads/worker-cleanup.ts'
 import { cast, type Pointer, type Ref } from '../types.ts'
-import type { Composition } from './composition.ts'
+import type { CompatFunction } from './composition.ts'
 import { contextOf, start } from './zctx.ts'
 
 /** The proxy class of CZMQ 3: it works in a thread of its own. The library's own `zproxy` is an actor. */
@@ -55,11 +55,11 @@ function end(control: Pointer): void {
   endAgent(control, 'asked')
 }
 
-function command(prototype: string, name: string): Composition {
+function command(prototype: string, name: string): CompatFunction {
   return { prototype, compose: (self: Pointer) => void request(agentOf(self).control, name) }
 }
 
-export const zproxy: Record<keyof ZproxyCompatFunctions, Composition> = {
+export const zproxy: Record<keyof ZproxyCompatFunctions, CompatFunction> = {
   zproxy_new: {
     prototype: 'void * zproxy_new(void * ctx, void * frontend, void * backend)',
     compose: create,

@@ -5,7 +5,7 @@ import * as access from '../io/socket-option-access.ts'
 import { type OptionName, type SocketOption, socketOptions } from '../io/socket-options.ts'
 import { lastErrno } from '../library/errno.ts'
 import type { Memory, Pointer } from '../types.ts'
-import type { Composition } from './composition.ts'
+import type { CompatFunction } from './composition.ts'
 import type { ZsocketOptionFunctions } from './zsocket-option-functions.ts'
 
 /** The options that have a setter for 32 bytes besides the one for text. */
@@ -99,25 +99,25 @@ export function lost(name: OptionName): CzmqError {
   return new CzmqError('ENOTSUP', `libzmq has no ${name} since version 3; use ${successor}`)
 }
 
-function getter(name: OptionName, type: string): [string, Composition] {
+function getter(name: OptionName, type: string): [string, CompatFunction] {
   const prototype = `${TEXTS.includes(type) ? 'str!' : 'int'} zsocket_${name}(void * zocket)`
   return [`zsocket_${name}`, { prototype, compose: (zocket: Pointer) => readOption(zocket, name) }]
 }
 
-function setter(name: OptionName, type: string): [string, Composition] {
+function setter(name: OptionName, type: string): [string, CompatFunction] {
   const parameter = type === 'frame' ? 'void *' : TEXTS.includes(type) ? 'const char *' : 'int'
   const prototype = `void zsocket_set_${name}(void * zocket, ${parameter} ${name})`
   const compose = (zocket: Pointer, value: number | string) => writeOption(zocket, name, value)
   return [`zsocket_set_${name}`, { prototype, compose }]
 }
 
-function binarySetter(name: (typeof binaryOptions)[number]): [string, Composition] {
+function binarySetter(name: (typeof binaryOptions)[number]): [string, CompatFunction] {
   const prototype = `void zsocket_set_${name}_bin(void * zocket, void * memory_${name})`
   const compose = (zocket: Pointer, value: Memory) => writeBinary(zocket, name, value)
   return [`zsocket_set_${name}_bin`, { prototype, compose }]
 }
 
-function accessors(name: OptionName): [string, Composition][] {
+function accessors(name: OptionName): [string, CompatFunction][] {
   const { type, access }: SocketOption = socketOptions[name]
   const both = [getter(name, type), setter(name, type)]
   return access === 'rw' ? both : both.slice(access === 'r' ? 0 : 1, access === 'r' ? 1 : 2)
@@ -129,4 +129,4 @@ const names = Object.keys(socketOptions) as OptionName[]
 export const zsocketOptions = Object.fromEntries([
   ...names.flatMap(accessors),
   ...binaryOptions.map(binarySetter),
-]) as Record<keyof ZsocketOptionFunctions, Composition>
+]) as Record<keyof ZsocketOptionFunctions, CompatFunction>

@@ -7,7 +7,7 @@ import { poll } from '../io/poll.ts'
 import { hasDescriptors } from '../system/headroom.ts'
 import { openSocket } from '../threads/worker-cleanup.ts'
 import type { Pointer, Variadic } from '../types.ts'
-import type { Composition } from './composition.ts'
+import type { CompatFunction } from './composition.ts'
 import { closeSocket, contextOf, start } from './zctx.ts'
 
 /** The socket class of CZMQ 2 and 3: a libzmq socket that a `zctx_t` closes. */
@@ -123,7 +123,7 @@ function send(socket: Pointer, data: Uint8Array | Pointer, size: number, flags: 
   return native.zmq_send(socket, data, size, more | dontwait) === -1 ? -1 : 0
 }
 
-export const zsocket: Record<keyof ZsocketFunctions, Composition> = {
+export const zsocket: Record<keyof ZsocketFunctions, CompatFunction> = {
   zsocket_new: { prototype: 'void * zsocket_new(void * self, int type)', compose: create },
   zsocket_destroy: {
     prototype: 'void zsocket_destroy(void * self, void * null_socket)',

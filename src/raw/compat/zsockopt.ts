@@ -3,7 +3,7 @@ import { native } from '../binding/native.ts'
 import { samples } from '../io/socket-option-samples.ts'
 import { type OptionName, type SocketOption, socketOptions } from '../io/socket-options.ts'
 import type { Pointer } from '../types.ts'
-import type { Composition } from './composition.ts'
+import type { CompatFunction } from './composition.ts'
 import { readOption, writeOption } from './zsocket-options.ts'
 
 /** The self-test of the socket options of CZMQ 2 and 3. */
@@ -12,7 +12,7 @@ export interface ZsockoptFunctions {
   zsockopt_test(verbose: boolean): number
 }
 
-export const zsockopt: Record<keyof ZsockoptFunctions, Composition> = {
+export const zsockopt: Record<keyof ZsockoptFunctions, CompatFunction> = {
   zsockopt_test: { prototype: 'int zsockopt_test(bool verbose)', compose: selfTest },
 }
 

@@ -1,6 +1,6 @@
 import { sizeOf } from '../../common/arguments.ts'
 import type { Callable } from '../binding/declaration.ts'
-import { atOnce } from '../binding/eintr.ts'
+import { retryOnEintr } from '../binding/eintr.ts'
 import { lastErrno } from '../library/errno.ts'
 import { library } from '../library/library.ts'
 import { MSG_T_SIZE, type Pointer } from '../types.ts'
@@ -44,7 +44,7 @@ function bound(): Calls {
   initialise(message)
   calls = {
     message,
-    receive: atOnce(bindReceive()),
+    receive: retryOnEintr(bindReceive()),
     data: handle.func('void *zmq_msg_data(void *)'),
     more: handle.func('int zmq_msg_more(void *)'),
     close: handle.func('int zmq_msg_close(void *)'),

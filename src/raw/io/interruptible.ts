@@ -2,7 +2,7 @@ import { constants as system } from 'node:os'
 import { isMainThread } from 'node:worker_threads'
 import { platform } from '../../common/platform.ts'
 import type { Callable } from '../binding/declaration.ts'
-import { atOnce } from '../binding/eintr.ts'
+import { retryOnEintr } from '../binding/eintr.ts'
 import { DONTWAIT } from '../generated/constants.ts'
 import { lastErrno, setErrno } from '../library/errno.ts'
 import { library } from '../library/library.ts'
@@ -37,7 +37,7 @@ let options: Options | undefined
 function bound(): Options {
   const { handle } = library()
   options ??= {
-    get: atOnce(
+    get: retryOnEintr(
       handle.func('int zmq_getsockopt(void * s, int option, void * value, void * size)') as Callable,
     ),
     set: handle.func('int zmq_setsockopt(void * s, int option, void * value, size_t size)'),
@@ -56,8 +56,8 @@ export function bindPatience(): void {
  * @param socketAt - Which argument is the socket.
  * @param option - Its timeout: `RCVTIMEO` or `SNDTIMEO`.
  */
-export function patient(call: Callable, socketAt: number, option: number): Callable {
-  const now = atOnce(call)
+export function interruptible(call: Callable, socketAt: number, option: number): Callable {
+  const now = retryOnEintr(call)
   const isToWait = isInterruptible ? goesOn : wouldBlock
   return (...args) => {
     const flags = args.at(-1) as number
@@ -72,7 +72,7 @@ export function patient(call: Callable, socketAt: number, option: number): Calla
  *
  * @param option - The socket's timeout: `RCVTIMEO` or `SNDTIMEO`.
  */
-export function patiently<Result>(call: () => Result, socket: Pointer, option: number): Result {
+export function callInterruptibly<Result>(call: () => Result, socket: Pointer, option: number): Result {
   if (!isInterruptible) return sliced(call, socket, option)
   const result = call()
   return goesOn(result) ? sliced(call, socket, option) : result

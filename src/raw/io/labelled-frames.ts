@@ -1,7 +1,7 @@
 import os from 'node:os'
 import { sizeOf } from '../../common/arguments.ts'
 import type { Callable } from '../binding/declaration.ts'
-import { atOnce } from '../binding/eintr.ts'
+import { retryOnEintr } from '../binding/eintr.ts'
 import { copyBytes } from '../binding/memory.ts'
 import { SNDMORE } from '../generated/constants.ts'
 import { lastErrno } from '../library/errno.ts'
@@ -55,8 +55,8 @@ function bound(): Calls {
   const { handle, c } = library()
   calls = {
     initialise: handle.func('int zmq_msg_init_size(void *, size_t)'),
-    receive: atOnce(bindReceive()),
-    send: atOnce(handle.func('int zmq_msg_send(void *, void *, int)') as Callable),
+    receive: retryOnEintr(bindReceive()),
+    send: retryOnEintr(handle.func('int zmq_msg_send(void *, void *, int)') as Callable),
     data: handle.func('void *zmq_msg_data(void *)'),
     close: handle.func('int zmq_msg_close(void *)'),
     routingId: handle.func('uint32_t zmq_msg_routing_id(void *)'),

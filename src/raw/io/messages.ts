@@ -9,7 +9,7 @@ import { lastErrno } from '../library/errno.ts'
 import { koffi } from '../library/koffi.ts'
 import { library } from '../library/library.ts'
 import { MSG_T_SIZE, type Pointer } from '../types.ts'
-import { bindPatience, isInterruptible, patient, patiently } from './interruptible.ts'
+import { bindPatience, callInterruptibly, interruptible, isInterruptible } from './interruptible.ts'
 import { bindReceive } from './receive.ts'
 
 /**
@@ -42,10 +42,14 @@ function bound(): Calls {
   if (calls) return calls
   const { handle } = library()
   calls = {
-    send: patient(handle.func('int zmq_send(void * s, void * buf, size_t len, int flags)'), 0, SNDTIMEO),
-    sendText: patient(handle.func('zmq_send', 'int', ['void *', 'str', 'size_t', 'int']), 0, SNDTIMEO),
+    send: interruptible(
+      handle.func('int zmq_send(void * s, void * buf, size_t len, int flags)'),
+      0,
+      SNDTIMEO,
+    ),
+    sendText: interruptible(handle.func('zmq_send', 'int', ['void *', 'str', 'size_t', 'int']), 0, SNDTIMEO),
     sendString: isInterruptible ? handle.func('int zstr_send(void *, const char *)') : null,
-    receive: patient(bindReceive(), 1, RCVTIMEO),
+    receive: interruptible(bindReceive(), 1, RCVTIMEO),
     data: handle.func('void * zmq_msg_data(void * msg)'),
     more: handle.func('int zmq_msg_more(void * msg)'),
     close: handle.func('int zmq_msg_close(void * msg)'),
@@ -64,7 +68,7 @@ export function bindMessages(): void {
 /** Sends one frame; -1 when it failed. `text` must not contain NUL. */
 export function sendText(socket: Pointer, text: string, flags: number): number {
   const { sendText, sendString } = bound()
-  if (flags === 0 && sendString) return patiently(() => sendString(socket, text), socket, SNDTIMEO)
+  if (flags === 0 && sendString) return callInterruptibly(() => sendString(socket, text), socket, SNDTIMEO)
   return sendText(socket, text, Buffer.byteLength(text), flags)
 }
 

@@ -1,6 +1,6 @@
 import { platform } from '../../common/platform.ts'
 import type { Callable } from '../binding/declaration.ts'
-import { atOnce } from '../binding/eintr.ts'
+import { retryOnEintr } from '../binding/eintr.ts'
 import * as zmq from '../generated/constants.ts'
 import { library } from '../library/library.ts'
 import type { Pointer } from '../types.ts'
@@ -11,7 +11,9 @@ const size = new BigUint64Array(1)
 let getsockopt: Callable | undefined
 
 function integerOption(socket: Pointer, option: number, bytes = 4n): number {
-  getsockopt ??= atOnce(library().handle.func('int zmq_getsockopt(void *, int, void *, void *)') as Callable)
+  getsockopt ??= retryOnEintr(
+    library().handle.func('int zmq_getsockopt(void *, int, void *, void *)') as Callable,
+  )
   size[0] = bytes
   return getsockopt(socket, option, value, size) === 0 ? (value[0] ?? 0) : -1
 }

@@ -1,7 +1,7 @@
 import { basename, resolve } from 'node:path'
 import type { Addon } from './addon-interface.ts'
 import { ownRequire } from './own-file.ts'
-import { selfContained } from './platform-package.ts'
+import { platformPackageFile } from './platform-package.ts'
 
 /** Where the addon was found: in the package for the platform, or built from the sources. */
 export interface AddonOrigin {
@@ -36,7 +36,7 @@ export function hasLibuv(): boolean {
 }
 
 function find(): AddonFile | null {
-  const inPackage = selfContained()
+  const inPackage = platformPackageFile()
   return (inPackage === null ? null : open(inPackage, 'package')) ?? built()
 }
 

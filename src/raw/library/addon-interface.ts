@@ -19,8 +19,8 @@ export interface Addon {
   ) => number
   /** Frees large frames that were garbage-collected; to be called some time after a drain with large frames. */
   freeCollected: () => void
-  /** Receives a frame: its size if it fits into `room` and none follows, else the frame; or -errno. `more[0]` is 1 if so. */
-  into: (socket: bigint, room: Uint8Array, more: Int32Array) => number | Buffer
+  /** Receives a frame: its size if it fits into `target` and none follows, else the frame; or -errno. `more[0]` is 1 if so. */
+  receiveInto: (socket: bigint, target: Uint8Array, more: Int32Array) => number | Buffer
   /** Of one socket: sends a frame, without flags by `ZMQ_DONTWAIT`; undefined, or errno. */
   sender: (socket: bigint) => (frame: Uint8Array | string, flags?: number) => number | undefined
   /** Of one socket: sends a whole message; undefined, errno, or -errno if a frame in the middle was refused. */
@@ -30,7 +30,7 @@ export interface Addon {
   /** Of one socket: receives a frame as text; -errno, or the frame itself when it is too long for the addon. */
   receiver: (socket: bigint) => (flags: number) => string | number | Buffer
   /** 0, or errno when the system does not have so many descriptors and threads; both are at most 256. */
-  room: (descriptors: number, threads: number) => number
+  checkHeadroom: (descriptors: number, threads: number) => number
   /**
    * Opens a socket that is closed at the end of this worker, with the linger of its context if that has one: the socket, or
    * -errno. For kinds other than `KEPT.plain` the context is 0n.
@@ -61,14 +61,14 @@ export interface Addon {
    */
   keepActor: (addresses: BigUint64Array) => void
   /** Has a text written to stderr when this worker ends; numbers are given by the caller. */
-  leaveNote: (id: number, text: string) => void
+  setExitMessage: (id: number, text: string) => void
   /** Takes it back. */
-  takeNote: (id: number) => void
+  clearExitMessage: (id: number) => void
   /**
    * Keeps koffi from ending the process when this worker is terminated while it begins or binds a function, and from leaving its stack
    * behind. Of its files, one for each C library, that of this process is loaded if it is not there yet; it stays, and so does the addon's own.
    */
-  mendKoffi: (own: string, usual: string, musl: string) => void
+  patchKoffi: (own: string, usual: string, musl: string) => void
   /** A socket that another thread has now, or the context of an actor, is left as it is. */
   forget: (address: bigint) => void
   /** This thread has the socket now, until it says otherwise or ends. */

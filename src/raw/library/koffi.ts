@@ -33,7 +33,7 @@ function patch(path: string | null): void {
   if (isMainThread) return
   const file = (library: string) => (path === null ? '' : fileIn(path, library))
   const own = addonFile()
-  own?.addon.mendKoffi(own.path, file(process.platform), file('musl'))
+  own?.addon.patchKoffi(own.path, file(process.platform), file('musl'))
 }
 
 /** The folder of the package with the native files; null when it is not where this version of koffi has it. */

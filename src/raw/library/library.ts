@@ -6,7 +6,7 @@ import { cLibraryOf } from './c-library.ts'
 import { koffi, type LibraryHandle } from './koffi.ts'
 import { type Failure, notFound, unfit } from './library-problems.ts'
 import { addressIn, pin } from './loader.ts'
-import { packageName, selfContained } from './platform-package.ts'
+import { packageName, platformPackageFile } from './platform-package.ts'
 
 /** Where the library was found: named by `CZMQ_LIBRARY`, in the package for the platform, or on the system. */
 export type LibraryOrigin = 'CZMQ_LIBRARY' | 'package' | 'system'
@@ -85,7 +85,7 @@ function load({ path, origin }: Candidate): Library {
 function candidates(failures: Failure[]): Candidate[] {
   const names = SYSTEM_NAMES[process.platform] ?? UNIX_NAMES
   const system = names.map((path) => ({ path, origin: 'system' }) as const)
-  const inPackage = selfContained()
+  const inPackage = platformPackageFile()
   if (inPackage !== null) return [{ path: inPackage, origin: 'package' }, ...system]
   failures.push({ path: packageName, reason: 'not installed' })
   return system

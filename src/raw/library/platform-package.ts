@@ -8,7 +8,7 @@ export const packageName: string = `@czmq/native-${process.platform}-${process.a
 let found: string | null | undefined
 
 /** The file of that package; null when it is not installed. Looked for once, because that takes files and folders. */
-export function selfContained(): string | null {
+export function platformPackageFile(): string | null {
   if (found === undefined) found = resolve()
   return found
 }

@@ -65,7 +65,7 @@ function hasRoom(descriptors: number, threads: number): boolean {
   if (platform.isWindows) return true
   const found = isMainThread || Math.max(descriptors, threads) > MOST_PROBES ? null : addon()
   if (!found) return canOpen(descriptors) && (threads === 0 || canStart(threads))
-  const errno = found.room(descriptors, threads)
+  const errno = found.checkHeadroom(descriptors, threads)
   if (errno !== 0) setErrno(errno)
   return errno === 0
 }

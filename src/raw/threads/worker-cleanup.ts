@@ -122,10 +122,10 @@ let lastNote = 0
  * Has a text written to stderr when this worker is terminated, which then runs no more JavaScript. Answers how to take it back; null in
  * the main thread, and where there is no addon.
  */
-export function leaveNote(text: string): (() => void) | null {
+export function setExitMessage(text: string): (() => void) | null {
   const found = isMainThread ? null : unconfigured()
   if (!found) return null
   const id = ++lastNote
-  found.leaveNote(id, text)
-  return () => found.takeNote(id)
+  found.setExitMessage(id, text)
+  return () => found.clearExitMessage(id)
 }

@@ -1,6 +1,6 @@
 import { flag, integer } from '../../common/arguments.ts'
 import { invalidType } from '../../common/errors.ts'
-import { eventLoop } from '../../event-loop/index.ts'
+import { ioBackend } from '../../event-loop/index.ts'
 import { onDestroy } from '../../handles/handle.ts'
 import { agentOf } from '../../raw/compat/zauth.ts'
 import { type AgentCommand, COUNTERS } from '../../raw/threads/zap-agent.ts'
@@ -92,7 +92,7 @@ export class Authenticator {
     this.#domain = domainFrom('options.domain', options.domain)
     try {
       // Its thread needs it, too, and could not say what is wrong
-      eventLoop()
+      ioBackend()
       this.handle = open(this.#context.handle, this.#port.link)
     } catch (error) {
       this.#port.close()

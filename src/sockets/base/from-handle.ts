@@ -11,7 +11,7 @@ import { type ConcreteClass, classOf } from './class-table.ts'
 const known = new WeakMap<Zsocket, { socket: WeakRef<object>; core: Core }>()
 
 /** Remembers which socket is around a handle. */
-export function asynchronous(handle: Zsocket, socket: object, core: Core): void {
+export function rememberWrapper(handle: Zsocket, socket: object, core: Core): void {
   known.set(handle, { socket: new WeakRef(socket), core })
 }
 

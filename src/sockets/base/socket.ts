@@ -1,7 +1,7 @@
 import { endpoint } from '../../common/arguments.ts'
 import { illegalConstructor } from '../../common/errors.ts'
 import { forgetAddress } from '../../endpoints/attached-addresses.ts'
-import { bindFailure, binding, connecting } from '../../endpoints/attaching.ts'
+import { bindFailure, checkedBind, checkedConnect } from '../../endpoints/attaching.ts'
 import { unbinding } from '../../endpoints/bound-endpoints.ts'
 import { untilFree } from '../../endpoints/released-endpoints.ts'
 import { failure } from '../../guards/failure.ts'
@@ -21,7 +21,7 @@ import { hasPeerSubscribers, watchPeers } from '../monitor/peer-traces.ts'
 import { setOptions } from '../options/assign.ts'
 import type { GeneralOptions } from '../options/general.ts'
 import { type SocketType, typeNames } from '../socket-types.ts'
-import { asynchronous, checkBorrowed, socketFrom, timeoutsOf } from './from-handle.ts'
+import { checkBorrowed, rememberWrapper, socketFrom, timeoutsOf } from './from-handle.ts'
 
 /** What every constructor takes besides its class's own options. */
 export interface CommonOptions {
@@ -43,7 +43,7 @@ export interface Internals {
   /** The number of endpoints that the socket is bound or connected to. */
   endpoints: number
   /** Whether the socket was ever bound or connected to an `inproc://` endpoint. */
-  inside: boolean
+  usesInproc: boolean
   /** The socket's latest `Observer`; null until `events` is first used. */
   observer: { readonly closed: boolean } | null
 }
@@ -52,7 +52,7 @@ let internalsOf: (socket: Socket) => Internals
 let hasInternals: (value: object) => boolean
 
 /** What is told of a command that has succeeded; of one that binds it is told where. */
-const TOLD: Readonly<Record<string, 'connect' | 'unbind' | 'disconnect'>> = {
+const COMMAND_CHANNELS: Readonly<Record<string, 'connect' | 'unbind' | 'disconnect'>> = {
   zmq_connect: 'connect',
   zmq_unbind: 'unbind',
   zmq_disconnect: 'disconnect',
@@ -121,17 +121,17 @@ export abstract class Socket {
       receiver: new Receiver(core),
       sender: new Sender(core),
       endpoints: 0,
-      inside: false,
+      usesInproc: false,
       observer: null,
     }
-    core.belongTo(this)
+    core.setOwner(this)
     core.identity = { id: nextId(), type: typeNames[type] ?? String(type) }
     registry.register(this, core, core)
     rememberHandleOf(this)
     Object.preventExtensions(this)
     if (borrowed) this.#share(borrowed)
     else this.#setOptions(options)
-    if (channels.create.hasSubscribers) core.tell('create', {})
+    if (channels.create.hasSubscribers) core.publish('create', {})
   }
 
   /**
@@ -159,8 +159,8 @@ export abstract class Socket {
     const { core, receiver, sender } = this.#internals
     receiver.share()
     ;[receiver.timeout, sender.timeout] = timeoutsOf(core.pointer)
-    core.lend()
-    asynchronous(handle, this, core)
+    core.shareHandle()
+    rememberWrapper(handle, this, core)
   }
 
   /** A mistake in the options leaves no socket behind. */
@@ -214,7 +214,7 @@ export abstract class Socket {
     const { core } = this.#internals
     if (core.closed) return false
     const ready = (core.events() & event) !== 0
-    core.kick()
+    core.servePending()
     return ready
   }
 
@@ -237,12 +237,13 @@ export abstract class Socket {
     const checked = endpoint('address', address)
     const core = this.#open()
     const { handle, pointer: socket } = core
-    const { endpoint: real } = binding({ handle, socket }, checked, () => {
+    const { endpoint: real } = checkedBind({ handle, socket }, checked, () => {
       this.#watchPeers()
-      if (C.zmq_bind(socket, checked) === -1) throw core.failed(bindFailure('zmq_bind', socket, checked))
+      if (C.zmq_bind(socket, checked) === -1)
+        throw core.publishError(bindFailure('zmq_bind', socket, checked))
     })
     this.#attached('zmq_bind', checked)
-    if (channels.bind.hasSubscribers) core.tell('bind', { address: checked, endpoint: real })
+    if (channels.bind.hasSubscribers) core.publish('bind', { address: checked, endpoint: real })
     return real
   }
 
@@ -280,10 +281,10 @@ export abstract class Socket {
     const checked = endpoint('address', address)
     const core = this.#open()
     const { handle, pointer: socket } = core
-    connecting({ handle, socket }, checked, () => {
+    checkedConnect({ handle, socket }, checked, () => {
       this.#watchPeers()
       if (C.zmq_connect(socket, checked) === -1)
-        throw core.failed(failure('zmq_connect', { address: checked }))
+        throw core.publishError(failure('zmq_connect', { address: checked }))
     })
     this.#attached('zmq_connect', checked)
   }
@@ -304,23 +305,23 @@ export abstract class Socket {
   }
 
   #command(name: string, result: number, address: string): void {
-    if (result === -1) throw this.#internals.core.failed(failure(name, { address }))
+    if (result === -1) throw this.#internals.core.publishError(failure(name, { address }))
     this.#attached(name, address)
   }
 
   #attached(name: string, address: string): void {
     const { core } = this.#internals
-    if (address.startsWith('inproc://')) this.#internals.inside = true
+    if (address.startsWith('inproc://')) this.#internals.usesInproc = true
     if (name === 'zmq_bind' || name === 'zmq_connect') this.#internals.endpoints++
     else if (this.#internals.endpoints > 0) this.#internals.endpoints--
-    core.attend()
-    core.kick()
-    this.#tellCommand(name, address)
+    core.watchCommands()
+    core.servePending()
+    this.#publishCommand(name, address)
   }
 
-  #tellCommand(name: string, address: string): void {
-    const told = TOLD[name]
-    if (told && channels[told].hasSubscribers) this.#internals.core.tell(told, { address })
+  #publishCommand(name: string, address: string): void {
+    const channel = COMMAND_CHANNELS[name]
+    if (channel && channels[channel].hasSubscribers) this.#internals.core.publish(channel, { address })
   }
 
   #watchPeers(): void {
@@ -332,7 +333,7 @@ export abstract class Socket {
   #open(): Core {
     const { core } = this.#internals
     if (core.closed) throw closedError()
-    core.touched(null)
+    core.markUsed(null)
     return core
   }
 

@@ -143,6 +143,6 @@ function nameNextPeer(socket: Router | Stream, address: string, options: RouterC
   try {
     setRoutingId(core.handle, pointer, routingId)
   } finally {
-    core.kick()
+    core.servePending()
   }
 }

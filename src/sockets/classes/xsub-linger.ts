@@ -11,7 +11,7 @@ import type { MessageLike } from '../io/sender.ts'
  */
 export function lingerWithData(socket: Socket): void {
   const { core, sender } = internals(socket)
-  if (core.isLent) return
+  if (core.isHandleShared) return
   const { pointer } = core
   const linger = socket.context.blocky ? -1 : 0
   sender.onMessage = (message) => {

@@ -123,5 +123,5 @@ function changeGroups(socket: Dish, action: 'join' | 'leave', groups: (Buffer | 
   for (const each of checked) if (changeGroup(pointer, each, action) === -1) throw failure(`zmq_${action}`)
   const { core, receiver } = internals(socket)
   if (action === 'leave') receiver.keep(([, group]) => !checked.some((each) => group?.equals(each)))
-  core.kick()
+  core.servePending()
 }

@@ -92,10 +92,10 @@ export class Peer extends Socket {
       )
     const routingId = withWireLimit(pointer, () => C.zmq_connect_peer(pointer, checked))
     const parts = internals(this)
-    if (routingId === 0) throw parts.core.failed(failure('zmq_connect_peer', { address: checked }))
+    if (routingId === 0) throw parts.core.publishError(failure('zmq_connect_peer', { address: checked }))
     parts.endpoints++
-    parts.core.kick()
-    if (channels.connect.hasSubscribers) parts.core.tell('connect', { address: checked })
+    parts.core.servePending()
+    if (channels.connect.hasSubscribers) parts.core.publish('connect', { address: checked })
     return routingId
   }
 }

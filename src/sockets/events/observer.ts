@@ -100,7 +100,7 @@ export class Observer implements EventSubscriber {
     onDestroy(pair, pinned())
     this.#core = new Core(pair, 'monitor')
     this.#receiver = new Receiver(this.#core)
-    this.#core.belongTo(this)
+    this.#core.setOwner(this)
     registry.register(this, this.#core, this.#core)
     const parts = internals(socket)
     this.#observedCore = parts.core
@@ -108,7 +108,7 @@ export class Observer implements EventSubscriber {
     onDestroy(handle, () => {
       if (!this.#isRead) this.#keepRest(stop)
       // libzmq keeps the socket until its peers have been used, or somebody is bound where it is connected
-      else if (parts.inside) stop()
+      else if (parts.usesInproc) stop()
     })
     parts.observer = this
     observed.set(this, socket)

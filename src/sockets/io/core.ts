@@ -1,5 +1,5 @@
 import type { CzmqError } from '../../common/errors.ts'
-import { type EventLoop, eventLoop, type Watcher } from '../../event-loop/index.ts'
+import { type IoBackend, ioBackend, type Watcher } from '../../event-loop/index.ts'
 import { failure } from '../../guards/failure.ts'
 import { abandon, type Handle, onDestroy, onUse, socketOf } from '../../handles/handle.ts'
 import type { Label } from '../../raw/io/labelled-frames.ts'
@@ -13,28 +13,30 @@ import { isThreadSafe, labelled, labelOf } from './draft-types.ts'
 import { closedError } from './waiting.ts'
 
 /** How many messages of a socket may go in or out in one turn of the event loop before timers and other I/O get theirs. */
-const TURN = 512
+const SOCKET_BUDGET = 512
 /** How many of all sockets together that have more to do than a turn allows. */
-const TURN_OF_ALL = 4096
+const THREAD_BUDGET = 4096
 /** So many bytes of a large frame count as much as a message: 512 times 1 MiB would hold up a timer for a second. */
 export const LARGE = 8192
 
 /** How many sockets of this thread have used up their turn and wait for the next one. */
-let crowd = 0
+let throttledSockets = 0
 
 /** What a socket may do in a turn. */
-function share(): number {
-  return crowd * TURN <= TURN_OF_ALL ? TURN : Math.ceil(TURN_OF_ALL / crowd)
+function nextBudget(): number {
+  return throttledSockets * SOCKET_BUDGET <= THREAD_BUDGET
+    ? SOCKET_BUDGET
+    : Math.ceil(THREAD_BUDGET / throttledSockets)
 }
 
 /** One direction of a socket. */
-export interface Direction {
+export interface WaitQueue {
   /** Whether calls are waiting. */
   readonly waiting: boolean
   /** `zmq.POLLIN` or `zmq.POLLOUT`: what the socket had not when it was last looked at for them; 0 if that says nothing. */
-  readonly missing?: number
+  readonly awaitedEvents?: number
   /** Does what can be done for them without waiting. */
-  advance: () => void
+  serve: () => void
   /** The socket is closed: settles them. */
   end: () => void
 }
@@ -51,34 +53,34 @@ export type Ownership = 'owned' | 'borrowed' | 'monitor'
  * to the core.
  *
  * libzmq's descriptor is edge-triggered: it becomes readable when commands arrive for the socket, and any operation on
- * the socket may take them in. So after every operation {@link Core.kick} looks again for those that wait.
+ * the socket may take them in. So after every operation {@link Core.servePending} looks again for those that wait.
  *
  * Commands also report peers that have connected or disconnected, and libzmq processes them only when the socket is used. So from
- * {@link Core.attend} on the descriptor is watched all the time, without keeping the process alive.
+ * {@link Core.watchCommands} on the descriptor is watched all the time, without keeping the process alive.
  */
 export class Core {
   readonly handle: Handle<'zsocket'>
   readonly pointer: Pointer
-  readonly loop: EventLoop
+  readonly backend: IoBackend
   /** What the messages of a draft type have besides their one frame; here it is a frame. */
   readonly label: Label | null
   /** What the watcher watches where the socket has no descriptor. */
   readonly #signal: Signal | null
   #watcher: Watcher | null = null
-  #directions: Direction[] = []
+  #queues: WaitQueue[] = []
   #watching = false
   #referenced = false
-  #left = TURN
-  #continues = false
-  #touched = false
-  #kicking = false
+  #budget = SOCKET_BUDGET
+  #isThrottled = false
+  #isServeScheduled = false
+  #isServing = false
   /** Others have the handle, too, and may set options. */
-  isLent = false
+  isHandleShared = false
   readonly #ownership: Ownership
   readonly #detach: () => void
   /** The public object, which must not be collected while calls wait. */
   #owner: WeakRef<object> | null = null
-  #held: object | undefined
+  #retainedOwner: object | undefined
   /** What the channels call it; null for what is no socket to the program. */
   identity: Identity | null = null
   closed = false
@@ -91,33 +93,33 @@ export class Core {
     this.pointer = socketOf(handle, 'handle')
     const type = typeOf(this.pointer)
     this.label = labelOf(type)
-    const loop = ownership === 'borrowed' ? eventLoop() : orDestroy(handle, eventLoop)
-    this.loop = labelled(loop, this.label)
+    const loop = ownership === 'borrowed' ? ioBackend() : orDestroy(handle, ioBackend)
+    this.backend = labelled(loop, this.label)
     this.#signal = isThreadSafe(type) ? signalFor(this, ownership) : null
     if (ownership === 'owned') closeAtThreadEnd(this.pointer, this.#signal?.poller)
     this.#detach = onDestroy(handle, () => this.#end())
   }
 
   /** Says which object is kept while calls wait. */
-  belongTo(owner: object): void {
+  setOwner(owner: object): void {
     this.#owner = new WeakRef(owner)
   }
 
   /** Tells those who listen to a channel, as soon as the socket is at rest; ask for `hasSubscribers` before. */
-  tell<Name extends ChannelName>(name: Name, details: Details<Name>): void {
+  publish<Name extends ChannelName>(name: Name, details: Details<Name>): void {
     if (!this.identity) return
     const trace = { socket: this.#owner?.deref() ?? null, ...this.identity, ...details }
     queueMicrotask(() => channels[name].publish(trace))
   }
 
-  /** {@link tell} of an error, which it answers. */
-  failed(error: CzmqError): CzmqError {
-    if (channels.error.hasSubscribers) this.tell('error', { error })
+  /** {@link publish} of an error, which it answers. */
+  publishError(error: CzmqError): CzmqError {
+    if (channels.error.hasSubscribers) this.publish('error', { error })
     return error
   }
 
-  add(direction: Direction): void {
-    this.#directions.push(direction)
+  add(direction: WaitQueue): void {
+    this.#queues.push(direction)
   }
 
   /**
@@ -130,18 +132,18 @@ export class Core {
   }
 
   /** Takes one message from the turn's budget; false when it is used up. */
-  spend(): boolean {
-    return this.#left-- > 0
+  takeBudget(): boolean {
+    return this.#budget-- > 0
   }
 
   /** Large frames use up more: copying and freeing them takes time, and the collector frees between turns only. */
   charge(bytes: number): void {
-    if (bytes >= LARGE) this.#left -= Math.trunc(bytes / LARGE)
+    if (bytes >= LARGE) this.#budget -= Math.trunc(bytes / LARGE)
   }
 
   /** Whether more messages may go in or out in this turn. */
   get hasBudget(): boolean {
-    return this.#left > 0
+    return this.#budget > 0
   }
 
   /** `zmq.POLLIN` and `zmq.POLLOUT`. */
@@ -152,10 +154,10 @@ export class Core {
   /** Sees to it that waiting calls go on when the socket is ready, or in the next turn when the budget is used up. */
   wait(): void {
     if (this.closed) return
-    this.#held ??= this.#owner?.deref()
+    this.#retainedOwner ??= this.#owner?.deref()
     // Made first, because it can fail, and only now there is someone to be told
     this.#watcher ??= this.#newWatcher()
-    if (!this.hasBudget) this.#continue()
+    if (!this.hasBudget) this.#throttle()
     else if (!this.#referenced) this.#watch(this.#watcher)
   }
 
@@ -163,11 +165,11 @@ export class Core {
    * From now on libzmq processes the commands for the socket as soon as they arrive, also while no call waits. Otherwise a bound
    * subscriber would not send its subscriptions to new publishers, and a router would take a restarted peer for a second one.
    */
-  attend(): void {
-    if (!this.closed && !this.#watching) atEndOfTurn(this.#attend)
+  watchCommands(): void {
+    if (!this.closed && !this.#watching) atEndOfTurn(this.#startWatcher)
   }
 
-  readonly #attend = (): void => {
+  readonly #startWatcher = (): void => {
     if (this.closed || this.#watching) return
     try {
       this.#watcher ??= this.#newWatcher()
@@ -180,7 +182,7 @@ export class Core {
 
   #newWatcher(): Watcher {
     const descriptor = this.#signal?.descriptor ?? descriptorOf(this.pointer)
-    return this.loop.watch(descriptor, () => this.#ready())
+    return this.backend.watch(descriptor, () => this.#onReady())
   }
 
   #watch(watcher: Watcher): void {
@@ -191,56 +193,56 @@ export class Core {
   }
 
   /** The handle for others: calls that wait look again after each use of it. */
-  lend(): Handle<'zsocket'> {
-    this.isLent = true
-    if (!this.closed) onUse(this.handle, () => this.touched(null))
-    this.attend()
+  shareHandle(): Handle<'zsocket'> {
+    this.isHandleShared = true
+    if (!this.closed) onUse(this.handle, () => this.markUsed(null))
+    this.watchCommands()
     return this.handle
   }
 
   /** One direction, or another user, has used the socket: what the others wait for may have come in with it. */
-  touched(by: Direction | null): void {
+  markUsed(by: WaitQueue | null): void {
     this.uses++
-    if (this.#touched || this.#kicking) return
-    for (const each of this.#directions) {
+    if (this.#isServeScheduled || this.#isServing) return
+    for (const each of this.#queues) {
       if (each === by || !each.waiting) continue
-      this.kickSoon()
+      this.scheduleServe()
       return
     }
   }
 
-  /** {@link kick}, once for all who ask for it in this turn. */
-  kickSoon(): void {
-    if (this.#touched) return
-    this.#touched = true
-    queueMicrotask(this.#afterTouch)
+  /** {@link servePending}, once for all who ask for it in this turn. */
+  scheduleServe(): void {
+    if (this.#isServeScheduled) return
+    this.#isServeScheduled = true
+    queueMicrotask(this.#serveScheduled)
   }
 
-  readonly #afterTouch = (): void => {
-    this.#touched = false
-    if (!this.closed) this.kick()
+  readonly #serveScheduled = (): void => {
+    this.#isServeScheduled = false
+    if (!this.closed) this.servePending()
   }
 
   /** After an operation that may have taken in commands: whoever waits may go on. */
-  kick(): void {
+  servePending(): void {
     this.uses++
-    this.#kicking = true
+    this.#isServing = true
     try {
       do {
-        for (const each of this.#directions) if (each.waiting) each.advance()
-      } while (this.#hasChanged)
+        for (const each of this.#queues) if (each.waiting) each.serve()
+      } while (this.#hasMissedEvent)
     } finally {
-      this.#kicking = false
+      this.#isServing = false
     }
-    this.#rest()
+    this.#unrefIfIdle()
   }
 
   /** Whether the last direction that looked took in what another one waits for: the descriptor will not tell again. */
-  get #hasChanged(): boolean {
+  get #hasMissedEvent(): boolean {
     if (this.closed || !this.hasBudget) return false
-    const waiting = this.#directions.filter((each) => each.waiting)
+    const waiting = this.#queues.filter((each) => each.waiting)
     if (waiting.length < 2) return false
-    const missing = waiting.reduce((sum, each) => sum | (each.missing ?? 0), 0)
+    const missing = waiting.reduce((sum, each) => sum | (each.awaitedEvents ?? 0), 0)
     return missing !== 0 && (this.events() & missing) !== 0
   }
 
@@ -264,36 +266,36 @@ export class Core {
     this.closed = true
     this.#watcher?.close()
     this.#signal?.end()
-    this.#held = undefined
-    for (const each of this.#directions) each.end()
-    if (channels.close.hasSubscribers) this.tell('close', {})
+    this.#retainedOwner = undefined
+    for (const each of this.#queues) each.end()
+    if (channels.close.hasSubscribers) this.publish('close', {})
   }
 
-  #ready(): void {
+  #onReady(): void {
     if (this.closed) return
-    this.#left = share()
+    this.#budget = nextBudget()
     this.#signal?.clear()
-    if (this.#directions.some((each) => each.waiting)) this.kick()
+    if (this.#queues.some((each) => each.waiting)) this.servePending()
     else if (!takeCommands(this.pointer)) this.#stop()
   }
 
   /** An immediate comes after timers and I/O have had their turn. */
-  #continue(): void {
-    if (this.#continues) return
-    this.#continues = true
-    crowd++
+  #throttle(): void {
+    if (this.#isThrottled) return
+    this.#isThrottled = true
+    throttledSockets++
     setImmediate(() => {
-      this.#continues = false
-      this.#left = share()
-      crowd--
-      if (!this.closed) this.kick()
+      this.#isThrottled = false
+      this.#budget = nextBudget()
+      throttledSockets--
+      if (!this.closed) this.servePending()
     })
   }
 
   /** No call waits any more: the descriptor is still watched, but does not keep the process alive. */
-  #rest(): void {
-    if (this.closed || this.#directions.some((each) => each.waiting)) return
-    this.#held = undefined
+  #unrefIfIdle(): void {
+    if (this.closed || this.#queues.some((each) => each.waiting)) return
+    this.#retainedOwner = undefined
     if (!this.#referenced) return
     this.#referenced = false
     this.#watcher?.unref()

@@ -1,4 +1,4 @@
-import type { EventLoop } from '../../event-loop/index.ts'
+import type { IoBackend } from '../../event-loop/index.ts'
 import { drainLabelled, type Label, labelledSender } from '../../raw/io/labelled-frames.ts'
 import { SocketType } from '../socket-types.ts'
 
@@ -21,9 +21,9 @@ export function labelOf(type: number): Label | null {
 }
 
 /** The same event loop for sockets whose messages have a label; it must not be asked to receive `into` memory. */
-export function labelled(loop: EventLoop, label: Label | null): EventLoop {
+export function labelled(loop: IoBackend, label: Label | null): IoBackend {
   if (label === null) return loop
-  const sender = (socket: Parameters<EventLoop['sender']>[0]) => labelledSender(socket, label)
+  const sender = (socket: Parameters<IoBackend['sender']>[0]) => labelledSender(socket, label)
   const sending = { ...loop, sender, partsSender: undefined }
   if (label === 'address') return sending
   return { ...sending, drain: (socket, into, most) => drainLabelled(socket, label, into, most) }

@@ -2,7 +2,7 @@ import * as threads from 'node:worker_threads'
 import { CzmqError, errnoName } from '../../common/errors.ts'
 import { FRAME_LARGE, FRAME_MORE, type Frames, SMALL_SIZE } from '../../event-loop/index.ts'
 import { transferFailureOf } from '../../guards/failure.ts'
-import type { Core, Direction } from './core.ts'
+import type { Core, WaitQueue } from './core.ts'
 import { channels } from './diagnostics.ts'
 
 /** Small frames received together share memory of this size; a frame that is kept keeps it all. */
@@ -24,7 +24,7 @@ const isFast = typeof FastBuffer === 'function' && (FastBuffer as unknown) !== B
 const memoryOf = isFast ? (slab: Buffer): ArrayBufferLike => slab.buffer : (slab: Buffer): Buffer => slab
 
 /** What `subarray` answers, in 20 ns instead of 55: its arguments need no checks. */
-const part: (memory: ArrayBufferLike | Buffer, offset: number, size: number) => Buffer = isFast
+const sliceOf: (memory: ArrayBufferLike | Buffer, offset: number, size: number) => Buffer = isFast
   ? (memory, offset, size) => new FastBuffer(memory as ArrayBufferLike, offset, size)
   : (slab, offset, size) => (slab as Buffer).subarray(offset, offset + size)
 
@@ -55,7 +55,7 @@ export function isOutOfTurn(error: unknown): error is CzmqError {
 export type ReceivedMessage = Buffer[]
 
 /** Messages that have come: drained from libzmq in one call, and taken one by one in their order. */
-export abstract class Inbox implements Direction {
+export abstract class Inbox implements WaitQueue {
   readonly #core: Core
   #frames = firstFrames
   /** How many more bytes of {@link firstFrames} this socket may use. */
@@ -66,17 +66,17 @@ export abstract class Inbox implements Direction {
   /** The beginning of a message whose end was not yet drained. */
   #partial: ReceivedMessage | null = null
   /** Messages a drain; 1 where libzmq must not be asked ahead. */
-  most = PREFETCH
+  prefetchLimit = PREFETCH
   #shared = false
   /** The last drain has found no more, and did not end because it had enough. */
-  #isDry = false
+  #isDrained = false
 
   constructor(core: Core) {
     this.#core = core
   }
 
   abstract readonly waiting: boolean
-  abstract advance(): void
+  abstract serve(): void
 
   end(): void {
     this.#inbox = []
@@ -90,18 +90,18 @@ export abstract class Inbox implements Direction {
 
   /** Whether it is worth asking for another message after one: else libzmq would be asked twice in a row, in vain. */
   get mayHaveMore(): boolean {
-    return this.hasMessage || !this.#isDry
+    return this.hasMessage || !this.#isDrained
   }
 
   /** A message if one has come, else undefined. Throws what libzmq answers besides. */
   take(): ReceivedMessage | undefined {
-    const message = this.takeUntold()
-    if (channels.receive.hasSubscribers && message) this.#core.tell('receive', { message: [...message] })
+    const message = this.takeUntraced()
+    if (channels.receive.hasSubscribers && message) this.#core.publish('receive', { message: [...message] })
     return message
   }
 
   /** {@link take} for what does not hand it to the program. */
-  takeUntold(): ReceivedMessage | undefined {
+  takeUntraced(): ReceivedMessage | undefined {
     if (!this.hasMessage && !this.#fill()) return undefined
     const message = this.#inbox[this.#next]
     this.#inbox[this.#next++] = HANDED_OUT
@@ -110,7 +110,7 @@ export abstract class Inbox implements Direction {
 
   /** Adds what has come besides, up to `most` messages. What goes wrong the next call will tell, so that none is lost. */
   takeMore(messages: ReceivedMessage[], most: number): ReceivedMessage[] {
-    while (messages.length < most && this.mayHaveMore && !this.#core.closed && this.#core.spend()) {
+    while (messages.length < most && this.mayHaveMore && !this.#core.closed && this.#core.takeBudget()) {
       const message = this.#takeQuietly()
       if (message === undefined) break
       messages.push(message)
@@ -127,21 +127,22 @@ export abstract class Inbox implements Direction {
   }
 
   /** A message in memory of the caller: its size; the message itself where that is not possible; undefined for none. */
-  takeInto(room: Uint8Array): number | ReceivedMessage | undefined {
+  takeInto(target: Uint8Array): number | ReceivedMessage | undefined {
     if (this.hasMessage || this.#partial) return this.take()
-    const result = this.#core.loop.into(this.#core.pointer, room, more)
-    this.#core.touched(this)
-    if (typeof result !== 'number') return this.#rest(result)
-    if (result < 0) return this.#nothing(-result)
+    const result = this.#core.backend.receiveInto(this.#core.pointer, target, more)
+    this.#core.markUsed(this)
+    if (typeof result !== 'number') return this.#completeMessage(result)
+    if (result < 0) return this.#throwUnlessEmpty(-result)
     this.#core.charge(result)
-    if (channels.receive.hasSubscribers) this.#core.tell('receive', { message: [room.subarray(0, result)] })
+    if (channels.receive.hasSubscribers)
+      this.#core.publish('receive', { message: [target.subarray(0, result)] })
     return result
   }
 
   /** The message that this frame begins. */
-  #rest(frame: Buffer): ReceivedMessage | undefined {
+  #completeMessage(frame: Buffer): ReceivedMessage | undefined {
     if (more[0] === 0) {
-      if (channels.receive.hasSubscribers) this.#core.tell('receive', { message: [frame] })
+      if (channels.receive.hasSubscribers) this.#core.publish('receive', { message: [frame] })
       return [frame]
     }
     this.#partial = [frame]
@@ -149,16 +150,16 @@ export abstract class Inbox implements Direction {
   }
 
   /** Why nothing was received: undefined when there is nothing yet. */
-  #nothing(errno: number): undefined {
+  #throwUnlessEmpty(errno: number): undefined {
     const code = errnoName(errno)
     if (code === 'EAGAIN') return
     const failure = transferFailureOf(errno, 'zmq_msg_recv', this.#core.pointer)
-    throw isOutOfTurn(failure) ? failure : this.#core.failed(failure)
+    throw isOutOfTurn(failure) ? failure : this.#core.publishError(failure)
   }
 
   /** What a call answers that does not wait for its turn; the channel of errors has not been told of that yet. */
-  refused(error: unknown): unknown {
-    return isOutOfTurn(error) ? this.#core.failed(error) : error
+  publishRefusal(error: unknown): unknown {
+    return isOutOfTurn(error) ? this.#core.publishError(error) : error
   }
 
   /**
@@ -191,10 +192,10 @@ export abstract class Inbox implements Direction {
     if (frames.slab.length - frames.offset < SMALL_SIZE) this.#newSlab()
     // Left by a drain that threw, perhaps of another socket
     if (frames.large.length > 0) frames.large = []
-    const count = this.#core.loop.drain(this.#core.pointer, frames, this.#shared ? 1 : this.most)
-    this.#core.touched(this)
-    if (count < 0) return this.#nothing(-count) ?? false
-    this.#sort(count)
+    const count = this.#core.backend.drain(this.#core.pointer, frames, this.#shared ? 1 : this.prefetchLimit)
+    this.#core.markUsed(this)
+    if (count < 0) return this.#throwUnlessEmpty(-count) ?? false
+    this.#assembleMessages(count)
     return true
   }
 
@@ -227,7 +228,7 @@ export abstract class Inbox implements Direction {
   }
 
   /** Makes messages of `count` frames. */
-  #sort(count: number): void {
+  #assembleMessages(count: number): void {
     const { slab, sizes, large } = this.#frames
     const memory = memoryOf(slab)
     let { offset } = this.#frames
@@ -239,7 +240,7 @@ export abstract class Inbox implements Direction {
       let frame: Buffer
       if (entry & FRAME_LARGE) frame = large[nextLarge++] as Buffer
       else {
-        frame = part(memory, offset, size)
+        frame = sliceOf(memory, offset, size)
         offset += (size + 7) & ~7
       }
       if (message) message.push(frame)
@@ -252,8 +253,8 @@ export abstract class Inbox implements Direction {
     this.#partial = message
     const used = offset - this.#frames.offset
     this.#frames.offset = offset
-    const hadRoom = count < sizes.length && slab.length - offset >= SMALL_SIZE && nextLarge === 0
-    this.#isDry = hadRoom && this.#inbox.length < (this.#shared ? 1 : this.most)
+    const hadSpace = count < sizes.length && slab.length - offset >= SMALL_SIZE && nextLarge === 0
+    this.#isDrained = hadSpace && this.#inbox.length < (this.#shared ? 1 : this.prefetchLimit)
     if (nextLarge > 0) this.#chargeLarge()
     if (this.#frames === firstFrames) this.#useAllowance(used)
   }

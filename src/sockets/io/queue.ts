@@ -3,12 +3,12 @@ export class Queue<T> {
   #items: (T | undefined)[] = []
   #head = 0
   /** What has left before its turn and is still among the items, but never the first of them. Made when needed. */
-  #gone: Set<T | undefined> | null = null
+  #removed: Set<T | undefined> | null = null
   /** The size of that, which is asked for with every message. */
-  #goneCount = 0
+  #removedCount = 0
 
   get size(): number {
-    return this.#items.length - this.#head - this.#goneCount
+    return this.#items.length - this.#head - this.#removedCount
   }
 
   push(item: T): void {
@@ -24,7 +24,7 @@ export class Queue<T> {
   shift(): T | undefined {
     const item = this.#items[this.#head]
     if (this.#head < this.#items.length) this.#items[this.#head++] = undefined
-    if (this.#goneCount > 0) this.#skipGone()
+    if (this.#removedCount > 0) this.#skipRemoved()
     if (this.#head === this.#items.length) {
       this.#items.length = 0
       this.#head = 0
@@ -41,26 +41,26 @@ export class Queue<T> {
       this.shift()
       return
     }
-    this.#gone ??= new Set()
-    this.#gone.add(item)
-    this.#goneCount = this.#gone.size
+    this.#removed ??= new Set()
+    this.#removed.add(item)
+    this.#removedCount = this.#removed.size
     // The first one may wait for ever, while others come and go behind it
-    if (this.#goneCount > this.size) this.#items = this.drain()
+    if (this.#removedCount > this.size) this.#items = this.drain()
   }
 
-  #skipGone(): void {
-    while (this.#gone?.delete(this.#items[this.#head])) this.#items[this.#head++] = undefined
-    this.#goneCount = this.#gone?.size ?? 0
+  #skipRemoved(): void {
+    while (this.#removed?.delete(this.#items[this.#head])) this.#items[this.#head++] = undefined
+    this.#removedCount = this.#removed?.size ?? 0
   }
 
   /** Takes all items. */
   drain(): T[] {
     const items = this.#items.slice(this.#head) as T[]
-    const left = this.#goneCount > 0 ? items.filter((each) => !this.#gone?.has(each)) : items
+    const left = this.#removedCount > 0 ? items.filter((each) => !this.#removed?.has(each)) : items
     this.#items = []
     this.#head = 0
-    this.#gone = null
-    this.#goneCount = 0
+    this.#removed = null
+    this.#removedCount = 0
     return left
   }
 }

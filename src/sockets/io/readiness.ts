@@ -1,5 +1,5 @@
 import { POLLIN } from '../../raw/generated/constants.ts'
-import type { Core, Direction } from './core.ts'
+import type { Core, WaitQueue } from './core.ts'
 
 const known = new WeakMap<Core, Readiness>()
 
@@ -17,12 +17,12 @@ interface Inbox {
 }
 
 /** Tells when a socket has a message that no call waits for, and takes nothing. */
-export class Readiness implements Direction {
+export class Readiness implements WaitQueue {
   readonly #core: Core
   readonly #inbox: Inbox
   readonly #watchers = new Set<() => void>()
   /** POLLIN, if that was not set. */
-  missing = 0
+  awaitedEvents = 0
 
   constructor(core: Core, inbox: Inbox) {
     this.#core = core
@@ -47,14 +47,14 @@ export class Readiness implements Direction {
   get hasMessage(): boolean {
     if (this.#core.closed || this.#inbox.waiting) return false
     if (this.#inbox.hasMessage) return true
-    this.missing = ~this.#core.events() & POLLIN
-    this.#core.touched(this)
-    return this.missing === 0
+    this.awaitedEvents = ~this.#core.events() & POLLIN
+    this.#core.markUsed(this)
+    return this.awaitedEvents === 0
   }
 
   /** Takes one step from the turn's budget. */
   spend(): void {
-    this.#core.spend()
+    this.#core.takeBudget()
   }
 
   /** Has `watcher` called once, when the socket is readable or closed. It keeps the process alive until then. */
@@ -70,10 +70,10 @@ export class Readiness implements Direction {
 
   /** `watcher` is not to be called any more. */
   unwatch(watcher: () => void): void {
-    if (this.#watchers.delete(watcher) && !this.#core.closed) this.#core.kick()
+    if (this.#watchers.delete(watcher) && !this.#core.closed) this.#core.servePending()
   }
 
-  advance(): void {
+  serve(): void {
     if (this.readable) this.end()
     else this.#core.wait()
   }

@@ -14,7 +14,7 @@ interface Pending {
 /** Receiving without blocking: calls wait, and are served in their order. */
 export class Receiver extends Inbox {
   /** Nothing had come. */
-  readonly missing = POLLIN
+  readonly awaitedEvents = POLLIN
   readonly #core: Core
   readonly #pending = new Queue<Pending>()
   /** Milliseconds that a call waits unless it says otherwise; -1 for ever. */
@@ -44,7 +44,7 @@ export class Receiver extends Inbox {
     try {
       timeout = checkWait(options, this.timeout)
       this.#core.checkOpen()
-      if (this.#pending.size === 0 && (this.#core.spend() || timeout === 0)) {
+      if (this.#pending.size === 0 && (this.#core.takeBudget() || timeout === 0)) {
         const message = take()
         if (message !== undefined) return Promise.resolve(message)
       }
@@ -52,7 +52,7 @@ export class Receiver extends Inbox {
       return this.#wait(take, timeout, options?.signal)
     } catch (error) {
       if (timeout !== 0 && isOutOfTurn(error)) return this.#waitForTurn(take, timeout, options)
-      return Promise.reject(this.refused(error) as Error)
+      return Promise.reject(this.publishRefusal(error) as Error)
     }
   }
 
@@ -66,32 +66,32 @@ export class Receiver extends Inbox {
   }
 
   /** The next message, after {@link take} has found none. */
-  nextAfterNone(signal: AbortSignal): Promise<ReceivedMessage> {
+  waitForNext(signal: AbortSignal): Promise<ReceivedMessage> {
     return this.timeout === 0 ? this.receive({ signal }) : this.#wait(this.#take, this.timeout, signal)
   }
 
   /** Has a function called with all that comes, until the socket is closed or it throws; others wait meanwhile. */
   consume(deliver: (messages: ReceivedMessage[]) => void, signal: AbortSignal | undefined): Promise<void> {
     const waiter = new Waiter<void>()
-    let goesOn = true
+    let isActive = true
     const guarded = (messages: ReceivedMessage[]): boolean => {
       try {
         deliver(messages)
       } catch (error) {
-        goesOn = false
+        isActive = false
         waiter.reject(error)
       }
-      return goesOn
+      return isActive
     }
     const pending: Pending = {
       serve: () => {
         this.#deliver(guarded)
-        return !goesOn
+        return !isActive
       },
       fail: (reason) => (this.#core.closed ? waiter.resolve() : waiter.reject(reason)),
     }
     // What has come before is not told again
-    this.#core.kickSoon()
+    this.#core.scheduleServe()
     return this.#queue(pending, waiter, -1, signal)
   }
 
@@ -115,8 +115,8 @@ export class Receiver extends Inbox {
     }
   }
 
-  advance(): void {
-    for (let next = this.#pending.peek(); next && this.#core.spend(); next = this.#pending.peek()) {
+  serve(): void {
+    for (let next = this.#pending.peek(); next && this.#core.takeBudget(); next = this.#pending.peek()) {
       try {
         if (!next.serve()) break
       } catch (error) {
@@ -158,9 +158,9 @@ export class Receiver extends Inbox {
   ): Promise<Result> {
     this.#pending.push(pending)
     try {
-      waiter.limit(timeout, signal, () => {
+      waiter.armTimeoutAndSignal(timeout, signal, () => {
         this.#pending.remove(pending)
-        this.#core.kickSoon()
+        this.#core.scheduleServe()
       })
       this.#core.wait()
     } catch (error) {

@@ -6,7 +6,7 @@ import { transferFailureOf } from '../../guards/failure.ts'
 import { refuseParts } from '../../guards/sockets.ts'
 import { DONTWAIT, POLLOUT, SNDMORE } from '../../raw/generated/constants.ts'
 import { endBrokenMessage } from '../../raw/io/broken-message.ts'
-import { type Core, type Direction, LARGE } from './core.ts'
+import { type Core, LARGE, type WaitQueue } from './core.ts'
 import { channels } from './diagnostics.ts'
 import { Queue } from './queue.ts'
 import { checkWait, closedWhileWaiting, timedOut, Waiter, type WaitOptions } from './waiting.ts'
@@ -15,7 +15,7 @@ import { checkWait, closedWhileWaiting, timedOut, Waiter, type WaitOptions } fro
 export type MessageLike = ArrayBufferView | ArrayBuffer | SharedArrayBuffer | string | number | null
 
 /** Asked after every message, so kept at hand. */
-const told = channels.send
+const sendChannel = channels.send
 
 interface Pending {
   readonly frames: (Uint8Array | string)[]
@@ -23,9 +23,9 @@ interface Pending {
 }
 
 /** Sending without blocking: at the high-water mark messages wait their turn, in order. */
-export class Sender implements Direction {
+export class Sender implements WaitQueue {
   /** POLLOUT, if that was not set; where it was and nothing could be sent, it says nothing. */
-  missing = 0
+  awaitedEvents = 0
   readonly #core: Core
   readonly #send: Send
   /** Made for the first message with several frames. */
@@ -40,11 +40,11 @@ export class Sender implements Direction {
   /** Milliseconds that a call waits unless it says otherwise; -1 for ever. */
   timeout = -1
   /** Calls that wait for what is to be sent, and end with the socket all the same. Made when needed. */
-  feeds: Set<Waiter<void>> | null = null
+  sendManyCalls: Set<Waiter<void>> | null = null
 
   constructor(core: Core) {
     this.#core = core
-    this.#send = core.loop.sender(core.pointer)
+    this.#send = core.backend.sender(core.pointer)
     core.add(this)
   }
 
@@ -55,19 +55,19 @@ export class Sender implements Direction {
   /** Sends a message if that is possible at once. Throws what libzmq answers besides. */
   trySend(message: MessageLike | MessageLike[]): boolean {
     if (this.onMessage !== null) this.onMessage(message)
-    return this.#passes(message) || this.#tryAll(message)
+    return this.#tryFastPath(message) || this.#tryAll(message)
   }
 
   /**
    * The short way of most messages, one small frame for which there is room; false where the long way must see to it, which
    * tries again: a large frame would be copied for nothing.
    */
-  #passes(frame: MessageLike | MessageLike[]): boolean {
+  #tryFastPath(frame: MessageLike | MessageLike[]): boolean {
     if (typeof frame !== 'string' && !types.isUint8Array(frame)) return false
-    if (this.#pending.size > 0 || told.hasSubscribers || this.#core.closed) return false
+    if (this.#pending.size > 0 || sendChannel.hasSubscribers || this.#core.closed) return false
     if (lengthOf(frame) >= LARGE) return false
     if (this.#send(frame) !== undefined) return false
-    this.#core.touched(this)
+    this.#core.markUsed(this)
     return true
   }
 
@@ -75,10 +75,10 @@ export class Sender implements Direction {
     const frames = Array.isArray(message) ? framesOf(message) : frameOf(message)
     this.#core.checkOpen()
     if (this.#pending.size > 0) return false
-    this.#core.touched(this)
+    this.#core.markUsed(this)
     // What makes room may have come already, and not have been noticed
     const isSent = this.#attempt(frames) || ((this.#core.events() & POLLOUT) !== 0 && this.#attempt(frames))
-    if (told.hasSubscribers && isSent) this.#core.tell('send', { message: copies(frames) })
+    if (sendChannel.hasSubscribers && isSent) this.#core.publish('send', { message: copies(frames) })
     return isSent
   }
 
@@ -86,9 +86,9 @@ export class Sender implements Direction {
   send(message: MessageLike | MessageLike[], options?: WaitOptions): Promise<void> {
     try {
       const timeout = checkWait(options, this.timeout)
-      const goesOn = this.#core.spend() || timeout === 0
+      const hasBudget = this.#core.takeBudget() || timeout === 0
       // If the budget is used up, only the caller waits: a message that waited would be copied twice
-      if (this.trySend(message)) return goesOn ? SENT : this.#wait(SENT_ALREADY, -1, undefined)
+      if (this.trySend(message)) return hasBudget ? SENT : this.#wait(SENT_ALREADY, -1, undefined)
       if (timeout === 0) return Promise.reject(timedOut())
       return this.#wait(copied(message), timeout, options?.signal)
     } catch (error) {
@@ -97,17 +97,17 @@ export class Sender implements Direction {
   }
 
   /** It tries even when nothing can be sent, because there may be an error to tell. */
-  advance(): void {
+  serve(): void {
     this.#core.events()
     this.#sendPending()
     if (this.#pending.size === 0) return
-    this.missing = ~this.#core.events() & POLLOUT
-    if (this.missing === 0) this.#sendPending()
+    this.awaitedEvents = ~this.#core.events() & POLLOUT
+    if (this.awaitedEvents === 0) this.#sendPending()
     if (this.#pending.size > 0) this.#core.wait()
   }
 
   #sendPending(): void {
-    for (let next = this.#pending.peek(); next && this.#core.spend(); next = this.#pending.peek()) {
+    for (let next = this.#pending.peek(); next && this.#core.takeBudget(); next = this.#pending.peek()) {
       try {
         if (!this.#sendAll(next.frames)) return
         this.#report(next.frames)
@@ -122,14 +122,14 @@ export class Sender implements Direction {
   /** The socket is about to be closed: libzmq gets what it takes at once, and delivers that as long as linger says. */
   end(): void {
     for (const { frames, waiter } of this.#pending.drain()) {
-      if (this.#isTaken(frames)) waiter.resolve()
+      if (this.#sendAtClose(frames)) waiter.resolve()
       else waiter.reject(closedWhileWaiting())
     }
-    for (const each of this.feeds ?? []) each.reject(closedWhileWaiting())
+    for (const each of this.sendManyCalls ?? []) each.reject(closedWhileWaiting())
   }
 
   /** What has found no room holds up all that follow it. */
-  #isTaken(frames: Pending['frames']): boolean {
+  #sendAtClose(frames: Pending['frames']): boolean {
     if (this.#isFull) return false
     try {
       this.#isFull = !this.#sendAll(frames)
@@ -141,7 +141,7 @@ export class Sender implements Direction {
   }
 
   #report(frames: Pending['frames']): void {
-    if (told.hasSubscribers && frames !== SENT_ALREADY) this.#core.tell('send', { message: frames })
+    if (sendChannel.hasSubscribers && frames !== SENT_ALREADY) this.#core.publish('send', { message: frames })
   }
 
   #wait(frames: Pending['frames'], timeout: number, signal: AbortSignal | undefined): Promise<void> {
@@ -150,10 +150,10 @@ export class Sender implements Direction {
     const pending = { frames, waiter }
     this.#pending.push(pending)
     try {
-      waiter.limit(timeout, signal, () => {
+      waiter.armTimeoutAndSignal(timeout, signal, () => {
         this.#pending.remove(pending)
         // It may have held up others
-        this.#core.kickSoon()
+        this.#core.scheduleServe()
       })
       this.#core.wait()
     } catch (error) {
@@ -173,12 +173,12 @@ export class Sender implements Direction {
    * begins again.
    */
   #sendAll(frames: (Uint8Array | string)[]): boolean {
-    if (frames.length > 1 && (this.#core.isLent || !this.#partsAllowed)) this.#checkParts()
+    if (frames.length > 1 && (this.#core.isHandleShared || !this.#partsAllowed)) this.#checkParts()
     const errno =
       this.#sendParts && frames.length <= MOST_PARTS
         ? spread(this.#sendParts, frames)
         : this.#sendEach(frames)
-    if (errno !== undefined) return this.#refused(errno)
+    if (errno !== undefined) return this.#throwUnlessFull(errno)
     for (const frame of frames) this.#core.charge(lengthOf(frame))
     return true
   }
@@ -199,7 +199,7 @@ export class Sender implements Direction {
   #checkParts(): void {
     refuseParts(this.#core.pointer)
     this.#partsAllowed = true
-    this.#sendParts ??= this.#core.loop.partsSender?.(this.#core.pointer)
+    this.#sendParts ??= this.#core.backend.partsSender?.(this.#core.pointer)
   }
 
   /** The option `conflate` was set. */
@@ -209,16 +209,16 @@ export class Sender implements Direction {
 
   #sendFrame(frame: Uint8Array | string): boolean {
     const errno = this.#send(frame)
-    if (errno !== undefined) return this.#refused(errno)
+    if (errno !== undefined) return this.#throwUnlessFull(errno)
     this.#core.charge(lengthOf(frame))
     return true
   }
 
   /** Throws unless the message can be sent later. */
-  #refused(result: number): false {
+  #throwUnlessFull(result: number): false {
     const errno = Math.abs(result)
     if (errnoName(errno) !== 'EAGAIN')
-      throw this.#core.failed(transferFailureOf(errno, 'zmq_send', this.#core.pointer))
+      throw this.#core.publishError(transferFailureOf(errno, 'zmq_send', this.#core.pointer))
     if (result < 0) endBrokenMessage(this.#core.pointer)
     return false
   }

@@ -45,7 +45,7 @@ export class Waiter<T> {
    *
    * @throws The signal's reason if it came since the options were checked: it does not come again.
    */
-  limit(timeout: number, signal: AbortSignal | undefined, remove: () => void): void {
+  armTimeoutAndSignal(timeout: number, signal: AbortSignal | undefined, remove: () => void): void {
     signal?.throwIfAborted()
     if (timeout >= 0) {
       this.#timer = setTimeout(() => {
@@ -68,12 +68,12 @@ export class Waiter<T> {
 }
 
 /** What waits for a signal: Node warns of a leak when a signal has many listeners, so it gets one for all calls. */
-interface Listening {
+interface AbortListeners {
   readonly callbacks: Set<() => void>
   readonly abort: () => void
 }
 
-const listening = new WeakMap<AbortSignal, Listening>()
+const listening = new WeakMap<AbortSignal, AbortListeners>()
 
 /** Calls back when the signal comes. Returns how to stop that. */
 function onAbort(signal: AbortSignal, callback: () => void): () => void {
@@ -88,11 +88,11 @@ function onAbort(signal: AbortSignal, callback: () => void): () => void {
 }
 
 /** Listens to a signal that nobody else has for as long as it lives: to begin anew for each call would take 2 µs. */
-export function listenForGood(signal: AbortSignal): void {
+export function keepAbortListener(signal: AbortSignal): void {
   onAbort(signal, () => undefined)
 }
 
-function listenTo(signal: AbortSignal): Listening {
+function listenTo(signal: AbortSignal): AbortListeners {
   const callbacks = new Set<() => void>()
   const abort = () => {
     for (const each of callbacks) each()

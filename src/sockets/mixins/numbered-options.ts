@@ -28,7 +28,7 @@ for (const named of [...Object.entries<Property>({ ...classProperties, ...genera
 
 function propertyOf(option: SocketOption): Property {
   return option === socketOptions.subscribe || option === socketOptions.unsubscribe
-    ? { option, atOnce: true }
+    ? { option, appliesImmediately: true }
     : { option }
 }
 
@@ -36,7 +36,12 @@ function find(option: unknown, type: Kind): Named {
   const number = integer('option', option, 0)
   if (number === socketOptions.connect_rid.number)
     throw invalidValue('option', 'must be passed to connect, as { routingId }')
-  return known.get(number) ?? [`option ${number}`, { option: { number, type, access: 'rw' }, atOnce: true }]
+  return (
+    known.get(number) ?? [
+      `option ${number}`,
+      { option: { number, type, access: 'rw' }, appliesImmediately: true },
+    ]
+  )
 }
 
 /** What the property takes for a value in the form that C has. */

@@ -61,7 +61,7 @@ function current(socket: Socket, name: string, property: Property): OptionValue 
 /** {@link current} of any option: asking for events takes in what calls wait for. */
 function currentAndMore(socket: Socket, name: string, property: Property): OptionValue {
   const value = current(socket, name, property)
-  internals(socket).core.touched(null)
+  internals(socket).core.markUsed(null)
   return value
 }
 
@@ -85,7 +85,7 @@ function assign(socket: Socket, name: string, property: Property, value: unknown
   adapt(socket, property)
   if (typeof value === 'string' || value instanceof Uint8Array)
     subscriptionsChanged(socket, property.option.number, [value])
-  if (!property.atOnce && internals(socket).endpoints > 0) {
+  if (!property.appliesImmediately && internals(socket).endpoints > 0) {
     process.emitWarning(`The socket option ${name} will not take effect until the next connect or bind`)
   }
 }
@@ -123,7 +123,7 @@ export function limitPrefetch(socket: Socket): void {
   const options = remembered.get(socket)
   const single = socket.type === REQ || socket.type === REP || ONE_BY_ONE.some((each) => options?.get(each))
   const mark = current(socket, 'receiveHighWaterMark', classProperties.receiveHighWaterMark)
-  internals(socket).receiver.most = single ? 1 : Math.min(PREFETCH, Number(mark) || PREFETCH)
+  internals(socket).receiver.prefetchLimit = single ? 1 : Math.min(PREFETCH, Number(mark) || PREFETCH)
 }
 
 /** The libzmq socket of a socket that is not closed. */

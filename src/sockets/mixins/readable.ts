@@ -4,7 +4,7 @@ import type { Socket } from '../base/socket.ts'
 import { type Internals, internals } from '../base/socket.ts'
 import { isOutOfTurn, type ReceivedMessage } from '../io/inbox.ts'
 import type { Receiver } from '../io/receiver.ts'
-import { checkWait, closedError, listenForGood, type WaitOptions } from '../io/waiting.ts'
+import { checkWait, closedError, keepAbortListener, type WaitOptions } from '../io/waiting.ts'
 import type { ReadableOptions } from '../options/directions.ts'
 
 /** A frame as it is received. */
@@ -87,7 +87,7 @@ function tryReceive(this: Socket): ReceivedMessage | null {
   if (core.closed) throw closedError()
   if (receiver.waiting) return null
   const message = takeNow(receiver) ?? null
-  core.kick()
+  core.servePending()
   return message
 }
 
@@ -95,7 +95,7 @@ function takeNow(receiver: Receiver): ReceivedMessage | undefined {
   try {
     return receiver.take()
   } catch (error) {
-    throw receiver.refused(error)
+    throw receiver.publishRefusal(error)
   }
 }
 
@@ -191,7 +191,7 @@ abstract class Iteration<Item> implements AsyncIterableIterator<Item, undefined>
 
 function newLeaving(): AbortController {
   const leaving = new AbortController()
-  listenForGood(leaving.signal)
+  keepAbortListener(leaving.signal)
   return leaving
 }
 
@@ -201,12 +201,12 @@ class Messages extends Iteration<ReceivedMessage> {
     const { core, receiver } = this.internals
     if (core.closed) return END
     try {
-      const message = receiver.waiting || !core.spend() ? undefined : receiver.take()
+      const message = receiver.waiting || !core.takeBudget() ? undefined : receiver.take()
       if (message !== undefined) return Promise.resolve({ value: message, done: false })
     } catch (error) {
       if (!isOutOfTurn(error)) return Promise.reject(error as Error)
     }
-    return this.wait((signal) => receiver.nextAfterNone(signal))
+    return this.wait((signal) => receiver.waitForNext(signal))
   }
 }
 

@@ -65,9 +65,9 @@ async function sendAsTheyCome<M>(
   try {
     const timeout = checkWait(options, -1)
     core.checkOpen()
-    sender.feeds ??= new Set()
-    sender.feeds.add(call)
-    call.limit(-1, options?.signal, () => undefined)
+    sender.sendManyCalls ??= new Set()
+    sender.sendManyCalls.add(call)
+    call.armTimeoutAndSignal(-1, options?.signal, () => undefined)
     sendAll(timeout).then(
       () => call.resolve(),
       (error: unknown) => call.reject(error),
@@ -78,7 +78,7 @@ async function sendAsTheyCome<M>(
     throw error
   } finally {
     isOver = true
-    sender.feeds?.delete(call)
+    sender.sendManyCalls?.delete(call)
   }
 }
 
@@ -87,7 +87,7 @@ function next<M>(messages: AsyncIterator<M>, timeout: number): Promise<IteratorR
   const coming = messages.next()
   if (timeout < 0) return coming
   const waiter = new Waiter<IteratorResult<M>>()
-  waiter.limit(timeout, undefined, () => undefined)
+  waiter.armTimeoutAndSignal(timeout, undefined, () => undefined)
   Promise.resolve(coming).then(
     (result) => waiter.resolve(result),
     (error: unknown) => waiter.reject(error),

@@ -33,7 +33,7 @@ export function subscriptionsChanged(
   }
   const { core, receiver } = internals(socket)
   // With its handle others may have subscribed
-  if (option === UNSUBSCRIBE && !core.isLent) receiver.keep(wantedBy(socket, counts))
+  if (option === UNSUBSCRIBE && !core.isHandleShared) receiver.keep(wantedBy(socket, counts))
 }
 
 function wantedBy(

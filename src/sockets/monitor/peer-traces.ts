@@ -1,4 +1,4 @@
-import { eventLoop } from '../../event-loop/index.ts'
+import { ioBackend } from '../../event-loop/index.ts'
 import { onDestroy, socketOf } from '../../handles/handle.ts'
 import type { Zsocket } from '../../handles/socket-kinds.ts'
 import { DONTWAIT } from '../../raw/generated/constants.ts'
@@ -30,7 +30,7 @@ export function hasPeerSubscribers(): boolean {
 export function tellPeer(core: Core, event: Event): void {
   if (event.type !== 'accept' && event.type !== 'connect' && event.type !== 'disconnect') return
   const name = TOLD[event.type]
-  if (channels[name].hasSubscribers) core.tell(name, { address: event.address })
+  if (channels[name].hasSubscribers) core.publish(name, { address: event.address })
 }
 
 /** Begins to tell of a socket's connections. What cannot be watched is not told: the socket works nevertheless. */
@@ -75,7 +75,7 @@ function watch(core: Core, pair: Zsocket): void {
 
 /** None of this keeps the process alive. */
 function whenReadable(socket: Pointer, read: () => void): () => void {
-  const watcher = eventLoop().watch(descriptorOf(socket), read)
+  const watcher = ioBackend().watch(descriptorOf(socket), read)
   watcher.start()
   // Something may have come before
   setImmediate(read).unref()

@@ -224,7 +224,7 @@ export class Loop {
     if (this.#entries.size === 0) return
     const run = new Waiter<void>()
     this.#run = run
-    run.limit(timeout, options?.signal, () => void this.#halt())
+    run.armTimeoutAndSignal(timeout, options?.signal, () => void this.#halt())
     this.#armAll()
     await run.promise
   }

@@ -210,6 +210,6 @@ function isIterable(value: unknown): value is Iterable<unknown> {
 function takeFrom({ core, receiver }: Internals): Zmsg | undefined {
   if (receiver.hasMessage) return messageOf(receiver.take() ?? [])
   const message = zmsg.recvNowait(core.handle) ?? undefined
-  core.touched(receiver)
+  core.markUsed(receiver)
   return message
 }

@@ -5,7 +5,7 @@ import { socketOptions as c, type SocketOption } from '../../raw/io/socket-optio
 export interface Property {
   readonly option: SocketOption
   /** It does not wait for the next bind or connect. */
-  readonly atOnce?: true
+  readonly appliesImmediately?: true
   /** `null` is given to libzmq; without it a value that was set cannot be unset. */
   readonly canUnset?: true
   /** The values by their numbers. */
@@ -31,7 +31,7 @@ const later = {
 
 /** What every socket has. */
 export const generalProperties = {
-  linger: { option: c.linger, atOnce: true },
+  linger: { option: c.linger, appliesImmediately: true },
   affinity: { option: c.affinity },
   backlog: { option: c.backlog },
   immediate: { option: c.immediate },
@@ -103,30 +103,30 @@ export const generalProperties = {
 /** What only some classes have. */
 export const classProperties = {
   receiveBufferSize: { option: c.rcvbuf },
-  receiveHighWaterMark: { option: c.rcvhwm, atOnce: true },
-  receiveTimeout: { option: c.rcvtimeo, atOnce: true },
+  receiveHighWaterMark: { option: c.rcvhwm, appliesImmediately: true },
+  receiveTimeout: { option: c.rcvtimeo, appliesImmediately: true },
   multicastHops: { option: c.multicast_hops },
   sendBufferSize: { option: c.sndbuf },
-  sendHighWaterMark: { option: c.sndhwm, atOnce: true },
-  sendTimeout: { option: c.sndtimeo, atOnce: true },
+  sendHighWaterMark: { option: c.sndhwm, appliesImmediately: true },
+  sendTimeout: { option: c.sndtimeo, appliesImmediately: true },
   routingId: { option: c.identity },
   routingIdBytes: { option: c.identity, binary: true },
   conflate: { option: c.conflate },
-  probeRouter: { option: c.probe_router, atOnce: true },
-  correlate: { option: c.req_correlate, atOnce: true },
-  relaxed: { option: c.req_relaxed, atOnce: true },
-  mandatory: { option: c.router_mandatory, atOnce: true },
-  handover: { option: c.router_handover, atOnce: true },
+  probeRouter: { option: c.probe_router, appliesImmediately: true },
+  correlate: { option: c.req_correlate, appliesImmediately: true },
+  relaxed: { option: c.req_relaxed, appliesImmediately: true },
+  mandatory: { option: c.router_mandatory, appliesImmediately: true },
+  handover: { option: c.router_handover, appliesImmediately: true },
   routerNotify: { option: c.router_notify },
   streamNotify: { option: c.stream_notify, initial: true },
-  noDrop: { option: c.xpub_nodrop, atOnce: true },
-  invertMatching: { option: c.invert_matching, atOnce: true },
-  manual: { option: c.xpub_manual, atOnce: true },
-  manualLastValue: { option: c.xpub_manual_last_value, atOnce: true },
+  noDrop: { option: c.xpub_nodrop, appliesImmediately: true },
+  invertMatching: { option: c.invert_matching, appliesImmediately: true },
+  manual: { option: c.xpub_manual, appliesImmediately: true },
+  manualLastValue: { option: c.xpub_manual_last_value, appliesImmediately: true },
   welcomeMessage: { option: c.xpub_welcome_msg, canUnset: true },
-  onlyFirstSubscribe: { option: c.only_first_subscribe, atOnce: true },
-  verboseUnsubscribe: { option: later.verboseUnsubscribe, atOnce: true },
+  onlyFirstSubscribe: { option: c.only_first_subscribe, appliesImmediately: true },
+  verboseUnsubscribe: { option: later.verboseUnsubscribe, appliesImmediately: true },
   topicsCount: { option: later.topicsCount },
-  verbose: { option: c.xpub_verbose, atOnce: true },
-  verboser: { option: c.xpub_verboser, atOnce: true },
+  verbose: { option: c.xpub_verbose, appliesImmediately: true },
+  verboser: { option: c.xpub_verboser, appliesImmediately: true },
 } as const satisfies Record<string, Property>

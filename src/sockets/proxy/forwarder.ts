@@ -49,11 +49,11 @@ function send(message: Message, to: Core, flags: number): boolean {
 /** What the socket has taken from libzmq and not handed out. From now on it takes one whole message at a time. */
 function takeAhead(receiver: Receiver): ReceivedMessage[] {
   const ahead: ReceivedMessage[] = []
-  receiver.most = 1
+  receiver.prefetchLimit = 1
   try {
     // The first may be one that was begun; the call that ends it takes nothing else
     do {
-      const next = receiver.takeUntold()
+      const next = receiver.takeUntraced()
       if (next) ahead.push(next)
     } while (receiver.hasMessage)
   } catch {
@@ -63,7 +63,7 @@ function takeAhead(receiver: Receiver): ReceivedMessage[] {
 }
 
 /** One way through a proxy. Frames are handed on inside libzmq: JavaScript neither sees nor copies them. */
-export class Lane {
+export class Forwarder {
   readonly traffic: Traffic = { messages: 0, bytes: 0 }
   readonly #from: Core
   readonly #to: Core
@@ -105,7 +105,7 @@ export class Lane {
   move(): boolean {
     let moved = false
     while (this.hasBudget && this.#canCapture && this.#moveOne()) {
-      this.#from.spend()
+      this.#from.takeBudget()
       moved = true
     }
     return moved

@@ -4,7 +4,7 @@ import { C } from '../../raw/index.ts'
 import { type Internals, internals, Socket } from '../base/socket.ts'
 import { SocketType, typeNames } from '../socket-types.ts'
 import type { Traffic } from './forwarder.ts'
-import { type Ends, Run } from './loop.ts'
+import { type Ends, ProxyLoop } from './loop.ts'
 
 export type { Traffic } from './forwarder.ts'
 
@@ -57,7 +57,7 @@ export class Proxy<F extends Socket = Socket, B extends Socket = Socket> {
   readonly #backEnd: B
   readonly #capture: Socket | null
   readonly #ends: Ends
-  #run: Run | null = null
+  #run: ProxyLoop | null = null
 
   /**
    * A proxy that does nothing until {@link run}. Takes the front-end and the back-end: it closes them when it ends.
@@ -114,8 +114,8 @@ export class Proxy<F extends Socket = Socket, B extends Socket = Socket> {
     requireEndpoint('back-end', back)
     if (capture) requireEndpoint('capture', capture)
     for (const each of [front, back, capture]) if (each) refuseParts(each.core.pointer)
-    this.#run = new Run(this.#ends)
-    this.#run.advance()
+    this.#run = new ProxyLoop(this.#ends)
+    this.#run.serve()
     await this.#run.done
   }
 
@@ -146,7 +146,7 @@ export class Proxy<F extends Socket = Socket, B extends Socket = Socket> {
     this.#running().end()
   }
 
-  #running(): Run {
+  #running(): ProxyLoop {
     if (!this.#run || this.#run.ended)
       throw new CzmqError('EBADF', 'EBADF: the proxy is not running', { errno: 9 })
     return this.#run

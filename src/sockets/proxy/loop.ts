@@ -1,7 +1,7 @@
 import { POLLIN, POLLOUT } from '../../raw/generated/constants.ts'
 import type { Internals } from '../base/socket.ts'
-import type { Direction } from '../io/core.ts'
-import { Lane, type Traffic } from './forwarder.ts'
+import type { WaitQueue } from '../io/core.ts'
+import { Forwarder, type Traffic } from './forwarder.ts'
 
 /** The sockets of a proxy. */
 export interface Ends {
@@ -15,12 +15,12 @@ export interface Ends {
  * thread. So two threads never use one socket, exit needs nothing special, and capture, pause and statistics need no protocol. Frames stay inside
  * libzmq; JavaScript does not copy them.
  */
-export class Run implements Direction {
+export class ProxyLoop implements WaitQueue {
   readonly done: Promise<void>
   readonly #ends: Ends
   readonly #sockets: Internals[]
-  readonly #forth: Lane
-  readonly #back: Lane | null
+  readonly #forth: Forwarder
+  readonly #back: Forwarder | null
   #resolve: () => void = () => undefined
   #reject: (reason: unknown) => void = () => undefined
   #paused = false
@@ -30,8 +30,8 @@ export class Run implements Direction {
     const { front, back, capture } = ends
     this.#ends = ends
     this.#sockets = [...new Set(capture ? [front, back, capture] : [front, back])]
-    this.#forth = new Lane(front, back, capture)
-    this.#back = front === back ? null : new Lane(back, front, capture)
+    this.#forth = new Forwarder(front, back, capture)
+    this.#back = front === back ? null : new Forwarder(back, front, capture)
     this.done = new Promise((resolve, reject) => {
       this.#resolve = resolve
       this.#reject = reject
@@ -54,7 +54,7 @@ export class Run implements Direction {
   }
 
   /** Moves what there is, and waits for more: on all sockets, because one that was full may have room again. */
-  advance(): void {
+  serve(): void {
     if (!this.waiting) return
     try {
       this.#moveAll()
@@ -78,7 +78,7 @@ export class Run implements Direction {
    * The ways that are open. Each socket is asked once and after everything else, because asking takes in what its
    * descriptor would tell: a change that nobody looks at is never heard of again.
    */
-  get #ready(): Lane[] {
+  get #ready(): Forwarder[] {
     const front = this.#ends.front.core.events()
     const back = this.#ends.back.core.events()
     const capture = this.#ends.capture?.core.events() ?? POLLOUT
@@ -91,12 +91,12 @@ export class Run implements Direction {
 
   pause(): void {
     this.#paused = true
-    for (const { core } of this.#sockets) core.kick()
+    for (const { core } of this.#sockets) core.servePending()
   }
 
   resume(): void {
     this.#paused = false
-    this.advance()
+    this.serve()
   }
 
   /** One of the sockets was closed. */

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict'
 import { constants } from 'node:os'
-import { atOnce, uninterrupted } from '../../../src/raw/binding/eintr.ts'
+import { retryOnEintr, uninterrupted } from '../../../src/raw/binding/eintr.ts'
 import { DONTWAIT } from '../../../src/raw/generated/constants.ts'
 import { koffi } from '../../../src/raw/library/koffi.ts'
 
 describe('a function of libzmq that does not wait', () => {
   it('is called again when a signal has interrupted it', () => {
     const answers = [-1, -1, 0]
-    const call = atOnce(() => {
+    const call = retryOnEintr(() => {
       koffi.errno(constants.errno.EINTR)
       return answers.shift()
     })

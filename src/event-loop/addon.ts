@@ -3,7 +3,7 @@ import { addon } from '../raw/library/addon.ts'
 import type { Addon } from '../raw/library/addon-interface.ts'
 import type { IoBackend, Watcher } from './watcher.ts'
 
-/** uv_poll by the addon; null where there is none for this platform and it was not built. */
+/** The backend that uses the addon's uv_poll; null if the addon is not available. */
 export function addonBackend(): IoBackend | null {
   const found = addon()
   return (
@@ -22,7 +22,9 @@ export function addonBackend(): IoBackend | null {
   )
 }
 
-/** Milliseconds for which the memory of collected frames is kept for the next ones; `native/io/receive-pool.c` says why. */
+/**
+ * How long the memory of garbage-collected frames is pooled, in milliseconds; see `native/io/receive-pool.c`.
+ */
 const KEPT_FOR = 1000
 let isScheduled = false
 

@@ -21,11 +21,12 @@ const NO_POLL = "CZMQ_EVENT_LOOP is 'poll', but Windows has no poll(2). Unset it
 let chosen: IoBackend | undefined
 
 /**
- * This thread's way to learn that sockets are ready: the addon where there is one, else `poll(2)`. The environment
- * variable `CZMQ_EVENT_LOOP` (`addon`, `poll`) chooses.
+ * Returns this thread's backend: the addon if it is available, otherwise `poll(2)`. The environment variable
+ * `CZMQ_EVENT_LOOP` (`addon` or `poll`) overrides the choice.
  *
- * @throws TypeError `ERR_INVALID_ARG_VALUE` when the variable has another value: it would choose nothing.
- * @throws {@link CzmqError} `ERR_CZMQ_ADDON` when the addon was asked for and cannot be had.
+ * @throws TypeError `ERR_INVALID_ARG_VALUE` if the variable has another value.
+ *
+ * @throws {@link CzmqError} `ERR_CZMQ_ADDON` if the addon is required but cannot be loaded.
  */
 export function ioBackend(): IoBackend {
   chosen ??= choose(process.env.CZMQ_EVENT_LOOP)

@@ -8,14 +8,14 @@ import { poolUser } from './thread-pool.ts'
 import type { IoBackend, Watcher } from './watcher.ts'
 
 /**
- * Readiness without an addon: one `poll(2)` at a time on a thread of libuv, over all descriptors that are watched and
- * keep the process alive, and a pipe that wakes it when they change. It is bounded, because a worker that is
- * terminated waits for it.
+ * The backend without the addon. One `poll(2)` at a time runs in libuv's thread pool. It covers all
+ * referenced descriptors, and a pipe that wakes it when they change. It has a timeout, because terminating a
+ * worker waits for it.
  *
- * Such a call keeps the process alive. So the other descriptors, for which no call waits, are looked at by a timer.
+ * A running `poll(2)` keeps the process alive, so a timer checks the unreferenced descriptors instead.
  */
 
-/** Milliseconds between two looks at descriptors for which no call waits. */
+/** The interval in milliseconds at which unreferenced descriptors are checked. */
 const IDLE_INTERVAL = 50
 
 interface Watched {
@@ -25,21 +25,21 @@ interface Watched {
   referenced: boolean
 }
 
-/** Those that are started and referenced. */
+/** The watchers that are started and referenced. */
 const watched = new Set<Watched>()
-/** All that are started. */
+/** All started watchers. */
 const started = new Set<Watched>()
 let idleTimer: NodeJS.Timeout | undefined
 let pipe: [number, number] | undefined
-/** What the call that is under way waits for; null when there is none. */
+/** The watchers of the running `poll(2)`; null if none is running. */
 let waiting: Set<Watched> | null = null
 let scheduled = false
-/** Until this thread looks again, when it leaves libuv's to others. */
+/** The timer for the next check, while this thread leaves the thread pool to other work. */
 let pause: NodeJS.Timeout | undefined
 
 /**
- * The way that needs no addon. Its functions are bound here, when the first socket is made: while that goes on, a
- * worker should not be terminated.
+ * Returns the `poll(2)` backend. It binds its C functions here, when the first socket is created, because
+ * terminating a worker while koffi binds a function can abort the process.
  */
 export function pollBackend(): IoBackend {
   descriptorCalls()
@@ -157,7 +157,7 @@ function notify(members: Watched[], [woken = false, ...ready]: boolean[]): void 
       if (ready[index] && each.started) each.onReady()
     })
   } finally {
-    // Whoever was not told because another one threw is told next time
+    // If a callback threw, the next poll notifies the remaining watchers
     wait()
   }
 }

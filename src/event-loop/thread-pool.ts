@@ -1,45 +1,48 @@
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads'
 
 /**
- * Every `poll(2)` takes one of the few threads that libuv has for the whole process, and that files, names and
- * cryptography need, too. So the threads of the process tell each other when they have taken one. One of libuv's is left
- * to others: who would take that waits in it only while messages keep coming, and else looks now and then.
+ * Each `poll(2)` occupies one thread of libuv's process-wide pool, which files, DNS and cryptography also
+ * need. So the JavaScript threads record in shared memory when they occupy one. The last free pool thread is
+ * used only while messages keep arriving; otherwise the JavaScript thread checks its descriptors on a timer.
  *
- * With eight waiting workers, `fs.stat` took 330 ms without this, and takes 0.2 ms with it. Shorter calls of `poll(2)` for all threads would
- * take 9% of a CPU core instead of 3%, and only get `fs.stat` to 11 ms.
+ * With eight waiting workers, `fs.stat` takes 0.2 ms with this and 330 ms without. Shorter timeouts for all
+ * threads would take 9% of a CPU core instead of 3%, and `fs.stat` would still take 11 ms.
  */
 
-/** Milliseconds of one `poll(2)` at most: a worker that is terminated waits for its end. */
+/** The timeout of `poll(2)` in milliseconds. Terminating a worker can take this long. */
 const LONG = 200
-/** The same in the thread that is left to others; and the first pause between two looks. */
+/** The timeout in the last free pool thread, and the first pause between two checks. */
 const SHORT = 20
-/** The longest pause. It costs a message that comes after a while up to that time. */
+/** The longest pause between two checks. A message after an idle period can be delayed by this much. */
 const LONGEST_PAUSE = 100
 
-/** How many threads can be told apart. More than that share places, and still are more than libuv has. */
+/**
+ * The number of slots for JavaScript threads. Further threads share slots, which is harmless: the pool is
+ * smaller.
+ */
 const SLOTS = 64
-/** Where the times begin, behind the number of places that were taken. */
+/** The byte offset of the slots, after the counter of assigned slots. */
 const TIMES = 8
 
-/** What the threads share. */
+/** Creates the memory that the threads share. */
 export function newPool(): SharedArrayBuffer {
   return new SharedArrayBuffer(TIMES + SLOTS * 8)
 }
 
-/** How a thread waits next: in a thread of libuv's, or by a pause after which it looks. */
+/** How a thread waits next: by `poll(2)` in the pool, or by a timer. */
 export interface WaitPlan {
   readonly inPool: boolean
   readonly milliseconds: number
 }
 
-/** One thread among those that wait. */
+/** One JavaScript thread's share of the pool. */
 export class PoolUser {
-  /** When each thread has taken one of libuv's; 0 when it has none. */
+  /** The time at which each JavaScript thread occupied a pool thread; 0 if it occupies none. */
   readonly #times: Float64Array
   readonly #slot: number
-  /** How many threads libuv has. */
+  /** The size of libuv's pool. */
   readonly #threads: number
-  /** 0 as long as messages keep coming. */
+  /** The current pause in milliseconds; 0 while messages keep arriving. */
   #pause = 0
 
   constructor(pool: SharedArrayBuffer, threads: number) {
@@ -48,10 +51,10 @@ export class PoolUser {
     this.#threads = threads
   }
 
-  /** Begins to wait. */
+  /** Starts a wait, and returns how to carry it out. */
   begin(now = Date.now()): WaitPlan {
     this.#times[this.#slot] = 0
-    // A worker that was terminated cannot say that it waits no more
+    // Old entries are ignored, because a terminated worker cannot clear its slot
     const taken = this.#times.reduce((sum, each) => (now - each <= 2 * LONG ? sum + 1 : sum), 0)
     const isScarce = taken >= this.#threads - 1
     if (isScarce && this.#pause > 0) return { inPool: false, milliseconds: this.#pause }
@@ -59,7 +62,7 @@ export class PoolUser {
     return { inPool: true, milliseconds: isScarce ? SHORT : LONG }
   }
 
-  /** Has waited; says whether something came. */
+  /** Ends a wait; `came` is whether a descriptor became ready. */
   end(came: boolean): void {
     this.#times[this.#slot] = 0
     this.#pause = came ? 0 : Math.min(this.#pause * 2 || SHORT, LONGEST_PAUSE)
@@ -78,7 +81,7 @@ function find(): SharedArrayBuffer {
   return made
 }
 
-/** This thread. */
+/** Returns the instance for this thread. */
 export function poolUser(): PoolUser {
   user ??= new PoolUser(pool, Number(process.env.UV_THREADPOOL_SIZE) || 4)
   return user

@@ -2,27 +2,27 @@ import type { Pointer } from '../raw/types.ts'
 
 /** Watches one descriptor: when it becomes readable while the watcher is started, `onReady` is called. */
 export interface Watcher {
-  /** Begins to watch. */
+  /** Starts watching. */
   start: () => void
-  /** Ends watching; it can be started again. */
+  /** Stops watching; the watcher can be started again. */
   stop: () => void
-  /** While it is started it keeps the process alive. This is not so at first. */
+  /** Keeps the process alive while the watcher is started. A new watcher is unreferenced. */
   ref: () => void
-  /** It does not keep the process alive any more. */
+  /** Lets the process exit while the watcher is started. */
   unref: () => void
-  /** Ends it for good. */
+  /** Stops watching permanently. */
   close: () => void
 }
 
 /** Frames that {@link IoBackend.drain} has received. */
 export interface Frames {
-  /** Where the small ones are. */
+  /** The buffer that holds the small frames. */
   slab: Buffer
-  /** Where the first of them begins. */
+  /** The offset of the first small frame in the slab. */
   offset: number
   /** For each frame its size × 4, plus {@link FRAME_LARGE} and {@link FRAME_MORE}. */
   sizes: Int32Array
-  /** The large ones, in their order. */
+  /** The large frames, in order. */
   large: Buffer[]
 }
 
@@ -30,10 +30,10 @@ export interface Frames {
 export const FRAME_MORE = 1
 /** The frame is not in the slab. */
 export const FRAME_LARGE = 2
-/** A frame up to this size goes to the slab; no drain begins with less room there. */
+/** The largest frame that is stored in the slab. A drain needs this much free space there. */
 export const SMALL_SIZE = 4096
 
-/** Sends one frame on one socket, without flags by `ZMQ_DONTWAIT`: undefined, or errno. The frame is copied. */
+/** Copies and sends one frame, by default with `ZMQ_DONTWAIT`. Returns undefined, or errno. */
 export type Send = (frame: Uint8Array | string, flags?: number) => number | undefined
 
 /** The maximum number of frames for {@link SendParts}. */
@@ -42,22 +42,22 @@ export const MOST_PARTS = 8
 /** Sends all frames of a message without waiting: undefined, errno, or -errno if a frame in the middle was refused. */
 export type SendParts = (...frames: (Uint8Array | string)[]) => number | undefined
 
-/** One way to learn that sockets are ready. */
+/** Watches descriptors, and sends and receives frames: by the addon, or by `poll(2)` and koffi. */
 export interface IoBackend {
   readonly way: 'addon' | 'poll'
   watch: (descriptor: number, onReady: () => void) => Watcher
   /**
-   * Receives what has come, up to `most` messages: the number of frames, or -errno. It may end in the middle of a
-   * message; the next call goes on.
+   * Receives up to `most` available messages. Returns the number of frames, or -errno. It may stop in the
+   * middle of a message; the next call continues.
    */
   drain: (socket: Pointer, into: Frames, most: number) => number
   /**
-   * Receives one frame into memory of the caller: its size when it fits and no other frame follows, else the frame;
-   * or -errno. `more[0]` becomes {@link FRAME_MORE} or 0.
+   * Receives one frame into `target`. Returns its size if it fits and is the last of its message; otherwise
+   * the frame, or -errno. Sets `more[0]` to {@link FRAME_MORE} or 0.
    */
   receiveInto: (socket: Pointer, target: Uint8Array, more: Int32Array) => number | Buffer
-  /** How frames are sent on a socket; not to be used any more when the socket is closed. */
+  /** Returns the send function of a socket. Do not call it after the socket is closed. */
   sender: (socket: Pointer) => Send
-  /** The same for whole messages, if that is faster than sending frame by frame. */
+  /** Returns a function that sends whole messages, if that is faster than sending frame by frame. */
   partsSender?: ((socket: Pointer) => SendParts) | undefined
 }

@@ -1,9 +1,9 @@
 /**
- * The end of the process. C objects whose end is more than freeing memory are destroyed by one exit hook, so that
- * libczmq finds nothing dangling; everything else the system takes back.
+ * Cleanup at process exit. One `exit` listener destroys the C objects that hold more than memory, so that
+ * libczmq reports no dangling sockets. The operating system frees everything else.
  */
 
-/** Something to do before the process, or this worker thread, ends. */
+/** A function to run before the process or this worker thread exits. */
 export interface ExitHook {
   end: () => void
 }
@@ -12,13 +12,16 @@ const hooks = new Set<ExitHook>()
 let first: (() => void) | undefined
 let hooked = false
 
-/** Runs `ending.end()` at exit, last registered first, unless {@link removeExitHook} comes before. */
-export function beforeExit(ending: ExitHook): void {
-  hooks.add(ending)
+/**
+ * Runs `exitHook.end()` at exit, in reverse order of registration, unless {@link removeExitHook} is called
+ * first.
+ */
+export function beforeExit(exitHook: ExitHook): void {
+  hooks.add(exitHook)
   hook()
 }
 
-/** Runs `step` at exit, when nothing has been ended yet; in place of an earlier one. */
+/** Runs `step` at exit, before all hooks. It replaces any earlier step. */
 export function beforeExitHooks(step: () => void): void {
   first = step
   hook()
@@ -30,12 +33,12 @@ function hook(): void {
   process.once('exit', endAll)
 }
 
-/** The object was destroyed earlier. */
-export function removeExitHook(ending: ExitHook): void {
-  hooks.delete(ending)
+/** Removes a hook, because its object was destroyed before exit. */
+export function removeExitHook(exitHook: ExitHook): void {
+  hooks.delete(exitHook)
 }
 
-/** One that was ended together with its owner is not ended again, and one that throws does not stop the others. */
+/** Runs all hooks. It skips those that an earlier hook removed, and continues after one that throws. */
 function endAll(): void {
   const failures: unknown[] = []
   if (first) attempt(first, failures)

@@ -16,9 +16,8 @@ import {
 export { diagnostics, type Kind, liveHandles, type Reason } from './object-state.ts'
 
 /**
- * One mechanism for every class: a handle is an object that owns (or borrows) one C object. Code here and in the
- * namespaces gives a pointer to C only after {@link pointerOf} has proved that the handle is of the right class and
- * its object alive.
+ * A handle owns or borrows one C object, of any class. The namespaces pass a pointer to C only after
+ * {@link pointerOf} has checked that the handle has the right class and that its object is alive.
  */
 
 let stateOf: (value: unknown) => State | undefined
@@ -31,7 +30,7 @@ let make: (state: State, owner: AnyHandle | null) => AnyHandle
  */
 export class Handle<Name extends string = string> {
   readonly #state: State
-  /** Keeps the owner from being collected before what it owns. */
+  /** Keeps the owner from being garbage-collected before this object. */
   readonly #owner: AnyHandle | null
 
   static {
@@ -102,7 +101,7 @@ export type AnyHandle = Handle<string>
 
 const MAKE = Symbol('make')
 
-/** A handle that owns a fresh C object. `owner` is the handle of the object that it belongs to and that ends it. */
+/** Returns a handle that owns a fresh C object. Destroying `owner` destroys this object, too. */
 export function adopt<Name extends string>(
   kind: Kind<Name>,
   pointer: Pointer,
@@ -112,8 +111,8 @@ export function adopt<Name extends string>(
 }
 
 /**
- * A handle for a C object that someone else owns: C code, another thread, or `owner`, in whose hands it stays. When
- * `owner` ends, so does this handle.
+ * Returns a handle for a C object that belongs to C code, another thread, or `owner`. Destroying `owner`
+ * invalidates the handle.
  */
 export function borrow<Name extends string>(
   kind: Kind<Name>,
@@ -124,7 +123,7 @@ export function borrow<Name extends string>(
 }
 
 /**
- * {@link borrow} of a socket of which nothing is known but its address.
+ * Like {@link borrow}, for a socket that is known only by its address.
  *
  * @throws {@link CzmqError} `ERR_CZMQ_THREAD` when a handle of another thread has it.
  */
@@ -165,7 +164,7 @@ function build<Name extends string>(
   return handle
 }
 
-/** Destroys an object that the program has lost, which is known by another object than the handle. */
+/** Destroys an object whose public wrapper was garbage-collected. */
 export function abandon(handle: AnyHandle): void {
   const state = stateOf(handle)
   if (state) end(state, 'collected')
@@ -174,12 +173,12 @@ export function abandon(handle: AnyHandle): void {
 /** Objects that have a handle as their property `handle`. */
 const withHandle = new WeakSet<object>()
 
-/** Remembers an object whose property `handle` is what namespaces take. */
+/** Records that an object has a property `handle`, so that errors can suggest passing it. */
 export function rememberHandleOf(object: object): void {
   withHandle.add(object)
 }
 
-/** What to give instead of an asynchronous socket. */
+/** Returns advice for an error message if the value is an asynchronous socket or a similar wrapper. */
 function hint(value: unknown): string {
   const hasHandle = typeof value === 'object' && value !== null && withHandle.has(value)
   return hasHandle ? '; pass the handle property of this object' : ''
@@ -221,9 +220,9 @@ export function socketOf(value: unknown, name: string): Pointer {
 }
 
 /**
- * The pointer of an object that is about to be given away for good.
+ * Returns the pointer of an object whose ownership is about to be transferred.
  *
- * @throws {@link CzmqError} `ERR_CZMQ_BORROWED` when it is not the caller's to give.
+ * @throws {@link CzmqError} `ERR_CZMQ_BORROWED` if the handle does not own the object.
  */
 export function ownedPointerOf<Name extends string>(
   kind: Kind<Name>,
@@ -236,7 +235,7 @@ export function ownedPointerOf<Name extends string>(
   return pointer
 }
 
-/** C owns the object now: the handle is dead, and so are the handles of what it lent. */
+/** Invalidates a handle, and those borrowed from it, because C has taken its object. */
 export function taken(handle: AnyHandle): void {
   const state = stateOf(handle)
   if (!state || state.pointer === null) return
@@ -244,12 +243,12 @@ export function taken(handle: AnyHandle): void {
   detach(state, 'taken')
 }
 
-/** Whether the object ends with the handle. */
+/** Whether the handle owns its object. */
 export function isOwned(handle: AnyHandle): boolean {
   return stateOf(handle)?.ownership === 'owned'
 }
 
-/** What an object lent has come back for good: the caller owns it from now on. */
+/** Turns a borrowed handle into an owning one, for example after a frame is removed from its message. */
 export function own(handle: AnyHandle): void {
   const state = stateOf(handle)
   if (state?.ownership !== 'borrowed' || state.pointer === null) return
@@ -260,10 +259,9 @@ export function own(handle: AnyHandle): void {
 }
 
 /**
- * An object was made anew: the handle stands for `pointer` from now on. For classes without sockets and without
- * objects that belong to theirs.
+ * Points a handle at a new C object. Only for classes that have no socket and own no other objects.
  *
- * @returns The pointer of before, which is the caller's to destroy.
+ * @returns The previous pointer, which the caller must destroy.
  */
 export function renew(handle: AnyHandle, pointer: Pointer): Pointer {
   const state = stateOf(handle)
@@ -274,13 +272,13 @@ export function renew(handle: AnyHandle, pointer: Pointer): Pointer {
   return before
 }
 
-/** Ends a borrowed handle, because C has freed its object. */
+/** Invalidates a borrowed handle, because C has freed its object. */
 export function forget(handle: AnyHandle): void {
   const state = stateOf(handle)
   if (state && state.pointer !== null) detach(state, 'destroyed')
 }
 
-/** Runs `watcher` just before the object is destroyed. Returns how to stop that. */
+/** Runs `watcher` just before the object is destroyed. Returns a function that removes it. */
 export function onDestroy(handle: AnyHandle, watcher: () => void): () => void {
   const state = stateOf(handle)
   if (!state || state.pointer === null)
@@ -291,7 +289,10 @@ export function onDestroy(handle: AnyHandle, watcher: () => void): () => void {
   return () => watchers.delete(watcher)
 }
 
-/** Runs `user` whenever a namespace is about to use the object, until it is destroyed; it must not throw. One at a time. */
+/**
+ * Runs `user` whenever a namespace is about to use the object. It replaces any earlier callback, and must not
+ * throw.
+ */
 export function onUse(handle: AnyHandle, user: (() => void) | null): void {
   const state = stateOf(handle)
   if (state) state.onUse = user

@@ -10,11 +10,11 @@ interface Reportable {
   readonly place: string
 }
 
-/** Handles of one class that were made at one place. */
+/** Handles of one class that were created at the same line of the program. */
 export interface HandleReport {
   /** The CZMQ class, for example `'zframe'`. */
   readonly kind: string
-  /** Where they were made: a line of a stack for each call, the innermost first. */
+  /** Where they were created: the lines of a stack trace, the innermost call first. */
   readonly place: string
   /** How many there are. */
   readonly count: number
@@ -35,17 +35,17 @@ export interface Diagnostics {
 const on = (process.env.CZMQ_DEBUG ?? '').split(',').includes('handles')
 /** Lines of the stack that are kept of each handle. */
 const DEPTH = 5
-/** Each with how to take back what is said of it when this worker is terminated. */
+/** The open handles, each with a function that cancels its report for a terminated worker. */
 const open = new Map<Reportable, (() => void) | null>()
 const leaks = new Map<string, HandleReport>()
 let hooked = false
 
-/** Whether handles remember where they were made: with `CZMQ_DEBUG=handles`. */
+/** Whether handles record where they were created, as `CZMQ_DEBUG=handles` requests. */
 export function debugging(): boolean {
   return on
 }
 
-/** The lines of the caller's program that are making a handle. */
+/** Returns the current stack trace, without the lines of this package and of Node. */
 export function creationStack(): string {
   const lines = stack().split('\n').slice(1)
   const own = new URL(ownUrl.endsWith('/raw/library/own-file.ts') ? '../..' : '.', ownUrl)
@@ -57,7 +57,7 @@ export function creationStack(): string {
     .join('\n')
 }
 
-/** A stack that reaches through this package to the program. */
+/** Returns a stack trace that is deep enough to include the program's own calls. */
 function stack(): string {
   const { stackTraceLimit } = Error
   Error.stackTraceLimit = 30
@@ -74,7 +74,7 @@ export function leaked({ kind: { name: kind }, place }: Reportable): void {
   report(message(`a ${kind} was garbage-collected without being destroyed`, place))
 }
 
-/** From now on the handle is among those that are open, and reported if it still is at exit. */
+/** Records an open handle, which is reported if it is still open at exit. */
 export function opened(handle: Reportable): void {
   const { kind, place } = handle
   open.set(
@@ -91,7 +91,7 @@ export function opened(handle: Reportable): void {
   })
 }
 
-/** It was destroyed, taken or collected. */
+/** Forgets a handle that was destroyed, taken or garbage-collected. */
 export function closed(handle: Reportable): void {
   open.get(handle)?.()
   open.delete(handle)
@@ -101,16 +101,16 @@ function message(what: string, place: string): string {
   return `czmq: ${what}. It was made ${place.replaceAll('\n', '\n    ')}\n`
 }
 
-/** Written at once, because nothing that waits is written at exit. That nobody reads it must not end the program. */
+/** Writes synchronously, because asynchronous writes are lost at exit. A closed stderr is ignored. */
 function report(text: string): void {
   try {
     writeSync(2, text)
   } catch {
-    // There is no stderr any more
+    // stderr is closed
   }
 }
 
-/** The handles that are open, and those that were lost. */
+/** Returns the open handles and the leaked ones. */
 export function reports(): Pick<Diagnostics, 'debugging' | 'open' | 'leaked'> {
   const found = new Map<string, HandleReport>()
   for (const { kind, place } of open.keys()) add(found, kind.name, place)

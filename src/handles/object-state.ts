@@ -5,46 +5,53 @@ import { beforeExit, type ExitHook, removeExitHook } from './exit-hook.ts'
 import { closed, type Diagnostics, debugging, leaked, opened, reports } from './leak-reports.ts'
 
 /**
- * The life of a C object that JavaScript knows: who owns it, what belongs to it, and how it ends. `handle.ts` has what
- * the rest of the package sees of it.
+ * The lifetime of a C object: its owner, its children, and how it is destroyed. The rest of the package uses
+ * this through `handle.ts`.
  */
 
 /** Why an object is being destroyed. */
 export type Reason = 'asked' | 'collected' | 'exit'
 
-/** How a class ends its objects. */
+/** Describes a CZMQ class, and how its objects are destroyed. */
 export interface Kind<Name extends string> {
   readonly name: Name
-  /** Destroys the C object; after the handles that it owns, before its owner. It must not throw. */
+  /**
+   * Destroys the C object. It is called after the object's children and before its owner, and must not throw.
+   */
   readonly release: (pointer: Pointer, reason: Reason, owner: Pointer | null) => void
   /** For the classes that are sockets: the libzmq socket inside. */
   readonly socket?: (pointer: Pointer) => Pointer
-  /** Destroyed when the handle is collected. Without it whoever makes an object must destroy or give it away. */
+  /**
+   * Whether the object is destroyed when its handle is garbage-collected. If not, the program must destroy or
+   * transfer it.
+   */
   readonly collected: boolean
-  /** Destroyed before the process ends, because libczmq or a peer would notice. */
+  /** Whether the object is destroyed at exit, because libczmq or a peer would otherwise notice. */
   readonly endsAtExit: boolean
 }
 
-/** What is known about one C object. The handle refers to it, and nothing that it refers to is the handle. */
+/**
+ * The state of one C object. It must not refer to its handle, or the handle could never be garbage-collected.
+ */
 export interface State extends ExitHook {
   readonly kind: Kind<string>
   pointer: Pointer | null
-  /** The libzmq socket, as long as there is one. */
+  /** The libzmq socket, while the object is alive and is a socket. */
   socket: Pointer | null
   ownership: 'owned' | 'borrowed' | 'taken' | 'destroyed'
   owner: State | null
   children: Set<State> | null
   watchers: Set<() => void> | null
-  /** Told whenever the pointer is about to be used. */
+  /** Called whenever the pointer is about to be used. */
   onUse: (() => void) | null
-  /** Where it was made, when debugging is on. */
+  /** The stack trace of its creation, if debugging is on. */
   readonly place: string
 }
 
 const live = new Map<string, number>()
 const registry = new FinalizationRegistry<State>(collect)
 
-/** From here on the object is ours to destroy. */
+/** Starts tracking an object that JavaScript now owns. */
 export function track(state: State, handle: object): void {
   const { kind } = state
   live.set(kind.name, (live.get(kind.name) ?? 0) + 1)
@@ -54,12 +61,12 @@ export function track(state: State, handle: object): void {
   if (state.socket !== null) for (const each of addressesOf(state)) ownSocket(each)
 }
 
-/** By which another thread could come to know a socket. */
+/** Returns the addresses by which another thread could refer to a socket. */
 function addressesOf({ pointer, socket }: State): Set<Pointer> {
   return new Set([pointer, socket].filter((each) => each !== null))
 }
 
-/** From here on it is not: it was destroyed or taken. */
+/** Stops tracking an object that was destroyed or taken. */
 function untrack(state: State): void {
   live.set(state.kind.name, (live.get(state.kind.name) ?? 0) - 1)
   registry.unregister(state)
@@ -68,7 +75,7 @@ function untrack(state: State): void {
   if (state.socket !== null) for (const each of addressesOf(state)) disown(each)
 }
 
-/** Ends what it owns, then the object itself. */
+/** Destroys the object's children, then the object itself. */
 export function end(state: State, reason: Reason): void {
   const { pointer, ownership, owner } = state
   if (pointer === null) return
@@ -78,7 +85,7 @@ export function end(state: State, reason: Reason): void {
   if (ownership === 'owned') state.kind.release(pointer, reason, owner?.pointer ?? null)
 }
 
-/** What was made last ends first. */
+/** Destroys the children, newest first. */
 export function endChildren(state: State, reason: Reason): void {
   for (const child of [...(state.children ?? [])].reverse()) end(child, reason)
 }
@@ -92,7 +99,7 @@ export function detach(state: State, ownership: 'destroyed' | 'taken', reason: R
   state.owner?.children?.delete(state)
 }
 
-/** The collector found a handle that nobody refers to any more. */
+/** Called after a handle was garbage-collected. */
 function collect(state: State): void {
   if (state.pointer === null) return
   if (state.kind.collected) end(state, 'collected')

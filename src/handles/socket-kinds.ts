@@ -4,8 +4,8 @@ import { cast, type Pointer } from '../raw/types.ts'
 import type { Handle, Kind } from './handle.ts'
 
 /**
- * The classes whose handles are sockets. They stand below the namespaces, because every namespace that sends or
- * receives takes all of them.
+ * The classes whose handles are sockets. They are in a layer below the namespaces, because every namespace
+ * that sends or receives accepts all of them.
  */
 
 /** A socket of CZMQ 2 and 3: a libzmq socket that belongs to a `zctx`. */
@@ -28,7 +28,7 @@ export type AnySocket = Zsocket | Zsock | Zmonitor | Zgossip | Zactor
 
 let global: Pointer | undefined
 
-/** CZMQ's own 0MQ context, one a process; it ends with the process. */
+/** Returns CZMQ's process-wide ZeroMQ context, which is terminated at exit. */
 export function globalContext(): Pointer {
   const started = C.zsys_init()
   if (!started) throw new Error('zsys_init failed')

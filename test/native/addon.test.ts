@@ -46,7 +46,7 @@ describe('the addon, in wrong hands', () => {
     ])
       for (const each of values) assert.throws(() => addon[name]?.(...each), Error, name)
     for (const name of [
-      'room',
+      'checkHeadroom',
       'openSocket',
       'keepSocket',
       'hasEnded',

@@ -53,16 +53,16 @@ export interface Addon {
   endContext: (context: bigint, linger: number | null) => number
   /** Terminates a context at the end of the process, when no JavaScript runs any more, in no thread; and waits for it. */
   endAtExit: (context: bigint) => void
-  /** Whether it has, after so many milliseconds at most. */
+  /** Waits up to `milliseconds` for the context to terminate; returns whether it did. */
   hasEnded: (ending: number, milliseconds: number) => boolean
   /**
    * Ends an actor with this worker: a context of its own, its thread, and its three sockets. It is forgotten before it is ended
    * otherwise.
    */
   keepActor: (addresses: BigUint64Array) => void
-  /** Has a text written to stderr when this worker ends; numbers are given by the caller. */
+  /** Writes a message to stderr when this worker ends. The caller chooses the id. */
   setExitMessage: (id: number, text: string) => void
-  /** Takes it back. */
+  /** Removes that message. */
   clearExitMessage: (id: number) => void
   /**
    * Keeps koffi from ending the process when this worker is terminated while it begins or binds a function, and from leaving its stack

@@ -1,13 +1,16 @@
 import { CzmqError } from '../../common/errors.ts'
 
-/** The class of each socket type, put here by `by-type.ts`: what is used by the classes cannot import them. */
+/**
+ * The class of each socket type. `by-type.ts` fills the table, because modules below the classes cannot
+ * import them.
+ */
 
-/** A class of sockets that can be made. */
+/** A socket class that is not abstract. */
 export type ConcreteClass = new (options?: object) => object
 
 const classes = new Map<unknown, ConcreteClass>()
 
-/** Says which class a type has. */
+/** Registers the class of a socket type. */
 export function setClassOf(type: number, socketClass: ConcreteClass): void {
   classes.set(type, socketClass)
 }

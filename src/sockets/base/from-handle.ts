@@ -7,15 +7,15 @@ import { type as typeOf } from '../../zsocket/index.ts'
 import type { Core } from '../io/core.ts'
 import { type ConcreteClass, classOf } from './class-table.ts'
 
-/** The asynchronous sockets whose handles someone else knows. */
+/** The asynchronous socket for each handle that the program has. */
 const known = new WeakMap<Zsocket, { socket: WeakRef<object>; core: Core }>()
 
-/** Remembers which socket is around a handle. */
+/** Records which asynchronous socket wraps a handle. */
 export function rememberWrapper(handle: Zsocket, socket: object, core: Core): void {
   known.set(handle, { socket: new WeakRef(socket), core })
 }
 
-/** The socket around a handle, of a class: the one that there is, or a new one. */
+/** Returns the open socket that wraps a handle, or creates one. It must be of the wanted class. */
 export function socketFrom<S extends object>(wanted: { prototype: S }, handle: Zsocket): S {
   const type = typeOf(handle)
   const socket = openSocketOf(handle) ?? make(wanted, classOf(type), handle)
@@ -36,7 +36,10 @@ function isOf<S extends object>(wanted: { prototype: S }, value: unknown): value
   )
 }
 
-/** Of one that was collected the rest is ended now: a descriptor is watched once only. */
+/**
+ * Returns the open wrapper, if any. The core of a garbage-collected one is closed, because a descriptor can
+ * have only one watcher.
+ */
 function openSocketOf(handle: Zsocket): object | null {
   const found = known.get(handle)
   if (!found || found.core.closed) return null
@@ -45,7 +48,7 @@ function openSocketOf(handle: Zsocket): object | null {
   return socket ?? null
 }
 
-/** A handle that a new socket of this type may borrow. */
+/** Returns the handle if a new socket of this type may borrow it; otherwise throws. */
 export function checkBorrowed(handle: Zsocket, type: number): Zsocket {
   if (typeOf(handle) !== type) throw otherClass()
   if (openSocketOf(handle)) throw invalidValue('handle', 'has an asynchronous socket already')
@@ -56,7 +59,7 @@ function otherClass(): CzmqError {
   return new CzmqError('ERR_CZMQ_SOCKET_TYPE', 'The handle is a socket of another type')
 }
 
-/** How long calls wait to receive and to send, as the socket's options say. */
+/** Returns the socket's receive and send timeouts. */
 export function timeoutsOf(socket: Pointer): [receive: number, send: number] {
   const timeout = (option: number) => Number(readInteger(socket, option) ?? -1)
   return [timeout(RCVTIMEO), timeout(SNDTIMEO)]

@@ -51,7 +51,7 @@ export interface Internals {
 let internalsOf: (socket: Socket) => Internals
 let hasInternals: (value: object) => boolean
 
-/** What is told of a command that has succeeded; of one that binds it is told where. */
+/** The diagnostics channel for each command. `bind` publishes its own trace, with the actual endpoint. */
 const COMMAND_CHANNELS: Readonly<Record<string, 'connect' | 'unbind' | 'disconnect'>> = {
   zmq_connect: 'connect',
   zmq_unbind: 'unbind',
@@ -163,7 +163,7 @@ export abstract class Socket {
     rememberWrapper(handle, this, core)
   }
 
-  /** A mistake in the options leaves no socket behind. */
+  /** Applies the constructor's options, and closes the socket if one is invalid. */
   #setOptions(options: object): void {
     try {
       setOptions(this, options, 'options', ['context'])
@@ -329,7 +329,10 @@ export abstract class Socket {
     if (hasPeerSubscribers() && (!observer || observer.closed)) watchPeers(core)
   }
 
-  /** For an operation that follows at once. It may process the command that reports a message to a waiting call, even if it fails. */
+  /**
+   * Returns the core of an open socket. The caller's operation may consume a waiting call's event, so those
+   * are retried.
+   */
   #open(): Core {
     const { core } = this.#internals
     if (core.closed) throw closedError()

@@ -8,16 +8,16 @@ import { endsContexts, keepShared } from '../../raw/threads/worker-cleanup.ts'
 import type { Pointer } from '../../raw/types.ts'
 
 /**
- * The 0MQ context that all threads of the process share, so that `inproc://` works between them. The thread that
- * imports the package first has a piece of shared memory, which its workers inherit; whoever needs the context first
- * makes it and puts its address there. So a program whose main thread never imports the package has one context for
- * each worker that does.
+ * The ZeroMQ context that all threads share, so that `inproc://` works between them. The first thread to
+ * import the package creates shared memory, which its workers inherit. The first thread to need the context
+ * creates it and stores its address there. So if the main thread never imports the package, each worker that
+ * does has its own context.
  */
 
 const KEY = 'czmq:shared-context'
-/** Indexes of 32-bit numbers behind the address. */
+/** The index of the 32-bit counter of threads that use the context. The counters follow the address. */
 const USERS = 2
-/** How many sockets of workers must not be closed by the system. */
+/** The index of the counter of sockets that must stay open if their worker is terminated. */
 const PINNED = 4
 
 interface Cell {
@@ -32,7 +32,7 @@ const cell = find()
 let used = false
 if (cell.mine) {
   beforeExit({ end: () => used || leaveUnused() })
-  // Whoever makes the context: workers of this one may, and this one may be terminated
+  // A nested worker may create the context, and this thread may be terminated
   keepShared(cell.address)
 }
 
@@ -47,7 +47,7 @@ function find(): Cell {
   }
 }
 
-/** This thread's `zctx_t` around the shared context; `ended` is called at the end of the thread, when it may be gone. */
+/** Returns this thread's `zctx_t` for the shared context. `ended` is called when the thread exits. */
 export function sharedZctx(ended: () => void): Pointer<'zctx_t'> {
   const underlying = knownAddress() ?? makeContext()
   used = true
@@ -76,8 +76,8 @@ function makeContext(): Pointer<'void'> {
 }
 
 /**
- * Workers have made a context that this thread, which outlives them, never used: C waits for their messages. Where there is the
- * addon, the context of a worker ends with it.
+ * At exit, waits for the messages of a context that only workers used. With the addon, a worker's context
+ * ends with the worker.
  */
 function leaveUnused(): void {
   const underlying = knownAddress()
@@ -86,8 +86,8 @@ function leaveUnused(): void {
 }
 
 /**
- * Counts a socket that stays open when its worker is terminated, because closing it there would stop the context's I/O.
- * The end of the process then waits for nothing. Returns how to take it back, when the socket is closed.
+ * Counts a socket that stays open if its worker is terminated, because closing it would stop the context's
+ * I/O. Process exit then does not wait for messages. Returns a function to call when the socket is closed.
  */
 export function pinned(): () => void {
   if (isMainThread || endsContexts()) return () => undefined
@@ -96,9 +96,9 @@ export function pinned(): () => void {
 }
 
 /**
- * The end of a thread, whose sockets are closed by now. The thread that made the memory outlives all others that know
- * of it, so it sees to it that messages which linger are delivered: it waits for them itself, or when workers still
- * have sockets, lets the end of the process wait, when those are gone.
+ * Runs when a thread exits, after its sockets are closed. The thread that created the shared memory outlives
+ * the others, so it ensures that lingering messages are delivered. It waits for them itself, or leaves that
+ * to process exit if workers still have sockets.
  */
 function leave(underlying: Pointer<'void'>): void {
   const others = Atomics.sub(cell.users, USERS, 1) - 1

@@ -7,64 +7,70 @@ import { descriptorOf, eventsOf, takeCommands, typeOf } from '../../raw/io/socke
 import { type Signal, signalOf } from '../../raw/io/thread-safe.ts'
 import { closeAtThreadEnd } from '../../raw/threads/thread-end.ts'
 import type { Pointer } from '../../raw/types.ts'
-import { atEndOfTurn } from './deferred-watching.ts'
+import { atEndOfIteration } from './deferred-watching.ts'
 import { type ChannelName, channels, type Details, type Identity } from './diagnostics.ts'
 import { isThreadSafe, labelled, labelOf } from './draft-types.ts'
 import { closedError } from './waiting.ts'
 
-/** How many messages of a socket may go in or out in one turn of the event loop before timers and other I/O get theirs. */
+/** The number of messages that a socket may send and receive before it yields to timers and other I/O. */
 const SOCKET_BUDGET = 512
-/** How many of all sockets together that have more to do than a turn allows. */
+/** The same limit for all throttled sockets of a thread together. */
 const THREAD_BUDGET = 4096
-/** So many bytes of a large frame count as much as a message: 512 times 1 MiB would hold up a timer for a second. */
+/**
+ * This many bytes count as one message in the budget: 512 frames of 1 MiB would delay a timer by a second.
+ */
 export const LARGE = 8192
 
-/** How many sockets of this thread have used up their turn and wait for the next one. */
+/** The number of sockets that have used up their budget and wait for the next event loop iteration. */
 let throttledSockets = 0
 
-/** What a socket may do in a turn. */
+/** Returns a socket's budget for the next event loop iteration. */
 function nextBudget(): number {
   return throttledSockets * SOCKET_BUDGET <= THREAD_BUDGET
     ? SOCKET_BUDGET
     : Math.ceil(THREAD_BUDGET / throttledSockets)
 }
 
-/** One direction of a socket. */
+/** Calls that wait for a socket: the pending sends, the pending receives, or a poll. */
 export interface WaitQueue {
   /** Whether calls are waiting. */
   readonly waiting: boolean
-  /** `zmq.POLLIN` or `zmq.POLLOUT`: what the socket had not when it was last looked at for them; 0 if that says nothing. */
+  /** The event that the calls wait for (`zmq.POLLIN` or `zmq.POLLOUT`); 0 if no event would help. */
   readonly awaitedEvents?: number
-  /** Does what can be done for them without waiting. */
+  /** Completes as many waiting calls as possible, without blocking. */
   serve: () => void
-  /** The socket is closed: settles them. */
+  /** Settles the waiting calls, because the socket is closed. */
   end: () => void
 }
 
 /**
- * Whose the C socket is. Of a `borrowed` one only what is asynchronous ends when it is closed; a `monitor` must not be
- * closed before the socket that it observes, so not by the system when a worker is terminated.
+ * Who owns the C socket. Closing a `borrowed` one ends only the asynchronous calls. A `monitor` must not be
+ * closed before the socket that it observes, so the cleanup of a terminated worker leaves it open.
  */
 export type Ownership = 'owned' | 'borrowed' | 'monitor'
 
 /**
- * What both directions of an asynchronous socket share: the C socket, the watcher of its descriptor, and the budget of
- * the turn. It never refers to the public socket object, so that this can be collected while the event loop holds on
- * to the core.
+ * The state that a socket's sender and receiver share: the C socket, the watcher of its descriptor, and the
+ * budget. The event loop refers to the core, so the core refers to the public socket only weakly, which lets
+ * an idle socket be garbage-collected.
  *
- * libzmq's descriptor is edge-triggered: it becomes readable when commands arrive for the socket, and any operation on
- * the socket may take them in. So after every operation {@link Core.servePending} looks again for those that wait.
+ * libzmq's descriptor is edge-triggered: it becomes readable when commands arrive for the socket, and any
+ * operation on the socket may process them. So after every operation, {@link Core.servePending} retries the
+ * waiting calls.
  *
- * Commands also report peers that have connected or disconnected, and libzmq processes them only when the socket is used. So from
- * {@link Core.watchCommands} on the descriptor is watched all the time, without keeping the process alive.
+ * Commands also report peers that have connected or disconnected, and libzmq processes them only when the
+ * socket is used. So after {@link Core.watchCommands}, the descriptor is watched all the time, without
+ * keeping the process alive.
  */
 export class Core {
   readonly handle: Handle<'zsocket'>
   readonly pointer: Pointer
   readonly backend: IoBackend
-  /** What the messages of a draft type have besides their one frame; here it is a frame. */
+  /**
+   * The routing id, group or address that messages of a draft type carry. This layer treats it as a frame.
+   */
   readonly label: Label | null
-  /** What the watcher watches where the socket has no descriptor. */
+  /** Provides a descriptor for a thread-safe socket, which has none of its own. */
   readonly #signal: Signal | null
   #watcher: Watcher | null = null
   #queues: WaitQueue[] = []
@@ -74,17 +80,17 @@ export class Core {
   #isThrottled = false
   #isServeScheduled = false
   #isServing = false
-  /** Others have the handle, too, and may set options. */
+  /** Whether the program also has the handle, and so may set options through the namespaces. */
   isHandleShared = false
   readonly #ownership: Ownership
   readonly #detach: () => void
-  /** The public object, which must not be collected while calls wait. */
+  /** The public socket. `#retainedOwner` holds it strongly while calls wait. */
   #owner: WeakRef<object> | null = null
   #retainedOwner: object | undefined
-  /** What the channels call it; null for what is no socket to the program. */
+  /** Identifies the socket in diagnostics channels; null for internal sockets. */
   identity: Identity | null = null
   closed = false
-  /** How often the socket was used, by whomever. */
+  /** Counts every use of the C socket, so that a caller can detect a use by other code. */
   uses = 0
 
   constructor(handle: Handle<'zsocket'>, ownership: Ownership = 'owned') {
@@ -100,19 +106,19 @@ export class Core {
     this.#detach = onDestroy(handle, () => this.#end())
   }
 
-  /** Says which object is kept while calls wait. */
+  /** Sets the object that must stay alive while calls wait. */
   setOwner(owner: object): void {
     this.#owner = new WeakRef(owner)
   }
 
-  /** Tells those who listen to a channel, as soon as the socket is at rest; ask for `hasSubscribers` before. */
+  /** Publishes a trace in a microtask, after the current operation. Check `hasSubscribers` first. */
   publish<Name extends ChannelName>(name: Name, details: Details<Name>): void {
     if (!this.identity) return
     const trace = { socket: this.#owner?.deref() ?? null, ...this.identity, ...details }
     queueMicrotask(() => channels[name].publish(trace))
   }
 
-  /** {@link publish} of an error, which it answers. */
+  /** Publishes an error, and returns it. */
   publishError(error: CzmqError): CzmqError {
     if (channels.error.hasSubscribers) this.publish('error', { error })
     return error
@@ -123,7 +129,8 @@ export class Core {
   }
 
   /**
-   * Asked after everything that is given by the caller, and may run code of his that closes the socket.
+   * Throws if the socket is closed. Call it after reading the caller's arguments, whose getters may close the
+   * socket.
    *
    * @throws {@link CzmqError} `EBADF` when it is closed.
    */
@@ -131,42 +138,45 @@ export class Core {
     if (this.closed) throw closedError()
   }
 
-  /** Takes one message from the turn's budget; false when it is used up. */
+  /** Takes one message from the budget; returns false if the budget is used up. */
   takeBudget(): boolean {
     return this.#budget-- > 0
   }
 
-  /** Large frames use up more: copying and freeing them takes time, and the collector frees between turns only. */
+  /** Charges large frames extra: they take time to copy, and are freed only between event loop iterations. */
   charge(bytes: number): void {
     if (bytes >= LARGE) this.#budget -= Math.trunc(bytes / LARGE)
   }
 
-  /** Whether more messages may go in or out in this turn. */
+  /** Whether the socket may send or receive more in this event loop iteration. */
   get hasBudget(): boolean {
     return this.#budget > 0
   }
 
-  /** `zmq.POLLIN` and `zmq.POLLOUT`. */
+  /** Returns the socket's current events: `zmq.POLLIN` and `zmq.POLLOUT`. */
   events(): number {
     return eventsOf(this.pointer)
   }
 
-  /** Sees to it that waiting calls go on when the socket is ready, or in the next turn when the budget is used up. */
+  /**
+   * Resumes the waiting calls when the socket is ready, or in the next iteration if the budget is used up.
+   */
   wait(): void {
     if (this.closed) return
     this.#retainedOwner ??= this.#owner?.deref()
-    // Made first, because it can fail, and only now there is someone to be told
+    // Created here, because creating it can fail, and the waiting call can report that
     this.#watcher ??= this.#newWatcher()
     if (!this.hasBudget) this.#throttle()
     else if (!this.#referenced) this.#watch(this.#watcher)
   }
 
   /**
-   * From now on libzmq processes the commands for the socket as soon as they arrive, also while no call waits. Otherwise a bound
-   * subscriber would not send its subscriptions to new publishers, and a router would take a restarted peer for a second one.
+   * Makes libzmq process the socket's commands as soon as they arrive, even while no call waits. Otherwise a
+   * bound subscriber would not send its subscriptions to new publishers, and a router would mistake a
+   * restarted peer for a second one.
    */
   watchCommands(): void {
-    if (!this.closed && !this.#watching) atEndOfTurn(this.#startWatcher)
+    if (!this.closed && !this.#watching) atEndOfIteration(this.#startWatcher)
   }
 
   readonly #startWatcher = (): void => {
@@ -176,7 +186,7 @@ export class Core {
       this.#watcher.start()
       this.#watching = true
     } catch {
-      // The socket works all the same, and the next call that waits reports the error
+      // The socket still works, and the next call that waits reports the error
     }
   }
 
@@ -192,7 +202,7 @@ export class Core {
     this.#referenced = true
   }
 
-  /** The handle for others: calls that wait look again after each use of it. */
+  /** Returns the handle for use with the namespaces. Waiting calls are retried after each use of it. */
   shareHandle(): Handle<'zsocket'> {
     this.isHandleShared = true
     if (!this.closed) onUse(this.handle, () => this.markUsed(null))
@@ -200,7 +210,10 @@ export class Core {
     return this.handle
   }
 
-  /** One direction, or another user, has used the socket: what the others wait for may have come in with it. */
+  /**
+   * Records a use of the socket. It may have consumed the event that other queues wait for, so they are
+   * retried.
+   */
   markUsed(by: WaitQueue | null): void {
     this.uses++
     if (this.#isServeScheduled || this.#isServing) return
@@ -211,7 +224,7 @@ export class Core {
     }
   }
 
-  /** {@link servePending}, once for all who ask for it in this turn. */
+  /** Schedules {@link servePending} in a microtask, unless it is scheduled already. */
   scheduleServe(): void {
     if (this.#isServeScheduled) return
     this.#isServeScheduled = true
@@ -223,7 +236,7 @@ export class Core {
     if (!this.closed) this.servePending()
   }
 
-  /** After an operation that may have taken in commands: whoever waits may go on. */
+  /** Retries all waiting calls. Call it after any operation that may have processed commands. */
   servePending(): void {
     this.uses++
     this.#isServing = true
@@ -237,7 +250,9 @@ export class Core {
     this.#unrefIfIdle()
   }
 
-  /** Whether the last direction that looked took in what another one waits for: the descriptor will not tell again. */
+  /**
+   * Whether one queue has consumed the event that another waits for. The descriptor does not signal it again.
+   */
   get #hasMissedEvent(): boolean {
     if (this.closed || !this.hasBudget) return false
     const waiting = this.#queues.filter((each) => each.waiting)
@@ -256,7 +271,7 @@ export class Core {
     }
   }
 
-  /** {@link close}, because nobody refers to the public object any more. */
+  /** Closes the socket because the public object was garbage-collected. */
   abandon(): void {
     if (this.#ownership === 'owned') abandon(this.handle)
     else this.close()
@@ -279,7 +294,7 @@ export class Core {
     else if (!takeCommands(this.pointer)) this.#stop()
   }
 
-  /** An immediate comes after timers and I/O have had their turn. */
+  /** Continues with a new budget in an immediate, which runs after timers and I/O. */
   #throttle(): void {
     if (this.#isThrottled) return
     this.#isThrottled = true
@@ -292,7 +307,10 @@ export class Core {
     })
   }
 
-  /** No call waits any more: the descriptor is still watched, but does not keep the process alive. */
+  /**
+   * If no call waits, lets the process exit and the socket be garbage-collected. The descriptor stays
+   * watched.
+   */
   #unrefIfIdle(): void {
     if (this.closed || this.#queues.some((each) => each.waiting)) return
     this.#retainedOwner = undefined
@@ -301,14 +319,17 @@ export class Core {
     this.#watcher?.unref()
   }
 
-  /** The context was terminated: libzmq processes no more commands, so the descriptor would stay readable. */
+  /**
+   * Stops watching. After the context is terminated, libzmq processes no commands, so the descriptor stays
+   * readable.
+   */
   #stop(): void {
     this.#watching = false
     this.#watcher?.stop()
   }
 }
 
-/** Without a way to wait there is no socket. */
+/** Runs `make`, and destroys the new socket if that throws. */
 function orDestroy<Result>(handle: Handle<'zsocket'>, make: () => Result): Result {
   try {
     return make()

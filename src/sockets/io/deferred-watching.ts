@@ -1,11 +1,11 @@
-/** Each begins to watch one socket, and does not throw. */
+/** Callbacks that each start the watcher of one socket. They must not throw. */
 const waiting = new Set<() => void>()
 
 /**
- * Begins to watch a socket at the end of this turn of the event loop, which cannot report anything earlier. A socket that only sends a
- * message and is then closed needs no watcher, which would add a tenth to the CPU time of making and closing it.
+ * Starts a socket's watcher at the end of this event loop iteration; it could not report anything earlier. A
+ * socket that only sends a message and is closed then needs no watcher, which saves a tenth of its CPU time.
  */
-export function atEndOfTurn(watch: () => void): void {
+export function atEndOfIteration(watch: () => void): void {
   if (waiting.size === 0) setImmediate(watchAll)
   waiting.add(watch)
 }

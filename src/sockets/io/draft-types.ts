@@ -2,7 +2,7 @@ import type { IoBackend } from '../../event-loop/index.ts'
 import { drainLabelled, type Label, labelledSender } from '../../raw/io/labelled-frames.ts'
 import { SocketType } from '../socket-types.ts'
 
-/** What is different with the types of sockets that are drafts in libzmq. */
+/** How libzmq's draft socket types differ from the stable ones. */
 
 const { Server, Client, Radio, Dish, Gather, Scatter, Datagram, Peer, Channel } = SocketType
 
@@ -13,14 +13,14 @@ export function isThreadSafe(type: number): boolean {
   return THREAD_SAFE.includes(type)
 }
 
-/** What the messages of a type have besides their one frame. */
+/** Returns the kind of label that messages of a type carry besides their one frame, or null. */
 export function labelOf(type: number): Label | null {
   if (type === Server || type === Peer) return 'routingId'
   if (type === Radio || type === Dish) return 'group'
   return type === Datagram ? 'address' : null
 }
 
-/** The same event loop for sockets whose messages have a label; it must not be asked to receive `into` memory. */
+/** Adapts a backend to sockets whose messages have a label. Do not call `receiveInto` on the result. */
 export function labelled(loop: IoBackend, label: Label | null): IoBackend {
   if (label === null) return loop
   const sender = (socket: Parameters<IoBackend['sender']>[0]) => labelledSender(socket, label)

@@ -5,25 +5,27 @@ import { transferFailureOf } from '../../guards/failure.ts'
 import type { Core, WaitQueue } from './core.ts'
 import { channels } from './diagnostics.ts'
 
-/** Small frames received together share memory of this size; a frame that is kept keeps it all. */
+/** Small frames share a buffer (slab) of this size. Keeping one frame keeps its whole slab alive. */
 const SLAB_SIZE = 16_384
-/** How many messages may be taken from libzmq before they are asked for. */
+/** The maximum number of messages that are read from libzmq before the program asks for them. */
 export const PREFETCH = 256
 
-/** Not everywhere there is one. */
+/** Missing in some runtimes. */
 const { markAsUntransferable } = threads as Partial<Pick<typeof threads, 'markAsUntransferable'>>
 
 type BufferClass = new (memory: ArrayBufferLike, offset: number, size: number) => Buffer
 
-/** The class that Node's Buffers have; elsewhere Buffer itself, which makes none of memory. */
+/**
+ * Node's internal subclass of Buffer, which wraps existing memory. In other runtimes, this is Buffer itself.
+ */
 const FastBuffer = Reflect.get(Buffer, Symbol.species) as BufferClass
 
 const isFast = typeof FastBuffer === 'function' && (FastBuffer as unknown) !== Buffer
 
-/** Where frames are made of parts of a slab: its memory, because asking each time for that takes 15 ns. */
+/** Returns the first argument for {@link sliceOf}. Read it once per drain: `slab.buffer` takes 15 ns. */
 const memoryOf = isFast ? (slab: Buffer): ArrayBufferLike => slab.buffer : (slab: Buffer): Buffer => slab
 
-/** What `subarray` answers, in 20 ns instead of 55: its arguments need no checks. */
+/** Like `subarray`, but without checking the arguments: 20 ns instead of 55. */
 const sliceOf: (memory: ArrayBufferLike | Buffer, offset: number, size: number) => Buffer = isFast
   ? (memory, offset, size) => new FastBuffer(memory as ArrayBufferLike, offset, size)
   : (slab, offset, size) => (slab as Buffer).subarray(offset, offset + size)
@@ -33,8 +35,9 @@ const frameSizes = new Int32Array(PREFETCH * 2)
 const more = new Int32Array(1)
 
 /**
- * All sockets of a thread receive their first bytes here, so that thousands of quiet ones need no slab each. Busy ones get their own:
- * otherwise each frame that a program keeps of a quiet socket would keep a whole slab.
+ * The slab in which all sockets of a thread receive their first bytes, so that thousands of quiet sockets do
+ * not need one each. Busy sockets get their own: otherwise each retained frame of a quiet socket would keep a
+ * whole slab alive.
  */
 const firstFrames = newFrames()
 const ALLOWANCE = 4096
@@ -43,10 +46,10 @@ function newFrames(): Frames {
   return { slab: Buffer.alloc(0), offset: 0, sizes: frameSizes, large: [] }
 }
 
-/** Takes the place of a message that was handed out, so that the socket does not keep it. */
+/** Replaces a message that was returned to the program, so that the socket does not keep it alive. */
 const HANDED_OUT: ReceivedMessage = []
 
-/** A REQ or REP has to send before it receives again: calls that may wait do so until it is their turn. */
+/** Whether a REQ or REP socket must send before it can receive again. Calls that may wait then do so. */
 export function isOutOfTurn(error: unknown): error is CzmqError {
   return error instanceof CzmqError && error.code === 'EFSM'
 }
@@ -54,21 +57,23 @@ export function isOutOfTurn(error: unknown): error is CzmqError {
 /** A message as it is received: its frames. */
 export type ReceivedMessage = Buffer[]
 
-/** Messages that have come: drained from libzmq in one call, and taken one by one in their order. */
+/**
+ * A queue of received messages, which are read from libzmq in batches ("drained") and returned one at a time.
+ */
 export abstract class Inbox implements WaitQueue {
   readonly #core: Core
   #frames = firstFrames
   /** How many more bytes of {@link firstFrames} this socket may use. */
   #allowance = ALLOWANCE
-  /** Messages that were drained and not yet handed out. */
+  /** Messages that were drained but not yet returned. */
   #inbox: ReceivedMessage[] = []
   #next = 0
-  /** The beginning of a message whose end was not yet drained. */
+  /** The first frames of a message that has not been drained completely. */
   #partial: ReceivedMessage | null = null
-  /** Messages a drain; 1 where libzmq must not be asked ahead. */
+  /** The maximum number of messages per drain; 1 turns read-ahead off. */
   prefetchLimit = PREFETCH
   #shared = false
-  /** The last drain has found no more, and did not end because it had enough. */
+  /** Whether the last drain emptied libzmq's queue, rather than stopping at a limit. */
   #isDrained = false
 
   constructor(core: Core) {
@@ -88,19 +93,19 @@ export abstract class Inbox implements WaitQueue {
     return this.#next < this.#inbox.length
   }
 
-  /** Whether it is worth asking for another message after one: else libzmq would be asked twice in a row, in vain. */
+  /** Whether another message may be available. It saves a call to libzmq that would find nothing. */
   get mayHaveMore(): boolean {
     return this.hasMessage || !this.#isDrained
   }
 
-  /** A message if one has come, else undefined. Throws what libzmq answers besides. */
+  /** Returns the next message, or undefined if none has arrived. Throws any other error of libzmq. */
   take(): ReceivedMessage | undefined {
     const message = this.takeUntraced()
     if (channels.receive.hasSubscribers && message) this.#core.publish('receive', { message: [...message] })
     return message
   }
 
-  /** {@link take} for what does not hand it to the program. */
+  /** Like {@link take}, but publishes no trace. For messages that the program does not see. */
   takeUntraced(): ReceivedMessage | undefined {
     if (!this.hasMessage && !this.#fill()) return undefined
     const message = this.#inbox[this.#next]
@@ -108,7 +113,10 @@ export abstract class Inbox implements WaitQueue {
     return message
   }
 
-  /** Adds what has come besides, up to `most` messages. What goes wrong the next call will tell, so that none is lost. */
+  /**
+   * Appends available messages, up to `most` in all. An error is left to the next call, so that no message is
+   * lost.
+   */
   takeMore(messages: ReceivedMessage[], most: number): ReceivedMessage[] {
     while (messages.length < most && this.mayHaveMore && !this.#core.closed && this.#core.takeBudget()) {
       const message = this.#takeQuietly()
@@ -126,7 +134,10 @@ export abstract class Inbox implements WaitQueue {
     }
   }
 
-  /** A message in memory of the caller: its size; the message itself where that is not possible; undefined for none. */
+  /**
+   * Receives a message into `target`, and returns its size. Returns the message itself if it does not fit or
+   * has several frames, and undefined if none has arrived.
+   */
   takeInto(target: Uint8Array): number | ReceivedMessage | undefined {
     if (this.hasMessage || this.#partial) return this.take()
     const result = this.#core.backend.receiveInto(this.#core.pointer, target, more)
@@ -139,7 +150,7 @@ export abstract class Inbox implements WaitQueue {
     return result
   }
 
-  /** The message that this frame begins. */
+  /** Returns the whole message that starts with this frame. */
   #completeMessage(frame: Buffer): ReceivedMessage | undefined {
     if (more[0] === 0) {
       if (channels.receive.hasSubscribers) this.#core.publish('receive', { message: [frame] })
@@ -149,7 +160,7 @@ export abstract class Inbox implements WaitQueue {
     return this.take()
   }
 
-  /** Why nothing was received: undefined when there is nothing yet. */
+  /** Returns undefined if `errno` only means that no message has arrived; otherwise throws. */
   #throwUnlessEmpty(errno: number): undefined {
     const code = errnoName(errno)
     if (code === 'EAGAIN') return
@@ -157,14 +168,14 @@ export abstract class Inbox implements WaitQueue {
     throw isOutOfTurn(failure) ? failure : this.#core.publishError(failure)
   }
 
-  /** What a call answers that does not wait for its turn; the channel of errors has not been told of that yet. */
+  /** Returns `error`, after publishing it if it is the `EFSM` of a call that does not wait. */
   publishRefusal(error: unknown): unknown {
     return isOutOfTurn(error) ? this.#core.publishError(error) : error
   }
 
   /**
-   * Others receive from the socket, too, from now on: libzmq is not asked ahead any more, and the rest of a message that
-   * was begun is taken.
+   * Turns read-ahead off, because other code receives from the socket too. Completes a partly drained
+   * message.
    */
   share(): void {
     if (this.#shared) return
@@ -178,7 +189,7 @@ export abstract class Inbox implements WaitQueue {
     }
   }
 
-  /** Drains what has come; false when nothing has. */
+  /** Refills the empty inbox; returns false if no message has arrived. */
   #fill(): boolean {
     this.#inbox = []
     this.#next = 0
@@ -186,7 +197,7 @@ export abstract class Inbox implements WaitQueue {
     return false
   }
 
-  /** Takes frames in; false when none have come. */
+  /** Reads available frames from libzmq; returns false if there are none. */
   #drain(): boolean {
     const frames = this.#frames
     if (frames.slab.length - frames.offset < SMALL_SIZE) this.#newSlab()
@@ -199,7 +210,7 @@ export abstract class Inbox implements WaitQueue {
     return true
   }
 
-  /** Drops what was drained and is not wanted any more. */
+  /** Drops the drained messages that fail a test. */
   keep(isWanted: (message: ReceivedMessage) => boolean): void {
     this.complete()
     if (!this.hasMessage) return
@@ -207,14 +218,15 @@ export abstract class Inbox implements WaitQueue {
     this.#next = 0
   }
 
-  /** Takes in the rest of a message that has begun, without which no connection may end. */
+  /** Drains the rest of a partly received message. libzmq must not end a connection in the middle of one. */
   complete(): void {
     while (this.#partial !== null && this.#drain());
   }
 
   #newSlab(): void {
     this.#frames.slab = Buffer.allocUnsafeSlow(SLAB_SIZE)
-    // Who gives the memory of one frame away would take that of others with it. Node's own small Buffers are the same
+    // Transferring one frame's memory would detach all frames of the slab. Node's Buffer pool is protected
+    // likewise
     markAsUntransferable?.(this.#frames.slab.buffer)
     this.#frames.offset = 0
   }
@@ -222,12 +234,13 @@ export abstract class Inbox implements WaitQueue {
   #chargeLarge(): void {
     for (const frame of this.#frames.large) this.#core.charge(frame.length)
     this.#frames.large = []
-    // Only when V8 itself allocates a buffer does it free young ones that are not used any more. Frames have libzmq's memory, so
-    // without this all of the heap is marked for every 64 MiB: 1 GB in frames of 1 MiB then takes 1.4 s instead of 0.7
+    // V8 frees unused young buffers only when it allocates a buffer itself, and large frames use libzmq's
+    // memory. Without this allocation, V8 marks the whole heap every 64 MiB: 1 GB in frames of 1 MiB then
+    // takes 1.4 s instead of 0.7
     void new ArrayBuffer(1)
   }
 
-  /** Makes messages of `count` frames. */
+  /** Groups `count` drained frames into messages. */
   #assembleMessages(count: number): void {
     const { slab, sizes, large } = this.#frames
     const memory = memoryOf(slab)

@@ -1,10 +1,10 @@
-/** First in, first out, at a constant cost; also for what leaves before its turn. */
+/** A FIFO queue. All operations take constant amortised time, including removal from the middle. */
 export class Queue<T> {
   #items: (T | undefined)[] = []
   #head = 0
-  /** What has left before its turn and is still among the items, but never the first of them. Made when needed. */
+  /** Removed items that are still in `#items`. The head is never one of them. */
   #removed: Set<T | undefined> | null = null
-  /** The size of that, which is asked for with every message. */
+  /** Caches the size of `#removed`, which is read for every message. */
   #removedCount = 0
 
   get size(): number {
@@ -35,7 +35,7 @@ export class Queue<T> {
     return item
   }
 
-  /** Takes out one item that is there, wherever it is. */
+  /** Removes an item, which must be in the queue. */
   remove(item: T): void {
     if (item === this.peek()) {
       this.shift()
@@ -44,7 +44,7 @@ export class Queue<T> {
     this.#removed ??= new Set()
     this.#removed.add(item)
     this.#removedCount = this.#removed.size
-    // The first one may wait for ever, while others come and go behind it
+    // Compacts the array, because the head may wait indefinitely while items behind it are added and removed
     if (this.#removedCount > this.size) this.#items = this.drain()
   }
 

@@ -3,7 +3,7 @@ import type { Core, WaitQueue } from './core.ts'
 
 const known = new WeakMap<Core, Readiness>()
 
-/** What tells when a socket is readable; one for each socket. */
+/** Returns the socket's `Readiness`, and creates it on first use. */
 export function readinessOf({ core, receiver }: { core: Core; receiver: Inbox }): Readiness {
   const found = known.get(core) ?? new Readiness(core, receiver)
   known.set(core, found)
@@ -16,12 +16,12 @@ interface Inbox {
   readonly hasMessage: boolean
 }
 
-/** Tells when a socket has a message that no call waits for, and takes nothing. */
+/** Reports when a socket has a message that no pending call will take. It receives nothing itself. */
 export class Readiness implements WaitQueue {
   readonly #core: Core
   readonly #inbox: Inbox
   readonly #watchers = new Set<() => void>()
-  /** POLLIN, if that was not set. */
+  /** POLLIN while the socket is not readable. */
   awaitedEvents = 0
 
   constructor(core: Core, inbox: Inbox) {
@@ -38,7 +38,7 @@ export class Readiness implements WaitQueue {
     return this.#core.closed
   }
 
-  /** Whether a message can be taken at once, in this turn of the event loop. */
+  /** Whether a message is available, and the budget allows taking it. */
   get readable(): boolean {
     return this.#core.hasBudget && this.hasMessage
   }
@@ -52,12 +52,12 @@ export class Readiness implements WaitQueue {
     return this.awaitedEvents === 0
   }
 
-  /** Takes one step from the turn's budget. */
+  /** Takes one message from the socket's budget. */
   spend(): void {
     this.#core.takeBudget()
   }
 
-  /** Has `watcher` called once, when the socket is readable or closed. It keeps the process alive until then. */
+  /** Calls `watcher` once, when the socket is readable or closed. Until then, the process stays alive. */
   watch(watcher: () => void): void {
     this.#watchers.add(watcher)
     try {
@@ -68,7 +68,7 @@ export class Readiness implements WaitQueue {
     }
   }
 
-  /** `watcher` is not to be called any more. */
+  /** Removes a watcher. */
   unwatch(watcher: () => void): void {
     if (this.#watchers.delete(watcher) && !this.#core.closed) this.#core.servePending()
   }

@@ -6,18 +6,18 @@ import { checkWait, closedWhileWaiting, timedOut, Waiter, type WaitOptions } fro
 
 /** A waiting call. */
 interface Pending {
-  /** Takes a message and answers the call: whether there was one. */
+  /** Tries to complete the call with a message; returns whether the call is finished. */
   readonly serve: () => boolean
   readonly fail: (reason: unknown) => void
 }
 
-/** Receiving without blocking: calls wait, and are served in their order. */
+/** Receives without blocking. Calls that have to wait are served in order. */
 export class Receiver extends Inbox {
-  /** Nothing had come. */
+  /** Receiving calls always wait for a message. */
   readonly awaitedEvents = POLLIN
   readonly #core: Core
   readonly #pending = new Queue<Pending>()
-  /** Milliseconds that a call waits unless it says otherwise; -1 for ever. */
+  /** The default timeout in milliseconds; -1 means no limit. */
   timeout = -1
   #isDelivering = false
 
@@ -33,12 +33,15 @@ export class Receiver extends Inbox {
 
   readonly #take = (): ReceivedMessage | undefined => this.take()
 
-  /** The next message, for calls that have been waiting none the longer. */
+  /** Resolves to the next message. Earlier calls are served first. */
   receive(options?: WaitOptions): Promise<ReceivedMessage> {
     return this.receiveBy(this.#take, options)
   }
 
-  /** {@link receive} in another form: `take` answers undefined when no message has come. */
+  /**
+   * Like {@link receive}, but resolves to the result of `take`, which returns undefined if no message has
+   * arrived.
+   */
   receiveBy<Form>(take: () => Form | undefined, options?: WaitOptions): Promise<Form> {
     let timeout = 0
     try {
@@ -56,7 +59,7 @@ export class Receiver extends Inbox {
     }
   }
 
-  /** Asynchronous, because options of the caller may throw when they are read. */
+  /** Waits until a REQ or REP socket may receive. It is async because a getter of `options` may throw. */
   async #waitForTurn<Form>(
     take: () => Form | undefined,
     timeout: number,
@@ -65,12 +68,15 @@ export class Receiver extends Inbox {
     return this.#wait(take, timeout, options?.signal)
   }
 
-  /** The next message, after {@link take} has found none. */
+  /** Waits for the next message. Call it after {@link take} has returned undefined. */
   waitForNext(signal: AbortSignal): Promise<ReceivedMessage> {
     return this.timeout === 0 ? this.receive({ signal }) : this.#wait(this.#take, this.timeout, signal)
   }
 
-  /** Has a function called with all that comes, until the socket is closed or it throws; others wait meanwhile. */
+  /**
+   * Calls `deliver` with each batch of messages, until the socket is closed or `deliver` throws. Other calls
+   * wait meanwhile.
+   */
   consume(deliver: (messages: ReceivedMessage[]) => void, signal: AbortSignal | undefined): Promise<void> {
     const waiter = new Waiter<void>()
     let isActive = true
@@ -90,17 +96,17 @@ export class Receiver extends Inbox {
       },
       fail: (reason) => (this.#core.closed ? waiter.resolve() : waiter.reject(reason)),
     }
-    // What has come before is not told again
+    // The descriptor does not signal messages that arrived earlier
     this.#core.scheduleServe()
     return this.#queue(pending, waiter, -1, signal)
   }
 
   /**
-   * Delivers what has come, as long as that is wanted. Looks again only when there may be more: also when the socket was used meanwhile, which may
-   * have taken in the news of that.
+   * Delivers available messages until `deliver` returns false. It asks libzmq again only if more may have
+   * arrived, or if the socket was used meanwhile, which may have consumed the notification.
    */
   #deliver(deliver: (messages: ReceivedMessage[]) => boolean): void {
-    // What it does with the socket must not call it again
+    // The callback may use the socket, which must not call it recursively
     if (this.#isDelivering) return
     this.#isDelivering = true
     try {
@@ -121,7 +127,7 @@ export class Receiver extends Inbox {
         if (!next.serve()) break
       } catch (error) {
         if (isOutOfTurn(error)) {
-          // Takes in what has come for the next turn: receiving does not, and the descriptor would tell of it a hundred times
+          // Processes pending commands. A receive out of turn does not, so the descriptor would stay readable
           this.#core.events()
           break
         }

@@ -14,7 +14,7 @@ import { checkWait, closedWhileWaiting, timedOut, Waiter, type WaitOptions } fro
 /** What a frame can be made of. Text becomes UTF-8, a number its decimal text, `null` an empty frame. */
 export type MessageLike = ArrayBufferView | ArrayBuffer | SharedArrayBuffer | string | number | null
 
-/** Asked after every message, so kept at hand. */
+/** In a constant, because it is checked for every message. */
 const sendChannel = channels.send
 
 interface Pending {
@@ -22,24 +22,24 @@ interface Pending {
   readonly waiter: Waiter<void>
 }
 
-/** Sending without blocking: at the high-water mark messages wait their turn, in order. */
+/** Sends without blocking. At the high-water mark, messages are queued in order. */
 export class Sender implements WaitQueue {
-  /** POLLOUT, if that was not set; where it was and nothing could be sent, it says nothing. */
+  /** POLLOUT while the socket is not writable. It is 0 if sending failed although the socket was writable. */
   awaitedEvents = 0
   readonly #core: Core
   readonly #send: Send
-  /** Made for the first message with several frames. */
+  /** Created for the first multipart message. */
   #sendParts: SendParts | undefined
   readonly #pending = new Queue<Pending>()
-  /** It was asked whether messages may have several frames, which takes longer than sending one. */
+  /** Caches that multipart messages are allowed, because checking takes longer than sending one. */
   #partsAllowed = false
   /** Called with each message that is to be sent. */
   onMessage: ((message: MessageLike | MessageLike[]) => void) | null = null
-  /** The last messages of a socket that is being closed have no room. */
+  /** Set during close, once libzmq has refused a queued message. */
   #isFull = false
-  /** Milliseconds that a call waits unless it says otherwise; -1 for ever. */
+  /** The default timeout in milliseconds; -1 means no limit. */
   timeout = -1
-  /** Calls that wait for what is to be sent, and end with the socket all the same. Made when needed. */
+  /** Calls of `sendMany` that are waiting for their source. They reject when the socket is closed. */
   sendManyCalls: Set<Waiter<void>> | null = null
 
   constructor(core: Core) {
@@ -52,15 +52,18 @@ export class Sender implements WaitQueue {
     return this.#pending.size > 0
   }
 
-  /** Sends a message if that is possible at once. Throws what libzmq answers besides. */
+  /**
+   * Sends a message if that is possible at once, and returns whether it was. Throws any other error of
+   * libzmq.
+   */
   trySend(message: MessageLike | MessageLike[]): boolean {
     if (this.onMessage !== null) this.onMessage(message)
     return this.#tryFastPath(message) || this.#tryAll(message)
   }
 
   /**
-   * The short way of most messages, one small frame for which there is room; false where the long way must see to it, which
-   * tries again: a large frame would be copied for nothing.
+   * The fast path: sends a single small frame. If it returns false, the general path tries again, so large
+   * frames skip it rather than be copied twice.
    */
   #tryFastPath(frame: MessageLike | MessageLike[]): boolean {
     if (typeof frame !== 'string' && !types.isUint8Array(frame)) return false
@@ -76,13 +79,13 @@ export class Sender implements WaitQueue {
     this.#core.checkOpen()
     if (this.#pending.size > 0) return false
     this.#core.markUsed(this)
-    // What makes room may have come already, and not have been noticed
+    // Reading the events processes pending commands, which may free space in the queue
     const isSent = this.#attempt(frames) || ((this.#core.events() & POLLOUT) !== 0 && this.#attempt(frames))
     if (sendChannel.hasSubscribers && isSent) this.#core.publish('send', { message: copies(frames) })
     return isSent
   }
 
-  /** Sends a message behind those that wait already. */
+  /** Sends a message, after any that are already queued. */
   send(message: MessageLike | MessageLike[], options?: WaitOptions): Promise<void> {
     try {
       const timeout = checkWait(options, this.timeout)
@@ -96,7 +99,7 @@ export class Sender implements WaitQueue {
     }
   }
 
-  /** It tries even when nothing can be sent, because there may be an error to tell. */
+  /** Tries to send even if the socket is not writable, because the attempt may report an error. */
   serve(): void {
     this.#core.events()
     this.#sendPending()
@@ -119,7 +122,10 @@ export class Sender implements WaitQueue {
     }
   }
 
-  /** The socket is about to be closed: libzmq gets what it takes at once, and delivers that as long as linger says. */
+  /**
+   * Called before the socket is closed. Passes libzmq the queued messages that it accepts at once, and
+   * rejects the others.
+   */
   end(): void {
     for (const { frames, waiter } of this.#pending.drain()) {
       if (this.#sendAtClose(frames)) waiter.resolve()
@@ -128,7 +134,10 @@ export class Sender implements WaitQueue {
     for (const each of this.sendManyCalls ?? []) each.reject(closedWhileWaiting())
   }
 
-  /** What has found no room holds up all that follow it. */
+  /**
+   * Returns whether libzmq accepted the message. After one refusal, all later messages are refused, to keep
+   * the order.
+   */
   #sendAtClose(frames: Pending['frames']): boolean {
     if (this.#isFull) return false
     try {
@@ -168,9 +177,9 @@ export class Sender implements WaitQueue {
   }
 
   /**
-   * Sends a message; one without frames is nothing to send. libzmq refuses the first frame, or none: the others follow it
-   * whatever the high-water mark says. If the peer disconnects in the middle, it drops those before, and the message
-   * begins again.
+   * Sends all frames of a message; an empty array sends nothing. The high-water mark applies only to the
+   * first frame. If the peer disconnects in the middle, libzmq drops the earlier frames, and the whole
+   * message is sent again.
    */
   #sendAll(frames: (Uint8Array | string)[]): boolean {
     if (frames.length > 1 && (this.#core.isHandleShared || !this.#partsAllowed)) this.#checkParts()
@@ -202,7 +211,7 @@ export class Sender implements WaitQueue {
     this.#sendParts ??= this.#core.backend.partsSender?.(this.#core.pointer)
   }
 
-  /** The option `conflate` was set. */
+  /** Call it after `conflate` was set, which forbids multipart messages. */
   conflateChanged(): void {
     this.#partsAllowed = false
   }
@@ -235,7 +244,7 @@ function lengthOf(frame: Uint8Array | string): number {
   return typeof frame === 'string' ? frame.length : sizeOf(frame)
 }
 
-/** What sending answers where nobody had to wait. One for all, because making it takes 10 ns. */
+/** The result of every send that did not wait. It is shared, because creating a promise takes 10 ns. */
 export const SENT = Promise.resolve()
 /** The frames of a call that only waits for the next event loop iteration. */
 const SENT_ALREADY: Pending['frames'] = []
@@ -259,7 +268,9 @@ function invalidFrame(name: string, value: unknown): TypeError {
   return invalidType(name, `${expected}; sendJson sends other values`, value)
 }
 
-/** All are checked before the first is sent, without any code of the array's own. Most results need not grow. */
+/**
+ * Converts and checks all frames before the first is sent, without calling any method of the caller's array.
+ */
 function framesOf(message: readonly (MessageLike | undefined)[]): (Uint8Array | string)[] {
   const frames: (Uint8Array | string)[] = new Array(Math.min(message.length, MOST_PARTS))
   for (let index = 0; index < frames.length || index < message.length; index++)
@@ -267,7 +278,7 @@ function framesOf(message: readonly (MessageLike | undefined)[]): (Uint8Array | 
   return frames
 }
 
-/** What waits must not change when the caller reuses its memory. */
+/** Copies a message for the queue, because the caller may reuse its memory. */
 function copied(message: MessageLike | MessageLike[]): (Uint8Array | string)[] {
   return copies(Array.isArray(message) ? framesOf(message) : frameOf(message))
 }
@@ -277,7 +288,10 @@ function copies(frames: Uint8Array | string | (Uint8Array | string)[]): (Uint8Ar
   return all.map((each) => (typeof each === 'string' ? each : copyOf(each)))
 }
 
-/** A constructor looks at no property of a view, and refuses a detached one. */
+/**
+ * Copies with the constructor, which reads no property of the view. It would throw for a detached view, whose
+ * size is 0.
+ */
 function copyOf(view: Uint8Array): Uint8Array {
   return sizeOf(view) === 0 ? NOTHING : new Uint8Array(view)
 }

@@ -11,7 +11,10 @@ export interface WaitOptions {
   timeout?: number | undefined
 }
 
-/** A call that waits: settled once, by what it waits for, its time-out, its signal, or the socket's end. */
+/**
+ * The promise of a waiting call. It is settled by the result, the timeout, the signal, or the closing of the
+ * socket.
+ */
 export class Waiter<T> {
   readonly promise: Promise<T>
   #resolve: (value: T) => void
@@ -41,9 +44,10 @@ export class Waiter<T> {
   }
 
   /**
-   * Rejects when the time is over or the signal comes; `remove` first takes the waiter from its queue.
+   * Rejects on timeout or abort, after calling `remove` to take the waiter out of its queue.
    *
-   * @throws The signal's reason if it came since the options were checked: it does not come again.
+   * @throws The signal's reason if it was aborted after the options were checked, because no event would
+   * follow.
    */
   armTimeoutAndSignal(timeout: number, signal: AbortSignal | undefined, remove: () => void): void {
     signal?.throwIfAborted()
@@ -67,7 +71,9 @@ export class Waiter<T> {
   }
 }
 
-/** What waits for a signal: Node warns of a leak when a signal has many listeners, so it gets one for all calls. */
+/**
+ * The callbacks for one signal. They share one listener, because Node warns of a leak if a signal has many.
+ */
 interface AbortListeners {
   readonly callbacks: Set<() => void>
   readonly abort: () => void
@@ -75,19 +81,21 @@ interface AbortListeners {
 
 const listening = new WeakMap<AbortSignal, AbortListeners>()
 
-/** Calls back when the signal comes. Returns how to stop that. */
+/** Calls `callback` when the signal is aborted. Returns a function that removes it. */
 function onAbort(signal: AbortSignal, callback: () => void): () => void {
   const { callbacks, abort } = listening.get(signal) ?? listenTo(signal)
   callbacks.add(callback)
   return () => {
     if (!callbacks.delete(callback) || callbacks.size > 0) return
-    // Node keeps a signal that follows others, as AbortSignal.any makes it, for as long as it has a listener
+    // Node keeps a signal of AbortSignal.any alive for as long as it has a listener
     signal.removeEventListener('abort', abort)
     listening.delete(signal)
   }
 }
 
-/** Listens to a signal that nobody else has for as long as it lives: to begin anew for each call would take 2 µs. */
+/**
+ * Keeps the listener on an internal signal permanently. Adding and removing it for each call would take 2 µs.
+ */
 export function keepAbortListener(signal: AbortSignal): void {
   onAbort(signal, () => undefined)
 }
@@ -103,24 +111,24 @@ function listenTo(signal: AbortSignal): AbortListeners {
   return made
 }
 
-/** What a call gets whose time is over. */
+/** The error for a call that timed out. */
 export function timedOut(): CzmqError {
   return new CzmqError('EAGAIN', 'EAGAIN: the operation was not possible or timed out', { errno: EAGAIN })
 }
 
-/** What a call gets whose socket was closed while it waited. */
+/** The error for a call whose socket was closed while it waited. */
 export function closedWhileWaiting(): CzmqError {
   return new CzmqError('EAGAIN', 'EAGAIN: the socket was closed while the operation waited', {
     errno: EAGAIN,
   })
 }
 
-/** What every call gets on a closed socket. */
+/** The error for a call on a closed socket. */
 export function closedError(): CzmqError {
   return new CzmqError('EBADF', 'EBADF: the socket is closed', { errno: 9 })
 }
 
-/** A misspelt time must not mean for ever. */
+/** The error for an unknown option: a misspelt `timeout` must not mean waiting indefinitely. */
 function unknownOption(name: string): TypeError {
   return invalidValue(`options.${name}`, 'is not an option of this call; valid options: timeout, signal')
 }
@@ -128,8 +136,8 @@ function unknownOption(name: string): TypeError {
 const LONGEST_TIMEOUT = 2 ** 31 - 1
 
 /**
- * Checks the options of a call and answers its time-out, which the socket's own replaces where there is none. Small, so
- * that it is inlined: most calls have no options, and calling this would take a tenth of the time to send a message.
+ * Checks the options of a call, and returns its timeout, or `standard` if it has none. It is small so that V8
+ * inlines it: a real call would add a tenth to the time of a send.
  */
 export function checkWait(options: WaitOptions | undefined, standard: number): number {
   return options === undefined ? standard : checkOptions(options, standard)

@@ -56,20 +56,8 @@ function beaconOf(self: Pointer): Beacon {
   return found
 }
 
-/** A beacon that does not belong to a context. */
-export function newBeacon(port: number): Pointer<'zbeacon_t'> | null {
-  return begin(port, () => () => undefined)
-}
-
 function create(ctx: Pointer, port: number): Pointer<'zbeacon_t'> | null {
   const { agents } = contextOf(ctx)
-  return begin(port, (end) => {
-    agents.add(end)
-    return () => agents.delete(end)
-  })
-}
-
-function begin(port: number, belong: (end: () => void) => () => void): Pointer<'zbeacon_t'> | null {
   const listening = hasRoomForActors() ? startActor(port) : null
   if (!listening) return null
   const speaking = startActor(port)
@@ -80,7 +68,9 @@ function begin(port: number, belong: (end: () => void) => () => void): Pointer<'
   const self = cast<'zbeacon_t'>(allocate(16))
   const { actor: listener, hostname } = listening
   const speaker = speaking.actor
-  const forget = belong(() => end(self))
+  const stop = (): void => end(self)
+  agents.add(stop)
+  const forget = (): void => void agents.delete(stop)
   beacons.set(self, { listener, speaker, hostname, interval: DEFAULT_INTERVAL, transmit: null, forget })
   return self
 }

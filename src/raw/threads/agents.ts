@@ -177,8 +177,3 @@ export function endAgent(control: Pointer, reason: 'asked' | 'collected' | 'exit
   close(control)
   if (agent.news) close(agent.news)
 }
-
-/** Of an agent whose control socket somebody else has closed, together with its context. */
-export function forgetAgent(control: Pointer): void {
-  agents.delete(control)
-}

@@ -39,7 +39,7 @@ let pause: NodeJS.Timeout | undefined
 
 /**
  * Returns the `poll(2)` backend. It binds its C functions here, when the first socket is created, because
- * terminating a worker while koffi binds a function can abort the process.
+ * terminating a worker while a function is bound can abort the process.
  */
 export function pollBackend(): IoBackend {
   descriptorCalls()

@@ -42,7 +42,7 @@ export const MOST_PARTS = 8
 /** Sends all frames of a message without waiting: undefined, errno, or -errno if a frame in the middle was refused. */
 export type SendParts = (...frames: (Uint8Array | string)[]) => number | undefined
 
-/** Watches descriptors, and sends and receives frames: by the addon, or by `poll(2)` and koffi. */
+/** Watches descriptors, and sends and receives frames: by the addon, or by `poll(2)` and the FFI. */
 export interface IoBackend {
   readonly way: 'addon' | 'poll'
   watch: (descriptor: number, onReady: () => void) => Watcher

@@ -170,7 +170,7 @@ the end
     refusal(/it was built from other sources of libsodium/)
     describe({})
     writeFileSync(join(folder, 'native/io/send.c'), '// changed')
-    refusal(/it was built from another native\/send\.c/)
+    refusal(/it was built from another native\/io\/send\.c/)
     describe({})
     writeFileSync(join(folder, 'native/new.h'), '')
     refusal(/it was built from another native\/new\.h/)

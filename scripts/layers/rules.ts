@@ -32,6 +32,7 @@ function importProblem(path: string, specifier: string, allowed: Allowed): strin
   if (!specifier.startsWith('.')) return packageProblem(path, specifier)
   const target = posix.join(posix.dirname(path), specifier)
   const root = rootOf(path)
+  if (path.startsWith(`${root}/test/`) && target.startsWith('test/helpers/')) return null
   if (root !== 'src' && !target.startsWith(`${root}/`))
     return `${root} imports ${target}; outside its folder it may use only the public name czmq`
   return ownProblem(path, target) ?? orderProblem(path, target, allowed)

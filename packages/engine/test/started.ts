@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process'
+import { describeWith } from '../../../test/helpers/describe-with.ts'
 import { Engines, type StartOptions } from '../src/index.ts'
-import { describeWith } from './describe-with.ts'
 
 const has = (code: string) => spawnSync('python3', ['-c', code]).status === 0
 export const HAS_PYTHON: boolean = has('')

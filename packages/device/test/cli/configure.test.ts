@@ -1,10 +1,10 @@
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { czmqDevice } from '../bed/command.ts'
 import { testFolder } from '../bed/folder.ts'
 import { HAS_FRR, startRouter } from '../bed/frr.ts'
-import { describeWith } from '../describe-with.ts'
 
 describeWith('frr', HAS_FRR, 'czmq-device configure', () => {
   const folder = testFolder()

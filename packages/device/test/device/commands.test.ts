@@ -1,7 +1,7 @@
 import { deepEqual, equal, match, rejects } from 'node:assert/strict'
+import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { CommandFailed, type Device, device, Timeout } from '../../src/index.ts'
 import { HAS_SSHD, type Sshd, startSshd } from '../bed/sshd.ts'
-import { describeWith } from '../describe-with.ts'
 
 /** Command, output, exit status. */
 const commands: readonly [string, string, number][] = [

@@ -1,8 +1,8 @@
 import { deepEqual, equal, match, rejects } from 'node:assert/strict'
 import { chmodSync } from 'node:fs'
+import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { type CommandFailed, config, type Device, device, secret } from '../../src/index.ts'
 import { HAS_FRR, startRouter } from '../bed/frr.ts'
-import { describeWith } from '../describe-with.ts'
 
 describeWith('frr', HAS_FRR, 'the configuration of a router with FRRouting', () => {
   let router: Awaited<ReturnType<typeof startRouter>>

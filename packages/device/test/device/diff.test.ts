@@ -1,7 +1,7 @@
 import { deepEqual, equal, match, rejects } from 'node:assert/strict'
+import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { type Device, device, secret } from '../../src/index.ts'
 import { HAS_FRR, HAS_FRR_RELOAD, type Router, startRouter } from '../bed/frr.ts'
-import { describeWith } from '../describe-with.ts'
 
 // Its neighbours are groups and interfaces that do not exist, so it connects to none
 const ROME = `hostname sw1

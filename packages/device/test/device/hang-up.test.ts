@@ -1,10 +1,10 @@
 import { equal, rejects } from 'node:assert/strict'
 import { join } from 'node:path'
+import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { guardDevice, hangUp } from '../../src/device/guard.ts'
 import { device, type Target } from '../../src/index.ts'
 import { startBox } from '../bed/box.ts'
 import { HAS_SSHD, startSshd } from '../bed/sshd.ts'
-import { describeWith } from '../describe-with.ts'
 
 /** Hangs up as soon as the transport has begun to open, as an agent may whose lease has lapsed. */
 async function interruptConnecting(target: Target, command: string): Promise<string> {

@@ -2,6 +2,7 @@ import { deepEqual, doesNotMatch, equal, match, rejects } from 'node:assert/stri
 import { existsSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { inspect } from 'node:util'
+import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import {
   type Device,
   type DeviceOptions,
@@ -16,7 +17,6 @@ import { HAS_FRR, startRouter } from '../bed/frr.ts'
 import { type PasswordOptions, type PasswordServer, startPasswordServer } from '../bed/passwords.ts'
 import { processes } from '../bed/processes.ts'
 import { freePort, HAS_SSHD, type Sshd, startSshd } from '../bed/sshd.ts'
-import { describeWith } from '../describe-with.ts'
 
 describeWith('sshd', HAS_SSHD, 'a device behind other hosts', () => {
   const { path, remove } = testFolder()

@@ -4,12 +4,12 @@ import { readFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { inspect } from 'node:util'
+import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { type Device, type DeviceOptions, device, type Place, secret } from '../../src/index.ts'
 import { testFolder } from '../bed/folder.ts'
 import { type PasswordOptions, type PasswordServer, startPasswordServer } from '../bed/passwords.ts'
 import { processes } from '../bed/processes.ts'
 import { freePort, HAS_SSHD, startSshd } from '../bed/sshd.ts'
-import { describeWith } from '../describe-with.ts'
 
 for (const transport of ['openssh', 'ssh2'] as const)
   describeWith('sshd', HAS_SSHD, `a login by ssh with ${transport}`, () => {

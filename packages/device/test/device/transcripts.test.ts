@@ -1,12 +1,12 @@
 import { deepEqual, doesNotMatch, equal, match, rejects, throws } from 'node:assert/strict'
 import { chmodSync, existsSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { type Device, device, type Place, secret } from '../../src/index.ts'
 import { type BoxOptions, startBox, type Talk } from '../bed/box.ts'
 import { testFolder } from '../bed/folder.ts'
 import { HAS_FRR, startRouter } from '../bed/frr.ts'
 import { startPasswordServer } from '../bed/passwords.ts'
-import { describeWith } from '../describe-with.ts'
 
 const { path, remove } = testFolder()
 const started: { stop(): Promise<void> }[] = []

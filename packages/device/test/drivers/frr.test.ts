@@ -1,10 +1,10 @@
 import { deepEqual, equal, match, rejects } from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { type Device, device, secret } from '../../src/index.ts'
 import { testFolder } from '../bed/folder.ts'
 import { HAS_FRR, startRouter } from '../bed/frr.ts'
-import { describeWith } from '../describe-with.ts'
 
 const TEMPLATE = `Value VERSION (\\S+)
 Value HOSTNAME (\\S+)

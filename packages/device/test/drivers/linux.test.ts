@@ -1,7 +1,7 @@
 import { equal, rejects } from 'node:assert/strict'
+import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { type Device, device, secret } from '../../src/index.ts'
 import { HAS_SSHD, type Sshd, startSshd } from '../bed/sshd.ts'
-import { describeWith } from '../describe-with.ts'
 
 /** Behaves as `sudo`, which asks for a password and has another prompt. */
 const SUDO = `sudo() { read -rsp "[sudo] password for ada: " word; echo; [ "$word" = lovelace ] && PS1='root# ' bash --norc || echo 'Sorry.'; }`

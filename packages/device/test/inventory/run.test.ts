@@ -1,11 +1,11 @@
 import { deepEqual, equal, match, ok, throws } from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { ConnectionRefused, Inventory } from '../../src/index.ts'
 import { type Box, startBox } from '../bed/box.ts'
 import { testFolder } from '../bed/folder.ts'
 import { freePort, HAS_SSHD, startSshd } from '../bed/sshd.ts'
-import { describeWith } from '../describe-with.ts'
 
 describe('Inventory.run', () => {
   let box: Box

@@ -3,9 +3,9 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
+import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { type Device, device, secret } from '../../src/index.ts'
 import { testFolder } from '../bed/folder.ts'
-import { describeWith } from '../describe-with.ts'
 
 const HAS_SCRIPT = spawnSync('script', ['--version'], { encoding: 'utf8' }).stdout?.includes('util-linux')
 

@@ -1,9 +1,9 @@
 import { deepEqual, equal, rejects } from 'node:assert/strict'
+import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { device } from '../../src/index.ts'
 import { TelnetDecoder } from '../../src/transport/telnet-options.ts'
 import { freePort } from '../bed/sshd.ts'
 import { HAS_BUSYBOX, startTelnetd } from '../bed/telnetd.ts'
-import { describeWith } from '../describe-with.ts'
 
 /** What is received, the text in it, and what is replied. */
 const negotiations: readonly [string, number[], string, number[]][] = [

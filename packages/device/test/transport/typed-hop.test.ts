@@ -2,6 +2,7 @@ import { deepEqual, equal, match, rejects } from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { type Device, device, type Place, type Target } from '../../src/index.ts'
 import { type BoxOptions, startBox } from '../bed/box.ts'
 import { testFolder } from '../bed/folder.ts'
@@ -9,7 +10,6 @@ import { startPasswordServer } from '../bed/passwords.ts'
 import { freePort, startSshd } from '../bed/sshd.ts'
 import { HAS_BUSYBOX, startTelnetd } from '../bed/telnetd.ts'
 import { startTerminalServer } from '../bed/terminal-server.ts'
-import { describeWith } from '../describe-with.ts'
 
 describeWith('busybox', HAS_BUSYBOX, 'a device that is reached from the shell of another host', () => {
   const { path, remove } = testFolder()

@@ -1,8 +1,8 @@
 // Values that go to an engine and come back.
 
 import assert, { deepStrictEqual, rejects } from 'node:assert/strict'
+import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { type AnyFunction, type Engines, NdArray, python, type TaskError } from '../../src/index.ts'
-import { describeWith } from '../describe-with.ts'
 import { describeEngines, HAS_NUMPY } from '../started.ts'
 
 type Same = (value: unknown) => unknown

@@ -1,7 +1,7 @@
 // Tasks that misbehave, in both languages.
 
+import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { python } from '../../src/index.ts'
-import { describeWith } from '../describe-with.ts'
 import { HAS_PYTHON } from '../started.ts'
 
 /** Engines have it as a global function. */

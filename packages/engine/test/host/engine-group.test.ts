@@ -1,11 +1,11 @@
 import { deepEqual, equal } from 'node:assert/strict'
+import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { EngineGroup } from '../../src/host/engine-group.ts'
 import type { EngineOptions } from '../../src/host/options.ts'
 import { Program as HostedProgram } from '../../src/host/program.ts'
 import { type DeathBody, type Incoming, KIND } from '../../src/message/message.ts'
 import { MessageReader } from '../../src/message/reader.ts'
 import { pack } from '../../src/message/writer.ts'
-import { describeWith } from '../describe-with.ts'
 import { HAS_PYTHON } from '../started.ts'
 
 /** A program that uses engine 1 of a group, and numbers its tasks and functions from 1, as all programs do. */

@@ -1,7 +1,7 @@
 import { equal } from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { EtcdStore, JournalStore, type Store } from '@czmq/remote'
-import { describeWith } from '../describe-with.ts'
+import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { Etcd } from './etcd.ts'
 import { machines, until } from './machines.ts'
 

@@ -4,8 +4,8 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
+import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { JetStreamQueue, type QueueOptions } from '../../src/jetstream.ts'
-import { describeWith } from '../describe-with.ts'
 
 /** A real NATS server on this machine. What it has stored is there when it starts again. */
 export class Nats {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { existsSync } from 'node:fs'
+import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { type ErrorBody, KIND } from '../../src/message/message.ts'
-import { describeWith } from '../describe-with.ts'
 import { HAS_PYTHON } from '../started.ts'
 import { engines, type PythonEngine } from './python-engine.ts'
 

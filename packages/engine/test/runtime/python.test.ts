@@ -3,9 +3,9 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { NamedArguments } from '../../src/message/encode.ts'
 import { type ErrorBody, KIND } from '../../src/message/message.ts'
-import { describeWith } from '../describe-with.ts'
 import { HAS_PYTHON } from '../started.ts'
 import { PythonEngine } from './python-engine.ts'
 

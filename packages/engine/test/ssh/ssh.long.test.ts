@@ -1,8 +1,8 @@
 import { deepEqual, equal, match, notEqual, ok, rejects } from 'node:assert/strict'
 import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
+import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { type Engine, EngineDied, Engines, python } from '../../src/index.ts'
-import { describeWith } from '../describe-with.ts'
 import { missing, SshServer } from './server.ts'
 
 const absent = missing()

@@ -3,9 +3,9 @@ import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { describeWith } from '../../../../test/helpers/describe-with.ts'
+import { freePort } from '../../../../test/helpers/port.ts'
 import { EtcdStore } from '../../src/index.ts'
-import { describeWith } from './describe-with.ts'
-import { freePort } from './port.ts'
 
 /** A real etcd on this machine: one member of a cluster, or all of it. */
 export class Etcd {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { Dealer, Request, Router } from 'czmq'
+import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import {
   behavior,
   Cancelled,
@@ -20,7 +21,6 @@ import {
   SessionExpired,
 } from '../../src/index.ts'
 import { SessionTable10 } from '../../src/server/client-sessions.ts'
-import { describeWith } from '../helpers/describe-with.ts'
 import { freshFolder } from '../helpers/folder.ts'
 import { opened, until } from '../helpers/opened.ts'
 import { Program, python } from '../helpers/programs.ts'

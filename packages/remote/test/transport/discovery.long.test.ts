@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { Beacon, Certificate } from 'czmq'
+import { freePort } from '../../../../test/helpers/port.ts'
 import {
   ConfigurationError,
   type ContextOptions,
@@ -11,7 +12,6 @@ import {
 } from '../../src/index.ts'
 import { Network } from '../helpers/network.ts'
 import { opened } from '../helpers/opened.ts'
-import { freePort } from '../helpers/port.ts'
 import { Program } from '../helpers/programs.ts'
 
 describe('discovery', () => {

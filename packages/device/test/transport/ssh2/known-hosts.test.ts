@@ -2,6 +2,7 @@ import { deepEqual, equal } from 'node:assert/strict'
 import { execFile, execFileSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { describeWith } from '../../../../../test/helpers/describe-with.ts'
 import {
   knownLine,
   knownName,
@@ -11,7 +12,6 @@ import {
 } from '../../../src/transport/ssh2/known-hosts.ts'
 import { testFolder } from '../../bed/folder.ts'
 import { HAS_SSHD, type Sshd, startSshd } from '../../bed/sshd.ts'
-import { describeWith } from '../../describe-with.ts'
 
 /** What a file has, and what it says about the key RIGHT of HOST. */
 const files: readonly [string, Verdict][] = [

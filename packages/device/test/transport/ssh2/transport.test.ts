@@ -4,11 +4,11 @@ import { generateKeyPairSync } from 'node:crypto'
 import { once } from 'node:events'
 import { copyFileSync, cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { describeWith } from '../../../../../test/helpers/describe-with.ts'
 import { type Device, device, type Place, secret } from '../../../src/index.ts'
 import { testFolder } from '../../bed/folder.ts'
 import { startPasswordServer } from '../../bed/passwords.ts'
 import { HAS_SSHD, type Sshd, startSshd } from '../../bed/sshd.ts'
-import { describeWith } from '../../describe-with.ts'
 
 describeWith('sshd', HAS_SSHD, 'the transport ssh2', () => {
   const { path, remove } = testFolder()

@@ -12,6 +12,7 @@ export type { Entry } from './inventory/entry.ts'
 export { Inventory, type InventoryDefaults } from './inventory/inventory.ts'
 export type { PollOptions } from './inventory/poll.ts'
 export type { Outcome, RunOptions, Work } from './inventory/run.ts'
+export { Unevaluated } from './inventory/values.ts'
 export type { Rule, Sending } from './session/machine.ts'
 export {
   AuthenticationFailed,

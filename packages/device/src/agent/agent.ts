@@ -102,6 +102,8 @@ export class Agent implements AsyncDisposable {
       work: (device: Device, signal: AbortSignal) => Promise<T>,
     ): Promise<Answer<T>> => {
       try {
+        // Throws for a device of the inventory that cannot be used
+        if (names.has(name)) devices.get(name)
         const value = await this.#claimed.deviceFor(name).run(work, current().signal)
         const { mode, reached } = devices.get(name)
         return { value, mode, reached }

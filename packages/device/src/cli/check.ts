@@ -1,15 +1,21 @@
-import { Inventory } from '../inventory/inventory.ts'
+import { isGeneric } from '../drivers/registry.ts'
+import { writtenPlatform } from '../inventory/entry.ts'
+import { readEntries } from '../inventory/read.ts'
 import { DeviceError } from '../target/errors.ts'
+import { secret } from '../target/secret.ts'
+import type { DeviceFlags } from './devices.ts'
 import { driverOf, isProgram, loadDrivers } from './driver-file.ts'
 import { markFailure, note } from './ending.ts'
 import { print } from './output.ts'
 
 /** `check`: what is wrong in files with drivers or devices. */
-export async function check(files: readonly string[]): Promise<void> {
+export async function check(files: readonly string[], flags: DeviceFlags): Promise<void> {
   for (const file of files)
     try {
       const isDriver = isProgram(file) || (/\.json$/i.test(file) && driverOf(file) !== null)
-      await print(`${file}: ${isDriver ? await driversIn(file) : await devicesIn(file)}\n`)
+      await print(
+        `${file}: ${isDriver ? await driversIn(file) : await devicesIn(file, flags.vaultPasswordFile)}\n`,
+      )
     } catch (error) {
       if (!(error instanceof DeviceError)) throw error
       note(error.message)
@@ -22,11 +28,26 @@ async function driversIn(file: string): Promise<string> {
   return `${names.length === 1 ? 'the driver' : 'the drivers'} ${names.join(', ')}`
 }
 
-async function devicesIn(file: string): Promise<string> {
-  const entries = [...(await Inventory.read(file))]
+/** Reports each device that cannot be used as a failure. */
+async function devicesIn(file: string, vaultPasswordFile: string | undefined): Promise<string> {
+  const vaultPassword = vaultPasswordFile === undefined ? undefined : secret.file(vaultPasswordFile)
+  const { entries, warnings } = await readEntries(file, {}, vaultPassword)
+  for (const warning of warnings) note(warning)
   const drivers = new Map<string, number>()
-  for (const { target } of entries)
-    drivers.set(target.driver ?? '', (drivers.get(target.driver ?? '') ?? 0) + 1)
+  for (const { name, target, error } of entries.values()) {
+    const kind = error ? 'that cannot be used' : (target.driver ?? '')
+    drivers.set(kind, (drivers.get(kind) ?? 0) + 1)
+    if (error === undefined) continue
+    note(`${name}: ${error.message}`)
+    markFailure()
+  }
   const counts = [...drivers].map(([name, count]) => `${count} ${name}`).join(', ')
-  return entries.length === 1 ? `1 device (${counts})` : `${entries.length} devices (${counts})`
+  const platforms = new Set([...entries.values()].flatMap((entry) => writtenPlatform(entry) ?? []))
+  const others = [...platforms]
+    .filter(isGeneric)
+    .map(
+      (name) =>
+        `\n${name} has no driver of its own, so common is used: it runs commands, but cannot configure or back up`,
+    )
+  return `${entries.size} ${entries.size === 1 ? 'device' : 'devices'} (${counts})${others.join('')}`
 }

@@ -4,7 +4,11 @@ import { answers, duration, existingFile, pairs, positive, several, variable } f
 /** Which devices, and how to log in there. */
 export function withDevices(command: Command): Command {
   return command
-    .option('-i, --inventory <file>', 'a file with devices: .csv, .yaml, .json, .ini or ssh_config')
+    .option(
+      '-i, --inventory <file>',
+      'devices: .csv, .yaml, .json, ssh_config, or a file or folder of Ansible or nornir',
+    )
+    .option('--vault-password-file <file>', 'a file with the password of ansible-vault', existingFile)
     .option(
       '-H, --host <url>',
       'a device: [ssh|telnet]://[user@]host[:port][/driver] (can be repeated)',

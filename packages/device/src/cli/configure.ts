@@ -1,8 +1,10 @@
-import { template } from '../config/template.ts'
+import { templateWith } from '../config/template.ts'
 import type { ConfigureOptions } from '../device/configure.ts'
 import type { Reply } from '../device/reply.ts'
 import type { Entry } from '../inventory/entry.ts'
+import { fieldValue } from '../inventory/filter.ts'
 import type { Outcome } from '../inventory/run.ts'
+import { Unevaluated } from '../inventory/values.ts'
 import { devicesOf } from './devices.ts'
 import { failed, type Result } from './result.ts'
 import { type OutputFlags, workOn } from './run.ts'
@@ -13,10 +15,11 @@ export interface ConfigureFlags extends OutputFlags, Pick<ConfigureOptions, 'onE
 
 /** `configure`: sends the lines of a file, in which `${site}` is the value of that field of the inventory; or compares them. */
 export async function configure(file: string, flags: ConfigureFlags): Promise<void> {
-  const fill = template<Record<string, string>>(file)
+  const fill = templateWith(file)
   const inventory = await devicesOf(flags)
   // A value that is missing for the last device is found before the first one is changed
-  const lines = new Map([...inventory].map((entry) => [entry.name, fill(valuesOf(entry))]))
+  const usable = [...inventory].filter(({ error }) => error === undefined)
+  const lines = new Map(usable.map((entry) => [entry.name, fill((name) => valueFor(entry, name))]))
   const linesFor = ({ name }: Entry) => lines.get(name) ?? []
   if (flags.diff) return workOn(inventory, (device, entry) => device.diff(linesFor(entry)), difference, flags)
   const { onError, confirm, save } = flags
@@ -33,9 +36,12 @@ export async function configure(file: string, flags: ConfigureFlags): Promise<vo
   )
 }
 
-/** The template says which of them must be texts. */
-function valuesOf({ name, data }: Entry): Record<string, string> {
-  return { ...data, name } as Record<string, string>
+function valueFor(entry: Entry, name: string): unknown {
+  const value = fieldValue(entry, name)
+  const unevaluated = [value].flat().find((each) => each instanceof Unevaluated)
+  if (unevaluated) throw new Error(`${name} of ${entry.name} ${unevaluated.reason}`)
+  if (value === undefined) throw new Error(`there is no value for ${name} of ${entry.name}`)
+  return value
 }
 
 function difference({ device, value, error }: Outcome<string[]>): Result {

@@ -1,12 +1,13 @@
 import { Inventory, type InventoryDefaults } from '../inventory/inventory.ts'
-import { type Secret, secret } from '../target/secret.ts'
+import { secret } from '../target/secret.ts'
 import { askSecret } from './ask.ts'
 import { loadDrivers } from './driver-file.ts'
-import { UsageError } from './ending.ts'
+import { note, UsageError } from './ending.ts'
 
 /** Which devices are meant, and how to log in there. */
 export interface DeviceFlags {
   inventory?: string
+  vaultPasswordFile?: string
   host?: string[]
   filter?: (readonly [string, string])[]
   user?: string
@@ -29,16 +30,23 @@ export async function devicesOf(flags: DeviceFlags): Promise<Inventory> {
   if ((file === undefined) === (host === undefined))
     throw new UsageError('Name the devices, either by --host or by --inventory')
   for (const each of driverFile) await loadDrivers(each)
-  const find = async (defaults: InventoryDefaults) => {
+  const vault =
+    flags.vaultPasswordFile === undefined ? {} : { vaultPassword: secret.file(flags.vaultPasswordFile) }
+  const find = async (secrets: Secrets) => {
+    const defaults = { ...withoutSecrets(flags), ...secrets }
     const all =
-      file === undefined ? Inventory.of(host ?? [], { defaults }) : await Inventory.read(file, { defaults })
+      file === undefined
+        ? Inventory.of(host ?? [], { defaults })
+        : await Inventory.read(file, { defaults, ...vault })
     return filter.reduce((some, [name, value]) => some.filter({ [name]: value }), all)
   }
-  const defaults = withoutSecrets(flags)
   // Nobody should have to type a password for devices that do not exist
-  if ([...(await find(defaults))].length > 0) return find({ ...defaults, ...(await secretsOf(flags)) })
+  const found = await find(await secretsOf(flags, async () => ''))
+  for (const warning of found.warnings) note(warning)
   const wanted = filter.map((pair) => pair.join('=')).join(' and ')
-  throw new UsageError(filter.length > 0 ? `No device has ${wanted}` : `${file} has no devices`)
+  if ([...found].length === 0)
+    throw new UsageError(filter.length > 0 ? `No device has ${wanted}` : `${file} has no devices`)
+  return flags.askPassword || flags.askEnable ? find(await secretsOf(flags, askSecret)) : found
 }
 
 function withoutSecrets(flags: DeviceFlags): InventoryDefaults {
@@ -47,18 +55,15 @@ function withoutSecrets(flags: DeviceFlags): InventoryDefaults {
   return Object.fromEntries(given.filter(([, value]) => value !== undefined))
 }
 
-async function secretsOf(flags: DeviceFlags): Promise<Pick<InventoryDefaults, 'password' | 'secrets'>> {
-  const password = await secretOf('Password', flags.askPassword, flags.passwordEnv, '--password-env')
-  const enable = await secretOf('Enable password', flags.askEnable, flags.enableEnv, '--enable-env')
-  return { ...(password && { password }), ...(enable && { secrets: { enable } }) }
-}
+type Secrets = Pick<InventoryDefaults, 'password' | 'secrets'>
 
-async function secretOf(
-  name: string,
-  isAsked: true | undefined,
-  variable: string | undefined,
-  option: string,
-): Promise<Secret | null> {
-  if (isAsked) return secret(await askSecret(name, option))
-  return variable === undefined ? null : secret.env(variable)
+async function secretsOf(flags: DeviceFlags, ask: typeof askSecret): Promise<Secrets> {
+  const fromEnvironment = (name: string | undefined) => (name === undefined ? undefined : secret.env(name))
+  const password = flags.askPassword
+    ? secret(await ask('Password', '--password-env'))
+    : fromEnvironment(flags.passwordEnv)
+  const enable = flags.askEnable
+    ? secret(await ask('Enable password', '--enable-env'))
+    : fromEnvironment(flags.enableEnv)
+  return { ...(password && { password }), ...(enable && { secrets: { enable } }) }
 }

@@ -5,7 +5,7 @@ import { withAnswers, withDevices, withEach, withOutput } from './command-option
 import type { ConfigureFlags } from './configure.ts'
 import type { DeviceFlags } from './devices.ts'
 import { explainMissing } from './missing.ts'
-import { duration, pairs, positive, several } from './parsing.ts'
+import { duration, existingFile, pairs, positive, several } from './parsing.ts'
 import type { AnswerFlags } from './record.ts'
 import type { OutputFlags } from './run.ts'
 
@@ -110,9 +110,10 @@ function checkCommand(): Command {
       'Check inventories, and drivers: what programs (.ts, .mjs, .js) export, or an object in .json.',
     )
     .argument('<file...>')
-    .action(async (files: string[]) => {
+    .option('--vault-password-file <file>', 'a file with the password of ansible-vault', existingFile)
+    .action(async (files: string[], flags: DeviceFlags) => {
       const { check } = await import('./check.ts')
-      await check(files)
+      await check(files, flags)
     })
 }
 

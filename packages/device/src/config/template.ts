@@ -40,12 +40,18 @@ export function config(text: TemplateStringsArray, ...values: Value[]): string[]
 export function template<Values extends { readonly [Name in keyof Values]: Value }>(
   file: string,
 ): (values: Values) => string[] {
-  const path = resolve(file)
-  files.get(path)
+  const filled = templateWith(file)
   return (values) => {
     const given = new Map<string, unknown>(Object.entries(values))
-    return fill(files.get(path), ({ name }) => given.get(name), basename(path))
+    return filled((name) => given.get(name))
   }
+}
+
+/** Like `template`, with a function that finds each value by its name. */
+export function templateWith(file: string): (find: (name: string) => unknown) => string[] {
+  const path = resolve(file)
+  files.get(path)
+  return (find) => fill(files.get(path), ({ name }) => find(name), basename(path))
 }
 
 function read(text: string, file: string): readonly Line[] {

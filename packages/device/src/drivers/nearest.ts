@@ -1,6 +1,17 @@
-/** The name that is most like another one. */
+/** The name that is most like another one; undefined if none is so similar that it may be a misspelling. */
 export function nearest(name: string, known: readonly string[]): string | undefined {
-  return known.toSorted((one, other) => distance(one, name) - distance(other, name))[0]
+  const most = Math.min(2, Math.floor(name.length / 2))
+  const similar = known
+    .filter((each) => Math.abs(each.length - name.length) <= most)
+    .map((each) => ({ each, cost: distance(each, name), isAnagram: sorted(each) === sorted(name) }))
+    .filter(({ cost }) => cost <= most)
+  // Two letters that are swapped are one slip
+  const costOf = ({ cost, isAnagram }: (typeof similar)[number]) => (isAnagram ? cost / 2 : cost)
+  return similar.sort((one, other) => costOf(one) - costOf(other))[0]?.each
+}
+
+function sorted(name: string): string {
+  return [...name].sort().join('')
 }
 
 /** How many letters have to be changed, added or removed. */

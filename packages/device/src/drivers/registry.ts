@@ -7,9 +7,13 @@ import { check } from './check.ts'
 import { common } from './data/common.ts'
 import { known } from './data/index.ts'
 import { nearest } from './nearest.ts'
+import { PLATFORMS } from './platforms.ts'
 import type { Driver, DriverData } from './types.ts'
 
 const drivers = new Map<string, Driver>()
+const families = new Map(
+  Object.entries(PLATFORMS).flatMap(([family, names]) => names.map((name) => [keyOf(name), family] as const)),
+)
 const parents = new WeakMap<Driver, Driver>()
 for (const each of [common, ...known]) register(each)
 
@@ -38,19 +42,51 @@ function register(data: DriverData): Driver {
 }
 
 /** Netmiko's names have "_" in them, and an ending for the protocol. */
-function keyOf(name: string): string {
+export function keyOf(name: string): string {
   return name
     .toLowerCase()
-    .replace(/[_.]/g, '-')
+    .replace(/[_.\s]/g, '-')
     .replace(/-(telnet|ssh|serial)$/, '')
 }
 
 /** @throws DriverNotFound, with the name that is most like it */
 export function findDriver(name: string): Driver {
-  const found = drivers.get(keyOf(name))
+  const found = driverNamed(name) ?? familyOf(name)
   if (found === undefined)
     throw new DriverNotFound(`The driver is ${JSON.stringify(name)}, ${adviceFor(name)}`)
   return found
+}
+
+/** Whether `findDriver` accepts a name. */
+export function isDriverName(name: string): boolean {
+  return (driverNamed(name) ?? familyOf(name)) !== undefined
+}
+
+/** Whether a name is that of a known platform that has no driver, so that `common` drives it. */
+export function isGeneric(name: string): boolean {
+  return isPlatformOnly(name) && findDriver(name).name === common.name
+}
+
+/** Whether a name is accepted, but is not one of a driver's own. */
+export function isPlatformOnly(name: string): boolean {
+  return driverNamed(name) === undefined && familyOf(name) !== undefined
+}
+
+function driverNamed(name: string): Driver | undefined {
+  return lookUp(drivers, keyOf(name))
+}
+
+function familyOf(name: string): Driver | undefined {
+  const family = lookUp(families, keyOf(name))
+  return family === undefined ? undefined : (drivers.get(family) ?? drivers.get(common.name))
+}
+
+/** People divide names differently: "Cisco NX-OS" in NetBox is netmiko's cisco_nxos. */
+function lookUp<T>(all: ReadonlyMap<string, T>, key: string): T | undefined {
+  if (all.has(key) || !key.includes('-')) return all.get(key)
+  const letters = key.replaceAll('-', '')
+  for (const [each, value] of all) if (each.replaceAll('-', '') === letters) return value
+  return undefined
 }
 
 /** Everything about a driver, with what it has of others. */
@@ -88,5 +124,7 @@ function ancestry(driver: Driver): Driver[] {
 
 function adviceFor(name: string): string {
   const names = new Set([...drivers.values()].map((each) => each.name))
-  return `which does not exist. Did you mean "${nearest(name, [...drivers.keys()])}"? There are: ${[...names].join(', ')}`
+  const similar = nearest(keyOf(name), [...drivers.keys(), ...families.keys()])
+  const advice = similar === undefined ? 'Most devices work with "common".' : `Did you mean "${similar}"?`
+  return `which does not exist. ${advice} There are: ${[...names].join(', ')}`
 }

@@ -1,4 +1,4 @@
-import { fieldOf, isSecretName } from './fields.ts'
+import { fieldOf, isAddressName, isSecretName } from './fields.ts'
 import { mistake, type Row, type Source } from './source.ts'
 
 /** Tables as spreadsheets save them: a line with the names of the columns, also below a title, then a line for each device. */
@@ -32,7 +32,8 @@ export function readCsv(source: Source): Row[] {
           line,
           `value ${extra + 1} has no column. A value with a separator in it must be in double quotes`,
         )
-      return { line, fields: Object.fromEntries(cells.map((cell, index) => [columns[index] ?? '', cell])) }
+      const fields = Object.fromEntries(cells.map((cell, index) => [columns[index] ?? '', cell]))
+      return { file: source.file, line, fields }
     })
 }
 
@@ -62,8 +63,9 @@ function tableOf(source: Source): { lines: Line[]; header: Line } {
   return { lines, header: header ?? best.header }
 }
 
-function isPlace(column: string): boolean {
-  return ['name', 'url', 'host'].includes(fieldOf(column) ?? '')
+/** Whether a column has the name or address of a device. */
+export function isPlace(column: string): boolean {
+  return ['name', 'url', 'host'].includes(fieldOf(column) ?? '') || isAddressName(column)
 }
 
 function* take<T>(items: Iterable<T>, count: number): Generator<T> {

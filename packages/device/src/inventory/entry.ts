@@ -1,9 +1,10 @@
-import { InvalidInventory } from '../target/errors.ts'
+import { findDriver, isDriverName } from '../drivers/registry.ts'
+import { DriverNotFound, InvalidInventory } from '../target/errors.ts'
 import type { Place, Target } from '../target/place.ts'
 import { nameOf, parseUrl } from '../target/url.ts'
-import { Fields } from './fields.ts'
+import { Fields, fieldOf, plain } from './fields.ts'
 import { normalised, type PlaceDefaults, placeOf } from './place-of.ts'
-import { mistake, type Row, type Source } from './source.ts'
+import { messageOf, type Row } from './source.ts'
 
 /** A device of an inventory. */
 export interface Entry {
@@ -13,6 +14,8 @@ export interface Entry {
   readonly groups: readonly string[]
   /** All other fields. Those that are named like a password are secrets. */
   readonly data: Readonly<Record<string, unknown>>
+  /** Why this device cannot be used, if that is so. It is then the device's outcome of every run, and `target` leads nowhere. */
+  readonly error?: InvalidInventory
 }
 
 /** An entry whose name may have to change. */
@@ -22,25 +25,60 @@ export interface Draft extends Entry {
   readonly isNamed: boolean
 }
 
-/** @throws InvalidInventory, with the line */
-export function draftOf({ fields, line, file }: Row, source: Source, defaults: PlaceDefaults): Draft {
-  const given = new Fields(fields)
+/** The fields as they are written, by the `data` of their entry. */
+const written = new WeakMap<Entry['data'], Fields>()
+
+/** A row with a mistake becomes an entry with `error`. */
+export function draftOf(row: Row, defaults: PlaceDefaults): Draft {
+  const fields = new Fields(row.fields)
+  written.set(fields.data, fields)
+  const [name, label, address, platform] = (['name', 'label', 'host', 'driver'] as const).map((field) =>
+    stringOf(fields.get(field)),
+  )
+  const own = name ?? (label === address ? undefined : label)
+  const known = { groups: groupsOf(fields.get('groups')), data: fields.data, line: row.line }
   try {
-    const target = placeOf(given, defaults)
-    const [name, label, address] = (['name', 'label', 'host'] as const).map((field) => given.get(field))
-    const own = name ?? (label === address ? undefined : label)
-    if (/(?!\s)\p{Cc}/u.test(String(own))) throw new InvalidInventory('the name has control characters')
+    if (row.failure !== undefined) throw new InvalidInventory(row.failure)
+    const target = placeOf(fields, row, defaults)
+    if (/(?!\s)\p{Cc}/u.test(own ?? '')) throw new InvalidInventory('the name has control characters')
+
     return {
-      name: own === undefined ? nameOf(parseUrl(target.url)) : String(own).trim().replace(/\s+/g, ' '),
+      name: own ?? nameOf(parseUrl(target.url)),
       target,
-      groups: groupsOf(given.get('groups')),
-      data: given.data,
-      line,
+      ...known,
       isNamed: own !== undefined,
     }
-  } catch (error) {
-    throw mistake({ file: file ?? source.file }, line, error instanceof Error ? error.message : String(error))
+  } catch (cause) {
+    // An address that cannot be read may have a password in it
+    const shown = own ?? (/^[\w.-]+$/.test(address ?? '') ? address : undefined) ?? `line ${row.line}`
+    const about = { device: shown, ...(cause instanceof DriverNotFound && { cause }) }
+    const error = new InvalidInventory(`${row.file}:${row.line}: ${messageOf(cause)}`, about)
+    const target = { url: 'unusable://', ...driverOf(platform ?? defaults.driver) }
+    return { name: shown, target, ...known, error, isNamed: own !== undefined }
   }
+}
+
+function stringOf(value: unknown): string | undefined {
+  return value === undefined || typeof value === 'object'
+    ? undefined
+    : String(value).trim().replace(/\s+/g, ' ')
+}
+
+/** So that a filter for its platform does not hide a device that cannot be used. */
+function driverOf(platform = 'common'): Pick<Place, 'driver'> {
+  return isDriverName(platform) ? { driver: findDriver(platform).name } : {}
+}
+
+/** The platform of a device as its inventory names it. */
+export function writtenPlatform({ data }: Entry): string | undefined {
+  return stringOf(written.get(data)?.get('driver'))
+}
+
+/** The value of a column or key that is not in `data`, as it is written. Secrets, and URLs that may have one, are left out. */
+export function writtenValue({ data }: Entry, name: string): unknown {
+  const isPublic = ['name', 'host', 'protocol', 'port', 'driver', 'username'].includes(fieldOf(name) ?? '')
+  const value = isPublic ? written.get(data)?.written(plain(name)) : undefined
+  return typeof value === 'string' && /:.*@/s.test(value) ? undefined : value
 }
 
 /** @throws InvalidUrl, UnsupportedProtocol or DriverNotFound */
@@ -58,8 +96,8 @@ export function draftFor(given: Target, line: number, defaults: PlaceDefaults): 
 }
 
 function groupsOf(value: unknown): string[] {
-  const all = Array.isArray(value) ? value : String(value ?? '').split(/[,;|]/)
-  return all.map((each) => String(each).trim()).filter((each) => each !== '')
+  const all = Array.isArray(value) ? value : (stringOf(value) ?? '').split(/[,;|]/)
+  return all.map((each) => stringOf(each) ?? '').filter((each) => each !== '')
 }
 
 /**
@@ -76,13 +114,18 @@ export function byName(
   const lines = new Map<string, number>()
   return new Map(
     drafts.map(({ line, isNamed, ...entry }) => {
-      const { port } = parseUrl(entry.target.url)
       const isShared = !isNamed && (counts.get(entry.name) ?? 0) > 1
-      const name = isShared && port !== null ? `${entry.name}:${port}` : entry.name
+      const name = isShared ? `${entry.name}${suffixOf(entry, line)}` : entry.name
       const other = lines.get(name)
       if (other !== undefined) throw complain(name, [other, line])
       lines.set(name, line)
       return [name, { ...entry, name, target: { ...entry.target, name } }]
     }),
   )
+}
+
+function suffixOf({ target, error }: Entry, line: number): string {
+  if (error) return ` (line ${line})`
+  const { port } = parseUrl(target.url)
+  return port === null ? '' : `:${port}`
 }

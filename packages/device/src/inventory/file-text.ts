@@ -1,4 +1,5 @@
 import { readFileSync, statSync } from 'node:fs'
+import { homedir } from 'node:os'
 import { InvalidInventory } from '../target/errors.ts'
 import { readText } from '../textfsm/text-file.ts'
 import { mistake } from './source.ts'
@@ -20,6 +21,11 @@ export function fileText(file: string): string {
   const zero = text.indexOf('\0')
   if (zero >= 0) throw mistake({ file }, lineOf(text, zero), 'this is not UTF-8 text; save the file as UTF-8')
   return text.normalize('NFC')
+}
+
+/** A path with the user's home for a leading `~`. */
+export function fromHome(path: string): string {
+  return path.replace(/^~(?=\/)/, () => homedir())
 }
 
 function decoded(file: string, invalid: (cause: string) => Error): string {

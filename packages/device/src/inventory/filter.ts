@@ -1,32 +1,53 @@
-import { findDriver } from '../drivers/registry.ts'
+import { findDriver, isPlatformOnly, keyOf } from '../drivers/registry.ts'
 import { routeOf } from '../target/place.ts'
 import { parseUrl } from '../target/url.ts'
-import type { Entry } from './entry.ts'
-import { fieldOf } from './fields.ts'
+import { type Entry, writtenPlatform, writtenValue } from './entry.ts'
+import { fieldOf, plain } from './fields.ts'
+import { Unevaluated } from './values.ts'
 
 /** Whether a device has all these values. A value that is a list has to contain the wanted one. */
 export function matcherOf(which: Readonly<Record<string, string>>): (entry: Entry) => boolean {
-  const wanted = Object.entries(which).map(([name, value]) => {
-    const field = fieldOf(name)
-    // Drivers have many names
-    return { name, field, value: field === 'driver' ? findDriver(value).name : String(value) }
-  })
-  return (entry) =>
-    wanted.every(({ name, field, value }) => {
-      const own = ownValue(entry, field) ?? dataValue(entry, name)
-      return (Array.isArray(own) ? own : [own]).some((each) => String(each) === value)
-    })
+  const tests = Object.entries(which).map(([name, value]) =>
+    fieldOf(name) === 'driver' ? driverTest(value) : valueTest(name, String(value)),
+  )
+  return (entry) => tests.every((test) => test(entry))
 }
 
-function ownValue({ name, groups, target }: Entry, field: string | null): unknown {
+/** Drivers have many names. But a platform without a driver of its own does not stand for all others of its family. */
+function driverTest(wanted: string): (entry: Entry) => boolean {
+  const { name } = findDriver(wanted)
+  if (isPlatformOnly(wanted)) return (entry) => keyOf(writtenPlatform(entry) ?? '') === keyOf(wanted)
+  return ({ target: { driver } }) => driver !== undefined && findDriver(driver).name === name
+}
+
+function valueTest(name: string, wanted: string): (entry: Entry) => boolean {
+  const field = fieldOf(name)
+  return (entry) =>
+    [ownValue(entry, field) ?? dataValue(entry, name) ?? writtenValue(entry, name)]
+      .flat()
+      .some((each) => !(each instanceof Unevaluated) && String(each) === wanted)
+}
+
+/** The value of a field by any of its names, in any letter case; undefined if the device has none. */
+export function fieldValue(entry: Entry, name: string): unknown {
+  if (name === 'name') return entry.name
+  const value = dataValue(entry, name)
+  return value !== undefined
+    ? value
+    : (writtenValue(entry, name) ?? ownValue(entry, fieldOf(name)) ?? undefined)
+}
+
+function ownValue({ name, groups, target, error }: Entry, field: string | null): unknown {
   if (field === 'name') return name
   if (field === 'groups') return groups
   if (field === 'driver') return target.driver
+  if (error) return undefined
   if (field === 'jump') return routeOf(target).hops.map(({ address }) => address.host)
   const { host, port, protocol, user } = parseUrl(target.url)
   return Object.entries({ host, port, protocol, username: user }).find(([each]) => each === field)?.[1]
 }
 
 function dataValue({ data }: Entry, name: string): unknown {
-  return Object.entries(data).find(([each]) => each.toLowerCase() === name.toLowerCase())?.[1]
+  if (Object.hasOwn(data, name)) return data[name]
+  return Object.entries(data).find(([each]) => plain(each) === plain(name))?.[1]
 }

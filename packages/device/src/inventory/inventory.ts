@@ -3,6 +3,7 @@ import { checkNumber, type DeviceOptions, withDefaults } from '../device/options
 import type { Reply } from '../device/reply.ts'
 import { InvalidInventory } from '../target/errors.ts'
 import type { Target } from '../target/place.ts'
+import type { Secret } from '../target/secret.ts'
 import { byName, draftFor, type Entry } from './entry.ts'
 import { matcherOf } from './filter.ts'
 import { checkDefaults, type PlaceDefaults } from './place-of.ts'
@@ -26,28 +27,35 @@ export class Inventory implements Iterable<Entry> {
   /** Inventories that were filtered share them, and so their sessions. */
   readonly #devices: Map<string, Device>
 
+  /** What was left out of the files, each with its file and line: rows that are not devices, for example. */
+  readonly warnings: readonly string[]
+
   private constructor(
-    entries: ReadonlyMap<string, Entry>,
+    { entries, warnings = [] }: { entries: ReadonlyMap<string, Entry>; warnings?: readonly string[] },
     options: DeviceOptions,
     devices: Map<string, Device>,
   ) {
     this.#entries = entries
+    this.warnings = warnings
     this.#options = options
     this.#devices = devices
   }
 
   /**
-   * Reads a file: a table (`.csv`), a list or an object of devices (`.yaml`, `.json`), an inventory of Ansible (`.ini`, `.yaml`,
-   * `.json`), or the hosts of an `ssh_config`. It may have 8 MiB and 100,000 devices.
+   * Reads a table (`.csv`), a list or an object of devices (`.yaml`, `.json`), an inventory of Ansible (a file or a folder), nornir or
+   * netmiko, or the hosts of an `ssh_config`. A file may have 8 MiB, and an inventory 100,000 devices. A device that cannot be used has an
+   * `error` in its entry, and fails alone.
    *
-   * @throws InvalidInventory, with the file, the line and the cause
+   * `vaultPassword` decrypts what `ansible-vault` has encrypted; the default is the file that `ANSIBLE_VAULT_PASSWORD_FILE` names.
+   *
+   * @throws InvalidInventory, with the file, the line and the cause, if a file cannot be read or no device can be used
    */
   static async read(
     file: string,
-    { defaults = {} }: { defaults?: InventoryDefaults } = {},
+    { defaults = {}, vaultPassword }: { defaults?: InventoryDefaults; vaultPassword?: Secret } = {},
   ): Promise<Inventory> {
     const { options, place } = partsOf(defaults)
-    return new Inventory(await readEntries(file, place), options, new Map())
+    return new Inventory(await readEntries(file, place, vaultPassword), options, new Map())
   }
 
   /**
@@ -62,24 +70,26 @@ export class Inventory implements Iterable<Entry> {
       new InvalidInventory(
         `Targets ${first} and ${second} are both called ${JSON.stringify(name)}. Give them a name`,
       )
-    return new Inventory(byName(drafts, complain), options, new Map())
+    return new Inventory({ entries: byName(drafts, complain) }, options, new Map())
   }
 
   /** The devices that have all these values, or for which the function returns true. `groups` is one of the device's groups. */
   filter(which: Readonly<Record<string, string>> | ((entry: Entry) => boolean)): Inventory {
     const matches = typeof which === 'function' ? which : matcherOf(which)
     const found = [...this.#entries].filter(([, entry]) => matches(entry))
-    return new Inventory(new Map(found), this.#options, this.#devices)
+    return new Inventory({ entries: new Map(found), warnings: this.warnings }, this.#options, this.#devices)
   }
 
   /**
    * The device of this name, always the same.
    *
    * @throws RangeError if there is none
+   * @throws InvalidInventory if it cannot be used
    */
   get(name: string): Device {
     const entry = this.#entries.get(name)
     if (entry === undefined) throw new RangeError(`The inventory has no device ${JSON.stringify(name)}`)
+    if (entry.error) throw entry.error
     const made = this.#devices.get(name) ?? device(entry.target, this.#options)
     this.#devices.set(name, made)
     return made

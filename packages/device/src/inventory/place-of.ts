@@ -1,10 +1,14 @@
 import { isIPv6 } from 'node:net'
-import { findDriver } from '../drivers/registry.ts'
+import { findDriver, isGeneric } from '../drivers/registry.ts'
 import { InvalidInventory } from '../target/errors.ts'
 import { destinationOf, type Place, routeOf, type Target } from '../target/place.ts'
 import { type Secret, secret } from '../target/secret.ts'
 import { type Address, parseUrl } from '../target/url.ts'
-import { type Field, type Fields, isRecord } from './fields.ts'
+import { type Field, type Fields, withoutMask } from './fields.ts'
+import { fromHome } from './file-text.ts'
+import { protocolOf } from './protocol.ts'
+import type { Row } from './source.ts'
+import { isRecord, Unevaluated, usable } from './values.ts'
 
 /** Values for fields that the inventory does not set. */
 export interface PlaceDefaults extends Omit<Place, 'url' | 'name'> {
@@ -13,43 +17,54 @@ export interface PlaceDefaults extends Omit<Place, 'url' | 'name'> {
   port?: number
 }
 
-/** What Ansible calls ssh. */
-const SSH = /^(ansible\.\w+\.)?(network_cli|smart|paramiko|paramiko_ssh|libssh)$/
-
 /**
  * Where a device is, and what is needed to log in there. What a URL says counts more than other fields.
  *
  * @throws DeviceError without secrets in its message
  */
-export function placeOf(fields: Fields, defaults: PlaceDefaults): Place {
+export function placeOf(fields: Fields, row: Row, defaults: PlaceDefaults): Place {
   const { username, protocol, port, jump: usual, ...others } = defaults
-  const text = (field: Field) => textOf(fields.get(field), field)
+  const text = (field: Field, fallback?: unknown) => textOf(fields.get(field), field, fallback)
   const written = text('url') ?? text('host') ?? text('name')
   if (written === undefined) throw new InvalidInventory('the device has no name, host or url')
-  const address = parseUrl(isIPv6(written) ? `[${written}]` : withoutMask(written))
+  const host = withoutMask(written)
+  const address = parseUrl(isIPv6(host) ? `[${host}]` : host)
   const named = text('driver') ?? address.driver ?? others.driver ?? 'common'
-  const isTelnet = named.toLowerCase().endsWith('_telnet')
-  const given = text('protocol')?.toLowerCase().replace(SSH, 'ssh') ?? (isTelnet ? 'telnet' : protocol)
-  const password = address.password ?? text('password')
-  const [enable, identity] = [text('enable'), text('identity')]
+  const driver = driverName(named)
+  const user = address.user ?? text('username', username)
+  // Tables with empty cells make 22.0 of 22
+  const ownPort = address.port ?? text('port')?.replace(/\.0+$/, '')
+  const password = address.password ?? text('password', others.password)
+  const given = written.includes('://')
+    ? address.protocol
+    : protocolOf(text('protocol'), {
+        name: text('name') ?? address.host,
+        host: address.host,
+        hasPort: ownPort !== undefined,
+        hasLogin: user !== undefined || password !== undefined,
+        isNetworkDevice: !['common', 'linux'].includes(driver) || isGeneric(named),
+        isInherited: row.inheritsProtocol === true,
+      })
+  const [enable, identity] = [text('enable', others.secrets?.enable), text('identity', others.identity)]
   const own = { ...secretsOf(fields.get('secrets')), ...(enable !== undefined && { enable: secret(enable) }) }
-  const way = text('jump')?.split(/[\s,]+/) ?? usual
+  const sshConfig = textOf(fields.written('ssh_config_file'), 'ssh_config_file', others.sshConfig)
+  const settings = { ...others, ...(sshConfig !== undefined && { sshConfig: fromHome(sshConfig) }) }
   // Groups may have a jump host for all others
-  const jump = given === 'local' ? undefined : way
+  const jump = given === 'local' ? undefined : (row.jump ?? text('jump')?.split(/[\s,]+/) ?? usual)
+  if (jump instanceof InvalidInventory) throw jump
   const place: Place = {
-    ...others,
+    ...settings,
     url: urlOf({
-      protocol: written.includes('://') ? address.protocol : (given ?? 'ssh'),
-      user: address.user ?? text('username') ?? username ?? null,
-      host: address.host,
-      // Tables with empty cells make 22.0 of 22
-      port: address.port ?? text('port')?.replace(/\.0+$/, '') ?? port ?? null,
+      protocol: given ?? (named.toLowerCase().endsWith('_telnet') ? 'telnet' : (protocol ?? 'ssh')),
+      user: user ?? username ?? null,
+      host: written.includes('://') || given !== 'local' ? address.host : '',
+      port: ownPort ?? port ?? null,
     }),
-    driver: findDriver(named).name,
+    driver,
     ...(password !== undefined && { password: secret(password) }),
     ...(Object.keys(own).length > 0 && { secrets: { ...others.secrets, ...own } }),
     ...(identity !== undefined && { identity }),
-    ...(jump !== undefined && { jump: jumpsOf(jump, others) }),
+    ...(jump !== undefined && { jump: jumpsOf(jump, settings) }),
   }
   routeOf(place)
   return place
@@ -73,11 +88,16 @@ export function normalised(target: Target, defaults: PlaceDefaults): Place {
       host: address.host,
       port: address.port ?? port ?? null,
     }),
-    driver: findDriver((isDefault ? others.driver : undefined) ?? driver).name,
+    driver: driverName((isDefault ? others.driver : undefined) ?? driver),
     ...(Object.keys(secrets).length > 0 && { secrets }),
     ...(password !== null && { password: secret(password) }),
     ...(jump !== undefined && { jump: jumpsOf(jump, others) }),
   }
+}
+
+/** `autodetect` is an alias of `common`, but makes the device look for its driver. */
+function driverName(name: string): string {
+  return /^autodetect$/i.test(name) ? 'autodetect' : findDriver(name).name
 }
 
 /** Hosts on the way, without passwords in their URLs. As with ssh itself, the same files say how to reach them. */
@@ -89,6 +109,11 @@ function jumpsOf(jump: Target | readonly Target[], { sshConfig, knownHosts }: Pl
   return [jump].flat().map((each) => normalised(each, files))
 }
 
+const OPTIONS: Readonly<Record<string, string>> = {
+  username: '--user',
+  password: '--ask-password',
+  enable: '--ask-enable',
+}
 const LOGIN = ['username', 'protocol', 'port', 'driver', 'password', 'secrets']
 const SSH_OPTIONS = ['hostKey', 'legacy', 'identity', 'knownHosts', 'sshConfig', 'jump', 'onward']
 
@@ -105,18 +130,11 @@ export function checkDefaults(defaults: PlaceDefaults): void {
     throw new TypeError(`${open[0]} in defaults is a string. Write secret('…'), secret.env or secret.file`)
 }
 
-/** NetBox and spreadsheets write addresses with the length of their network. */
-function withoutMask(host: string): string {
-  return host.replace(/^([\d.]+)\/\d+$/, '$1')
-}
-
 type Parts = Pick<Address, 'user' | 'host'> & { protocol: string; port: string | number | null }
 
 function urlOf({ protocol, user, host, port }: Parts): string {
-  // Ansible has names for hosts that are this machine
-  if (protocol === 'local') return `local://${host.startsWith('/') ? host : ''}`
-  // A transcript has no user or port
-  if (protocol === 'replay') return `replay://${host}`
+  // A program and a transcript have no user or port
+  if (protocol === 'local' || protocol === 'replay') return `${protocol}://${host}`
   const login = user === null ? '' : `${encodeURIComponent(user)}@`
   return `${protocol}://${login}${isIPv6(host) ? `[${host}]` : host}${port === null ? '' : `:${port}`}`
 }
@@ -126,21 +144,18 @@ function secretsOf(value: unknown = {}): Record<string, Secret> {
   if (!isRecord(value))
     throw new InvalidInventory('secrets is not an object with the names of secrets, such as enable')
   return Object.fromEntries(
-    Object.entries(value).map(([name, each]) => [name, secret(textOf(each, 'secrets') ?? '')]),
+    Object.entries(value).map(([name, each]) => [name, secret(textOf(usable(each), 'secrets') ?? '')]),
   )
 }
 
-function textOf(value: unknown, field: Field): string | undefined {
-  if (value === undefined) return undefined
+/** Undefined for a value that cannot be evaluated if the caller has a default for it. */
+function textOf(value: unknown, field: string, fallback?: unknown): string | undefined {
+  if (value === undefined || (value instanceof Unevaluated && fallback !== undefined)) return undefined
+  if (value instanceof Unevaluated) {
+    const option = OPTIONS[field]
+    const advice = option === undefined ? '' : `, or set it in defaults (${option})`
+    throw new InvalidInventory(`${field} ${value.reason}. Write its value${advice}`)
+  }
   if (typeof value === 'object') throw new InvalidInventory(`${field} is not a string`)
-  const text = String(value)
-  if (text.startsWith('$ANSIBLE_VAULT'))
-    throw new InvalidInventory(
-      `${field} is encrypted by Ansible's vault. Decrypt it with ansible-vault, or leave it out and set it in defaults`,
-    )
-  if (/\{\{.*\}\}/.test(text))
-    throw new InvalidInventory(
-      `${field} is a template, which only Ansible evaluates. Write its value, or leave it out and set it in defaults`,
-    )
-  return ['password', 'enable', 'secrets'].includes(field) ? text : text.trim()
+  return ['password', 'enable', 'secrets'].includes(field) ? String(value) : String(value).trim()
 }

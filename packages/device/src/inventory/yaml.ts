@@ -1,7 +1,8 @@
-import type { Scalar, YAMLMap } from 'yaml'
-import { type Groups, groupsOf } from './ansible-groups.ts'
-import { fieldOf, isRecord, isSecretName } from './fields.ts'
-import { mistake, type Row, type Source } from './source.ts'
+import type { Alias, Node, Scalar, YAMLMap } from 'yaml'
+import { fieldOf, isSecretName } from './fields.ts'
+import { mistake, type Source } from './source.ts'
+import { isRecord, Literal } from './values.ts'
+import { checkSize } from './yaml-size.ts'
 
 /** What the codes of the parser mean. Its own messages may quote the file, and so its passwords. */
 const CAUSES: Readonly<Record<string, string>> = {
@@ -15,60 +16,61 @@ const CAUSES: Readonly<Record<string, string>> = {
 }
 /** Ansible's own, which mark text. */
 const TAGS = /^!(vault|unsafe)\b/
+/** With each alias counted as what it repeats. */
+const MOST_VALUES = 5_000_000
 
-/** A list of devices, an object of them by their names, or an inventory of Ansible; in YAML or JSON. */
-export async function readYaml(source: Source): Promise<Row[]> {
+/** How a tool reads YAML. */
+export interface Dialect {
+  /** The value of a scalar without quotes or a tag. `standard` is its value in YAML 1.2. */
+  plain(text: string, standard: unknown, key: string): unknown
+  /** Called for a key that an object already has. If it returns, the last value counts. */
+  twice(key: string, line: number): void
+}
+
+/** A file of YAML or JSON. */
+export interface Yaml extends Source {
+  /** @throws InvalidInventory */
+  content(dialect?: Partial<Dialect>): unknown
+  /** The line of a key or an item, in an object or a list of the content. */
+  lineOf(parent: unknown, key: string | number): number
+}
+
+type Library = typeof import('yaml')
+type Lines = WeakMap<object, ReadonlyMap<string | number, number>>
+
+/** @throws InvalidInventory */
+export async function parseYaml(source: Source): Promise<Yaml> {
+  checkSize(source)
   // Programs without such a file do not load it
-  const { isMap, isPair, isScalar, isSeq, LineCounter, parseDocument, visit } = await import('yaml')
-  const lineCounter = new LineCounter()
+  const library = await import('yaml')
+  const lineCounter = new library.LineCounter()
   // The parser's own search for keys that are there twice takes quadratic time
-  const options = { lineCounter, merge: true, prettyErrors: false, uniqueKeys: false }
-  const document = parseDocument(source.text, options)
-  const lineOf = (node: unknown) =>
-    isScalar(node) || isMap(node) || isSeq(node) ? lineCounter.linePos(node.range?.[0] ?? 0).line : 1
+  const document = library.parseDocument(source.text, { lineCounter, prettyErrors: false, uniqueKeys: false })
+  const lineAt = (offset = 0) => lineCounter.linePos(offset).line
   const tagged = document.warnings.filter(({ pos }) => !TAGS.test(source.text.slice(pos[0], pos[0] + 8)))
   const [error] = [...document.errors, ...tagged]
   if (error) {
-    const { line } = lineCounter.linePos(error.pos[0])
+    const line = lineAt(error.pos[0])
     throw mistake(source, line, causeOf(error.code, source.text.split('\n')[line - 1] ?? ''))
   }
-
-  const lines = new Map<string, number>()
-  const checkMap = (map: YAMLMap, parent: unknown) => {
-    const isSecret = isPair(parent) && isScalar(parent.key) && isSecretName(String(parent.key.value))
-    const names = new Set<string>()
-    for (const { key, value } of map.items) {
-      if (!isScalar(key) || typeof key.value === 'symbol') continue
-      const name = textOf(key)
-      key.value = name
-      if (names.has(name)) throw mistake(source, lineOf(key), `${JSON.stringify(name)} appears twice`)
-      names.add(name)
-      if (!lines.has(name)) lines.set(name, lineOf(key))
-      if (!isScalar(value)) continue
-      if (value.anchor && value.value === null)
-        throw mistake(source, lineOf(value), 'a value that begins with & must be in quotes')
-      // A password 0123 is not the number 123
-      if (value.value !== null && (isSecret || fieldOf(name) !== null || isSecretName(name)))
-        value.value = textOf(value)
-    }
+  const lines: Lines = new WeakMap()
+  const twice = (key: string, line: number) => {
+    throw mistake(source, line, `${JSON.stringify(key)} appears twice`)
   }
-  const anchors = new Set<string | undefined>()
-  visit(document, { Value: (_, { anchor }) => void anchors.add(anchor) })
-  visit(document, {
-    Map: (_, map, path) => checkMap(map, path.at(-1)),
-    Alias: (_, alias) => {
-      if (anchors.has(alias.source)) return
-      const line = lineCounter.linePos(alias.range?.[0] ?? 0).line
-      throw mistake(
-        source,
-        line,
-        'a value that begins with * must be in quotes, unless it repeats one with &',
-      )
-    },
-  })
-  const content = contentOf(() => document.toJS(), source)
-  const items = isSeq(document.contents) ? document.contents.items.map(lineOf) : []
-  return rowsOf(content, source, (at) => (typeof at === 'number' ? items[at] : lines.get(at)) ?? 1)
+  return {
+    ...source,
+    content: (dialect) =>
+      new Converter({ library, source, lines, lineAt, plain, twice, ...dialect }).convert(
+        document.contents,
+        '',
+      ),
+    lineOf: (parent, key) => lines.get(Object(parent))?.get(key) ?? 1,
+  }
+}
+
+/** A password 0123 is not the number 123. */
+function plain(text: string, standard: unknown, key: string): unknown {
+  return fieldOf(key) !== null || isSecretName(key) ? text : standard
 }
 
 function causeOf(code: string, line: string): string {
@@ -77,41 +79,100 @@ function causeOf(code: string, line: string): string {
   return CAUSES[/^ *\t/.test(line) ? 'TAB_AS_INDENT' : code] ?? 'the line is not valid YAML'
 }
 
-function textOf({ source, value, type }: Scalar): string {
-  return type === 'PLAIN' && source !== undefined ? source : String(value)
+interface Context extends Dialect {
+  readonly library: Library
+  readonly source: Source
+  readonly lines: Lines
+  lineAt(offset?: number): number
 }
 
-function contentOf(read: () => unknown, source: Source): unknown {
-  try {
-    return read()
-  } catch {
-    throw mistake(source, 1, 'its aliases (*name) repeat too much, or come before what they repeat')
+/** Makes values of nodes in linear time. The library's own conversion limits how often an anchor is used, not the size of the result. */
+class Converter {
+  readonly #context: Context
+  readonly #anchors = new Map<string, { node: Node; value: unknown; size: number }>()
+  #size = 0
+  #isUnsafe = false
+
+  constructor(context: Context) {
+    this.#context = context
   }
-}
 
-function ansibleGroups(content: Readonly<Record<string, unknown>>, source: Source): Groups | null {
-  try {
-    return groupsOf(content)
-  } catch (error) {
-    throw mistake(source, 1, error instanceof Error ? error.message : String(error))
+  convert(node: unknown, key: string): unknown {
+    const { isAlias, isNode } = this.#context.library
+    if (isAlias(node)) return this.#repeated(node, key)
+    if (!isNode(node)) return null
+    const [before, wasUnsafe] = [this.#size++, this.#isUnsafe]
+    this.#isUnsafe ||= node.tag === '!unsafe'
+    const value = this.#converted(node, key)
+    this.#isUnsafe = wasUnsafe
+    if (node.anchor === undefined) return value
+    if (value === null) throw this.#mistake(node, 'a value that begins with & must be in quotes')
+    this.#anchors.set(node.anchor, { node, value, size: this.#size - before })
+    return value
   }
-}
 
-function rowsOf(content: unknown, source: Source, lineOf: (at: string | number) => number): Row[] {
-  if (Array.isArray(content))
-    return content.map((each, index) => {
-      const line = lineOf(index)
-      if (isRecord(each)) return { fields: each, line }
-      if (typeof each === 'string') return { fields: { url: each }, line }
-      throw mistake(source, line, 'the item is neither an object nor a URL')
-    })
-  if (!isRecord(content)) throw mistake(source, 1, 'the file has neither a list of devices nor an object')
-  const groups = ansibleGroups(content, source)
-  if (groups) return groups.rows(source, lineOf)
-  return Object.entries(content).map(([name, fields]) => {
-    const line = lineOf(name)
-    if (isRecord(fields)) return { fields: { name, ...fields }, line }
-    if (fields === null) return { fields: { name }, line }
-    throw mistake(source, line, `${JSON.stringify(name)} is not an object with the fields of a device`)
-  })
+  #converted(node: Node, key: string): unknown {
+    const { isMap, isScalar, isSeq } = this.#context.library
+    if (isScalar(node)) return this.#scalar(node, key)
+    if (isMap(node)) return this.#object(node, key)
+    if (!isSeq(node)) return null
+    const list = node.items.map((each) => this.convert(each, isSecretName(key) ? key : ''))
+    this.#context.lines.set(list, new Map(node.items.map((each, index) => [index, this.#lineOf(each)])))
+    return list
+  }
+
+  #repeated(alias: Alias, key: string): unknown {
+    const found = this.#anchors.get(alias.source)
+    if (found === undefined)
+      throw this.#mistake(alias, 'a value that begins with * must be in quotes, unless it repeats one with &')
+    this.#size += found.size
+    if (this.#size > MOST_VALUES)
+      throw this.#mistake(
+        alias,
+        `its aliases (*name) repeat too much. At most ${MOST_VALUES} values are allowed`,
+      )
+    return this.#context.library.isScalar(found.node) ? this.#scalar(found.node, key) : found.value
+  }
+
+  #scalar({ value, source = '', type, tag }: Scalar, key: string): unknown {
+    if (this.#isUnsafe || tag === '!unsafe') return typeof value === 'string' ? new Literal(value) : value
+    if (value === null || type !== 'PLAIN' || tag !== undefined)
+      return typeof value === 'object' && value ? source : value
+    return this.#context.plain(source, value, key)
+  }
+
+  #object(map: YAMLMap, parent: string): unknown {
+    const { isAlias, isScalar } = this.#context.library
+    const [values, lines] = [new Map<string, unknown>(), new Map<string, number>()]
+    for (const { key: written, value: node } of map.items) {
+      const key = isAlias(written) ? this.#anchors.get(written.source)?.node : written
+      if (!isScalar(key)) throw this.#mistake(map, 'a value that begins with { must be in quotes')
+      const name = key.type === 'PLAIN' ? (key.source ?? '') : String(key.value)
+      const value = this.convert(node, isSecretName(parent) ? parent : name)
+      if (name === '<<' && key.type === 'PLAIN') this.#merge(values, value, key)
+      else {
+        if (lines.has(name)) this.#context.twice(name, this.#lineOf(key))
+        values.set(name, value)
+        lines.set(name, this.#lineOf(key))
+      }
+    }
+    const made = Object.fromEntries(values)
+    this.#context.lines.set(made, lines)
+    return made
+  }
+
+  #merge(values: Map<string, unknown>, others: unknown, key: Node): void {
+    for (const other of [others].flat()) {
+      if (!isRecord(other)) throw this.#mistake(key, '<< must be followed by an object, or a list of objects')
+      for (const [name, value] of Object.entries(other)) if (!values.has(name)) values.set(name, value)
+    }
+  }
+
+  #lineOf(node: unknown): number {
+    return this.#context.lineAt(this.#context.library.isNode(node) ? node.range?.[0] : 0)
+  }
+
+  #mistake(node: Node, cause: string): Error {
+    return mistake(this.#context.source, this.#lineOf(node), cause)
+  }
 }

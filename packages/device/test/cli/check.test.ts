@@ -14,14 +14,17 @@ describe('czmq-device check', () => {
   }
 
   it('counts devices, and names drivers', async () => {
-    const csv = save('hosts.csv', 'name,platform\na,ios\nb,ios\nc,linux\n')
+    const csv = save('hosts.csv', 'name,platform\na,ios\nb,ios\nc,linux\nd,dell_os10\n')
     const json = save('acme.json', '{ "name": "acme", "refusals": ["/^no such/i"] }')
     const program = save(
       'more.mjs',
       "export const one = { name: 'one' }\nexport const two = { name: 'two' }\n",
     )
     const { out, err, code } = await czmqDevice(['check', csv, json, program])
-    const lines = ['hosts.csv: 3 devices (2 cisco-ios, 1 linux)', 'acme.json: the driver acme']
+    const lines = [
+      'hosts.csv: 4 devices (2 cisco-ios, 1 linux, 1 common)\ndell_os10 has no driver of its own, so common is used: it runs commands, but cannot configure or back up',
+      'acme.json: the driver acme',
+    ]
     const expected = [...lines, 'more.mjs: the drivers one, two'].map((line) => `${folder.path}/${line}\n`)
     deepEqual([out, err, code], [expected.join(''), '', 0])
   })

@@ -43,6 +43,17 @@ describeWith('frr', HAS_FRR, 'czmq-device configure', () => {
     deepEqual(await routes(), ['ip route 10.9.0.0/16 Null0'])
   })
 
+  it('has all fields by the names of their columns, and sends no template of Ansible', async () => {
+    // biome-ignore lint/suspicious/noTemplateCurlyInString: it is what templates have
+    const line = 'ip route ${Network} ${host}\n'
+    match((await configure(line, '-f', 'name=sw1', '--diff')).out, /^ip route 10\.9\.0\.0\/16 127\.0\.0\.1$/m)
+    const file = join(folder.path, 'other.csv')
+    writeFileSync(file, 'name,host,network\nsw1,127.0.0.1,{{ net }}\n')
+    const { err, code } = await configure(line, '-i', file)
+    match(err, /Network of sw1 is a template/)
+    equal(code, 2)
+  })
+
   it('prints the difference to a whole configuration, and refused lines', async () => {
     const { out, code } = await configure('ip route 10.8.0.0/16 Null0\n', '-f', 'name=sw1', '--diff')
     match(out, /^ip route 10\.8\.0\.0\/16 Null0$/m)

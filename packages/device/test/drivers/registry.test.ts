@@ -13,6 +13,19 @@ describe('a driver', () => {
       equal(findDriver(name).name, 'cisco-ios')
   })
 
+  it('is that of its family, or common, for a platform without one of its own', () => {
+    const names = ['f5_linux', 'dell_os10', 'extreme_exos_telnet', 'dellemc.os10.os10', 'Juniper Junos']
+    deepEqual(
+      names.map((name) => findDriver(name).name),
+      ['linux', 'common', 'common', 'common', 'junos'],
+    )
+    throws(() => findDriver('dell_os11'), { name: 'DriverNotFound', message: /Did you mean "dell-os10"/ })
+    throws(() => findDriver('acme_os'), {
+      name: 'DriverNotFound',
+      message: /Most devices work with "common"/,
+    })
+  })
+
   it('can extend the one whose name it takes', () => {
     driver({ name: 'twice', extends: 'frr' })
     const own = driver({ name: 'twice', extends: 'twice', setUp: ['page off'] })

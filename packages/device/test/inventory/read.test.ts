@@ -126,7 +126,7 @@ describe('Inventory.read', () => {
   const wrong: readonly [name: string, content: string | Buffer, message: RegExp][] = [
     [
       'a.csv',
-      'name,platform\nsw1,ios\nsw2,cisco_iso\n',
+      'name,platform\n\nsw2,cisco_iso\n',
       /a\.csv:3: The driver is "cisco_iso".*Did you mean "cisco-ios"\?/,
     ],
     ['a.csv', 'name,host\nsw1,a\n\nsw1,b\n', /a\.csv:4: "sw1" is also in line 2\. Give/],

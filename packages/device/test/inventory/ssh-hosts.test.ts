@@ -37,7 +37,7 @@ describe('the hosts of an ssh_config', () => {
   it('are refused with the file and line of a mistake', async () => {
     save('one', `\nInclude ${folder.path}/ssh_config\n`)
     await rejects(namesIn(`Include ${folder.path}/one\n`), /one:2: .*ssh_config includes itself/)
-    save('two', 'Host a\nHost a&b\n')
+    save('two', '\nHost a&b\n')
     await rejects(namesIn(`Include ${folder.path}/two\n`), /two:2: The host is not a name/)
   })
 })

@@ -1,0 +1,103 @@
+import { MOST_DEVICES, messageOf, mistake, type Position } from '../source.ts'
+import type { Values } from '../values.ts'
+import { hostsOf } from './host-pattern.ts'
+
+/** How often hosts may be named, with each name of a range and each of its variables counted. */
+const MOST_MENTIONS = 20 * MOST_DEVICES
+
+export interface Group {
+  readonly name: string
+  readonly at: Position
+  readonly parents: Set<Group>
+  readonly vars: Map<string, unknown>
+}
+
+export interface Host {
+  readonly name: string
+  readonly at: Position
+  readonly groups: Set<Group>
+  readonly vars: Map<string, unknown>
+}
+
+/** The hosts and groups of all files of an inventory. */
+export class Groups {
+  readonly groups: Map<string, Group> = new Map()
+  readonly hosts: Map<string, Host> = new Map()
+  /** The files are the output of `ansible-inventory --list`, where hosts also have the variables of their groups. */
+  isFlattened = false
+  #mentions = 0
+
+  /** The group of this name, which is created if necessary. */
+  group(name: string, at: Position): Group {
+    const group = this.groups.get(name) ?? { name, at, parents: new Set(), vars: new Map() }
+    this.groups.set(name, group)
+    return group
+  }
+
+  /** Adds the hosts that a pattern stands for. */
+  add(group: Group, pattern: string, { values, at }: { values: Values; at: Position }): void {
+    try {
+      const { names, port } = hostsOf(pattern)
+      const entries = Object.entries(values)
+      this.#mentions += names.length * (1 + entries.length)
+      if (this.#mentions > MOST_MENTIONS)
+        throw new RangeError(
+          `the ranges repeat too much. At most ${MOST_MENTIONS} names and variables are allowed`,
+        )
+      for (const name of names) {
+        const host = this.hosts.get(name) ?? this.#create(name, port, at)
+        host.groups.add(group)
+        for (const [key, value] of entries) host.vars.set(key, value)
+      }
+    } catch (error) {
+      throw mistake(at, at.line, messageOf(error))
+    }
+  }
+
+  /** As in Ansible, a port behind the name counts only where the host is first named. */
+  #create(name: string, port: string | undefined, at: Position): Host {
+    if (this.hosts.size === MOST_DEVICES) throw new RangeError(`at most ${MOST_DEVICES} devices are allowed`)
+    const vars = new Map<string, unknown>(port === undefined ? [] : [['ansible_port', port]])
+    const host = { name, at, groups: new Set<Group>(), vars }
+    this.hosts.set(name, host)
+    return host
+  }
+
+  /**
+   * Returns a function that lists all groups of a host, the weakest first: by depth, then `ansible_group_priority`, then name.
+   *
+   * @throws InvalidInventory if a group contains itself
+   */
+  order(): (host: Host) => Group[] {
+    const nowhere = { file: '', line: 1 }
+    const [all, ungrouped] = [this.group('all', nowhere), this.group('ungrouped', nowhere)]
+    const depths = new Map<Group, number | null>([[all, 0]])
+    const priorityOf = ({ vars }: Group) => Number(vars.get('ansible_group_priority') ?? 1)
+    const sorted = [...this.groups.values()]
+      .map((group) => ({ group, depth: depthOf(group, depths, 0), priority: priorityOf(group) }))
+      .sort((a, b) => a.depth - b.depth || a.priority - b.priority || (a.group.name < b.group.name ? -1 : 1))
+    const ranks = new Map(sorted.map(({ group }, index) => [group, index]))
+    return ({ groups }) => {
+      const own = [...groups].filter((each) => each !== all && each !== ungrouped)
+      const found = new Set([all, ...(own.length > 0 ? own : [ungrouped])])
+      for (const { parents } of found) for (const parent of parents) found.add(parent)
+      return [...found].sort((one, other) => (ranks.get(one) ?? 0) - (ranks.get(other) ?? 0))
+    }
+  }
+}
+
+const DEEPEST = 100
+
+/** The longest way from `all`. A depth is null while it is being computed. */
+function depthOf(group: Group, depths: Map<Group, number | null>, below: number): number {
+  const known = depths.get(group)
+  if (known === null) throw mistake(group.at, group.at.line, `the group ${group.name} contains itself`)
+  if ((known ?? 0) + below > DEEPEST)
+    throw mistake(group.at, group.at.line, `groups are nested more than ${DEEPEST} deep`)
+  if (known !== undefined) return known
+  depths.set(group, null)
+  const depth =
+    1 + [...group.parents].reduce((most, each) => Math.max(most, depthOf(each, depths, below + 1)), 0)
+  depths.set(group, depth)
+  return depth
+}

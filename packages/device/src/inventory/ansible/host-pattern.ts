@@ -1,0 +1,37 @@
+import { isIPv6 } from 'node:net'
+import { MOST_DEVICES } from '../source.ts'
+
+/** `[01:20]` or `[a:f]` in a name, with a step if there is a third number. */
+const RANGE = /\[(\d*|[a-z]):(\d+|[a-z])(?::(\d+))?\]/i
+const LETTERS = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ'
+const LONGEST = 255
+
+/**
+ * The names and the port that `sw[01:20].example.org:2222` stands for.
+ *
+ * @throws RangeError
+ */
+export function hostsOf(pattern: string): { names: string[]; port: string | undefined } {
+  if (pattern.length > LONGEST) throw new RangeError(`the name of a host has more than ${LONGEST} characters`)
+  // Colons in brackets belong to a range or an address
+  const [, name = pattern, port] = /^((?:[^:[\]]|\[[^\]]*\])+):(\d+)$/.exec(pattern) ?? []
+  const address = name.slice(1, -1)
+  return { names: name === `[${address}]` && isIPv6(address) ? [address] : expand(name), port }
+}
+
+function expand(pattern: string): string[] {
+  const found = RANGE.exec(pattern)
+  if (found === null) return [pattern]
+  const [range, from = '', to = '', step = '1'] = found
+  const isNumber = /^\d+$/.test(to)
+  const indexOf = (text: string) => (isNumber ? Number(text) : LETTERS.indexOf(text || '0'))
+  const [first, by] = [indexOf(from), Math.max(Number(step), 1)]
+  const count = Math.floor((indexOf(to) - first) / by) + 1
+  const [before, ends] = [pattern.slice(0, found.index), expand(pattern.slice(found.index + range.length))]
+  if (!(first >= 0 && count >= 1 && count * ends.length <= MOST_DEVICES))
+    throw new RangeError('a range in a name is empty or too large')
+  return Array.from({ length: count }, (_, index) => first + index * by).flatMap((each) => {
+    const part = isNumber ? String(each).padStart(from.length, '0') : LETTERS.charAt(each)
+    return ends.map((end) => `${before}${part}${end}`)
+  })
+}

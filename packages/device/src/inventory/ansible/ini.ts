@@ -1,0 +1,68 @@
+import { mistake, type Position, type Source } from '../source.ts'
+import type { Group, Groups } from './groups.ts'
+import { wordsOf } from './words.ts'
+
+const STRING = String.raw`"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'`
+const SCALAR = String.raw`${STRING}|-?(?:0|[1-9]\d*)(?:\.\d+)?|True|False`
+/** A value of Python, which a comment may follow: a scalar, or a list of scalars. */
+const LITERAL = new RegExp(
+  String.raw`^(?:(${SCALAR})|\[((?:\s*(?:${SCALAR})\s*(?:,|(?=\])))*)\s*\])\s*(?:#.*)?$`,
+)
+const ESCAPES: Readonly<Record<string, string>> = {
+  n: '\n',
+  r: '\r',
+  t: '\t',
+  '\\': '\\',
+  '"': '"',
+  "'": "'",
+}
+
+/** Reads an inventory of Ansible in its own form: hosts below `[group]`, `[group:vars]` and `[group:children]`. */
+export function readIni({ file, text }: Source, groups: Groups): void {
+  let [group, kind] = [groups.group('ungrouped', { file, line: 1 }), 'hosts']
+  for (const [index, line] of text.split('\n').entries()) {
+    const [content, at] = [line.trim(), { file, line: index + 1 }]
+    if (/^([#;]|$)/.test(content)) continue
+    const [, name, type = 'hosts'] = /^\[([^\]:]+)(?::(\w+))?\]\s*([#;].*)?$/.exec(content) ?? []
+    if (name !== undefined) [group, kind] = [groups.group(name, at), type]
+    if (!['hosts', 'vars', 'children'].includes(kind))
+      throw mistake(at, at.line, `the section is ${JSON.stringify(kind)}, not vars or children`)
+    if (name !== undefined) continue
+    if (kind === 'vars')
+      group.vars.set(...variableOf(content, at, 'a variable must be written as name=value'))
+    else if (kind === 'children')
+      groups.group(content.replace(/(#|\s;).*$/, '').trim(), at).parents.add(group)
+    else addHost(groups, group, content, at)
+  }
+}
+
+function addHost(groups: Groups, group: Group, content: string, at: Position): void {
+  const words = wordsOf(content, { comments: true })
+  if (words === null) throw mistake(at, at.line, 'a quote is not closed')
+  const [pattern = '', ...others] = words
+  if (pattern.includes('='))
+    throw mistake(at, at.line, 'a variable must follow a host, or be in a section [group:vars]')
+  const advice = 'what follows the name of a host must be written as name=value, with quotes around spaces'
+  groups.add(group, pattern, {
+    values: Object.fromEntries(others.map((each) => variableOf(each, at, advice))),
+    at,
+  })
+}
+
+function variableOf(text: string, at: Position, advice: string): [name: string, value: unknown] {
+  const sign = text.indexOf('=')
+  if (sign < 1) throw mistake(at, at.line, advice)
+  return [text.slice(0, sign).trim(), literalOf(text.slice(sign + 1).trim())]
+}
+
+/** Ansible reads a value as Python does if it can, and otherwise takes the whole text. Numbers and truth values stay strings here. */
+function literalOf(text: string): unknown {
+  const [, scalar, list] = LITERAL.exec(text) ?? []
+  if (list !== undefined) return (list.match(new RegExp(SCALAR, 'g')) ?? []).map(unquoted)
+  return scalar === undefined ? text : unquoted(scalar)
+}
+
+function unquoted(text: string): string {
+  if (!/^["']/.test(text)) return text
+  return text.slice(1, -1).replace(/\\(.)/g, (all, letter: string) => ESCAPES[letter] ?? all)
+}

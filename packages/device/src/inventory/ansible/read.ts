@@ -1,0 +1,94 @@
+import { dirname, join } from 'node:path'
+import { InvalidInventory } from '../../target/errors.ts'
+import { mistake, type Row, type Source, type Warn } from '../source.ts'
+import { parseYaml, type Yaml } from '../yaml.ts'
+import { Groups } from './groups.ts'
+import { readIni } from './ini.ts'
+import { rowOf } from './row.ts'
+import { Variables } from './templates.ts'
+import { filesAt, isFolder, type Vars, varsIn } from './vars-files.ts'
+import type { Vault } from './vault.ts'
+import { DYNAMIC, readYaml } from './yaml.ts'
+
+/** What Ansible leaves out of a folder. Older versions also leave out `.ini`. */
+const IGNORED =
+  /^\.|^(host_vars|group_vars|vars_plugins)$|(~|\.(py[co]|swp|bak|rpm|md|txt|rst|orig|cfg|retry))$/
+/** Of all hosts together, with those of their groups. */
+const MOST_VARIABLES = 5_000_000
+
+export interface AnsibleReader {
+  readonly vault: Vault
+  readonly warn: Warn
+}
+
+/** The files of a folder that Ansible reads as inventories. */
+export function inventoryFiles(folder: string): string[] {
+  return filesAt(folder, (name) => !IGNORED.test(name))
+}
+
+/** Whether the first line with content begins a document, an object or a key. */
+export function looksLikeYaml(text: string): boolean {
+  const [line = ''] = /^[ \t]*[^\s#;].*$/m.exec(text) ?? []
+  return /^\s*(---|%YAML|\{|[^\s=[]+:(\s|$))/.test(line)
+}
+
+/**
+ * The hosts of inventory files, with the variables of `group_vars` and `host_vars` beside them.
+ *
+ * @param path the file or folder that the user has named
+ */
+export async function ansibleRows(
+  path: string,
+  sources: readonly (Source | Yaml)[],
+  reader: AnsibleReader,
+): Promise<Row[]> {
+  const groups = new Groups()
+  for (const source of sources)
+    if ('content' in source) readYaml(source, groups, reader.warn)
+    else if (/^#!\s?\//.test(source.text)) throw mistake(source, 1, DYNAMIC)
+    else if (/\.(ya?ml|json)$/i.test(source.file) || looksLikeYaml(source.text))
+      readYaml(await parseYaml(source), groups, reader.warn)
+    else readIni(source, groups)
+  const groupsOf = groups.order()
+  const folder = isFolder(path) ? path : dirname(path)
+  const ofGroups = await varsIn(join(folder, 'group_vars'), groups.groups.keys(), reader)
+  const ofHosts = await varsIn(join(folder, 'host_vars'), groups.hosts.keys(), reader)
+  let work = 0
+  return [...groups.hosts.values()].map((host) => {
+    const { name, at, vars } = host
+    const all = groupsOf(host)
+    // Ansible's precedence, the weakest first
+    const layers = [
+      ...all.map((each) => each.vars),
+      ...all.map((each) => ofGroups.get(each.name)),
+      vars,
+      ofHosts.get(name),
+    ]
+    const written = merged(layers)
+    const variables = new Variables(name, written, reader.vault)
+    const row = rowOf(name, Object.fromEntries([...written.keys()].map((key) => [key, variables.get(key)])))
+    work += variables.work + all.length
+    if (work > MOST_VARIABLES)
+      throw new InvalidInventory(
+        `${path} is too large: its hosts may have ${MOST_VARIABLES} variables in all`,
+      )
+    const unread = layers.find((each) => each instanceof InvalidInventory)
+    const shown = all.map((each) => each.name).filter((each) => each !== 'all' && each !== 'ungrouped')
+    const connection = written.get('ansible_connection')
+    return {
+      ...at,
+      ...row,
+      fields: { ...row.fields, name, groups: shown },
+      inheritsProtocol: groups.isFlattened || vars.get('ansible_connection') !== connection,
+
+      ...(unread && { failure: unread.message }),
+    }
+  })
+}
+
+function merged(layers: readonly (Vars | undefined)[]): Map<string, unknown> {
+  const all = new Map<string, unknown>()
+  for (const layer of layers)
+    if (layer instanceof Map) for (const [name, value] of layer) all.set(name, value)
+  return all
+}

@@ -1,0 +1,112 @@
+import { isIPv6 } from 'node:net'
+import { InvalidInventory } from '../../target/errors.ts'
+import type { Place } from '../../target/place.ts'
+import { fromHome } from '../file-text.ts'
+import { wordsOf } from './words.ts'
+
+/** The options of ssh that have a value. */
+const WITH_VALUE = 'BDEFIJLOPQRSWbceilmopw'
+/** The keywords of ssh_config that they stand for; `config` and `forward` have none. */
+const KEYWORDS: Readonly<Record<string, string>> = {
+  F: 'config',
+  J: 'proxyjump',
+  W: 'forward',
+  i: 'identityfile',
+  l: 'user',
+  p: 'port',
+}
+const WAY_OUT =
+  'Name the jump host in ansible_ssh_common_args as "-J user@host", or set this in ~/.ssh/config'
+
+/** What arguments of ssh say, by keyword in lower case. As for ssh itself, the first value counts. */
+export type SshOptions = ReadonlyMap<string, string>
+
+/**
+ * Reads arguments of ssh, with options before and behind the host. The host is `destination`, and a command behind it `command`.
+ *
+ * @throws InvalidInventory
+ */
+export function optionsOf(words: readonly string[]): SshOptions {
+  const options = new Map<string, string>()
+  const set = (key: string, value: string | undefined) => {
+    const isProxy = key.startsWith('proxy') && (options.has('proxyjump') || options.has('proxycommand'))
+    if (value !== undefined && !isProxy && (key === 'config' || !options.has(key))) options.set(key, value)
+  }
+  for (let index = 0; index < words.length && !options.has('command'); index++) {
+    const word = words[index] ?? ''
+    if (!word.startsWith('-')) {
+      for (const [key, value] of options.has('destination') ? [['command', word]] : destinationOf(word))
+        set(key ?? '', value)
+      continue
+    }
+    const at = [...word].findIndex((letter) => WITH_VALUE.includes(letter))
+    if (at < 0) continue
+    const [letter, value] = [word.charAt(at), word.slice(at + 1) || (words[++index] ?? '')]
+    const [, key = '', setting = ''] = /^\s*(\w+)(?:\s*=\s*|\s+)(.*)$/s.exec(value) ?? []
+    if (letter !== 'o') set(KEYWORDS[letter] ?? letter, value)
+    else set(key.toLowerCase(), /^proxycommand$/i.test(key) ? setting : wordsIn(setting)[0])
+  }
+  return options
+}
+
+function destinationOf(word: string): [key: string, value: string | undefined][] {
+  const isUrl = word.startsWith('ssh://')
+  const form = isUrl ? /^ssh:\/\/(?:(.*)@)?\[?(.*?)\]?(?::(\d+))?$/s : /^(?:(.*)@)?(.*)$/s
+  const [, user, host, port] = form.exec(word) ?? []
+  return [
+    ['destination', host],
+    ['user', user],
+    ['port', port],
+  ]
+}
+
+/**
+ * The jump hosts that options name, the nearest first: by `ProxyJump`, or by the older `ProxyCommand ssh -W %h:%p ada@gate`. `port` is that of
+ * the device, if the command has a fixed one.
+ *
+ * @param user replaces `%r`
+ * @throws InvalidInventory if they connect through another program: without it, the device could not be reached, or another one would be
+ */
+export function jumpOf(options: SshOptions, user: string | undefined): { jump: Place[]; port?: string } {
+  const [hosts = 'none', command = 'none'] = [options.get('proxyjump'), options.get('proxycommand')]
+  if (hosts.toLowerCase() !== 'none')
+    return { jump: hosts.split(',').map((url) => ({ url, ...configOf(options) })) }
+  if (command.toLowerCase() === 'none') return { jump: [] }
+  const [program = '', ...args] = wordsIn(command).filter((word, index) => index > 0 || word !== 'exec')
+  const own = optionsOf(
+    args.map((word) => word.replace(/%[%r]/g, (token) => (token === '%%' ? '%' : (user ?? token)))),
+  )
+  const [isForward, port] = /^\[?%h\]?:(?:%p|(\d+))$/.exec(own.get('forward') ?? '') ?? []
+  if (!/(^|\/)ssh$/.test(program) || !isForward || !own.has('destination') || own.has('command'))
+    throw new InvalidInventory(`the ProxyCommand is not "ssh -W %h:%p user@host". ${WAY_OUT}`)
+  const before = jumpOf(own, own.get('user'))
+  return { jump: [...before.jump, placeOf(own, before.port)], ...(port !== undefined && { port }) }
+}
+
+function placeOf(options: SshOptions, fixedPort: string | undefined): Place {
+  const host = options.get('hostname') ?? options.get('destination') ?? ''
+  const [user, port] = [options.get('user'), fixedPort ?? options.get('port')]
+  const [identity, knownHosts] = [options.get('identityfile'), options.get('userknownhostsfile')]
+  if (`${user}${host}`.includes('%'))
+    throw new InvalidInventory(`the jump host of the ProxyCommand has a % token. ${WAY_OUT}`)
+  const login = user === undefined ? '' : `${encodeURIComponent(user)}@`
+  return {
+    url: `ssh://${login}${isIPv6(host) ? `[${host}]` : host}${port === undefined ? '' : `:${port}`}`,
+    ...configOf(options),
+    ...(identity !== undefined && { identity: fromHome(identity) }),
+    ...(knownHosts !== undefined && { knownHosts: fromHome(knownHosts) }),
+    ...(options.get('stricthostkeychecking')?.toLowerCase() === 'yes' && { hostKey: 'known' }),
+  }
+}
+
+function configOf(options: SshOptions): Pick<Place, 'sshConfig'> {
+  const file = options.get('config')
+  return file === undefined ? {} : { sshConfig: fromHome(file) }
+}
+
+/** @throws InvalidInventory */
+export function wordsIn(text: string): string[] {
+  const words = wordsOf(text)
+  if (words === null) throw new InvalidInventory('a quote in the arguments of ssh is not closed')
+  return words
+}

@@ -1,0 +1,65 @@
+import { createDecipheriv, createHmac, pbkdf2Sync, timingSafeEqual } from 'node:crypto'
+import { InvalidInventory } from '../../target/errors.ts'
+import { readSecret, type Secret, secret } from '../../target/secret.ts'
+import { fromHome } from '../file-text.ts'
+import { messageOf } from '../source.ts'
+import { Unevaluated, VAULT } from '../values.ts'
+
+const WRONG = new Unevaluated('is encrypted by ansible-vault with another password, or is damaged')
+
+/** Decrypts the formats 1.1 and 1.2 of ansible-vault: PBKDF2, AES-256 in counter mode, and an HMAC. */
+export class Vault {
+  /** The password, or why there is none. */
+  readonly #password: string | Unevaluated
+  readonly #known = new Map<string, string | Unevaluated>()
+
+  private constructor(password: string | Unevaluated) {
+    this.#password = password
+  }
+
+  /** A password that cannot be read matters only if something is encrypted. */
+  static async with(given: Secret | undefined): Promise<Vault> {
+    const file = process.env.ANSIBLE_VAULT_PASSWORD_FILE
+    const password = given ?? (file ? secret.file(fromHome(file)) : undefined)
+    if (password === undefined) return new Vault(VAULT)
+    try {
+      return new Vault((await readSecret(password, 'vault password')).trim())
+    } catch (error) {
+      return new Vault(
+        new Unevaluated(`is encrypted by ansible-vault. ${messageOf(error).replace(/\.$/, '')}`),
+      )
+    }
+  }
+
+  static isEncrypted(text: string): boolean {
+    return text.startsWith('$ANSIBLE_VAULT')
+  }
+
+  decrypt(text: string): string | Unevaluated {
+    if (typeof this.#password !== 'string') return this.#password
+    const found = this.#known.get(text) ?? decrypted(text, this.#password)
+    this.#known.set(text, found)
+    return found
+  }
+
+  /**
+   * The text of a file, decrypted if necessary.
+   *
+   * @throws InvalidInventory
+   */
+  open(file: string, text: string): string {
+    const found = Vault.isEncrypted(text) ? this.decrypt(text) : text
+    if (typeof found !== 'string') throw new InvalidInventory(`${file} cannot be read: it ${found.reason}`)
+    return found === text ? text : found.replace(/^\ufeff/, '').replace(/\r\n?/g, '\n')
+  }
+}
+
+function decrypted(text: string, password: string): string | Unevaluated {
+  const body = Buffer.from(text.slice(text.indexOf('\n')).replace(/\s/g, ''), 'hex').toString('latin1')
+  const [salt, mac, data] = body.split('\n').map((each) => Buffer.from(each, 'hex'))
+  if (!salt || mac?.length !== 32 || !data) return WRONG
+  const keys = pbkdf2Sync(password, salt, 10_000, 80, 'sha256')
+  if (!timingSafeEqual(mac, createHmac('sha256', keys.subarray(32, 64)).update(data).digest())) return WRONG
+  const padded = createDecipheriv('aes-256-ctr', keys.subarray(0, 32), keys.subarray(64)).update(data)
+  return padded.subarray(0, padded.length - (padded.at(-1) ?? 0)).toString()
+}

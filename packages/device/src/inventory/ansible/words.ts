@@ -1,0 +1,19 @@
+/** Spaces, a string in quotes, an escaped character, or other characters. */
+const PART = /(\s+)|"((?:[^"\\]|\\.)*)"|'([^']*)'|\\(.)|(#|[^\s"'\\#]+)/sy
+
+/** The words of a line as Python's shlex reads them, without their quotes; null if a quote has no end. */
+export function wordsOf(line: string, { comments = false } = {}): string[] | null {
+  const words: string[] = []
+  let word: string | null = null
+  for (let at = 0; at < line.length; at = PART.lastIndex) {
+    PART.lastIndex = at
+    const found = PART.exec(line)
+    if (found === null) return null
+    const [, spaces, double, single, escaped, other] = found
+    if (comments && other === '#') break
+    if (spaces !== undefined && word !== null) words.push(word)
+    const part = double?.replace(/\\(["\\])/g, '$1') ?? single ?? escaped ?? other
+    word = part === undefined ? null : `${word ?? ''}${part}`
+  }
+  return word === null ? words : [...words, word]
+}

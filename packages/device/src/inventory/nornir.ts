@@ -1,0 +1,136 @@
+import { existsSync } from 'node:fs'
+import { basename, dirname, join, resolve } from 'node:path'
+import { fieldOf } from './fields.ts'
+import { fileText, fromHome } from './file-text.ts'
+import { messageOf, mistake, type Row } from './source.ts'
+import { isEmpty, isRecord, recordOf, type Values } from './values.ts'
+import { parseYaml } from './yaml.ts'
+
+/** The plugins whose `connection_options` count: the first one that a device has options for. */
+const PLUGINS = ['netmiko', 'scrapli', 'napalm', 'paramiko']
+/** Fields of a device, by the names that these plugins have for them in `extras`. */
+const EXTRAS = {
+  secret: ['secret', 'auth_secondary', 'enable_password'],
+  key_file: ['key_file', 'auth_private_key', 'key_filename'],
+  ssh_config_file: ['ssh_config_file'],
+  platform: ['device_type'],
+  port: ['port'],
+  protocol: ['transport'],
+}
+
+/** The files of nornir's SimpleInventory. */
+export interface NornirFiles {
+  readonly hosts: string
+  readonly groups: string | undefined
+  readonly defaults: string | undefined
+}
+
+/** The file of this name in a folder, with either ending of YAML. */
+export function yamlIn(folder: string, name: string): string | undefined {
+  return [`${name}.yaml`, `${name}.yml`].map((each) => join(folder, each)).find((each) => existsSync(each))
+}
+
+/** The files beside one with devices, if that looks like nornir's. */
+export function filesBeside(hosts: string, rows: readonly Row[]): NornirFiles {
+  const isHosts =
+    /host/i.test(basename(hosts)) || rows.some(({ fields }) => 'hostname' in fields && 'groups' in fields)
+  const [groups, defaults] = ['groups', 'defaults'].map((name) =>
+    isHosts ? yamlIn(dirname(hosts), name) : undefined,
+  )
+  return { hosts, groups, defaults }
+}
+
+/** The files that nornir's `config.yaml` names; null if the content is something else. */
+export function configuredFiles(file: string, content: unknown): NornirFiles | null {
+  const { plugin, options } = recordOf(recordOf(content).inventory)
+  if (plugin === undefined && options === undefined) return null
+  if (!String(plugin ?? 'SimpleInventory').endsWith('SimpleInventory'))
+    throw mistake({ file }, 1, "of nornir's inventory plugins, only SimpleInventory is supported")
+  const pathOf = (option: string, usual: string) =>
+    resolve(dirname(file), fromHome(String(recordOf(options)[option] ?? usual)))
+  const [groups, defaults] = [
+    pathOf('group_file', 'groups.yaml'),
+    pathOf('defaults_file', 'defaults.yaml'),
+  ].map((each) => (existsSync(each) ? each : undefined))
+  return { hosts: pathOf('host_file', 'hosts.yaml'), groups, defaults }
+}
+
+/** The devices with what they inherit: from their groups in their order, each before its own parents, and last from the defaults. */
+export async function inherited(rows: readonly Row[], files: NornirFiles): Promise<Row[]> {
+  const [groups, defaults] = [await contentOf(files.groups), await contentOf(files.defaults)]
+  return rows.map((row) => {
+    try {
+      const names = groups === null ? [] : [...ancestorsOf(row.fields, groups, new Set())]
+      const layers = [row.fields, ...names.map((name) => recordOf(groups?.[name])), defaults ?? {}]
+      const data = merged(layers.map(dataOf))
+      const own = layers.map((layer, index) => (index === 0 ? layer : loginOf(layer)))
+      const fields = { ...byField([...connectionOf(layers), ...own]), data }
+      return { ...row, fields: { ...fields, ...(names.length > 0 && { groups: names }) } }
+    } catch (error) {
+      return { ...row, failure: messageOf(error) }
+    }
+  })
+}
+
+async function contentOf(file: string | undefined): Promise<Values | null> {
+  if (file === undefined) return null
+  const content = (await parseYaml({ file, text: fileText(file) })).content() ?? {}
+  if (!isRecord(content)) throw mistake({ file }, 1, 'the file does not have an object')
+  return content
+}
+
+function ancestorsOf({ groups: own }: Values, groups: Values, found: Set<string>): Set<string> {
+  for (const name of [own ?? []].flat().map(String)) {
+    if (!Object.hasOwn(groups, name))
+      throw new Error(`the group ${JSON.stringify(name)} is not in the file of groups`)
+    if (!found.has(name)) ancestorsOf(recordOf(groups[name]), groups, found.add(name))
+  }
+  return found
+}
+
+function loginOf(layer: Values): Values {
+  return Object.fromEntries(Object.entries(layer).filter(([name]) => fieldOf(name) !== null))
+}
+
+/** `data`, and other keys that nornir itself does not have. */
+function dataOf({ data, connection_options: _, ...others }: Values): Values {
+  const loose = Object.entries(others).filter(([name, value]) => fieldOf(name) === null && !isEmpty(value))
+  return { ...Object.fromEntries(loose), ...(isRecord(data) ? data : !isEmpty(data) && { data }) }
+}
+
+/** Options for a connection take precedence over the plain fields, even those of the defaults over those of the device. */
+function connectionOf(layers: readonly Values[]): Values[] {
+  const all = layers.map(({ connection_options: options }) => recordOf(options))
+  const plugin = PLUGINS.find((name) => all.some((each) => isRecord(each[name]))) ?? ''
+  const { extras, ...options } = byField(all.map((each) => recordOf(each[plugin])))
+  const given = { ...recordOf(extras), ...recordOf(recordOf(extras).optional_args) }
+  const found = Object.entries(EXTRAS).map(([field, names]) => [
+    field,
+    names.map((name) => given[name]).find(isText),
+  ])
+  const { protocol, ...others } = Object.fromEntries(found)
+  return [{ ...others, ...(/telnet/.test(protocol) && { protocol: 'telnet' }) }, options]
+}
+
+function isText(value: unknown): boolean {
+  return !isEmpty(value) && typeof value !== 'boolean'
+}
+
+/** Of each key, the first value. */
+function merged(layers: readonly Values[]): Values {
+  return Object.fromEntries(layers.toReversed().flatMap((layer) => Object.entries(layer)))
+}
+
+/** Of each field, the value of the first layer that has it under any of its names. */
+function byField(layers: readonly Values[]): Values {
+  const taken = new Set<string>()
+  return Object.fromEntries(
+    layers.flatMap((layer) => {
+      const own = Object.entries(layer).filter(
+        ([name, value]) => !isEmpty(value) && !taken.has(fieldOf(name) ?? name),
+      )
+      for (const [name] of own) taken.add(fieldOf(name) ?? name)
+      return own
+    }),
+  )
+}

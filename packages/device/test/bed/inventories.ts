@@ -1,0 +1,42 @@
+import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { type Entry, Inventory } from '../../src/index.ts'
+import { knownText } from '../../src/target/secret.ts'
+import { testFolder } from './folder.ts'
+
+export type Files = Readonly<Record<string, string>>
+type Options = Parameters<typeof Inventory.read>[1]
+
+/** For the suite that calls this. Each call writes files into a new folder; `read` then reads the first of them. */
+export function inventories(): {
+  save(files: Files): string
+  read(files: Files, options?: Options): Promise<Record<string, Entry>>
+} {
+  const top = testFolder()
+  after(() => top.remove())
+  const save = (files: Files) => {
+    const folder = mkdtempSync(join(top.path, 'case-'))
+    for (const [name, text] of Object.entries(files)) {
+      mkdirSync(dirname(join(folder, name)), { recursive: true })
+      writeFileSync(join(folder, name), text)
+    }
+    return folder
+  }
+  return {
+    save,
+    read: (files, options) => entriesOf(join(save(files), Object.keys(files)[0] ?? ''), options),
+  }
+}
+
+export async function entriesOf(path: string, options?: Options): Promise<Record<string, Entry>> {
+  return Object.fromEntries([...(await Inventory.read(path, options))].map((entry) => [entry.name, entry]))
+}
+
+/** URL, driver, password and enable secret, as far as a device has them; or its error. */
+export function loginOf(entry: Entry | undefined): string {
+  if (entry === undefined || entry.error) return entry?.error?.message ?? 'missing'
+  const { url, driver, password, secrets } = entry.target
+  return [url, driver, ...[password, secrets?.enable].flatMap((each) => (each ? knownText(each) : []))].join(
+    ' ',
+  )
+}

@@ -1,0 +1,149 @@
+import { deepEqual, doesNotMatch, equal, match, ok, rejects, throws } from 'node:assert/strict'
+import { join } from 'node:path'
+import { inspect } from 'node:util'
+import { config, Inventory, secret, Unevaluated } from '../../src/index.ts'
+import { entriesOf, inventories, loginOf } from '../bed/inventories.ts'
+
+describe('an inventory of Ansible', () => {
+  const { read, save } = inventories()
+
+  const local: readonly [host: string, group: string, url: string | RegExp][] = [
+    ['r1 ansible_host=192.0.2.1', 'ansible_connection=local', 'ssh://192.0.2.1'],
+    ['r1 ansible_host=192.0.2.1 ansible_connection=local', '', 'ssh://192.0.2.1'],
+    ['r1 ansible_network_os=ios', 'ansible_connection=ansible.builtin.local', 'ssh://r1'],
+    ['r1 ansible_network_os=dell_os10 ansible_connection=local', '', 'ssh://r1'],
+    ['r1 ansible_host=127.0.0.1 ansible_port=2201', 'ansible_connection=local', 'ssh://127.0.0.1:2201'],
+    ['localhost:2201', 'ansible_connection=local\nansible_network_os=eos', 'ssh://localhost:2201'],
+    ['r1', 'ansible_connection=local', /may be another machine/],
+    ['r1 ansible_host=127.0.0.1', 'ansible_connection=local', /may be another machine/],
+    ['r1.example.org ansible_connection=local', '', /may be another machine/],
+    ['192.0.2.1 ansible_connection=local', '', /may be another machine/],
+    ['r1 ansible_connection=local', 'ansible_user=ada', /may be another machine/],
+    ['localhost', 'ansible_connection=local\nansible_user=ada\nansible_network_os=ios', 'local://'],
+    ['control ansible_host=127.0.0.1 ansible_connection=local', '', 'local://'],
+  ]
+  for (const [host, group, url] of local)
+    it(`takes "${host}" in a group with ${JSON.stringify(group)} for ${url}`, async () => {
+      const [entry] = Object.values(await read({ hosts: `[a]\n${host}\n[a:vars]\n${group}\n[b]\nother` }))
+      if (typeof url === 'string') equal(entry?.target.url, url)
+      else match(loginOf(entry), url)
+    })
+
+  it('has the precedence of Ansible: files before the inventory, hosts before groups', async () => {
+    const { r1, r2 } = await read({
+      production: '[edge]\nr1 a=host b=host\nr2\n[edge:vars]\nc=group\nd=group\nansible_port=22',
+      'group_vars/all': 'c: all file\nansible_user: nobody',
+      'group_vars/edge/login.yml': 'ansible_user: ada\nansible_password: 0123\nansible_network_os: ios',
+      'group_vars/edge/more/data.json': '{"b": "group file"}',
+      'host_vars/r1.yaml': 'a: host file\nansible_ssh_port: 2201\nansible_ssh_user: grace',
+    })
+    deepEqual(r1?.data, { a: 'host file', b: 'host', c: 'all file', d: 'group' })
+    deepEqual([r1, r2].map(loginOf), ['ssh://grace@r1:2201 cisco-ios 0123', 'ssh://ada@r2:22 cisco-ios 0123'])
+  })
+
+  it('is recognised by its content under any name', async () => {
+    for (const name of ['inventory', 'lab.cfg', 'hosts.txt', 'site.prod', 'config'])
+      deepEqual(Object.keys(await read({ [name]: '[edge]\nr1\n' })), ['r1'])
+    deepEqual(Object.keys(await read({ staging: '# lab\nall:\n  hosts:\n    r1:2222:\n' })), ['r1'])
+  })
+
+  it('can be a folder', async () => {
+    const folder = save({
+      '1.ini': '[edge]\nr1 site=oslo',
+      'more/2.yml': 'edge: {hosts: {r1: {site: rome}, r2: }}',
+      '3.yml': 'all: {vars: {ansible_user: ada}}',
+      'README.md': 'Not a host',
+      'host_vars/r2.yml': 'ansible_port: 2202',
+    })
+    const { r1, r2, ...others } = await entriesOf(folder)
+    deepEqual([r1?.data, r2?.target.url, others], [{ site: 'rome' }, 'ssh://ada@r2:2202', {}])
+  })
+
+  it('is refused if it is dynamic', async () => {
+    await rejects(read({ 'a.yml': 'plugin: netbox.netbox.nb_inventory\ntoken: x' }), /dynamic.*--list/)
+    await rejects(read({ inventory: '#!/bin/sh\necho {}' }), /dynamic.*--list/)
+  })
+
+  it('warns of what it leaves out', async () => {
+    const folder = save({ 'a.yml': 'all:\n  hosts: {r1: }\n  host: {r2: }\n  vars: {a: 1, a: 2}' })
+    const { warnings } = await Inventory.read(join(folder, 'a.yml'))
+    match(warnings.join('\n'), /a\.yml:4: "a" appears twice.*\n.*a\.yml:3: "host" is left out/)
+  })
+
+  it('evaluates templates that only name a variable, and keeps secrets secret', async () => {
+    process.env.DEVICE_TEST_USER = 'ada'
+    const { r1 } = await read({
+      hosts: 'r1',
+      'group_vars/all.yml': [
+        'ansible_host: "{{ inventory_hostname }}.{{ dns.domain }}"',
+        `ansible_user: "{{ lookup('env', 'DEVICE_TEST_USER') }}"`,
+        'ansible_password: "{{ vault_password }}"',
+        "vault_password: !unsafe 'hid{{den}}'",
+        'copy: "x{{ vault_password }}"',
+        'dns: {domain: example.org}',
+      ].join('\n'),
+    }).finally(() => delete process.env.DEVICE_TEST_USER)
+    equal(loginOf(r1), 'ssh://ada@r1.example.org common hid{{den}}')
+    doesNotMatch(inspect(r1, { depth: 9 }), /hid\{/)
+  })
+
+  const unevaluated = ['"{{ a | upper }}"', '"Rack {{ missing }}"', '"{% if a %}b{% endif %}"', '"{# a #}"']
+  for (const value of [
+    ...unevaluated,
+    '"{{ open"',
+    '"{{ v }}"',
+    '__encrypt__YQ==',
+    '!vault "$ANSIBLE_VAULT;1.1"',
+  ])
+    it(`never lets ${value} be sent`, async () => {
+      const files = {
+        'a.yml': `all:\n  hosts:\n    r1: {v: ${value}, deep: [{v: ${value}}]}\n    r2: {ansible_password: ${value}}`,
+      }
+      const { r1, r2 } = await read(files)
+      const found = r1?.data.v
+      ok(found instanceof Unevaluated)
+      doesNotMatch(JSON.stringify(r1?.data), /\{[{%#]|__encrypt|\$ANSIBLE/)
+      throws(() => `location ${found}`, { name: 'InvalidInventory' })
+      throws(() => config`location ${found as never}`, { name: 'InvalidTemplate' })
+      match(loginOf(r2), /a\.yml:4: password is (a template|encrypted).*--ask-password/)
+      equal(
+        loginOf((await read(files, { defaults: { password: secret('asked') } })).r2),
+        'ssh://r2 common asked',
+      )
+    })
+
+  it('lets only the hosts fail that need a file which cannot be read', async () => {
+    const { r1, r2, r3 } = await read({
+      hosts: 'r1\nr2\n[locked]\nr3',
+      'host_vars/r2.yml': 'a: [',
+      'group_vars/locked.yml': '$ANSIBLE_VAULT;1.1;AES256\n3061',
+    })
+    equal(loginOf(r1), 'ssh://r1 common')
+    match(loginOf(r2), /r2\.yml:1: /)
+    match(loginOf(r3), /locked\.yml cannot be read: it is encrypted .*--vault-password-file/)
+  })
+
+  it('follows the proxy commands of paramiko and libssh, and the user and port among the arguments', async () => {
+    const lines = [
+      `a ansible_paramiko_proxy_command='-o ProxyCommand="ssh -W %h:%p -q gate"'`,
+      `b ansible_libssh_proxy_command='ssh %r@gate -W %h:830' ansible_user=ada`,
+      `c ansible_ssh_common_args='-l grace -p 2 -F /ssh.conf -J gate' ansible_user=ada`,
+      `d ansible_ssh_args='-l grace' ansible_user=ada`,
+    ]
+    const found = Object.values(await read({ hosts: lines.join('\n') })).map(({ target }) => [
+      target.url,
+      ...[target.jump ?? []].flat().map((each) => typeof each === 'object' && each.url),
+      ...(target.sshConfig ? [target.sshConfig] : []),
+    ])
+    deepEqual(found, [
+      ['ssh://a', 'ssh://gate'],
+      ['ssh://ada@b:830', 'ssh://ada@gate'],
+      ['ssh://ada@c:2', 'ssh://gate', '/ssh.conf'],
+      ['ssh://grace@d'],
+    ])
+  })
+
+  it('is refused before its ranges add up to too many hosts', async () => {
+    await rejects(read({ hosts: 'a[1:99999]\nb[1:99999]\nc[1:99999]' }), /hosts:2: at most 100000 devices/)
+  })
+})

@@ -86,18 +86,18 @@ function ofClass(name: unknown, target: AnyClass, options: ProvideOptions): Prov
   const prototype = (target.prototype ?? {}) as object
   const members = membersNamed(target, (options.methods ?? {}) as NamedOptions)
   if (members.size === 0) throw nothingOf(target)
-  const said = optionsFor(prototype, options)
+  const declared = optionsFor(prototype, options)
   return {
-    ...describedBy(name, said),
+    ...describedBy(name, declared),
     target,
     members,
-    mode: said.instance ?? 'single',
-    make: makerOf(target, said, options.methods && members),
+    mode: declared.instance ?? 'single',
+    make: makerOf(target, declared, options.methods && members),
     own: true,
   }
 }
 
-/** Makes instances of a class; they travel by reference with `named`, which no decorator has said. */
+/** Makes instances of a class; they travel by reference with `named`, which no decorator has declared. */
 function makerOf(
   target: AnyClass,
   { create }: BehaviorOptions,
@@ -173,14 +173,14 @@ function ofProxy(name: unknown, target: object, options: ProvideOptions): Provid
   }
 }
 
-type Said = ClassOptions & Pick<ProvideOptions, 'doc'>
+type DeclaredOptions = ClassOptions & Pick<ProvideOptions, 'doc'>
 
-/** What is said when something is provided, then what its class says, or inherits. */
-function optionsFor(prototype: object | null, options: ProvideOptions): Said {
-  const said = nearestOf<Said>([options, classOptionsOf(prototype)])
-  checkChoice('authentication', said.authentication, ['required', 'never'])
-  checkChoice('instance', said.instance, ['single', 'session', 'percall'])
-  return said
+/** What is declared when something is provided, then what its class says, or inherits. */
+function optionsFor(prototype: object | null, options: ProvideOptions): DeclaredOptions {
+  const declared = nearestOf<DeclaredOptions>([options, classOptionsOf(prototype)])
+  checkChoice('authentication', declared.authentication, ['required', 'never'])
+  checkChoice('instance', declared.instance, ['single', 'session', 'percall'])
+  return declared
 }
 
 /** An option with another value would be taken for one that is absent. */
@@ -193,7 +193,7 @@ function checkChoice(name: string, value: unknown, choices: readonly string[]): 
 
 type Description = Pick<Provided, 'name' | 'doc' | 'version' | 'data' | 'authentication'>
 
-function describedBy(name: unknown, said: Said): Description {
-  const { doc = '', version = null, data = {}, authentication } = said
-  return { name: interfaceName(name ?? said.name), doc, version, data, authentication }
+function describedBy(name: unknown, declared: DeclaredOptions): Description {
+  const { doc = '', version = null, data = {}, authentication } = declared
+  return { name: interfaceName(name ?? declared.name), doc, version, data, authentication }
 }

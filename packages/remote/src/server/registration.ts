@@ -105,7 +105,7 @@ export class Registration {
         // The end gives up what is under way
         if (error instanceof Cancelled)
           throw new ServiceNotAvailable('The daemon was closed before it reached a nameserver')
-        if (!isAway(error) || this.#ended.signal.aborted) throw error
+        if (!isUnreachable(error) || this.#ended.signal.aborted) throw error
         if (this.#last === attempt) await new Promise<void>((resolve) => this.#waiting.push(resolve))
       }
     }
@@ -130,7 +130,7 @@ export class Registration {
   /** It is tried again soon; a warning says why. Nameservers that are away are told of when all of them are. */
   #failed(problems: readonly unknown[], areAll: boolean): void {
     if (this.#ended.signal.aborted) return
-    for (const each of problems) if (areAll || !isAway(each)) this.#warn(each)
+    for (const each of problems) if (areAll || !isUnreachable(each)) this.#warn(each)
     clearTimeout(this.#again)
     this.#again = setTimeout(() => this.changed(), this.#pause).unref()
     this.#pause = Math.min(2 * this.#pause, this.#lease / 3)
@@ -172,7 +172,7 @@ export class Registration {
     const areAll = problems.length === results.length
     if (problems.length === 0) this.#succeeded()
     else this.#failed(problems, areAll)
-    if (areAll && problems.length > 0) throw problems.find((each) => !isAway(each)) ?? problems[0]
+    if (areAll && problems.length > 0) throw problems.find((each) => !isUnreachable(each)) ?? problems[0]
   }
 
   /** Takes the names back. */
@@ -204,6 +204,6 @@ function legacyOf(bound: string, { advertise = [], legacyAdvertise }: Registrati
 }
 
 /** Whether a nameserver was not reached. */
-function isAway(problem: unknown): boolean {
+function isUnreachable(problem: unknown): boolean {
   return [ServiceNotAvailable, ConnectionLost, Timeout].some((each) => problem instanceof each)
 }

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
+import { detached } from '../common/async-scope.ts'
 import { AccessDenied, ConnectionLost, type RemoteError, ServiceNotAvailable } from '../common/errors.ts'
 import { after } from '../common/timer.ts'
-import { outsideCalls } from '../interface/call-context.ts'
 import { Draining } from '../interface/draining.ts'
 import { type ClientHandshake, checkWelcome, helloOf, refusalIn } from '../protocol/handshake.ts'
 import {
@@ -55,6 +55,7 @@ const HOST: Omit<Host, 'stacks'> = {
     throw new AccessDenied('A client provides no interfaces')
   },
   around: (_, next) => next(),
+  hasHooks: () => false,
   traits: () => ({ oneway: false, idempotent: false }),
   maxInFlight: 16_384,
   draining: new Draining(),
@@ -161,7 +162,7 @@ export class Channel {
   get link(): Link {
     if (this.#usable || this.#closed) return this.#link
     if (this.#connection) this.#awaitConnection()
-    else outsideCalls(() => this.#open())
+    else detached(() => this.#open())
     return this.#link
   }
 

@@ -1,7 +1,7 @@
 import { currentOrNone } from '../interface/call-context.ts'
 import { AUTHENTICATOR } from '../services/authenticator.ts'
 import { NAMESERVER } from '../services/nameserver-api.ts'
-import type { Target } from '../session/link.ts'
+import type { Target } from '../session/outgoing-call.ts'
 
 /** The token that is sent with the calls of a client. It belongs to the context, so it is also sent with calls of objects by reference. */
 export class ClientToken {

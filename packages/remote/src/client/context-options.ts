@@ -4,6 +4,7 @@ import {
   FLAG,
   FUNCTION,
   IDENTITY,
+  type Kind,
   NUMBER,
   OBJECT,
   type OptionNames,
@@ -29,7 +30,7 @@ export interface ContextOptions {
   nameserver?: string | readonly string[]
   /** Where nameservers announce themselves. */
   discovery?: DiscoveryOptions
-  /** The client's certificate, with its secret key; or the path of its files. Default: a new key pair. */
+  /** The client's certificate, with its secret key; or the path of its files. Default: a new key pair for each context. */
   certificate?: Identity | undefined
   /** How long to wait for a reply. Here and for the other times, `Infinity` means no limit. Default: 5000. */
   timeout?: number
@@ -50,7 +51,8 @@ export interface ContextOptions {
   delegate?: boolean
   /** The data to send to each service on connecting, and a check of its reply. This also applies to nameservers. */
   handshake?: ClientHandshake
-  heartbeat?: Heartbeat
+  /** The heartbeat settings. A field that is left out keeps its default. */
+  heartbeat?: Partial<Heartbeat>
   /** The context of the sockets. If it is set, all connections use libzmq, also those that could be direct. */
   context?: SocketContext
   /** Where those are who name the services: it connects to none that they would not reach. @internal */
@@ -59,8 +61,12 @@ export interface ContextOptions {
   lost?: () => void
 }
 
+const DURATION: Kind = {
+  is: 'a number of milliseconds that is not negative',
+  accepts: (value) => typeof value === 'number' && value >= 0,
+}
 /** Those of a heartbeat. */
-export const HEARTBEAT_OPTIONS = withFields({ interval: TIME, timeout: TIME })
+export const HEARTBEAT_OPTIONS = withFields({ interval: DURATION, timeout: DURATION })
 /** Those of discovery. */
 export const DISCOVERY = withFields({
   interval: TIME,

@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto'
+import { Certificate, type Identity } from 'czmq'
 import { ConfigurationError } from '../common/errors.ts'
 import { checkKnownOptions, checkOptions } from '../common/options.ts'
 import type { User } from '../interface/call-context.ts'
@@ -8,7 +9,7 @@ import type { NameChange, NameFilter, NameRecord, NameserverApi } from '../servi
 import { NAMESERVER } from '../services/nameserver-api.ts'
 import type { Route } from '../session/route.ts'
 import { checkNameservers, splitKey } from '../transport/curve.ts'
-import { HEARTBEAT } from '../transport/heartbeat.ts'
+import { heartbeatOf } from '../transport/heartbeat.ts'
 import { outOfReach, reaches } from '../transport/network-scope.ts'
 import { parseUri, uriAt, uriOfName } from '../transport/uri.ts'
 import { firstToAnswer, usable } from './address-selection.ts'
@@ -56,6 +57,7 @@ export class Context {
   #isSibling = false
   /** Of other nameservers than the client's own. */
   readonly #locators = new Map<string, Locator>()
+  #certificate: Identity | undefined
   #closed = false
   readonly #token: ClientToken
   readonly #introductions: Introductions
@@ -153,7 +155,8 @@ export class Context {
   }
 
   #old(endpoint: string, name: string, key: string | undefined): ZeroJson10Route {
-    const { certificate, context } = this.#options
+    const { context } = this.#options
+    const certificate = this.#certificateFor(key)
     const token = (): string | undefined => this.#token.for({ interface: name })
     const route = new ZeroJson10Route({ endpoint, interface: name, key, certificate, context, token })
     this.#legacy.add(route)
@@ -185,6 +188,12 @@ export class Context {
     return makeProxy(route, { timeout: this.#options.timeout ?? 5000 }) as Remote<T>
   }
 
+  /** A daemon resumes a session only for the key that began it, so the default key pair lasts as long as the context. */
+  #certificateFor(key: string | undefined): Identity | undefined {
+    if (key !== undefined) this.#certificate ??= this.#options.certificate ?? Certificate.generate()
+    return this.#certificate
+  }
+
   #checkOpen(): void {
     if (this.#closed) throw new ConfigurationError('The context is closed')
   }
@@ -193,16 +202,16 @@ export class Context {
     const id = channelId(endpoint, key)
     const known = this.#channels.get(id)
     if (known) return known
-    const { certificate, context, heartbeat = HEARTBEAT, connectTimeout = 5000 } = this.#options
+    const { context, heartbeat, connectTimeout = 5000 } = this.#options
     const { patience = 1000, linger = 30_000, reach = 'process' } = this.#options
     // Also what a nameserver has said, whom they have named
     if (!reaches(reach, endpoint)) throw outOfReach(endpoint)
     const made = new Channel({
       endpoint,
       key,
-      certificate,
+      certificate: this.#certificateFor(key),
       context,
-      heartbeat,
+      heartbeat: heartbeatOf(heartbeat),
       connectTimeout,
       patience,
       linger,

@@ -2,7 +2,8 @@ import { anySignal } from '../common/abort-signals.ts'
 import { currentOrNone } from '../interface/call-context.ts'
 import type { Introspection } from '../interface/introspection.ts'
 import type { Arguments } from '../interface/invoke.ts'
-import type { Call, Link, Target } from '../session/link.ts'
+import type { Link } from '../session/link.ts'
+import type { Call, Target } from '../session/outgoing-call.ts'
 import type { BatchOptions, CallOptions, Route, Sent } from '../session/route.ts'
 
 const TIMEOUT = 5000
@@ -27,6 +28,7 @@ export function callOf(target: Target, method: string, args: Arguments, options:
     hurried: undefined,
     inSession: undefined,
     recover: undefined,
+    references: undefined,
     annotated,
     ahead,
     oneway,
@@ -72,7 +74,7 @@ export class LinkRoute implements Route {
     options: CallOptions,
     stop: boolean,
   ): Promise<unknown> {
-    return this.#link.batch(callOf(this.#target, '', [], options), calls, stop)
+    return this.#link.call(callOf(this.#target, '', [], options), { calls, stop }).result
   }
 
   cast(method: string, args: Arguments, options: CallOptions): void {

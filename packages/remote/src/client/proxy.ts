@@ -24,14 +24,19 @@ import type { AttributeNames, Overloaded, Received, Remote, Signatures } from '.
 const oneways = new WeakMap<object, Bound>()
 const INSPECT = Symbol.for('nodejs.util.inspect.custom')
 
-/** What a proxy is made of: `console.log` looks there, and does not ask the proxy. */
-const shown: object = Object.create(null, {
-  [INSPECT]: {
-    value(this: object): string {
-      return `Remote { ${boundOf(this).route.label} }`
-    },
-  },
-}) as object
+const textOf = (route: Route): string => `Remote { ${route.label} }`
+
+/** The target of a proxy. Node inspects the target, and does not ask the proxy. */
+function targetFor(route: Route): object {
+  return Object.create({ __proto__: null, [INSPECT]: () => textOf(route) }) as object
+}
+
+/** The members by which JavaScript converts any value. They make no call. */
+function conversion(proxy: object, route: Route, name: string | symbol): (() => unknown) | undefined {
+  if (name === 'valueOf') return () => proxy
+  const isText = name === 'toString' || name === 'toLocaleString' || name === Symbol.toPrimitive
+  return isText ? () => textOf(route) : undefined
+}
 
 /** Names that every value may be asked for; a proxy is no promise and has no JSON. */
 const NEVER = new Set(['then', 'toJSON', 'constructor'])
@@ -39,13 +44,13 @@ const NEVER = new Set(['then', 'toJSON', 'constructor'])
 /** A proxy that makes calls by a route. `own` is one that goes back to its owner as what it stands for. */
 export function makeProxy(route: Route, options: CallOptions, own: boolean = false): object {
   const members = new Map<string, unknown>()
-  const proxy: object = new Proxy(Object.create(shown) as object, {
+  const proxy: object = new Proxy(targetFor(route), {
     get(_, name) {
       if (typeof name === 'symbol') return symbolMember(proxy, route, name)
       if (NEVER.has(name) || name.startsWith('_')) return undefined
       const known = members.get(name)
       if (known !== undefined) return known
-      const made = memberOf(route, options, name)
+      const made = conversion(proxy, route, name) ?? memberOf(route, options, name)
       members.set(name, made)
       return made
     },
@@ -61,7 +66,7 @@ export function makeProxy(route: Route, options: CallOptions, own: boolean = fal
 function symbolMember(proxy: object, route: Route, name: symbol): unknown {
   if (name === Symbol.dispose) return () => release(proxy)
   if (name === Symbol.asyncDispose) return async () => release(proxy)
-  return name === Symbol.toPrimitive ? () => `Remote { ${route.label} }` : undefined
+  return conversion(proxy, route, name)
 }
 
 /** A function that calls another one's by a route. */
@@ -185,7 +190,7 @@ type ArgumentsOf<T> = Signatures<T>[number] extends readonly [infer Args extends
 export function onewayProxy<T extends object>(proxy: T): Oneway<T> {
   const { route, options, origin = proxy } = boundOf(proxy)
   const cast = (method: string, args: unknown[]): void => route.cast(method, args, options)
-  const made = typeof proxy === 'function' ? (...args: unknown[]) => cast('', args) : recorder(cast)
+  const made = typeof proxy === 'function' ? (...args: unknown[]) => cast('', args) : recorder(route, cast)
   oneways.set(made, { route, options, origin })
   return made as Oneway<T>
 }
@@ -292,7 +297,7 @@ async function send(
   const calls: { method: string; args: unknown[] }[] = []
   const indexes = new Map<unknown, number>()
   const list = record(
-    recorder((method, args) => {
+    recorder(route, (method, args) => {
       const result = {}
       indexes.set(result, calls.push({ method, args }) - 1)
       return result
@@ -321,9 +326,11 @@ function errorOf({ failure }: Entry): Error {
 }
 
 /** An object all of whose methods do the same. */
-function recorder(visit: (method: string, args: unknown[]) => unknown): object {
-  return new Proxy(Object.create(null) as object, {
-    get: (_, name) =>
-      typeof name === 'symbol' || NEVER.has(name) ? undefined : (...args: unknown[]) => visit(name, args),
+function recorder(route: Route, visit: (method: string, args: unknown[]) => unknown): object {
+  const member = (name: string | symbol): unknown =>
+    typeof name === 'symbol' || NEVER.has(name) ? undefined : (...args: unknown[]) => visit(name, args)
+  const proxy: object = new Proxy(targetFor(route), {
+    get: (_, name) => conversion(proxy, route, name) ?? member(name),
   })
+  return proxy
 }

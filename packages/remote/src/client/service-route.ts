@@ -5,7 +5,8 @@ import type { Introspection } from '../interface/introspection.ts'
 import type { Arguments } from '../interface/invoke.ts'
 import { isCallingTraced, traceCall } from '../interface/tracing.ts'
 import { asCalled, isRefusal } from '../protocol/error-codec.ts'
-import type { Call, Link } from '../session/link.ts'
+import type { Link } from '../session/link.ts'
+import type { Batch, Call } from '../session/outgoing-call.ts'
 import { sessionExpired } from '../session/pending-calls.ts'
 import type { CallOptions, Route, Sent } from '../session/route.ts'
 import type { Channel } from './channel.ts'
@@ -54,11 +55,6 @@ interface Request {
   readonly deadline: number
   /** Many calls in the place of one. */
   readonly batch?: Batch
-}
-
-interface Batch {
-  readonly calls: readonly { method: string; args: Arguments }[]
-  readonly stop: boolean
 }
 
 function requestOf(method: string, args: Arguments, options: CallOptions): Request {
@@ -189,9 +185,7 @@ export class ServiceRoute implements Route {
 
   #send(channel: Channel, request: Request): Promise<unknown> {
     const { link } = channel
-    const call = this.#callOf(channel, request)
-    const { batch } = request
-    return batch ? link.batch(call, batch.calls, batch.stop) : link.call(call).result
+    return link.call(this.#callOf(channel, request), request.batch).result
   }
 
   /** Tries others when nothing was done, or when it may be done twice. */

@@ -1,5 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { randomUUID } from 'node:crypto'
+import type { Scope } from '../common/async-scope.ts'
 import { Cancelled, Timeout } from '../common/errors.ts'
 import { after } from '../common/timer.ts'
 import type { Draining } from './draining.ts'
@@ -54,6 +55,9 @@ export class CallContext {
   readonly annotations: Readonly<Record<string, unknown>>
   /** The trace that the call is part of, if its caller sent one. */
   readonly trace: TraceContext | undefined
+  /** The stores that hooks had set around the method. What the method returns by reference runs with them. @internal */
+  declare scope?: Scope
+  readonly #id: number | undefined
   readonly #store: Store
   readonly #draining: Draining | undefined
   #deadline: number
@@ -72,6 +76,7 @@ export class CallContext {
 
   /** @internal */
   constructor(options: {
+    id?: number | undefined
     caller: Caller
     deadline: number
     store: Store
@@ -85,6 +90,7 @@ export class CallContext {
     this.#correlationId = options.correlationId
     this.annotations = options.annotations ?? NOTHING
     this.trace = options.trace
+    this.#id = options.id
     this.#store = options.store
     this.#draining = options.draining
   }
@@ -95,6 +101,11 @@ export class CallContext {
    */
   get deadline(): number {
     return this.#deadline
+  }
+
+  /** The id that the caller gave the call, if the call belongs to this session. @internal */
+  idIn(store: Store): number | undefined {
+    return store === this.#store ? this.#id : undefined
   }
 
   /** Whether the caller waits for the answer. @internal */

@@ -35,6 +35,11 @@ export function isCallingTraced(): boolean {
   return calling.hasSubscribers
 }
 
+/** Whether anybody wants to know of calls that are served. */
+export function isServingTraced(): boolean {
+  return serving.hasSubscribers
+}
+
 /** Makes a call, with the trace that subscribers give it. */
 export function traceCall(
   about: { interface: string; method: string; args: Arguments; trace: TraceContext | undefined },

@@ -1,7 +1,7 @@
 import { BadRequest } from '../common/errors.ts'
 import { LinearRegExp } from '../common/linear-regexp.ts'
 import { isPlainPrototype } from '../common/realms.ts'
-import { FORBIDDEN } from '../protocol/type-codecs.ts'
+import { isForbidden } from '../protocol/type-codecs.ts'
 import type { NameData, NameFilter, NameRecord } from '../services/nameserver-api.ts'
 
 const MOST_STRINGS = 1000
@@ -43,7 +43,7 @@ function isJson(value: unknown, depth: number = 0): boolean {
   if (depth > DEEPEST_DATA) return false
   if (Array.isArray(value)) return value.every((each) => isJson(each, depth + 1))
   if (!isPlainPrototype(Object.getPrototypeOf(value) as object | null)) return false
-  return Object.entries(value).every(([key, each]) => !FORBIDDEN.has(key) && isJson(each, depth + 1))
+  return Object.entries(value).every(([key, each]) => !isForbidden(key, each) && isJson(each, depth + 1))
 }
 
 /** What matches the beginning of a text, as PyCOM has it; everything if absent. */

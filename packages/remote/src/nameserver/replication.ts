@@ -64,7 +64,7 @@ export interface PeersOptions {
   peers: readonly string[]
   certificate?: Identity | undefined
   context?: SocketContext | undefined
-  heartbeat?: Heartbeat | undefined
+  heartbeat?: Partial<Heartbeat> | undefined
 }
 
 /** The other nameservers: what they know is taken in. They are believed because they were named, with their keys. */

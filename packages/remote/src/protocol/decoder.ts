@@ -2,7 +2,7 @@ import { BadRequest, type Fields } from '../common/errors.ts'
 import { giveFields } from './error-fields.ts'
 import { parseJson } from './messages.ts'
 import { Sealed, type SealedFrames } from './sealed.ts'
-import { codecNamed, DEEPEST, FORBIDDEN, type References } from './type-codecs.ts'
+import { codecNamed, DEEPEST, describeForbidden, isForbidden, type References } from './type-codecs.ts'
 
 /** Smaller attachments share memory with other messages, so they are copied. */
 const SMALL = 16_384
@@ -44,9 +44,10 @@ export class Decoder {
   #plain(json: object, depth: number): object {
     const fields = json as Record<string, unknown>
     for (const key of Object.keys(fields)) {
-      if (FORBIDDEN.has(key)) throw refusedKey(key)
       const each = fields[key]
-      if (typeof each === 'object' && each !== null) fields[key] = this.decode(each, depth + 1)
+      const value = typeof each === 'object' && each !== null ? this.decode(each, depth + 1) : each
+      if (isForbidden(key, value)) throw refusedKey(key)
+      if (value !== each) fields[key] = value
     }
     return fields
   }
@@ -126,7 +127,7 @@ export function openFrames(frames: SealedFrames): unknown {
 }
 
 const tooDeep = (): BadRequest => new BadRequest(`The value has more than ${DEEPEST} levels`)
-const refusedKey = (key: string): BadRequest => new BadRequest(`The key "${key}" is refused`)
+const refusedKey = (key: string): BadRequest => new BadRequest(`The key ${describeForbidden(key)} is refused`)
 
 /**
  * The value that a peer of 1.0 has sent, which is its JSON.
@@ -137,7 +138,7 @@ export function checkedJson(json: unknown, depth: number = 0): unknown {
   if (typeof json !== 'object' || json === null) return json
   if (depth > DEEPEST) throw tooDeep()
   for (const [key, each] of Object.entries(json)) {
-    if (FORBIDDEN.has(key)) throw refusedKey(key)
+    if (isForbidden(key, each)) throw refusedKey(key)
     checkedJson(each, depth + 1)
   }
   return json

@@ -5,7 +5,7 @@ import { textOf } from './error-codec.ts'
 import { fieldsOfError } from './error-fields.ts'
 import { MOST_ATTACHMENTS } from './messages.ts'
 import { framesOf, Sealed } from './sealed.ts'
-import { codecFor, DEEPEST, FORBIDDEN, type References } from './type-codecs.ts'
+import { codecFor, DEEPEST, describeForbidden, isForbidden, type References } from './type-codecs.ts'
 
 type Json = unknown
 const tagged = (tag: string, v?: unknown): Json => (v === undefined ? { $: tag } : { $: tag, v })
@@ -77,8 +77,8 @@ export class Encoder {
     const source = value as Record<string, unknown>
     let result: Record<string, Json> | null = null
     for (const key of Object.keys(source)) {
-      if (FORBIDDEN.has(key)) throw new TypeError(`A key "${key}" cannot travel`)
       const before = source[key]
+      if (isForbidden(key, before)) throw new TypeError(`A key ${describeForbidden(key)} cannot be sent`)
       const json = this.encode(before, depth)
       if (result === null && json !== before) result = { ...source }
       if (result) result[key] = json

@@ -2,13 +2,14 @@ import { types } from 'node:util'
 import type { Fields } from '../common/errors.ts'
 import { isError, isPlainPrototype, isUrl } from '../common/realms.ts'
 import { HIDDEN, hasSecret, isSecretName, withoutUsers } from '../common/redaction.ts'
-import { codecFor, FORBIDDEN } from './type-codecs.ts'
+import { codecFor, isForbidden } from './type-codecs.ts'
 
 /** Fields with a place of their own in what is sent for an error that is a value, and stacks. */
 const OF_VALUES = new Set(['message', 'name', 'stack', 'cause', 'remoteStack'])
 /** Those of an error that is thrown, and of a `RemoteError` that is. */
 const OF_THROWN = new Set([...OF_VALUES, 'data'])
 const OF_REMOTE = new Set([...OF_THROWN, 'code', 'type', 'retry', 'delivered', 'fields'])
+const NONE: ReadonlySet<string> = new Set()
 const PLACES = { value: OF_VALUES, thrown: OF_THROWN, remote: OF_REMOTE }
 /** Fields that are not enumerable, and are part of what went wrong: of `AggregateError` and `SuppressedError`. */
 const INNER = ['errors', 'error', 'suppressed']
@@ -43,9 +44,9 @@ class FieldCopier {
     const names = new Set([...Object.keys(source), ...inner])
     const fields: Record<string, unknown> = {}
     for (const name of names) {
-      if (told.has(name) || FORBIDDEN.has(name)) continue
+      if (told.has(name)) continue
       const value = this.#field(source, name, depth)
-      if (value !== undefined) fields[name] = value
+      if (value !== undefined && !isForbidden(name, value)) fields[name] = value
     }
     return Object.keys(fields).length > 0 ? fields : undefined
   }
@@ -95,7 +96,7 @@ class FieldCopier {
 
   #object(value: object, depth: number): unknown {
     const prototype = Object.getPrototypeOf(value) as object | null
-    if (prototype === null || isPlainPrototype(prototype)) return this.fieldsOf(value, FORBIDDEN, depth) ?? {}
+    if (prototype === null || isPlainPrototype(prototype)) return this.fieldsOf(value, NONE, depth) ?? {}
     return codecFor(prototype) ? value : `(an instance of ${value.constructor.name})`
   }
 

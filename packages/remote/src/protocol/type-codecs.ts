@@ -30,8 +30,17 @@ export interface AnyCodec {
 
 /** Deeper values are refused; so are circles. */
 export const DEEPEST = 100
-/** Keys that would change what an object is. */
-export const FORBIDDEN: ReadonlySet<string> = new Set(['__proto__', 'constructor', 'prototype'])
+
+/** Whether a key and its value could pollute prototypes in a program that merges the object into another one. */
+export function isForbidden(key: string, value: unknown): boolean {
+  if (key === '__proto__') return true
+  return key === 'constructor' && Object(value) === value && Object.hasOwn(value as object, 'prototype')
+}
+
+/** How errors name a key that {@link isForbidden}. */
+export function describeForbidden(key: string): string {
+  return key === 'constructor' ? '"constructor" with a "prototype" in it' : `"${key}"`
+}
 
 const byName = new Map<string, AnyCodec>()
 const byPrototype = new Map<object, AnyCodec>()

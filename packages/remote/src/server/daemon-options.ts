@@ -51,8 +51,8 @@ export interface DaemonOptions extends ServerSecurity, RegistrationOptions, Rule
   linger?: number
   /** How long `daemon.close()` waits for running calls; `Infinity` means no limit. Default: 5000. */
   grace?: number
-  /** The heartbeat settings. Default: an interval of 1000 and a timeout of 3000. */
-  heartbeat?: Heartbeat
+  /** The heartbeat settings. A field that is left out keeps its default. */
+  heartbeat?: Partial<Heartbeat>
   /**
    * The maximum size in bytes of an attachment, and of the JSON of a call's values; 3 MiB of JSON are always allowed. -1 means
    * no limit. By default, attachments have no limit, and JSON is limited to 64 MiB.

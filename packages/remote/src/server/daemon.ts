@@ -2,6 +2,7 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import { randomUUID } from 'node:crypto'
 import { Context } from '../client/context.ts'
 import { CONNECT_TIMEOUT, Introductions } from '../client/introductions.ts'
+import { detached } from '../common/async-scope.ts'
 import { ConfigurationError } from '../common/errors.ts'
 import { checkOptions } from '../common/options.ts'
 import { type CallContext, currentOrNone, outsideCalls } from '../interface/call-context.ts'
@@ -11,7 +12,7 @@ import { About } from '../services/about.ts'
 import { type MethodMetrics, Metrics } from '../services/metrics.ts'
 import { checkForms, checkNameservers, checkReachable, isLocal, publicKeyOf } from '../transport/curve.ts'
 import { LARGEST_FRAME, MOST_VALUES } from '../transport/fragmentation.ts'
-import { HEARTBEAT } from '../transport/heartbeat.ts'
+import { HEARTBEAT, heartbeatOf } from '../transport/heartbeat.ts'
 import type { NetworkScope } from '../transport/network-scope.ts'
 import type { ServerSocket } from '../transport/server-socket.ts'
 import { bindServerSocket } from '../transport/sockets.ts'
@@ -74,7 +75,7 @@ export class Daemon {
     this.#forgetVariables = forgetVariables
     this.#options = options
     this.service = options.service ?? `/auto/${this.boot}`
-    const { linger = 30_000, maxInFlight = 16_384, heartbeat = HEARTBEAT } = options
+    const { linger = 30_000, maxInFlight = 16_384 } = options
     const { stacks = socket.places.every(isLocal) } = options
     const { boot, service } = this
     const provider = this.#provider
@@ -101,7 +102,8 @@ export class Daemon {
     if (users) provider.use(users.hook)
     if (options.authentication) provider.use(authentication(options.authentication, provider))
     if (rules.given) provider.use(ruling(rules))
-    this.#sweeper = setInterval(() => this.#reception.sweep(), heartbeat.interval).unref()
+    const interval = heartbeatOf(options.heartbeat).interval || HEARTBEAT.interval
+    this.#sweeper = setInterval(() => this.#reception.sweep(), interval).unref()
     this.#served = socket.serve((messages) => this.#reception.receive(messages))
     this.#registration = options.nameserver === undefined ? null : new Registration(this, options)
   }
@@ -128,13 +130,14 @@ export class Daemon {
     const nameservers = typeof nameserver === 'string' ? [nameserver] : nameserver
     checkNameservers(nameservers, certificate)
     checkReachable(nameservers, certificate)
-    const { heartbeat = HEARTBEAT, maxMessageSize = -1, context } = options
+    const { maxMessageSize = -1, context } = options
+    const heartbeat = heartbeatOf(options.heartbeat)
     const rules = new Rules(options, ['call'])
     checkDenied(options.rules, certificate)
     const key = await publicKeyOf(options.certificate)
     const forgetVariables = await outsideCalls(() => variablesFor(options.stacks))
     try {
-      const socket = await outsideCalls(() =>
+      const socket = await detached(() =>
         bindServerSocket({
           ...options,
           addresses,
@@ -144,7 +147,7 @@ export class Daemon {
           context,
         }),
       )
-      return outsideCalls(() => new Daemon(socket, options, { rules, key, forgetVariables }))
+      return detached(() => new Daemon(socket, options, { rules, key, forgetVariables }))
     } catch (error) {
       forgetVariables()
       throw error
@@ -153,9 +156,10 @@ export class Daemon {
 
   #counted(): Metrics {
     const provider = this.#provider
-    const metrics = new Metrics(
-      (name, method) => provider.get(name)?.members.has(method.replace(/^[.=]/, '')) ?? false,
-    )
+    const metrics = new Metrics((name, method) => {
+      const members = provider.get(name)?.members
+      return members !== undefined && (method === 'introspect' || members.has(method.replace(/^[.=]/, '')))
+    })
     provider.use(metrics.hook)
     provider.provide(undefined, metrics, {})
     return metrics

@@ -112,6 +112,10 @@ export class Provider {
     return this.#interfaces.get(name)
   }
 
+  get hasHooks(): boolean {
+    return this.#hooks.length > 0
+  }
+
   /** Hooks, then the call. */
   around(invocation: Invocation, next: () => unknown): unknown {
     if (this.#hooks.length === 0) return next()

@@ -274,6 +274,7 @@ export class Reception {
     return {
       invoke: (invocation) => provider.invoke(invocation, session.instances),
       around: (invocation, next) => provider.around(invocation, next),
+      hasHooks: () => provider.hasHooks,
       traits: (name, method) => provider.traits(name, method),
       stacks: this.#options.stacks,
       maxInFlight: this.#options.maxInFlight,

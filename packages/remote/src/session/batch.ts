@@ -58,7 +58,8 @@ function makeEntry(
 ): Entry | Promise<Entry> {
   const { interface: name = header.interface, object = header.object } = (each ?? {}) as Header
   const { on = header.on, method, args } = (each ?? {}) as Header
-  const own = { interface: name, object, on, method, args, extensions: header.extensions }
+  const { within, extensions } = header
+  const own = { interface: name, object, on, method, args, within, extensions }
   if (maker.host.traits(String(name), String(method)).oneway) {
     maker.cast({ ...own, ttl: header.ttl }, attachments)
     return { value: undefined }

@@ -17,6 +17,8 @@ export interface Host {
   invoke(invocation: Invocation): unknown
   /** What hooks do around every call; `next` carries it out. */
   around(invocation: Invocation, next: () => unknown): unknown
+  /** Whether {@link around} does more than call `next`. */
+  hasHooks(): boolean
   /** What is known of a method before it is called. */
   traits(interfaceName: string, method: string): Traits
   readonly stacks: Stacks
@@ -92,7 +94,8 @@ export function invokeObject(target: object, { method, args, ahead }: Invocation
     return Reflect.apply(target, undefined, Array.isArray(args) ? args : [args])
   const members = membersOf(target)
   if (!members) throw new BadRequest('The object has no remote methods')
-  const where = target.constructor.name === 'Object' ? 'the object' : target.constructor.name
+  const { name = 'Object' } = (Object.getPrototypeOf(target) as object | null)?.constructor ?? {}
+  const where = name === 'Object' ? 'the object' : name
   if (method === 'introspect') return describeMembers(where, members)
   return invokeMember(target, findMember(members, method, where), method, args)
 }

@@ -7,20 +7,17 @@ import {
   type RemoteError,
   ServiceNotAvailable,
 } from '../common/errors.ts'
-import { isForEver } from '../common/timer.ts'
 import {
+  type CallContext,
   type Caller,
   currentOrNone,
   newStore,
   release,
-  runAs,
   type Store,
 } from '../interface/call-context.ts'
-import { type Along, packAlong } from '../interface/call-extensions.ts'
-import type { Arguments } from '../interface/invoke.ts'
 import { Decoder } from '../protocol/decoder.ts'
 import { Encoder } from '../protocol/encoder.ts'
-import { ofOwnCall, thrownFromJson } from '../protocol/error-codec.ts'
+import { ofOwnCall } from '../protocol/error-codec.ts'
 import { packFailure } from '../protocol/error-message.ts'
 import {
   type Command,
@@ -28,56 +25,22 @@ import {
   type Header,
   type Packet,
   pack,
-  packText,
-  quoted,
   type Send,
   sizeOf,
 } from '../protocol/messages.ts'
-import { jsonOf } from '../protocol/small-json.ts'
 import { FragmentReceiver, FragmentSender } from '../transport/fragmentation.ts'
 import type { NetworkScope } from '../transport/network-scope.ts'
+import { CallWriter, markAgain } from './call-writer.ts'
 import type { Load } from './connection-load.ts'
 import { introductionOf } from './forwarding.ts'
 import type { Host } from './incoming-call.ts'
-import { type Annotated, type CallLimits, type Pending, PendingCalls } from './pending-calls.ts'
+import type { Batch, Call, Made, Target } from './outgoing-call.ts'
+import { type CallLimits, PendingCalls } from './pending-calls.ts'
 import { type ReferencePort, ReferenceTable } from './reference-table.ts'
 import { Releases } from './releases.ts'
 import { RunningCalls } from './running-calls.ts'
 import { SendWindow } from './send-window.ts'
-import { type AnyIterator, Inflow, type OutflowEvents } from './streams.ts'
-
-/** What is called. */
-export type Target = { interface: string } | { object: number } | { on: number }
-
-/** A call as it is made. */
-export interface Call extends Along {
-  target: Target
-  method: string
-  args: Arguments
-  /** Milliseconds; Infinity for ever. */
-  timeout: number
-  signal?: AbortSignal | undefined
-  idempotent: boolean
-  /** Whether others can be called instead. */
-  elsewhere?: boolean | undefined
-  /** Whether others are there that answer, as far as is known. */
-  hurried?: boolean | undefined
-  /** Whether it means something in the session alone in which it is made. */
-  inSession?: boolean | undefined
-  /** What is done about a failure instead of telling it. */
-  recover?: ((error: unknown) => Promise<unknown>) | undefined
-  annotated?: Annotated | undefined
-  /** So many items of the stream that is answered may be made before they are asked for. */
-  ahead?: number | undefined
-  /** Whether it is a batch whose results nobody wants to know. */
-  oneway?: boolean | undefined
-}
-
-/** A call that was made: its id, by which others can refer to its result. */
-export interface Made {
-  id: number
-  result: Promise<unknown>
-}
+import { settle } from './settle.ts'
 
 /** Makes proxies of services that the peer has introduced. */
 export interface ProxyFactory {
@@ -113,9 +76,7 @@ export interface LinkOptions {
 /** For who has called us this says nothing of their call. */
 const unread = (): RemoteError => ofOwnCall(new Busy('Too much data is waiting for the peer to read it'))
 
-/** So often the other side is told which answers have come. */
-const ACKNOWLEDGE = 64
-/** And so many milliseconds after an answer, because there may be no further call. */
+/** Milliseconds after a response until the peer is told that it has arrived, because there may be no further call. */
 const QUIET = 500
 
 /**
@@ -137,7 +98,7 @@ export class Link implements ReferencePort {
   readonly #window: SendWindow
   readonly #host: Host
   readonly #stub: LinkOptions['stub']
-  readonly #token: LinkOptions['token']
+  readonly #writer: CallWriter
   readonly #where: NetworkScope
   readonly #reach: NetworkScope
   readonly #introductions: ProxyFactory
@@ -165,12 +126,12 @@ export class Link implements ReferencePort {
     this.parts = new FragmentReceiver(options.largest, options.mostValues)
     this.#host = host
     this.#stub = stub
-    this.#token = token
     this.#where = where
     this.#reach = reach
     this.#introductions = introductions
     this.table = new ReferenceTable(this)
     this.calls = new PendingCalls(send, (id) => this.emit('CANCEL', { id }))
+    this.#writer = new CallWriter({ table: this.table, calls: this.calls, store: this.store, token })
     this.#releases = new Releases(
       send,
       () => this.calls.nextId,
@@ -184,6 +145,7 @@ export class Link implements ReferencePort {
       store: this.store,
       window: this.#window,
       load: options.load,
+      scopeOf: ({ object, within }) => this.calls.scopeOf(within, object) ?? this.table.scopeOf(object),
     })
   }
 
@@ -196,26 +158,29 @@ export class Link implements ReferencePort {
     return this.#ended
   }
 
-  /** Calls what the other end has. */
-  call(call: Call): Made {
+  /** Calls what the other end has; with `batch`, many times in one message. */
+  call(call: Call, batch?: Batch): Made {
     const id = this.calls.newId()
     try {
-      this.#checkOpen()
-      return { id, result: this.#started(id, call) }
+      return { id, result: this.#startInTurn(id, this.#write(id, call, batch), call) }
     } catch (error) {
       return { id, result: call.recover?.(error) ?? Promise.reject(error as Error) }
+    }
+  }
+
+  #write(id: number, call: Call, batch: Batch | undefined): Frame[] {
+    this.#checkOpen()
+    this.table.collect()
+    try {
+      return batch ? this.#writer.batch(call, id, batch) : this.#writer.call(call, id)
+    } finally {
+      call.references = this.table.takeCollected()
     }
   }
 
   /** What is sent after the end would wait for ever. */
   #checkOpen(): void {
     if (this.#ended) throw new ServiceNotAvailable('The connection was closed')
-  }
-
-  #started(id: number, call: Call): Promise<unknown> {
-    const encoder = new Encoder(this.table)
-    const text = this.#text(call, id, encoder)
-    return this.#startInTurn(id, packText('CALL', text, encoder.frames), call)
   }
 
   /** What the other end has given us to call is called when it has read enough. */
@@ -226,49 +191,11 @@ export class Link implements ReferencePort {
     return result
   }
 
-  /** The header of a call, in 0.5 µs: `JSON.stringify` of it as an object takes 1. */
-  #text(call: Call, id: number | undefined, encoder: Encoder): string {
-    const along = this.#along(call, encoder)
-    const args = jsonOf(encoder.encode(call.args))
-    const first = id === undefined ? '' : `"id":${id},`
-    const ttl = ttlOf(call)
-    const limit = ttl === undefined ? '' : `"ttl":${ttl},`
-    const rest = along === undefined ? '' : `"extensions":${JSON.stringify(along)},`
-    const ack = this.#ackWith(id)
-    const last = ack === undefined ? '' : `,"ack":${ack}`
-    return `{${first}${textOf(call.target)},"method":${quoted(call.method)},${limit}${rest}"args":${args}${last}}`
-  }
-
-  #along(call: Call, encoder: Encoder): Header | undefined {
-    const token = call.token ?? this.#token?.(call.target)
-    return packAlong(call, token, (value) => encoder.encode(value))
-  }
-
-  /** Now and then the other side is told which answers it need not keep. */
-  #ackWith(id: number | undefined): number | undefined {
-    return id !== undefined && id % ACKNOWLEDGE === 0 ? this.calls.settledBefore(id) : undefined
-  }
-
   #tellSoon(): NodeJS.Timeout {
     return setTimeout(() => {
       this.#telling = undefined
       this.emit('PING', this.calls.settled)
     }, QUIET).unref()
-  }
-
-  /** Many calls in one message: settled one by one, in their order. */
-  async batch(
-    call: Call,
-    calls: readonly { method: string; args: Arguments }[],
-    stop: boolean,
-  ): Promise<unknown> {
-    this.#checkOpen()
-    const id = this.calls.newId()
-    const encoder = new Encoder(this.table)
-    const encoded = calls.map(({ method, args }) => ({ method, args: encoder.encode(args) }))
-    const along = { ttl: ttlOf(call), extensions: this.#along(call, encoder), ack: this.#ackWith(id) }
-    const header = { id, ...call.target, ...along, stop, oneway: call.oneway, calls: encoded }
-    return this.#startInTurn(id, pack('BATCH', header, encoder.frames), call)
   }
 
   /** Asks whether the other end is there; resolves with the milliseconds that it took. */
@@ -291,9 +218,7 @@ export class Link implements ReferencePort {
 
   /** Calls without an answer. */
   cast(call: Call): boolean {
-    const encoder = new Encoder(this.table)
-    const text = this.#text(call, undefined, encoder)
-    const frames = packText('CAST', text, encoder.frames)
+    const frames = this.#writer.call(call, undefined)
     if (!this.#window.isAwaited) return this.#send(frames)
     // Nobody is told when too much waits, nor when the other end is not there
     this.#window.wait(() => this.#send(frames), sizeOf(frames))
@@ -372,24 +297,11 @@ export class Link implements ReferencePort {
     this.running.decline(header)
   }
 
-  #answered({ header, attachments }: Packet): void {
-    const pending = this.calls.take(header.id)
+  #answered(packet: Packet): void {
+    const pending = this.calls.take(packet.header.id)
     if (!pending) return
     this.#telling ??= this.#tellSoon()
-    const { result } = header
-    if (header.code === 0 && header.extensions === undefined && typeof result !== 'object') {
-      pending.resolve(result)
-      return
-    }
-    try {
-      const decoder = new Decoder(attachments, this.table)
-      const decode = (data: unknown): unknown => decoder.decode(data)
-      if (header.extensions !== undefined) annotate(pending, header.extensions, decode)
-      if (header.code === 0) pending.resolve(asWanted(decode(result), pending))
-      else pending.reject(thrownFromJson(header, decode))
-    } catch (error) {
-      pending.reject(error)
-    }
+    settle(pending, packet, this.table)
   }
 
   #cancelled({ id, stream }: Header): void {
@@ -467,22 +379,8 @@ export class Link implements ReferencePort {
     return this.#introductions.proxyFor(introduction, this.#reach)
   }
 
-  /** The iterator runs as part of the call that has made it. */
-  wrapIterator(iterator: AnyIterator): { iterator: AnyIterator; events: OutflowEvents } {
-    const context = currentOrNone()?.derived() ?? this.running.contextOf()
-    const wrapped = {
-      next: () => runAs(context, () => iterator.next()),
-      return: () => runAs(context, () => iterator.return?.() ?? { value: undefined, done: true as const }),
-    } as AnyIterator
-    const events: OutflowEvents = {
-      get correlationId() {
-        return context.correlationId
-      },
-      failed: (error) => context.streamFailed(error),
-      over: () => context.abort(),
-      closed: () => context.end(),
-    }
-    return { iterator: wrapped, events }
+  streamContext(): CallContext {
+    return currentOrNone()?.derived() ?? this.running.contextOf()
   }
 
   /** What runs here for the other end: calls, and streams unless nobody reads them. */
@@ -544,34 +442,4 @@ export class Link implements ReferencePort {
     this.store.resources.clear()
     void release(resources)
   }
-}
-
-/** Whole milliseconds; what is undefined has no limit. */
-function ttlOf({ timeout }: Call): number | undefined {
-  return isForEver(timeout) ? undefined : Math.max(0, Math.ceil(timeout))
-}
-
-function textOf(target: Target): string {
-  if ('interface' in target) return `"interface":${quoted(target.interface)}`
-  return 'object' in target ? `"object":${target.object}` : `"on":${target.on}`
-}
-
-/** The caller is told what goes along with the answer, if it wants to know. */
-function annotate({ annotated }: Pending, extensions: unknown, decode: (data: unknown) => unknown): void {
-  const { annotations } = (extensions ?? {}) as Header
-  if (!annotated || typeof annotations !== 'object' || annotations === null) return
-  annotated(decode(annotations) as Readonly<Record<string, unknown>>)
-}
-
-/** What was said of the call holds for the stream that it answers. */
-function asWanted(value: unknown, { ahead, signal }: Pending): unknown {
-  if (!(value instanceof Inflow)) return value
-  if (ahead !== undefined) value.limit(ahead)
-  if (signal) value.heed(signal)
-  return value
-}
-
-/** The message of a call that may have come before. */
-function markAgain([delimiter, command, json, ...attachments]: Frame[]): Frame[] {
-  return [delimiter ?? '', command ?? '', `${String(json).slice(0, -1)},"again":true}`, ...attachments]
 }

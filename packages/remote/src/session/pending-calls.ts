@@ -1,4 +1,5 @@
 import { abortedBy, onAbort } from '../common/abort-signals.ts'
+import type { Scope } from '../common/async-scope.ts'
 import {
   ConnectionLost,
   type RemoteError,
@@ -10,6 +11,7 @@ import { NumberedTable } from '../common/numbered-table.ts'
 import { after, isForEver } from '../common/timer.ts'
 import { asCalled, copyOf } from '../protocol/error-codec.ts'
 import type { Frame, Send } from '../protocol/messages.ts'
+import type { SentReferences } from './reference-table.ts'
 import { Reply } from './reply.ts'
 
 /** So many calls that wait are named when the other side is told which ones are settled. */
@@ -37,6 +39,7 @@ export interface Pending {
   readonly annotated: Annotated | undefined
   readonly ahead: number | undefined
   readonly signal: AbortSignal | undefined
+  readonly references: SentReferences | undefined
   /** Stops listening to the signal. */
   forget: (() => void) | undefined
 }
@@ -58,6 +61,8 @@ export interface CallLimits {
   annotated?: Annotated | undefined
   /** Of a stream that is answered. */
   ahead?: number | undefined
+  /** What it has sent by reference. */
+  references?: SentReferences | undefined
   /** Whether it is sent by {@link PendingCalls.sendHeld}. */
   isHeld?: boolean | undefined
 }
@@ -86,6 +91,12 @@ export class PendingCalls {
   /** Whether a call waits for its answer. */
   has(id: number): boolean {
     return this.#calls.get(id) !== undefined
+  }
+
+  /** The stores of the code that made a call, if that call waits and has sent this reference. */
+  scopeOf(call: unknown, reference: unknown): Scope | undefined {
+    const references = typeof call === 'number' ? this.#calls.get(call)?.references : undefined
+    return references?.ids.has(reference as number) ? references.scope : undefined
   }
 
   /** The id that the next call will have. */
@@ -123,6 +134,7 @@ export class PendingCalls {
         recover,
         annotated,
         ahead,
+        references,
         isHeld = false,
       } = limits
       const pending: Pending = {
@@ -136,10 +148,11 @@ export class PendingCalls {
         deadline: isForEver(timeout) ? Number.POSITIVE_INFINITY : performance.now() + timeout,
         timeout,
         resolve,
-        reject: (error) => resolve(recover ? recover(error) : asCalled(error)),
+        reject: (error) => resolve(recover ? recovered(error, recover, references) : asCalled(error)),
         annotated,
         ahead,
         signal,
+        references,
         forget: undefined,
       }
       this.#calls.set(pending)
@@ -272,6 +285,15 @@ export class PendingCalls {
   #fail(pending: Pending, error: RemoteError): void {
     if (this.take(pending.id)) pending.reject(error)
   }
+}
+
+/** A call that is made again sends its references again, and they keep the stores of its caller. */
+function recovered(
+  error: unknown,
+  recover: (error: unknown) => Promise<unknown>,
+  references: SentReferences | undefined,
+): Promise<unknown> {
+  return references ? references.scope.runInAsyncScope(recover, undefined, error) : recover(error)
 }
 
 /** What is told of the state that a service had for us. */

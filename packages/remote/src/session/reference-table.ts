@@ -1,10 +1,14 @@
 import { randomInt } from 'node:crypto'
-import { Readable } from 'node:stream'
+import { captureScope, type Scope } from '../common/async-scope.ts'
 import { BadRequest, Gone } from '../common/errors.ts'
+import { type CallContext, runAs } from '../interface/call-context.ts'
 import { membersOf } from '../interface/expose.ts'
 import { Encoder } from '../protocol/encoder.ts'
 import { DEEPEST, type References } from '../protocol/type-codecs.ts'
-import { type AnyIterator, Inflow, Outflow, type OutflowEvents, type StreamPort } from './streams.ts'
+import { Inflow } from './inflow.ts'
+import { type AnyIterator, Outflow, type OutflowEvents } from './outflow.ts'
+import type { StreamPort } from './stream-port.ts'
+import { isStream, iteratorOf } from './stream-sources.ts'
 
 /** What the table of references needs of its connection. */
 export interface ReferencePort extends StreamPort {
@@ -16,13 +20,21 @@ export interface ReferencePort extends StreamPort {
   introduce(proxy: object): object | null
   /** The proxy that the other side has introduced. */
   introduced(introduction: Readonly<Record<string, unknown>>): object
-  /** What an iterator that is sent away belongs to: its signal is aborted with the stream, and it limits nothing after that. */
-  wrapIterator(iterator: AnyIterator): { iterator: AnyIterator; events: OutflowEvents }
+  /** The call that a stream belongs to: its signal is aborted with the stream, and it limits nothing after that. */
+  streamContext(): CallContext
+}
+
+/** The functions and objects that one message has sent by reference, and the stores of the code that sent it. */
+export interface SentReferences {
+  readonly ids: Set<number>
+  readonly scope: Scope
 }
 
 interface Exported {
   value: object
   count: number
+  /** That of the code that has sent it last. */
+  scope: Scope
 }
 
 /** What was sent in one answer: which ids are used still, and what is done when none is. */
@@ -65,6 +77,8 @@ export class ReferenceTable implements References {
   readonly #waiting: (() => void)[] = []
   /** The ids that an answer is made of, while it is made. */
   #lent: number[] | null = null
+  #isCollecting = false
+  #sent: SentReferences | undefined
   #nextId = firstId()
   #ended = false
 
@@ -144,27 +158,51 @@ export class ReferenceTable implements References {
     if (known !== undefined && entry) {
       this.#lent?.push(known)
       entry.count++
+      entry.scope = this.#noteSent(known)
       return known
     }
     const id = this.#nextId++
     this.#ids.set(value, id)
-    this.#exported.set(id, { value, count: 1 })
+    this.#exported.set(id, { value, count: 1, scope: this.#noteSent(id) })
     this.#lent?.push(id)
     return id
   }
 
-  #stream(source: AnyIterator): number {
+  #noteSent(id: number): Scope {
+    if (!this.#isCollecting) return captureScope()
+    this.#sent ??= { ids: new Set(), scope: captureScope() }
+    this.#sent.ids.add(id)
+    return this.#sent.scope
+  }
+
+  /** Begins to collect what a message sends by reference. */
+  collect(): void {
+    this.#isCollecting = true
+  }
+
+  /** Ends {@link collect}; undefined if nothing was sent by reference. */
+  takeCollected(): SentReferences | undefined {
+    const sent = this.#sent
+    this.#isCollecting = false
+    this.#sent = undefined
+    return sent
+  }
+
+  #stream(iterator: AnyIterator): number {
     const id = this.#nextId++
-    const { iterator, events } = this.#port.wrapIterator(source)
+    const context = this.#port.streamContext()
+    const scope = this.#noteSent(id)
     const all: OutflowEvents = {
-      ...events,
+      correlationId: context.correlationId,
+      run: (body) => scope.runInAsyncScope(() => runAs(context, body)),
+      failed: (error) => context.streamFailed(error),
       over: () => {
         this.outflows.delete(id)
-        events.over()
+        context.abort()
         if (this.outflows.size === 0) this.stopWaiting()
       },
       closed: () => {
-        events.closed()
+        context.end()
         this.#returned(id)
       },
     }
@@ -248,6 +286,11 @@ export class ReferenceTable implements References {
     return entry.value
   }
 
+  /** The stores of the code that has last sent the function or object with this id. */
+  scopeOf(id: unknown): Scope | undefined {
+    return this.#exported.get(id as number)?.scope
+  }
+
   /** The other side does not use references any more. */
   dropped(refs: unknown): void {
     if (!Array.isArray(refs)) return
@@ -324,40 +367,4 @@ function isEncoded(value: unknown, send: References['send']): boolean {
 /** Says of a proxy that it is no reference of one connection, but stands for an interface. */
 export function belongsElsewhere(proxy: object): void {
   origins.set(proxy, { table: null, id: 0 })
-}
-
-/**
- * A stream of Node's, a file for instance. It works before it is read, so its error must wait for the reader, and it is ended also when
- * nobody has begun to read it.
- */
-class ReadableIterator implements AsyncIterator<unknown> {
-  readonly #stream: Readable
-  readonly #iterator: AsyncIterator<unknown>
-
-  constructor(stream: Readable) {
-    this.#stream = stream.on('error', () => undefined)
-    this.#iterator = stream[Symbol.asyncIterator]()
-  }
-
-  next(): Promise<IteratorResult<unknown>> {
-    return this.#iterator.next()
-  }
-
-  return(): Promise<IteratorResult<unknown>> {
-    this.#stream.destroy()
-    return Promise.resolve({ value: undefined, done: true })
-  }
-}
-
-/** Whether a value is read as a stream: what has an asynchronous iterator, and generators. */
-function isStream(value: object): boolean {
-  if (Symbol.asyncIterator in value) return true
-  return Symbol.iterator in value && typeof (value as { next?: unknown }).next === 'function'
-}
-
-function iteratorOf(value: object): AnyIterator | null {
-  if (!isStream(value)) return null
-  if (value instanceof Readable) return new ReadableIterator(value)
-  if (Symbol.asyncIterator in value) return (value as AsyncIterable<unknown>)[Symbol.asyncIterator]()
-  return value as Iterator<unknown>
 }

@@ -93,7 +93,8 @@ export class Responses {
     }
     let frames: Frame[]
     try {
-      frames = this.#table.lend(make, () => {
+      const { scope } = context
+      frames = this.#table.lend(scope ? () => scope.runInAsyncScope(make) : make, () => {
         for (const each of afterwards) each()
       })
     } catch (error) {

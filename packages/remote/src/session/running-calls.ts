@@ -1,3 +1,4 @@
+import { captureScope, type Scope } from '../common/async-scope.ts'
 import type { Activity } from '../common/closers.ts'
 import { BadRequest, Busy, Moved, Timeout } from '../common/errors.ts'
 import { NumberedTable } from '../common/numbered-table.ts'
@@ -5,7 +6,7 @@ import { isThenable } from '../common/thenable.ts'
 import { CallContext, type Caller, runAs, type Store } from '../interface/call-context.ts'
 import { AUTH } from '../interface/call-extensions.ts'
 import { traceIn } from '../interface/trace-context.ts'
-import { traceServing } from '../interface/tracing.ts'
+import { isServingTraced, traceServing } from '../interface/tracing.ts'
 import { Decoder } from '../protocol/decoder.ts'
 import type { Header, Packet, Send } from '../protocol/messages.ts'
 import { type Maker, makeBatch } from './batch.ts'
@@ -32,6 +33,8 @@ interface RunningOptions {
   window: SendWindow
   /** What the connection has us do, for this caller and others. */
   load: Load
+  /** The stores of the code that has sent the function or object which a call is for. */
+  scopeOf: (header: Header) => Scope | undefined
 }
 
 /**
@@ -54,8 +57,10 @@ export class RunningCalls {
   #latest = 0
   readonly #responses: Responses
   readonly #maker: Maker
+  readonly #scopeOf: RunningOptions['scopeOf']
 
-  constructor({ host, send, table, caller, store, window, load }: RunningOptions) {
+  constructor({ host, send, table, caller, store, window, load, scopeOf }: RunningOptions) {
+    this.#scopeOf = scopeOf
     this.#host = host
     this.#table = table
     this.#caller = caller
@@ -152,14 +157,16 @@ export class RunningCalls {
     return this.#refused > MOST_REFUSED
   }
 
-  #context({ ttl, extensions }: Header, attachments: Buffer[]): CallContext {
+  #context({ id: given, ttl, extensions }: Header, attachments: Buffer[]): CallContext {
+    const id = isId(given) ? given : undefined
     const deadline = typeof ttl === 'number' ? Date.now() + ttl : Number.POSITIVE_INFINITY
     const [caller, store, { draining }] = [this.#caller, this.#store, this.#host]
-    if (extensions === undefined) return new CallContext({ caller, store, draining, deadline })
+    if (extensions === undefined) return new CallContext({ id, caller, store, draining, deadline })
     const along = (extensions ?? {}) as Header
     const { annotations, trace, [AUTH]: token } = along
     const decoder = new Decoder(attachments, this.#table)
     return new CallContext({
+      id,
       caller: typeof token === 'string' ? { ...caller, token } : caller,
       store,
       draining,
@@ -286,13 +293,22 @@ export class RunningCalls {
     const { header, context } = task
     if (context.remaining === 0) throw new Timeout('The call timed out before it started')
     if (header.on !== undefined) return this.#result(header.on).then((target) => this.#invoke(task, target))
-    return this.#invoke(task, header.object === undefined ? null : this.#table.object(header.object))
+    if (header.object === undefined) return this.#invoke(task, null)
+    const target = this.#table.object(header.object)
+    const invoke = (): unknown => runAs(context, () => this.#invoke(task, target))
+    const scope = this.#scopeOf(header)
+    return scope ? scope.runInAsyncScope(invoke) : invoke()
   }
 
   #invoke(task: Task, target: object | null): unknown {
     const invocation = new IncomingCall(task, target, this.#table)
-    const carryOut = (): unknown =>
-      target === null ? this.#host.invoke(invocation) : invokeObject(target, invocation)
+    const carryOut = (): unknown => {
+      const result = target === null ? this.#host.invoke(invocation) : invokeObject(target, invocation)
+      // The result is encoded outside the stores that were set around the method
+      const isWrapped = target !== null || this.#host.hasHooks() || isServingTraced()
+      if (isWrapped && Object(result) === result) task.context.scope = captureScope()
+      return result
+    }
     return traceServing(invocation, () => this.#host.around(invocation, carryOut))
   }
 

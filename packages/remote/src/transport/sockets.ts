@@ -15,14 +15,13 @@ const LARGEST_INT = 2 ** 31 - 1
 /** Milliseconds between two ticks of the standby thread, which sends the heartbeats of direct sockets. */
 const TICK = 50
 
-const isOffOrAtLeast = (time: number, least: number): boolean =>
-  time === 0 || (Number.isInteger(time) && time >= least && time <= LARGEST_INT)
+const isOffOrAtLeast = (time: number, least: number): boolean => time === 0 || time >= least
 
 /** Null if the program has configured something that only libzmq provides. */
 function reactorFor({ context, heartbeat }: ClientSocketOptions | ServerSocketOptions): Reactor | null {
   if (context || sharedContext.ipv6 || sharedContext.maxMessageSize !== LARGEST_INT) return null
   const { interval, timeout } = heartbeat
-  return isOffOrAtLeast(interval, TICK) && isOffOrAtLeast(timeout, interval + 3 * TICK) ? findReactor() : null
+  return isOffOrAtLeast(interval, TICK) && isOffOrAtLeast(timeout, 3 * TICK) ? findReactor() : null
 }
 
 /** A client's socket, which has not begun to connect. */

@@ -148,7 +148,7 @@ describe('a nameserver', () => {
     // A client of 1.0 can send what nobody could be told
     const old = com.connect<object>(String(com.nameservers[0]), NAMESERVER, { version: '1.0' })
     const about = { address: 'tcp://127.0.0.1:1', interfaces: [], service: '/x' }
-    for (const each of ['{"__proto__":1}', '{"a":[{"constructor":1}]}'])
+    for (const each of ['{"__proto__":1}', '{"a":[{"constructor":{"prototype":1}}]}'])
       await assert.rejects(
         invoke(old, 'register', { ...about, options: { data: JSON.parse(each) as unknown } }),
         {

@@ -7,7 +7,7 @@ import {
   readFileSync,
   symlinkSync,
   truncateSync,
-  writeFileSync,
+  truncateSync, writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
 import {
@@ -170,6 +170,13 @@ describe('the store in a journal', () => {
     const store = await JournalStore.open(path())
     assert.deepEqual([services(store), store.damaged], [['a', 'c'], 3])
     await store.close()
+  })
+
+  it('refuses a file that is not a journal by its first bytes, whatever its size', async () => {
+    writeFileSync(path(), 'a film')
+    // More than Node can read at once
+    truncateSync(path(), 3 * 2 ** 30)
+    await assert.rejects(JournalStore.open(path()), { name: 'StoreError', reason: 'EBADMSG' })
   })
 
   it('leaves alone what is no journal', async () => {

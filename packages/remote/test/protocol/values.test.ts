@@ -35,7 +35,7 @@ describe('values', () => {
       fc.constant(new URL('http://x.org/ü')),
       fc.constant(/a\/b/giu),
     )
-    const key = fc.string().filter((each) => !['__proto__', 'constructor', 'prototype'].includes(each))
+    const key = fc.string().filter((each) => each !== '__proto__')
     const { value } = fc.letrec((tie) => ({
       value: fc.oneof(
         { maxDepth: 4 },

@@ -146,7 +146,10 @@ describe('ZeroJSON 1.0, frame by frame', () => {
   it('refuses arguments that would change what an object is, and those without end', async () => {
     for (const [args, error] of [
       ['{"x":{"__proto__":{"isAdmin":true}}}', 'The key "__proto__" is refused'],
-      ['{"x":[{"constructor":1}]}', 'The key "constructor" is refused'],
+      [
+        '{"x":[{"constructor":{"prototype":1}}]}',
+        'The key "constructor" with a "prototype" in it is refused',
+      ],
       [`{"x":${'['.repeat(100_000)}${']'.repeat(100_000)}}`, 'The value has more than 100 levels'],
     ] as const) {
       const request = `{"interface":"org.pycom.demo","method":"echo","args":${args},"version":"1.0"}`

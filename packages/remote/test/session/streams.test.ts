@@ -11,7 +11,9 @@ import {
   unregisterType,
 } from '../../src/index.ts'
 import { Encoder } from '../../src/protocol/encoder.ts'
-import { Inflow, Outflow, type StreamPort } from '../../src/session/streams.ts'
+import { Inflow } from '../../src/session/inflow.ts'
+import { Outflow } from '../../src/session/outflow.ts'
+import type { StreamPort } from '../../src/session/stream-port.ts'
 import { deferred, opened, until } from '../helpers/opened.ts'
 
 async function collect<T>(stream: AsyncIterable<T>, into: T[] = []): Promise<T[]> {
@@ -112,6 +114,7 @@ describe('streams', () => {
     const ends: string[] = []
     const events = {
       correlationId: '',
+      run: <Result>(body: () => Result) => body(),
       failed: () => assert.fail(),
       over: () => undefined,
       closed: () => undefined,

@@ -68,7 +68,7 @@ export class JournalFile {
     try {
       handle = await open(path, constants.O_RDWR | constants.O_CREAT, 0o600)
       const file = new JournalFile(path, handle, sync)
-      await file.#load(await handle.readFile(), read)
+      await file.#load(read)
       return file
     } catch (error) {
       await handle?.close()
@@ -77,14 +77,16 @@ export class JournalFile {
   }
 
   /** A line that was torn off at the end is cut off; a damaged one in the middle is passed over. */
-  async #load(content: Buffer, read: (value: unknown) => void): Promise<void> {
-    const begun = content.subarray(0, HEADER.length).toString('latin1')
+  async #load(read: (value: unknown) => void): Promise<void> {
+    const { buffer, bytesRead } = await this.#handle.read(Buffer.alloc(HEADER.length), 0, HEADER.length, 0)
+    const begun = buffer.toString('latin1', 0, bytesRead)
     if (!HEADER.startsWith(begun))
       throw new StoreError(`${this.path} is not the journal of a nameserver`, 'EBADMSG')
     if (begun.length < HEADER.length) {
       await this.#begin()
       return
     }
+    const content = await this.#handle.readFile()
     this.#size = content.lastIndexOf(0x0a) + 1
     const lines = content.subarray(HEADER.length, this.#size).toString('utf8').split('\n').slice(0, -1)
     for (const each of lines) {

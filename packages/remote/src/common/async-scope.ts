@@ -1,0 +1,17 @@
+import { AsyncResource } from 'node:async_hooks'
+
+/** The stores of all instances of `AsyncLocalStorage` at one moment. */
+export type Scope = Pick<AsyncResource, 'runInAsyncScope'>
+
+/** Takes the stores of the code that runs. */
+export function captureScope(): Scope {
+  return new AsyncResource('czmq:remote')
+}
+
+/** Node has no way to leave all stores, but none is set yet while a program loads its modules. */
+const EMPTY = captureScope()
+
+/** Runs a function without any store. Sockets and timers that serve many requests must not inherit the stores of the first one. */
+export function detached<Result>(body: () => Result): Result {
+  return EMPTY.runInAsyncScope(body)
+}

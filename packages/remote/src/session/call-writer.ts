@@ -1,0 +1,82 @@
+import { isForEver } from '../common/timer.ts'
+import { currentOrNone, type Store } from '../interface/call-context.ts'
+import { packAlong } from '../interface/call-extensions.ts'
+import { Encoder } from '../protocol/encoder.ts'
+import { type Frame, type Header, pack, packText, quoted } from '../protocol/messages.ts'
+import { jsonOf } from '../protocol/small-json.ts'
+import type { Batch, Call, Target } from './outgoing-call.ts'
+import type { PendingCalls } from './pending-calls.ts'
+import type { ReferenceTable } from './reference-table.ts'
+
+/** With each so many calls, the peer is told which responses have arrived. */
+const ACKNOWLEDGE = 64
+
+/** What a {@link CallWriter} needs of its link. */
+interface CallWriterOptions {
+  table: ReferenceTable
+  calls: PendingCalls
+  store: Store
+  /** The token for calls that have none of their own. */
+  token: ((target: Target) => string | undefined) | undefined
+}
+
+/** Makes the messages of outgoing calls. */
+export class CallWriter {
+  readonly #options: CallWriterOptions
+
+  constructor(options: CallWriterOptions) {
+    this.#options = options
+  }
+
+  /** A CALL, or without an id a CAST. The header is written in 0.5 µs: `JSON.stringify` of it as an object takes 1. */
+  call(call: Call, id: number | undefined): Frame[] {
+    const encoder = new Encoder(this.#options.table)
+    const along = this.#along(call, encoder)
+    const args = jsonOf(encoder.encode(call.args))
+    const first = id === undefined ? '' : `"id":${id},`
+    const rest = along === undefined ? '' : `"extensions":${JSON.stringify(along)},`
+    const last = field('within', this.#within(call)) + field('ack', this.#ackWith(id))
+    const text = `{${first}${textOf(call.target)},"method":${quoted(call.method)}${field('ttl', ttlOf(call))},${rest}"args":${args}${last}}`
+    return packText(id === undefined ? 'CAST' : 'CALL', text, encoder.frames)
+  }
+
+  batch(call: Call, id: number, { calls, stop }: Batch): Frame[] {
+    const encoder = new Encoder(this.#options.table)
+    const encoded = calls.map(({ method, args }) => ({ method, args: encoder.encode(args) }))
+    const along = { ttl: ttlOf(call), extensions: this.#along(call, encoder), ack: this.#ackWith(id) }
+    const header = { id, ...call.target, ...along, within: this.#within(call), stop, oneway: call.oneway }
+    return pack('BATCH', { ...header, calls: encoded }, encoder.frames)
+  }
+
+  #along(call: Call, encoder: Encoder): Header | undefined {
+    const token = call.token ?? this.#options.token?.(call.target)
+    return packAlong(call, token, (value) => encoder.encode(value))
+  }
+
+  /** The peer's call during which its function or object is called. Several calls may have passed the same one. */
+  #within({ target }: Call): number | undefined {
+    return 'object' in target ? currentOrNone()?.idIn(this.#options.store) : undefined
+  }
+
+  #ackWith(id: number | undefined): number | undefined {
+    return id !== undefined && id % ACKNOWLEDGE === 0 ? this.#options.calls.settledBefore(id) : undefined
+  }
+}
+
+const field = (name: string, value: number | undefined): string =>
+  value === undefined ? '' : `,"${name}":${value}`
+
+/** Whole milliseconds; undefined means no limit. */
+function ttlOf({ timeout }: Call): number | undefined {
+  return isForEver(timeout) ? undefined : Math.max(0, Math.ceil(timeout))
+}
+
+function textOf(target: Target): string {
+  if ('interface' in target) return `"interface":${quoted(target.interface)}`
+  return 'object' in target ? `"object":${target.object}` : `"on":${target.on}`
+}
+
+/** The message of a call that may have arrived before. */
+export function markAgain([delimiter, command, json, ...attachments]: Frame[]): Frame[] {
+  return [delimiter ?? '', command ?? '', `${String(json).slice(0, -1)},"again":true}`, ...attachments]
+}

@@ -1,0 +1,201 @@
+import type { Activity } from '../common/closers.ts'
+import { type Frame, type Header, pack } from '../protocol/messages.ts'
+import { Items } from './stream-items.ts'
+import { type StreamPort, WIDEST, WINDOW_BYTES } from './stream-port.ts'
+
+/** An iterator of either kind. */
+export type AnyIterator = Iterator<unknown> | AsyncIterator<unknown>
+
+/** What is told of a stream that is sent. */
+export interface OutflowEvents {
+  /** That of the call which has answered it. */
+  readonly correlationId: string
+  /** Runs a function as a part of that call, with the stores of the code that has sent the stream. */
+  run<Result>(body: () => Result): Result
+  /** It has ended with an error, which its reader gets. */
+  failed(error: unknown): void
+  /** Its reader has left. */
+  over(): void
+  /** The iterator has ended after that. */
+  closed(): void
+}
+
+/** Items that were sent, and may have to be sent again. */
+interface Kept {
+  /** The number of the item that comes after them. */
+  readonly next: number
+  readonly bytes: number
+  readonly frames: Frame[]
+}
+
+/**
+ * The end of a stream that has the items: sends as many as the reader has asked for, several in one message. Items are encoded, and their bytes
+ * copied, when they are yielded, because generators yield the same object or buffer again and again. A lost message is sent again as it was.
+ */
+export class Outflow {
+  readonly id: number
+  readonly #iterator: AnyIterator
+  readonly #port: StreamPort
+  readonly #events: OutflowEvents
+  #kept: Kept[] = []
+  #keptBytes = 0
+  /** What was not sent yet. */
+  #items: Items | null = null
+  /** The number of the next item that the iterator gives. */
+  #seq = 0
+  #limit = 0
+  #pumping = false
+  #flushing = false
+  /** Whether the iterator has ended by itself. */
+  #exhausted = false
+  #end: Frame[] | null = null
+  /** Whether the reader takes what the iterator returns; others do not know that, and would keep what it has by reference. */
+  #isResultWanted = false
+  #cancelled = false
+  readonly #leaving: (() => void)[] = []
+
+  constructor(id: number, iterator: AnyIterator, port: StreamPort, events: OutflowEvents) {
+    this.id = id
+    this.#iterator = iterator
+    this.#port = port
+    this.#events = events
+  }
+
+  /** As part of what it runs, and until when: until its reader has left. */
+  get activity(): Activity {
+    const over = new Promise<void>((resolve) => this.#leaving.push(resolve))
+    return { correlationId: this.#events.correlationId, over }
+  }
+
+  /** The reader has all items before `from` and wants `credit` more. */
+  next({ from, credit, resume, result }: Header): void {
+    const first = Number(from)
+    if (!Number.isSafeInteger(first) || first > this.#seq || !(Number(credit) >= 0)) return
+    this.#isResultWanted ||= result === true
+    this.#forget(first)
+    this.#limit = Math.max(this.#limit, first + Math.min(Number(credit), WIDEST))
+    if (resume === true) this.#repeat()
+    void this.#events.run(() => this.#pump())
+  }
+
+  #forget(before: number): void {
+    while (this.#kept[0] && this.#kept[0].next <= before) this.#keptBytes -= this.#kept.shift()?.bytes ?? 0
+  }
+
+  #repeat(): void {
+    for (const { frames } of this.#kept) this.#port.sendOn(frames)
+    if (this.#end) this.#port.sendOn(this.#end)
+  }
+
+  get #isOver(): boolean {
+    return this.#end !== null || this.#cancelled
+  }
+
+  async #pump(): Promise<void> {
+    if (this.#pumping) return
+    this.#pumping = true
+    try {
+      while (!this.#isOver && this.#seq < this.#limit && this.#keptBytes < WINDOW_BYTES) {
+        const next = this.#iterator.next()
+        // A generator answers at once: promises for its items would take longer than everything else
+        this.#take('then' in next ? await next : next)
+      }
+    } catch (error) {
+      this.#exhausted = true
+      this.#fail(error)
+    } finally {
+      this.#pumping = false
+    }
+  }
+
+  #take({ value, done }: IteratorResult<unknown>): void {
+    if (done) this.#exhausted = true
+    if (this.#cancelled) return
+    if (done) this.#finish(this.#endWith(value))
+    else this.#push(value)
+  }
+
+  /** Readers that use only the items must not fail because of what the iterator returns: what cannot travel is reported here, and left out. */
+  #endWith(value: unknown): Frame[] {
+    const header = { id: this.id, seq: this.#seq }
+    if (value === undefined || !this.#isResultWanted) return pack('END', header)
+    try {
+      const encoder = this.#port.encoder()
+      const result = encoder.encode(value)
+      return pack(
+        'END',
+        { ...header, result },
+        encoder.frames.map((each) => Buffer.from(each)),
+      )
+    } catch (error) {
+      this.#events.failed(error)
+      return pack('END', header)
+    }
+  }
+
+  #push(value: unknown): void {
+    this.#items ??= new Items(this.id, this.#seq, this.#port.encoder())
+    try {
+      this.#items.add(value)
+    } catch (error) {
+      this.#fail(error)
+      return
+    }
+    this.#seq++
+    if (this.#items.isFull) this.#flush()
+    else if (!this.#flushing) this.#flushSoon()
+  }
+
+  /** What comes in one turn of the event loop goes in one message. */
+  #flushSoon(): void {
+    this.#flushing = true
+    setImmediate(() => {
+      this.#flushing = false
+      this.#flush()
+    })
+  }
+
+  #flush(): void {
+    const items = this.#items
+    this.#items = null
+    if (!items || items.next === items.seq || this.#cancelled) return
+    const { next, bytes } = items
+    const frames = items.pack()
+    this.#kept.push({ next, bytes, frames })
+    this.#keptBytes += bytes
+    this.#port.sendOn(frames)
+  }
+
+  #fail(error: unknown): void {
+    if (this.#isOver) return
+    this.#events.failed(error)
+    this.#finish(this.#port.packFailure({ id: this.id, seq: this.#seq }, error))
+  }
+
+  #finish(end: Frame[]): void {
+    if (this.#isOver) return
+    this.#flush()
+    this.#end = end
+    this.#port.sendOn(end)
+  }
+
+  /** The reader has left, or has gone: the iterator is told. */
+  cancel(): void {
+    if (this.#cancelled) return
+    this.#cancelled = true
+    this.#kept = []
+    this.#items = null
+    this.#events.over()
+    for (const resolve of this.#leaving) resolve()
+    void this.#close()
+  }
+
+  async #close(): Promise<void> {
+    try {
+      if (!this.#exhausted) await this.#events.run(() => this.#iterator.return?.())
+    } catch {
+      // Nobody reads it any more
+    }
+    this.#events.closed()
+  }
+}

@@ -1,0 +1,28 @@
+import type { Along } from '../interface/call-extensions.ts'
+import type { Arguments } from '../interface/invoke.ts'
+import type { CallLimits } from './pending-calls.ts'
+
+/** What is called. */
+export type Target = { interface: string } | { object: number } | { on: number }
+
+/** A call as it is made. */
+export interface Call extends Along, CallLimits {
+  target: Target
+  method: string
+  args: Arguments
+  /** Whether it is a batch whose results nobody wants to know. */
+  oneway?: boolean | undefined
+}
+
+/** The calls of a batch. */
+export interface Batch {
+  readonly calls: readonly { method: string; args: Arguments }[]
+  /** Whether the calls after a failed one are skipped. */
+  readonly stop: boolean
+}
+
+/** A call that was made: its id, by which others can refer to its result. */
+export interface Made {
+  id: number
+  result: Promise<unknown>
+}

@@ -1,0 +1,107 @@
+import assert from 'node:assert/strict'
+import { AsyncLocalStorage } from 'node:async_hooks'
+import { Busy, type Context, expose, oneway } from '../src/index.ts'
+import { deferred, opened } from './helpers/opened.ts'
+import { TRANSPORTS } from './helpers/transports.ts'
+
+const store = new AsyncLocalStorage<string>()
+const read = (): string => store.getStore() ?? 'none'
+const TENANTS = ['ada', 'bob', 'eve']
+type Ask = () => string | Promise<string>
+
+async function all<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
+  const found: Item[] = []
+  for await (const each of items) found.push(each)
+  return found
+}
+
+for (const { name, options } of TRANSPORTS)
+  describe(`the stores of AsyncLocalStorage (${name})`, () => {
+    const { context, daemon } = opened()
+    after(() => store.disable())
+
+    async function serve<T extends object>(target: T, com: Context = context(options)) {
+      const service = await daemon(options)
+      service.provide('test.stores', target)
+      return { service, proxy: com.connect<T>(service.address, 'test.stores') }
+    }
+
+    it('are those of its call in a function that concurrent calls have passed', async () => {
+      const gate = deferred()
+      let waiting = 0
+      const { proxy } = await serve({
+        async ask(callback: Ask) {
+          if (++waiting === TENANTS.length) gate.resolve()
+          await gate.promise
+          return callback()
+        },
+      })
+      assert.deepEqual(
+        await Promise.all(TENANTS.map((each) => store.run(each, () => proxy.ask(read)))),
+        TENANTS,
+      )
+    })
+
+    it('are those of the subscriber in a listener that another request causes to be called', async () => {
+      const listeners: { hear: Ask }[] = []
+      const { proxy } = await serve({
+        on: (listener: { hear: Ask }) => void listeners.push(listener),
+        emit: () => Promise.all(listeners.map((each) => each.hear())),
+      })
+      for (const each of TENANTS) await store.run(each, () => proxy.on(expose({ hear: read })))
+      assert.deepEqual(await store.run('emitter', () => proxy.emit()), TENANTS)
+    })
+
+    it('are kept by a callback of a call that is made again, and of a one-way call', async () => {
+      const heard = deferred<string>()
+      let attempts = 0
+      const { proxy } = await serve({
+        ask(callback: Ask) {
+          if (attempts++ === 0) throw new Busy('Later', { retry: 1 })
+          return callback()
+        },
+        tell: async (callback: Ask) => heard.resolve(await callback()),
+      })
+      assert.equal(await store.run('ada', () => proxy.ask(read)), 'ada')
+      store.run('bob', () => oneway(proxy).tell(() => read()))
+      assert.equal(await heard.promise, 'bob')
+    })
+
+    it('are those of the caller in a generator that it passes', async () => {
+      const { proxy } = await serve({
+        distinct: async (items: AsyncIterable<string>) => [...new Set(await all(items))],
+      })
+      async function* items(): AsyncGenerator<string> {
+        for (let count = 0; count < 600; count++) yield read()
+      }
+      for (const each of TENANTS)
+        assert.deepEqual(await store.run(each, () => proxy.distinct(items())), [each])
+    })
+
+    it('are those of the hooks in a stream, its end, and a function that a method returns', async () => {
+      const closed = deferred<string>()
+      const { service, proxy } = await serve({
+        *rows() {
+          try {
+            for (;;) yield read()
+          } finally {
+            closed.resolve(read())
+          }
+        },
+        later: async () => ({ ask: () => read() }),
+      })
+      service.use((call, next) => (call.interface === null ? next() : store.run(call.method, next)))
+      let count = 0
+      for await (const each of proxy.rows()) {
+        assert.equal(each, 'rows')
+        if (++count === 600) break
+      }
+      assert.equal(await closed.promise, 'rows')
+      assert.equal(await (await proxy.later()).ask(), 'later')
+    })
+
+    it('are empty in the methods of a daemon that a request has started', async () => {
+      const { proxy } = await store.run('ada', () => serve({ read }))
+      assert.equal(await store.run('bob', () => proxy.read()), 'none')
+    })
+  })

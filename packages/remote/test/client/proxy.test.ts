@@ -1,0 +1,42 @@
+import assert from 'node:assert/strict'
+import { format, inspect } from 'node:util'
+import { introspect, oneway } from '../../src/index.ts'
+import { opened } from '../helpers/opened.ts'
+
+describe('a proxy', () => {
+  const { context, daemon } = opened()
+
+  it('is printed in every usual way without a call', async () => {
+    const service = await daemon({ metrics: true })
+    service.provide('test.echo', { echo: (value: unknown) => value })
+    const proxy = context().connect<{ echo(value: unknown): unknown }>(service.address, 'test.echo')
+    for (const each of [proxy, oneway(proxy)]) {
+      const texts = [
+        format('%o', each),
+        format('%s', each),
+        inspect(each, { showProxy: true }),
+        inspect(each),
+      ]
+      for (const text of [...texts, each.toString(), [each].toLocaleString(), `${each.valueOf()}`])
+        assert.ok(text.includes(`Remote { test.echo at ${service.address} }`), text)
+    }
+    await introspect(proxy)
+    const counted = service.metrics().map((each) => [each.interface, each.method, each.calls])
+    assert.deepEqual(counted, [['test.echo', 'introspect', 1]])
+  })
+
+  it('sends keys named constructor and prototype, unless they could pollute prototypes', async () => {
+    const service = await daemon()
+    service.provide('test.echo', { echo: (value: unknown) => value })
+    const proxy = context().connect<{ echo(value: unknown): unknown }>(service.address, 'test.echo')
+    const team = {
+      constructor: { name: 'Lotus', $: 1 },
+      cars: [{ prototype: true, constructor: new Date(1) }],
+    }
+    assert.deepEqual(await proxy.echo(team), team)
+    await assert.rejects(async () => proxy.echo({ constructor: { prototype: {} } }), {
+      name: 'TypeError',
+      message: 'A key "constructor" with a "prototype" in it cannot be sent',
+    })
+  })
+})

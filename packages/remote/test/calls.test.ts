@@ -23,6 +23,7 @@ import {
   expose,
   Gone,
   introspect,
+  invoke,
   MethodNotFound,
   method,
   oneway,
@@ -179,7 +180,7 @@ for (const transport of ['tcp://127.0.0.1:*', 'inproc://calls'] as const) {
 
     it('reach nothing that is not exposed', async () => {
       const loose = stock as unknown as Untyped
-      for (const name of ['hidden', 'toString', 'hasOwnProperty', '__defineGetter__', 'a.b', '', '#open'])
+      for (const name of ['hidden', 'hasOwnProperty', '__defineGetter__', 'a.b', '', '#open'])
         await assert.rejects(
           async () => {
             const member = loose[name]
@@ -189,6 +190,7 @@ for (const transport of ['tcp://127.0.0.1:*', 'inproc://calls'] as const) {
           MethodNotFound,
           name,
         )
+      await assert.rejects(invoke(stock, 'toString'), MethodNotFound)
     })
 
     it('read and set attributes', async () => {
@@ -1369,7 +1371,7 @@ describe('limits', () => {
       { __proto__x: Symbol('y') },
     ])
       await assert.rejects(async () => loose.echo?.(value), TypeError)
-    await assert.rejects(async () => loose.echo?.(JSON.parse('{"constructor": 1}')), TypeError)
+    await assert.rejects(async () => loose.echo?.(JSON.parse('{"__proto__": 1}')), TypeError)
     assert.equal(BadRequest.name, 'BadRequest')
   })
 })

@@ -213,7 +213,10 @@ describe('the gateway for HTTP', () => {
     await failure('call/com.foo.shop/price?constructor=1', 400, {})
     await failure('elsewhere', 404, {})
     assert.equal((await post('call/com.foo.shop/price', 1)).status, 400)
-    assert.equal((await post('call/com.foo.shop/price', { symbol: { constructor: { prototype: 1 } } })).status, 400)
+    assert.equal(
+      (await post('call/com.foo.shop/price', { symbol: { constructor: { prototype: 1 } } })).status,
+      400,
+    )
     const text = { method: 'POST', body: '{', headers: { 'content-type': 'application/json' } }
     assert.equal((await ask('call/com.foo.shop/price', text)).status, 400)
     const xml = { method: 'POST', body: '<a/>', headers: { 'content-type': 'text/xml' } }

@@ -7,7 +7,7 @@ import {
   readFileSync,
   symlinkSync,
   truncateSync,
-  truncateSync, writeFileSync,
+  writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
 import {

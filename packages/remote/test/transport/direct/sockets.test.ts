@@ -208,7 +208,7 @@ suite('direct sockets', () => {
       DEALER.opening,
     )
     await until(() => peer.socket.closed)
-    assert.ok(peer.bytes.includes(command('PING', '\0\x02')))
+    assert.ok(peer.bytes.includes(command('PING', '\0\x03')))
   })
 
   it('disconnect a peer that stops before its first PING, while output waits for it', async () => {

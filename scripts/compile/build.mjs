@@ -69,9 +69,12 @@ export function isBuilt(machine) {
   return targets.every((target) => isUpToDate(machine, target))
 }
 
-/** @param {Machine} machine */
-export function build(machine) {
-  for (const target of targets) {
+/**
+ * @param {Machine} machine
+ * @param {string} [only] the title of the one target to build
+ */
+export function build(machine, only) {
+  for (const target of targets.filter(({ title }) => only === undefined || title === only)) {
     if (!isUpToDate(machine, target)) buildTarget(machine, target)
   }
 }

@@ -23,7 +23,7 @@ const MOST = 24
  * @returns {boolean} whether there is one
  */
 export function takeFromCache(machine, target) {
-  const from = entry(machine, target)
+  const from = cacheEntry(machine, target)
   if (!BUILT.every((name) => existsSync(join(from, name))) || staleness(machine, target, from) !== null)
     return false
   copy(from, packageFolder(machine, target))
@@ -40,7 +40,7 @@ export function takeFromCache(machine, target) {
  * @param {Target} target
  */
 export function keepInCache(machine, target) {
-  const to = entry(machine, target)
+  const to = cacheEntry(machine, target)
   putFolder(to, (fresh) => copy(packageFolder(machine, target), fresh))
   keepNewest(to, MOST)
 }
@@ -63,7 +63,7 @@ function copy(from, to) {
  * @param {Machine} machine
  * @param {Target} target
  */
-function entry(machine, target) {
+export function cacheEntry(machine, target) {
   const compiler = target.compiler.version(machine, target)
   const parts = [recipe(machine, target), readSources(machine), compiler, machine.nodeVersion]
   const digest = createHash('sha256').update(JSON.stringify(parts)).digest('hex')

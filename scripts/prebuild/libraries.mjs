@@ -15,6 +15,15 @@ const archives = ['libczmq.a', 'libzmq.a', 'libsodium.a']
 const MOST = 16
 
 /**
+ * Whether the archives are in the cache, so that neither sources nor build tools are needed.
+ *
+ * @param {Job} job
+ */
+export function areLibrariesCached(job) {
+  return existsSync(entry(job))
+}
+
+/**
  * Puts the archives into `prefix/lib` of the job's folder.
  *
  * @param {Job} job with the unpacked sources in its folder

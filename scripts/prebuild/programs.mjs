@@ -11,7 +11,9 @@ export const common = {
   patch: 'patch',
   cmake: 'cmake',
   make: 'make',
-  autoreconf: 'autoconf automake libtool',
+  autoreconf: 'autoconf',
+  aclocal: 'automake',
+  libtoolize: 'libtool',
   'pkg-config': 'pkg-config',
 }
 

@@ -35,7 +35,8 @@ export function readSources(machine) {
  * @param {string} folder
  */
 export function unpackSources(machine, folder) {
-  const { archives, packages } = readSources(machine)
+  const { archives: snapshots, packages } = readSources(machine)
+  const archives = [...mirrors(machine), ...snapshots]
   mkdirSync(join(machine.project, place), { recursive: true })
   for (const [name, source] of Object.entries(packages)) {
     for (const [file, digest] of Object.entries(source.files)) fetch(machine, archives, source, file, digest)
@@ -45,6 +46,16 @@ export function unpackSources(machine, folder) {
     if (!outcome.ok) throw new SetupError(`dpkg-source failed:\n${outcome.problem}`)
   }
   applyPatches(machine, folder)
+}
+
+/**
+ * The repositories in the machine's apt configuration. They have the pinned versions only until Debian replaces these.
+ *
+ * @param {Machine} machine
+ */
+function mirrors(machine) {
+  const { output } = run(machine, 'apt-get', ['indextargets', '--no-release-info', '--format', '$(REPO_URI)'])
+  return [...new Set(output.split('\n').filter(Boolean))].map((address) => address.replace(/\/$/, ''))
 }
 
 /**

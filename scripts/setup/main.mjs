@@ -2,7 +2,7 @@
 
 import { build, isBuilt } from '../compile/build.mjs'
 import { isNativeSettled, settleNative } from '../compile/native.mjs'
-import { areLinked, link } from './links.mjs'
+import { prepareInstallation } from './installation.mjs'
 import { withLock } from './lock.mjs'
 import { SetupError } from './machine.mjs'
 import { requireNode } from './node-version.mjs'
@@ -19,6 +19,7 @@ const profiles = {
   test: ['library', 'headers', 'compiler', 'gyp', 'networks', 'python'],
   benchmark: ['library', 'headers', 'compiler', 'gyp'],
   build: [],
+  install: [],
 }
 
 /**
@@ -30,7 +31,8 @@ export function setUp(profile, machine) {
   try {
     const needs = needsOf(profile)
     requireNode(machine)
-    if (!isReady(needs, machine)) withLock(machine, () => provide(needs, machine))
+    if (profile === 'install') withLock(machine, () => prepareInstallation(machine))
+    else if (!isReady(needs, machine)) withLock(machine, () => provide(needs, machine))
     return 0
   } catch (error) {
     if (!(error instanceof SetupError)) throw error
@@ -58,7 +60,6 @@ function isReady(needs, machine) {
   return (
     missingFromSystem(needs, machine).length === 0 &&
     arePackagesInstalled(machine) &&
-    areLinked(machine) &&
     isBuilt(machine) &&
     isNativeSettled(machine)
   )
@@ -73,7 +74,6 @@ function provide(needs, machine) {
   const missing = missingFromSystem(needs, machine)
   if (missing.length > 0) installSystemPackages(missing, machine)
   if (!arePackagesInstalled(machine)) installPackages(machine)
-  if (!areLinked(machine)) link(machine)
   if (!isBuilt(machine)) build(machine)
   if (!isNativeSettled(machine)) settleNative(machine)
 }

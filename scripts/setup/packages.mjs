@@ -80,7 +80,7 @@ export function installPackages(machine) {
   machine.say('Installing the npm packages')
   // No package we use needs its install script, and newer versions of npm refuse to run them.
   const options = ['--include=dev', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error']
-  const outcome = run(machine, 'npm', ['ci', ...options])
+  const outcome = run(machine, 'npm', ['ci', ...options], { CZMQ_SETUP: 'running' })
   if (!outcome.ok) throw new SetupError(`npm ci failed:\n${excerpt(outcome.problem)}`)
   if (!arePackagesInstalled(machine))
     throw new SetupError('npm ci succeeded, and yet node_modules is incomplete')

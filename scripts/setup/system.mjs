@@ -198,6 +198,23 @@ function brewInstall(missing, machine) {
   )
 }
 
+/**
+ * How to install libczmq with this machine's package manager.
+ *
+ * @param {Machine} machine
+ */
+export function libraryCommand(machine) {
+  const sudo = machine.uid === 0 ? '' : 'sudo '
+  const commands = {
+    'apt-get': aptCommand(catalogue.library.apt, sudo),
+    dnf: `${sudo}dnf install czmq`,
+    apk: `${sudo}apk add czmq`,
+    brew: 'brew install czmq',
+  }
+  const [, command] = Object.entries(commands).find(([name]) => findProgram(machine, name) !== null) ?? []
+  return command ? `Run: ${command}` : 'Install CZMQ 4, or name its file in the variable CZMQ_LIBRARY.'
+}
+
 /** @param {Need[]} missing */
 function noPackageManager(missing) {
   const advice = [

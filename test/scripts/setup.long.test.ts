@@ -416,14 +416,14 @@ describe('setup', () => {
       assert.deepEqual(rebuild(), ['tsc src'])
     })
 
-    it('compiles a package again when it or one that it uses changes, and links them all', () => {
+    it('compiles a package again when it or one that it uses changes', () => {
       for (const name of ['remote', 'engine']) {
         sandbox.write(`packages/${name}/package.json`, '{}')
         sandbox.write(`packages/${name}/src/index.ts`, name)
       }
       const [remote, engine] = ['tsc packages/remote/src', 'tsc packages/engine/src']
       assert.deepEqual(rebuild(), ['tsc src', 'tsc examples', remote, engine])
-      assert.equal(sandbox.read('node_modules/@czmq/engine/dist/index.js'), 'engine')
+      assert.equal(sandbox.read('packages/engine/dist/index.js'), 'engine')
       sandbox.write('packages/remote/src/index.ts', 'remot2')
       assert.deepEqual(rebuild(), [remote, engine])
       sandbox.write('packages/engine/src/index.ts', 'engin2')

@@ -31,9 +31,10 @@ env -i "\${settings[@]}" "$@" || exit
  * @param {Machine} machine
  * @param {string[]} node the words that start Node; its program comes last
  * @param {string[]} path folders of programs beside Node
+ * @param {Record<string, string>} env further variables
  * @returns {World}
  */
-export function hidden(machine, node, path = []) {
+export function hidden(machine, node, path = [], env = {}) {
   const problem = run(machine, 'unshare', ['-m', 'true'])
   if (!problem.ok) throw new SetupError(`the libraries of the system cannot be hidden: ${problem.problem}`)
   const files = libraryFiles(machine)
@@ -50,6 +51,7 @@ export function hidden(machine, node, path = []) {
     `PATH=${[programs, ...path].join(delimiter)}`,
     `HOME=${home}`,
     `TMPDIR=${temporary}`,
+    ...Object.entries(env).map((each) => each.join('=')),
     ...network.map((each) => each.join('=')),
   ]
   return (folder, args, beside) => {

@@ -10,6 +10,7 @@ import { summaryLine } from '../../test/mocha.mjs'
 import { contentProblems } from '../pack/contents.mjs'
 import { tarballs } from '../pack/tarballs.mjs'
 import { nodeFor } from './emulation.mjs'
+import { tryGitInstallation } from './git.mjs'
 import { installed, isNative, onlyCzmq } from './install.mjs'
 import { hidden } from './isolation.mjs'
 import { tryBundle, tryFirstMessage, tryOthers, tryPrograms } from './programs.mjs'
@@ -56,6 +57,7 @@ function main() {
     if (projects.length === 0) {
       pass(tryFirstMessage(npm, packed, `linux-${arch}`))
       tryChoice(npm, packed)
+      pass(tryGitInstallation(machine))
     }
     for (const line of tryProjects(machine, packed, folder, projects)) pass(line)
   } finally {

@@ -117,11 +117,7 @@ export function tryFirstMessage(world, packed, target) {
   const start = performance.now()
   const folder = installed(world, onlyCzmq(packed), target)
   try {
-    const [, program, printed] = ofReadme().find(([name]) => name === 'push-pull-socket') ?? []
-    if (program === undefined || printed === undefined)
-      throw new SetupError('the README has no first program')
-    writeFileSync(join(folder, 'hello.mjs'), program)
-    expect('the first program', world(folder, ['hello.mjs']), printed)
+    tryFirstProgram(world, folder)
   } finally {
     rmSync(folder, { recursive: true })
   }
@@ -227,4 +223,17 @@ export function tryBundle(world, folder, arch) {
 function expect(what, output, printed) {
   if (!printed.test(output)) throw new SetupError(`${what} printed:\n${output}`)
   return `${what}: fine`
+}
+
+/**
+ * Runs the first program of the README in a folder where czmq is installed.
+ *
+ * @param {World} world
+ * @param {string} folder
+ */
+export function tryFirstProgram(world, folder) {
+  const [, program, printed] = ofReadme().find(([name]) => name === 'push-pull-socket') ?? []
+  if (program === undefined || printed === undefined) throw new SetupError('the README has no first program')
+  writeFileSync(join(folder, 'hello.mjs'), program)
+  expect('the first program', world(folder, ['hello.mjs']), printed)
 }

@@ -12,6 +12,7 @@ const expected = {
     /^dist\/[\w-]+\.c?js$/,
     /^dist\/[\w-]+\.d\.c?ts$|^dist\/types\/(package\.json|.+\.d\.ts)$/,
     /^docs\/guide\/[\w.-]+\.(md|svg)$/,
+    /^native\/(binding\.gyp|.+\.[ch])$/,
     /^examples\/.+\.(ts|md)$/,
   ],
   remote: [

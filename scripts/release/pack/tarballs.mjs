@@ -4,6 +4,7 @@
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { typesOf } from '../../compile/entries.mjs'
+import { nativeFiles } from '../../compile/native.mjs'
 import { ownPackages } from '../../compile/own-packages.mjs'
 import { packageFolder } from '../../prebuild/folders.mjs'
 import { staleness } from '../../prebuild/recipe.mjs'
@@ -18,7 +19,7 @@ import { adaptDocuments } from './documents.mjs'
 const place = 'build/pack'
 const documents = ['README.md', 'CHANGELOG.md', 'LICENSE', 'docs/guide', 'examples']
 /** What only those need who have the repository. */
-const withheld = ['scripts', 'devDependencies', 'files']
+const withheld = ['scripts', 'devDependencies', 'files', 'workspaces']
 const mapComment = /\n\/\/# sourceMappingURL=.*\n?$/
 
 /**
@@ -117,7 +118,12 @@ function stage(machine, folder, natives) {
     // The sources that maps speak of are not in the package.
     writeFileSync(target, readFileSync(join(machine.project, 'dist', each), 'utf8').replace(mapComment, '\n'))
   }
+  // On a platform without a native package: npm explore czmq -- npm run build:native
+  for (const each of [...nativeFiles(machine), 'native/binding.gyp'])
+    cpSync(join(machine.project, each), join(folder, each))
+  const scripts = { 'build:native': manifest.scripts['build:native'] }
   for (const each of withheld) delete manifest[each]
+  manifest.scripts = scripts
   manifest.optionalDependencies = Object.fromEntries(natives.map(({ name }) => [name, manifest.version]))
   // The repository's names a source. Of the programs only these do something when they are imported.
   const passive = [...modules, 'later']

@@ -1,7 +1,7 @@
-import { basename, resolve } from 'node:path'
+import { basename } from 'node:path'
 import type { Addon } from './addon-interface.ts'
 import { ownRequire } from './own-file.ts'
-import { platformPackageFile } from './platform-package.ts'
+import { nativeFolder, platformPackageFile } from './platform-package.ts'
 
 /** Where the addon was found: in the package for the platform, or built from the sources. */
 export interface AddonOrigin {
@@ -46,7 +46,7 @@ function find(): AddonFile | null {
  */
 function built(): AddonFile | null {
   try {
-    const folder = process.env.CZMQ_PREBUILD || resolve(ownRequire.resolve('czmq/package.json'), '../native')
+    const folder = process.env.CZMQ_PREBUILD || nativeFolder()
     const path: string = ownRequire('node-gyp-build').resolve(folder)
     // node-gyp-build also looks beside Node's program, where the addon of another package may be
     return basename(path).startsWith('czmq') ? open(path, 'build') : null

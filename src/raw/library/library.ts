@@ -6,7 +6,7 @@ import { cLibraryOf } from './c-library.ts'
 import { koffi, type LibraryHandle } from './koffi.ts'
 import { type Failure, notFound, unfit } from './library-problems.ts'
 import { addressIn, pin } from './loader.ts'
-import { packageName, platformPackageFile } from './platform-package.ts'
+import { builtAtInstallation, packageName, platformPackageFile } from './platform-package.ts'
 
 /** Where the library was found: named by `CZMQ_LIBRARY`, in the package for the platform, or on the system. */
 export type LibraryOrigin = 'CZMQ_LIBRARY' | 'package' | 'system'
@@ -45,7 +45,7 @@ let loaded: Library | undefined
 
 /**
  * The CZMQ library, loaded on first use: `CZMQ_LIBRARY`, then the self-contained build for this platform, then the
- * system's. It stays loaded until the process ends.
+ * system's, then one that was built during the installation. It stays loaded until the process ends.
  *
  * @throws {@link CzmqError} `ERR_CZMQ_LIBRARY` when there is none, with every path tried.
  */
@@ -81,14 +81,14 @@ function load({ path, origin }: Candidate): Library {
   return found
 }
 
-/** What can be tried. That there is no package for the platform is one failure more. */
-function candidates(failures: Failure[]): Candidate[] {
-  const names = SYSTEM_NAMES[process.platform] ?? UNIX_NAMES
-  const system = names.map((path) => ({ path, origin: 'system' }) as const)
+/** The files to try, in order. A missing package for the platform is added to `failures`. */
+function* candidates(failures: Failure[]): Generator<Candidate> {
   const inPackage = platformPackageFile()
-  if (inPackage !== null) return [{ path: inPackage, origin: 'package' }, ...system]
-  failures.push({ path: packageName, reason: 'not installed' })
-  return system
+  if (inPackage === null) failures.push({ path: packageName, reason: 'not installed' })
+  else yield { path: inPackage, origin: 'package' }
+  for (const path of SYSTEM_NAMES[process.platform] ?? UNIX_NAMES) yield { path, origin: 'system' }
+  const built = builtAtInstallation()
+  if (built !== null) yield { path: built, origin: 'package' }
 }
 
 /**

@@ -1,0 +1,92 @@
+// Builds native/prebuilds/linux-ARCH/czmq.node, the addon with libczmq, libzmq and libsodium in it, for an installation on a machine
+// that has no libczmq. Unlike a published file, it is made by whichever GCC is installed, and only has to run on this machine.
+
+import { appendFileSync, cpSync, existsSync, mkdirSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { findProgram, runScript, SetupError, thisMachine } from '../setup/machine.mjs'
+import { cacheEntry } from './cache.mjs'
+import { putFolder } from './folders.mjs'
+import { must, toolOf } from './job.mjs'
+import { areLibrariesCached, provideLibraries } from './libraries.mjs'
+import { linkFile } from './link.mjs'
+import { common } from './programs.mjs'
+import { readSources, unpackSources } from './sources.mjs'
+import { elfLinkOptions } from './systems/elf.mjs'
+import { targetOf } from './targets.mjs'
+
+/** @typedef {import('./targets.mjs').Target} Target */
+
+const machine = { ...thisMachine(), say }
+runScript('czmq', main)
+
+function main() {
+  if (machine.platform !== 'linux' || findProgram(machine, 'apt-get') === null)
+    throw new SetupError('building libczmq from its sources needs Debian, or a system that is based on it')
+  if (machine.nodeHeaders === null)
+    throw new SetupError("building libczmq needs Node's headers beside Node's program")
+  const target = localTarget()
+  requireTools({ [target.compiler.tool(machine, target, 'c++')]: 'g++' })
+  const cached = cacheEntry(machine, target)
+  if (!existsSync(cached)) putFolder(cached, (fresh) => cpSync(build(target), join(fresh, 'czmq.node')))
+  cpSync(cached, join(machine.project, 'native/prebuilds', target.name), { recursive: true })
+}
+
+/**
+ * The target of the published file, without what makes that file run on older systems.
+ *
+ * @returns {Target}
+ */
+function localTarget() {
+  const published = targetOf(`linux-${machine.arch}`)
+  /** @type {Target['system']['link']} */
+  const link = (job, objects, archives) => {
+    const output = `${job.folder}/czmq.node`
+    must(job, toolOf(job, 'c++'), ['-o', output, '-pthread', ...elfLinkOptions(job, objects, archives)])
+    return output
+  }
+  return {
+    ...published,
+    system: { ...published.system, link },
+    recipe: [...published.recipe, 'scripts/prebuild/local.mjs'],
+  }
+}
+
+/**
+ * @param {Target} target
+ * @returns {string} the file
+ */
+function build(target) {
+  const folder = join(machine.project, 'build/prebuild/local')
+  rmSync(folder, { recursive: true, force: true })
+  mkdirSync(folder, { recursive: true })
+  const job = { machine, target, folder, date: readSources(machine).date }
+  if (!areLibrariesCached(job)) {
+    requireTools(common)
+    say('libczmq is not installed, so it is built from its sources. This takes a few minutes, once.')
+    unpackSources(machine, folder)
+  }
+  provideLibraries(job)
+  return linkFile(job)
+}
+
+/** @param {Record<string, string>} programs each with its Debian package */
+function requireTools(programs) {
+  const missing = Object.entries(programs).filter(([name]) => findProgram(machine, name) === null)
+  if (missing.length > 0)
+    throw new SetupError(`building libczmq needs ${missing.map(([, name]) => name).join(', ')}`)
+}
+
+/**
+ * npm shows the output of `prepare` only if it fails, so progress goes to the terminal directly, if there is one.
+ *
+ * @param {string} line
+ */
+function say(line) {
+  process.stderr.write(`czmq: ${line}\n`)
+  if (process.stderr.isTTY) return
+  try {
+    appendFileSync('/dev/tty', `czmq: ${line}\n`)
+  } catch {
+    // No terminal
+  }
+}

@@ -60,7 +60,7 @@ function methods(name: OptionName): string[] {
 }
 
 function doc(prototype: string, name: OptionName): string {
-  const [what, , setter] = descriptions[name]
+  const [what, , setter] = descriptions[name].text
   const text = what || (setter ?? '').charAt(0).toLowerCase() + (setter ?? '').slice(1)
   return `  /** C: \`${prototype}\`; ${text}. */\n`
 }

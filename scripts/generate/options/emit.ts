@@ -58,7 +58,7 @@ function isBinary(name: OptionName): boolean {
 function getter({ name: space, type, parameter }: Namespace, name: OptionName): string {
   const option: SocketOption = socketOptions[name]
   const { read, value } = MECHANICS[option.type]
-  const [what, values] = descriptions[name]
+  const [what, values] = descriptions[name].text
   const answer = option.type === 'flag' ? `1 or 0; ${values}` : values
   return [
     doc([`${capital(what)}: ${answer}.`, '', `C: \`${space}_${name}\``, readFailures(option)]),
@@ -91,7 +91,7 @@ function binarySetter({ name: space, type, parameter }: Namespace, name: OptionN
   const values = isKey ? '32 bytes, copied' : 'as {@link setConnectRid}, from bytes only'
   return [
     doc([
-      `Sets ${descriptions[name][0]}: ${values}.`,
+      `Sets ${descriptions[name].text[0]}: ${values}.`,
       '',
       `C: \`${space}_set_${name}_bin\``,
       writeFailures(option),
@@ -101,7 +101,7 @@ function binarySetter({ name: space, type, parameter }: Namespace, name: OptionN
 }
 
 function sets(name: OptionName): string {
-  const [what, values, instead] = descriptions[name]
+  const [what, values, instead] = descriptions[name].text
   return `${instead ?? `Sets ${what}`}: ${values}`
 }
 

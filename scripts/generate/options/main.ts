@@ -1,14 +1,16 @@
 /**
- * Makes `src/zsocket/options.ts`, `src/zsock/options.ts` and the interface of the option functions of `C` from the table
- * of socket options and its descriptions.
+ * Generates everything that lists all socket options: the functions and exports of `zsock`, `zsocket` and `C`, the constants of
+ * `zmq`, sample values, and the tables of docs/guide/options.md.
  *
  *     node --import tsx scripts/generate/options/main.ts              writes the files
  *     node --import tsx scripts/generate/options/main.ts --check      compares only; exits 1 when they differ
  */
 import { spawnSync } from 'node:child_process'
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Namespace, optionsModule } from './emit.ts'
+import { samplesModule, withConstantExports, withOptionExports } from './emit-lists.ts'
+import { withOptionTables } from './emit-page.ts'
 import { rawInterface } from './emit-raw.ts'
 
 const ROOT = join(import.meta.dirname, '../../..')
@@ -58,10 +60,14 @@ function pointer(self: Zsock): Pointer {
 /** As biome would have it. */
 function formatted(path: string, text: string): string {
   const biome = join(ROOT, 'node_modules/@biomejs/biome/bin/biome')
-  const result = spawnSync(process.execPath, [biome, 'format', `--stdin-file-path=${path}`], {
-    input: text,
-    encoding: 'utf8',
-  })
+  const result = spawnSync(
+    process.execPath,
+    [biome, 'check', '--write', '--linter-enabled=false', `--stdin-file-path=${path}`],
+    {
+      input: text,
+      encoding: 'utf8',
+    },
+  )
   if (result.status !== 0) throw new Error(`biome cannot format ${path}: ${result.stderr}`)
   return result.stdout
 }
@@ -71,8 +77,22 @@ function main(): void {
     ['src/raw/compat/zsocket-option-functions.ts', rawInterface()],
     ['src/zsocket/options.ts', optionsModule(zsocket)],
     ['src/zsock/options.ts', optionsModule(zsock)],
+    ['src/zsocket/index.ts', withOptionExports(read('src/zsocket/index.ts'))],
+    ['src/zsock/index.ts', withOptionExports(read('src/zsock/index.ts'))],
+    ['src/zmq/index.ts', withConstantExports(read('src/zmq/index.ts'))],
+    ['src/raw/io/socket-option-samples.ts', samplesModule()],
   ])
   for (const [name, text] of modules) update(name, formatted(name, text))
+  const sources = ['src/sockets/options', 'src/sockets/classes'].flatMap((folder) =>
+    readdirSync(join(ROOT, folder))
+      .sort()
+      .map((name) => read(`${folder}/${name}`)),
+  )
+  update('docs/guide/options.md', withOptionTables(read('docs/guide/options.md'), sources.join('\n')))
+}
+
+function read(name: string): string {
+  return readFileSync(join(ROOT, name), 'utf8')
 }
 
 function update(name: string, text: string): void {
@@ -82,7 +102,7 @@ function update(name: string, text: string): void {
     writeFileSync(path, text)
     return
   }
-  process.stderr.write(`generate-options: ${name} is not what the generator makes\n`)
+  process.stderr.write(`${name} is out of date; run npm run generate\n`)
   process.exitCode = 1
 }
 

@@ -3,19 +3,19 @@
 import { spawnSync } from 'node:child_process'
 import { build } from '../compile/build.mjs'
 import { isNativeSettled, settleNative } from '../compile/native.mjs'
-import { hasLibrary } from './library.mjs'
-import { SetupError } from './machine.mjs'
+import { excerpt, run, SetupError } from './machine.mjs'
 import { arePackagesInstalled, installPackages } from './packages.mjs'
 import { libraryCommand } from './system.mjs'
 
 /** @param {import('./machine.mjs').Machine} machine */
 export function prepareInstallation(machine) {
-  // First, so that an installation that cannot work fails early
-  const usesSystemLibrary = hasLibrary(machine)
-  if (!usesSystemLibrary) buildLibrary(machine)
   if (!arePackagesInstalled(machine)) installPackages(machine)
   build(machine, 'czmq')
-  if (usesSystemLibrary && !isNativeSettled(machine)) settleNative(machine)
+  // A file with the library's name proves nothing: it may be damaged, too old or for another processor
+  const loaded = run(machine, process.execPath, ['-p', "require('./dist/index.cjs').library.origin"])
+  if (!loaded.ok && machine.env.CZMQ_LIBRARY) throw new SetupError(excerpt(loaded.problem))
+  if (!loaded.ok) buildLibrary(machine)
+  else if (loaded.output.trim() !== 'package' && !isNativeSettled(machine)) settleNative(machine)
 }
 
 /**

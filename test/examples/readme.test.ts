@@ -12,14 +12,12 @@ const programs = [...readme.matchAll(/<!-- examples\/(\S+)\.ts -->\n```ts\n(.*?)
   ([, name = '', text = '']) => ({ name, text }),
 )
 
-/** What they say, in the README's order. */
+const SHOWN = ['push-pull/socket', 'push-pull/namespace', 'push-pull/raw', 'sockets/curve']
+/** What the short examples print. */
 const sayings: Record<string, string> = {
-  'push-pull/socket': 'hello\n',
+  ...Object.fromEntries(SHOWN.map((name) => [name, 'hello\n'])),
   'sockets/request-reply': 'hello Ada\n',
   'sockets/publish-subscribe': 'sky: clear\n',
-  'sockets/curve': 'hello\n',
-  'push-pull/namespace': 'hello\n',
-  'push-pull/raw': 'hello\n',
 }
 
 function saying(name: string): Outcome {
@@ -27,30 +25,41 @@ function saying(name: string): Outcome {
 }
 
 describe('the README', () => {
-  it('shows the asynchronous sockets, then one program at the other API levels, and no other program', () => {
+  it('shows one program at each API level, then CURVE, and no other program', () => {
     assert.deepEqual(
       programs.map(({ name }) => name),
-      Object.keys(sayings),
+      SHOWN,
     )
     assert.equal(readme.split('```ts').length - 1, programs.length)
+  })
+
+  it('has at most 170 lines, with C.zctx_new in the first 110', () => {
+    const lines = readme.split('\n')
+    assert.ok(lines.length <= 170, `${lines.length} lines`)
+    assert.ok(lines.slice(0, 110).some((line) => line.includes('C.zctx_new')))
   })
 
   for (const { name, text } of programs) {
     it(`shows examples/${name}.ts as it is`, () => {
       assert.equal(text, readFileSync(join(ROOT, 'examples', `${name}.ts`), 'utf8'))
     })
+  }
+})
 
-    it(`shows with ${name} a program that also runs as JavaScript`, () => {
+describe('the short examples', () => {
+  for (const name of Object.keys(sayings)) {
+    it(`${name} also runs as JavaScript`, () => {
+      const text = readFileSync(join(ROOT, 'examples', `${name}.ts`), 'utf8')
       const options = ['--input-type=module', '--check', '-']
       const { status, stderr } = spawnSync(process.execPath, options, { input: text, encoding: 'utf8' })
       assert.equal(status, 0, stderr)
     })
 
-    it(`shows with ${name} a program that says what it should`, async () => {
+    it(`${name} prints what it should`, async () => {
       assert.deepEqual(await runExample(`${name}.js`), saying(name))
     })
 
-    it(`shows with ${name} a program that needs no addon`, async () => {
+    it(`${name} needs no addon`, async () => {
       assert.deepEqual(await runExample(`${name}.js`, [], { env: { CZMQ_EVENT_LOOP: 'poll' } }), saying(name))
     })
   }

@@ -66,8 +66,6 @@ const shown = {
   'push-pull/socket': /^hello\n$/,
   'push-pull/namespace': /^hello\n$/,
   'push-pull/raw': /^hello\n$/,
-  'sockets/request-reply': /^hello Ada\n$/,
-  'sockets/publish-subscribe': /^sky: clear\n$/,
   'sockets/curve': /^hello\n$/,
 }
 

@@ -204,7 +204,7 @@ the end
       const user = { ...sandbox.machine, uid: 1000 }
       assert.throws(
         () => requirePrograms(user, common),
-        /cmake, autoreconf missing\. Run: sudo apt-get update && sudo /,
+        /cmake, autoreconf, aclocal, libtoolize missing\. Run: sudo apt-get update && sudo /,
       )
     } finally {
       sandbox.remove()

@@ -33,7 +33,7 @@ export interface Place {
   identity?: string
   /** A file with keys of hosts, instead of the user's `known_hosts`. */
   knownHosts?: string
-  /** A file to use instead of the user's configuration of ssh. */
+  /** A file to use instead of the user's and the system's configuration of ssh, as with `ssh -F`. */
   sshConfig?: string
   /** The jump hosts, the nearest first. A list of targets means the same: `device([hop, target])`. */
   jump?: Target | readonly Target[]

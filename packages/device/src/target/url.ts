@@ -17,8 +17,8 @@ export interface Address {
 
 const PROTOCOLS: readonly string[] = ['ssh', 'telnet', 'local', 'replay']
 const FORM = '[ssh|telnet]://[user[:password]@]host[:port][/driver]'
-/** A name that begins with "-" would be an option of ssh. */
-const USER = /^[\w.+][\w.+@\\-]*$/
+/** What ssh refuses in a user, too: it would be an option, or a command in a `ProxyCommand` with `%r`. */
+const NOT_IN_USER = /(^|\s)-|[\p{Cc}'`";&<>|(){}]|\\$/u
 const HOST = /^[A-Za-z0-9_][\w.-]*$/
 
 /**
@@ -74,7 +74,10 @@ function isProtocol(text: string): text is Protocol {
 function login(text: string, invalid: Complaint): Pick<Address, 'user' | 'password'> {
   const colon = text.indexOf(':')
   const user = decode(colon < 0 ? text : text.slice(0, colon), invalid)
-  if (user !== '' && !USER.test(user)) throw invalid('The user has a character that is not allowed')
+  if (NOT_IN_USER.test(user))
+    throw invalid(
+      'The user has a word that begins with "-", a control character or one of \' ` " ; & < > | ( ) { }',
+    )
   return { user: user || null, password: colon < 0 ? null : decode(text.slice(colon + 1), invalid) }
 }
 
@@ -107,5 +110,9 @@ function portOf(text: string, invalid: Complaint): number {
  * behind the host.
  */
 function withoutPassword(text: string): string {
-  return text.replace(/^((?:[^:/]*:\/\/)?[^:@]*):.*?(@[^@]*)?$/s, '$1:…$2').replace(/(\S\s+)\S[^@]*$/s, '$1…')
+  const [, scheme = '', rest = ''] = /^([^:/]*:\/\/)?(.*)$/s.exec(text) ?? []
+  const [colon, at] = [rest.indexOf(':'), rest.lastIndexOf('@')]
+  const hasPassword = colon >= 0 && (at < 0 || colon < at)
+  const shown = hasPassword ? `${rest.slice(0, colon)}:…${at < 0 ? '' : rest.slice(at)}` : rest
+  return scheme + shown.replace(/(\S\s+)\S[^@]*$/s, '$1…')
 }

@@ -43,8 +43,9 @@ export function openSsh(target: OpenSshTarget, socket?: string): SshProcess {
     secrets,
     connectTimeout,
     about,
+    legacy: target.legacy,
     prepare: async (config, through) => {
-      await writeFile(config, sshConfig(address, target, { through, socket }), { mode: 0o600 })
+      await writeFile(config, await sshConfig(target, { through, socket }), { mode: 0o600 })
       const session = socket === undefined ? ['-tt', '-e', 'none'] : ['-N']
       const { environment, stop } = await answerQuestions(ask)
       return { args: [...session, '-F', config, '--', address.host], environment, stop }

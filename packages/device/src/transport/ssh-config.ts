@@ -1,5 +1,8 @@
-import { resolve } from 'node:path'
-import type { Address } from '../target/url.ts'
+import { DeviceError } from '../target/errors.ts'
+import { sshVersion } from './ssh-client.ts'
+import { legacyOptions } from './ssh-legacy.ts'
+import { resolveConfig, type SshHost } from './ssh-resolve.ts'
+import { userConfig } from './ssh-user-config.ts'
 
 export interface SshOptions {
   /** What happens with a key of a host that is not known yet. */
@@ -10,7 +13,7 @@ export interface SshOptions {
   identity?: string | undefined
   /** A file with keys of hosts, instead of the user's. */
   knownHosts?: string | undefined
-  /** A file instead of the user's configuration. */
+  /** A file instead of the user's and the system's configuration, as with `ssh -F`. */
   sshConfig?: string | undefined
   connectTimeout: number
 }
@@ -23,34 +26,52 @@ export interface Way {
   socket?: string | undefined
 }
 
-/** For old devices, beside what ssh offers. */
-const LEGACY = [
-  'KexAlgorithms +diffie-hellman-group14-sha1,diffie-hellman-group-exchange-sha1,diffie-hellman-group1-sha1',
-  'HostKeyAlgorithms +ssh-rsa',
-  'PubkeyAcceptedAlgorithms +ssh-rsa',
-  'Ciphers +aes128-cbc,aes192-cbc,aes256-cbc,3des-cbc',
-  'MACs +hmac-sha1,hmac-sha1-96,hmac-md5',
-]
-
-/** Options that clients before 8.7 do not know, and end with an error. */
-const NEWER = 'RemoteCommand,PubkeyAcceptedAlgorithms,ForkAfterAuthentication,StdinNull,SessionType'
+/**
+ * This session is a terminal and nothing else, and ends with its program. Each option is given from the version on that knows it:
+ * `IgnoreUnknown` would take the place of the user's.
+ */
+const PLAIN_SESSION = [
+  ['ClearAllForwardings yes', 0],
+  ['RemoteCommand none', 706],
+  ['SessionType default', 807],
+  ['ForkAfterAuthentication no', 807],
+  ['StdinNull no', 807],
+] as const
 
 /**
  * A configuration for ssh. The first value of an option wins: so what comes before the user's and the system's files cannot be
  * changed by them, and what comes behind are defaults. Jump hosts that those files name are reached with the same configuration,
  * so what is about the host alone stands below its name.
  */
-export function sshConfig({ user, host, port }: Address, options: SshOptions, way: Way = {}): string {
-  const { hostKey = 'new', identity, knownHosts, legacy = false, sshConfig: file } = options
+export async function sshConfig(target: SshOptions & SshHost, way: Way = {}): Promise<string> {
+  const own = await userConfig(target.sshConfig, target.about)
+  const version = await sshVersion()
+  const text = (legacy: readonly string[]) =>
+    [
+      ...hostOptions(target, way, version),
+      ...legacy,
+      'Host *',
+      ...own,
+      'Host *',
+      'ServerAliveInterval 30',
+      '',
+    ].join('\n')
+  const configured = target.legacy ? await resolveConfig(text([]), target) : null
+  return text(configured === null ? [] : await legacyOptions(configured.values))
+}
+
+function hostOptions(options: SshOptions & SshHost, way: Way, version: number): string[] {
+  const { hostKey = 'new', identity, knownHosts } = options
+  const { user, host, port } = options.address
   const isPinned = hostKey.startsWith('SHA256:')
   return [
-    `IgnoreUnknown ${NEWER}`,
     `ConnectTimeout ${Math.ceil(options.connectTimeout / 1000) + 1}`,
     'NumberOfPasswordPrompts 1',
     `Host ${host}`,
     // The log says how far a connection got
     'LogLevel DEBUG1',
-    ...(user === null ? [] : [`User ${user}`]),
+    // From version 10 on, a user may have tokens, too
+    ...(user === null ? [] : [`User ${version < 1000 ? argument(user) : quoted(user)}`]),
     ...(port === null ? [] : [`Port ${port}`]),
     ...(identity === undefined ? [] : [`IdentityFile ${quoted(identity)}`, 'IdentitiesOnly yes']),
     ...(knownHosts === undefined || isPinned ? [] : [`UserKnownHostsFile ${quoted(knownHosts)}`]),
@@ -62,26 +83,16 @@ export function sshConfig({ user, host, port }: Address, options: SshOptions, wa
           'UserKnownHostsFile /dev/null',
           'GlobalKnownHostsFile /dev/null',
           'VerifyHostKeyDNS no',
+          'NoHostAuthenticationForLocalhost no',
+          'FingerprintHash sha256',
+          ...(version < 805 ? [] : ['KnownHostsCommand none']),
         ]
       : []),
-    ...(legacy ? LEGACY : []),
     'BatchMode no',
     ...(way.socket === undefined ? ['ControlMaster no', 'PermitLocalCommand no'] : shared(way.socket)),
     ...(way.through === undefined ? [] : behind(way.through)),
-    // This session is a terminal and nothing else, and ends with its program
-    'RemoteCommand none',
-    'SessionType default',
-    'ClearAllForwardings yes',
-    'ForkAfterAuthentication no',
-    'StdinNull no',
-    'Host *',
-    // ssh would look for a relative path in ~/.ssh, and go on without the file
-    `Include ${file === undefined ? '~/.ssh/config' : quoted(file.startsWith('~') ? file : resolve(file))}`,
-    'Include /etc/ssh/ssh_config',
-    'Host *',
-    'ServerAliveInterval 30',
-    '',
-  ].join('\n')
+    ...PLAIN_SESSION.flatMap(([option, since]) => (version < since ? [] : [option])),
+  ]
 }
 
 function behind(config: string): string[] {
@@ -106,8 +117,16 @@ export function sharedConfig(socket: string): string {
   return `LogLevel DEBUG1\nControlPath ${quoted(socket)}\nProxyCommand false\n`
 }
 
-function quoted(path: string): string {
-  return `"${path.replaceAll('%', '%%')}"`
+/** An argument of an option that has tokens. */
+function quoted(text: string): string {
+  return argument(text.replaceAll('%', '%%'))
+}
+
+/** A backslash is an escape only before a quote or a backslash. */
+function argument(text: string): string {
+  if (/[\r\n\0]/.test(text))
+    throw new DeviceError(`ssh cannot use ${JSON.stringify(text)}, which has a line break`)
+  return `"${text.replace(/"|\\(?=["'\\]|$)/g, '\\$&')}"`
 }
 
 function inShell(path: string): string {

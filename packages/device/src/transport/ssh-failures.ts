@@ -10,8 +10,13 @@ import {
   Timeout,
   Unreachable,
 } from '../target/errors.ts'
+import { negotiationAdvice } from './ssh-legacy.ts'
 
-type Kind = (line: string, about: Circumstances, log: string) => DeviceError
+/** What is added to the message if a server closes a connection before its first word. */
+export const CLOSED_AT_ONCE: string =
+  'The server closed it before the login. It may have too many connections, or refuse this address for a while after failed logins, as sshd does with PerSourcePenalties.'
+
+type Kind = (line: string, about: Circumstances, context: { log: string; legacy: boolean }) => DeviceError
 
 /** What ssh's own log says when it ends, the more exact before the more general. */
 const FAILURES: readonly [RegExp, Kind][] = [
@@ -56,7 +61,11 @@ const FAILURES: readonly [RegExp, Kind][] = [
 ]
 
 /** The error for a session that ssh has ended by itself, from its log. */
-export function failureOf(log: string, about: Circumstances): DeviceError {
+export function failureOf(
+  log: string,
+  about: Circumstances,
+  { legacy = false }: { legacy?: boolean | undefined } = {},
+): DeviceError {
   const said = log
     .split(/\r?\n/)
     .filter((line) => !line.startsWith('debug'))
@@ -65,11 +74,14 @@ export function failureOf(log: string, about: Circumstances): DeviceError {
   const failures = isLoggedIn(log) ? [] : FAILURES
   for (const [pattern, make] of failures) {
     const line = pattern.exec(said)?.[0]
-    if (line !== undefined) return make(line, { ...about, hop: hopOf(line, log) ?? about.hop ?? null }, said)
+    if (line !== undefined)
+      return make(line, { ...about, hop: hopOf(line, log) ?? about.hop ?? null }, { log: said, legacy })
   }
   const last = said.trim().split('\n').at(-1)
+  const isTurnedAway =
+    !hasSpoken(log) && /(kex|ssh)_exchange_identification|^Connection (closed|reset) by/m.test(said)
   return new ConnectionLost(
-    `The connection to ${about.hop} was lost: ${last || 'ssh ended without a message'}`,
+    `The connection to ${about.hop} was lost: ${last || 'ssh ended without a message'}${isTurnedAway ? `. ${CLOSED_AT_ONCE}` : ''}`,
     about,
   )
 }
@@ -104,7 +116,7 @@ export function isLoggedIn(log: string): boolean {
   )
 }
 
-function hostKeyRefused(_: string, about: Circumstances, log: string): DeviceError {
+function hostKeyRefused(_: string, about: Circumstances, { log }: { log: string }): DeviceError {
   const changed = /IDENTIFICATION HAS CHANGED/.test(log)
   const key = /SHA256:[\w+/=]+/.exec(log)?.[0]
   const message = changed
@@ -113,9 +125,18 @@ function hostKeyRefused(_: string, about: Circumstances, log: string): DeviceErr
   return new HostKeyRefused(message, { ...about, changed })
 }
 
-function negotiationFailed(line: string, about: Circumstances): DeviceError {
-  const advice = /key length/.test(line)
-    ? "Its key is too short for ssh. Give it a longer one, or set transport to 'ssh2'."
-    : 'Set legacy to true for old devices.'
-  return new NegotiationFailed(`${line}. ${advice}`, about)
+function negotiationFailed(line: string, about: Circumstances, { legacy }: { legacy: boolean }): DeviceError {
+  if (/key length/.test(line))
+    return new NegotiationFailed(
+      `${line}. Its key is too short for ssh. Give it a longer one, or set transport to 'ssh2'.`,
+      about,
+    )
+  const isDsa = /Their offer: ssh-dss$/.test(line)
+  const dsa =
+    "OpenSSH 10 and later have no DSA: with them, set transport to 'ssh2', or give the device an RSA key."
+  const advice = negotiationAdvice(
+    legacy,
+    isDsa ? dsa : "Try transport 'ssh2', or enable newer algorithms on the device.",
+  )
+  return new NegotiationFailed(`${line}. ${advice}${isDsa && !legacy ? ` ${dsa}` : ''}`, about)
 }

@@ -32,6 +32,8 @@ export interface SshProcessOptions {
   /** The longest silence until the host lets us in, in ms. */
   connectTimeout: number
   about: Circumstances
+  /** Old algorithms are offered already. */
+  legacy?: boolean | undefined
   /**
    * Called before the start.
    *
@@ -133,7 +135,7 @@ export class SshProcess implements Stream {
         child.once('error', (error) => void end(notStarted(error, about)))
         child.once('close', (code) => {
           const hasFailed = code === 255 || code === null
-          void end(this.#failure ?? (hasFailed ? failureOf(this.log, about) : null))
+          void end(this.#failure ?? (hasFailed ? failureOf(this.log, about, this.#options) : null))
         })
       })
     })

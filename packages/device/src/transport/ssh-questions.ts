@@ -17,7 +17,7 @@ export function sshAnswers(keyring: Keyring, hostKey: string, hop: string): SshA
 /** ssh compares fingerprints itself only since version 8.0. */
 function aboutKey(question: string, hostKey: string, hop: string): string {
   if (hostKey === 'new') return 'yes'
-  const presented = /fingerprint is (SHA256:[\w+/]+)/.exec(question)?.[1] ?? 'another one'
+  const presented = /fingerprint is:? (SHA256:[\w+/]+)/.exec(question)?.[1] ?? 'another one'
   if (presented === hostKey.replace(/=$/, '')) return 'yes'
   const problem = hostKey === 'known' ? 'is not known' : `is ${presented}, not ${hostKey}`
   throw new HostKeyRefused(`The host key of ${hop} ${problem}`, { changed: false })

@@ -1,3 +1,4 @@
+import { InvalidUrl } from '../target/errors.ts'
 import type { Address } from '../target/url.ts'
 
 export interface Caller {
@@ -19,8 +20,18 @@ function sshOptions(user: string | null, port: number | null, { isShell, isStric
   return [
     ...(isShell ? ['-e', 'none'] : []),
     ...(isShell && isStrict ? ['-o', 'StrictHostKeyChecking=yes'] : []),
-    // A Windows domain has a backslash
-    ...(user === null ? [] : ['-l', user.includes('\\') ? `'${user}'` : user]),
+    ...(user === null ? [] : ['-l', typedUser(user, isShell)]),
     ...(port === null ? [] : ['-p', String(port)]),
   ]
+}
+
+/** A user has no quotes. A device's command line knows only double ones, and needs them only for spaces. */
+function typedUser(user: string, isShell: boolean): string {
+  if (/^[\w.+@:-]+$/.test(user)) return user
+  if (isShell || user.includes('\\')) return `'${user}'`
+  if (user.includes('?'))
+    throw new InvalidUrl(
+      'A user with a "?" cannot be typed at a device, which takes it for a request for help',
+    )
+  return user.includes(' ') ? `"${user}"` : user
 }

@@ -5,9 +5,14 @@ import {
   DeviceError,
   NegotiationFailed,
 } from '../../target/errors.ts'
+import { CLOSED_AT_ONCE } from '../ssh-failures.ts'
+import { negotiationAdvice } from '../ssh-legacy.ts'
 
 /** The error for one of the package ssh2: the same as OpenSSH's client leads to. */
-export function failureOf(error: unknown, about: Circumstances): DeviceError {
+export function failureOf(
+  error: unknown,
+  { about, legacy = false }: { about: Circumstances; legacy?: boolean | undefined },
+): DeviceError {
   if (error instanceof DeviceError) return Object.assign(error, about)
   const message = error instanceof Error ? error.message : String(error)
   const level = error instanceof Error && 'level' in error ? error.level : undefined
@@ -15,7 +20,11 @@ export function failureOf(error: unknown, about: Circumstances): DeviceError {
   if (level === 'client-authentication' || /too many authentication failures/i.test(message))
     return new AuthenticationFailed(`The login failed: ${message}`, all)
   if (/no matching/.test(message))
-    return new NegotiationFailed(`${message}. Set legacy to true for old devices.`, all)
+    return new NegotiationFailed(
+      `${message}. ${negotiationAdvice(legacy, 'Enable newer algorithms on the device.')}`,
+      all,
+    )
   if (level === 'handshake') return new NegotiationFailed(message, all)
-  return new ConnectionLost(`The connection to ${about.hop} was lost: ${message}`, all)
+  const hint = /before handshake/.test(message) ? `. ${CLOSED_AT_ONCE}` : ''
+  return new ConnectionLost(`The connection to ${about.hop} was lost: ${message}${hint}`, all)
 }

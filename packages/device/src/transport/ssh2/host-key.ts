@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto'
 import { appendFile, mkdir, readFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
-import { type Circumstances, DeviceError, HostKeyRefused } from '../../target/errors.ts'
+import { type Circumstances, DeviceError, HostKeyRefused, NegotiationFailed } from '../../target/errors.ts'
+import { keyKinds, RSA } from './algorithms.ts'
 import {
   type KnownHost,
   knownLine,
@@ -11,9 +12,6 @@ import {
   verdictOn,
 } from './known-hosts.ts'
 import type { Settings } from './settings.ts'
-
-const RSA = ['rsa-sha2-512', 'rsa-sha2-256', 'ssh-rsa']
-const KINDS = ['ssh-ed25519', 'ecdsa-sha2-nistp256', 'ecdsa-sha2-nistp384', 'ecdsa-sha2-nistp521', ...RSA]
 
 /** Checks the key of a host by its fingerprint or by the files of known hosts. */
 export class HostKeyCheck {
@@ -34,12 +32,21 @@ export class HostKeyCheck {
 
   /** The kinds of keys to ask for: those that are known first, because another one would look changed. */
   async kinds(): Promise<string[]> {
-    if (this.#fingerprint !== null) return KINDS
-    this.#known = parseKnownHosts((await Promise.all(this.#settings.knownHosts.map(textOf))).join('\n'))
+    const { algorithms, knownHosts, globalKnownHosts } = this.#settings
+    const kinds = keyKinds(algorithms.key)
+    if (kinds.length === 0)
+      throw new NegotiationFailed(
+        "transport 'ssh2' has none of the HostKeyAlgorithms of ssh's configuration",
+        this.#about,
+      )
+    if (this.#fingerprint !== null) return kinds
+    this.#known = parseKnownHosts(
+      (await Promise.all([...knownHosts, ...globalKnownHosts].map(textOf))).join('\n'),
+    )
     const known = knownTypes(this.#known, ...this.#name).flatMap((each) =>
       each === 'ssh-rsa' ? RSA : [each],
     )
-    return [...new Set([...KINDS.filter((each) => known.includes(each)), ...KINDS])]
+    return [...new Set([...kinds.filter((each) => known.includes(each)), ...kinds])]
   }
 
   /** @throws HostKeyRefused */

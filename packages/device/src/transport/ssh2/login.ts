@@ -10,7 +10,7 @@ interface Way {
   prepare(): Promise<Attempt | null>
 }
 
-/** The ways to log in, in the order of OpenSSH: agent and keys, questions, a password. */
+/** The ways to log in, in the order of ssh's configuration. By default: agent and keys, questions, a password. */
 export class Login {
   readonly #ways: Way[]
   readonly #username: string
@@ -34,7 +34,7 @@ export class Login {
       for (const question of questions) answers.push(await answer(question.prompt, true))
       return answers
     }
-    this.#ways = [
+    const ways: Way[] = [
       ...known,
       ...keys,
       {
@@ -56,6 +56,7 @@ export class Login {
         }),
       },
     ]
+    this.#ways = settings.methods.flatMap((name) => ways.filter(({ method }) => method === name))
   }
 
   /**

@@ -15,7 +15,7 @@ export interface Client extends EventEmitter {
     sock: Duplex
     username: string
     readyTimeout: number
-    algorithms: Readonly<Record<string, readonly string[] | { append: readonly string[] }>>
+    algorithms: Readonly<Record<string, readonly string[] | Readonly<Record<string, readonly RegExp[]>>>>
     hostVerifier: (key: Buffer, verify: (isRight: boolean) => void) => void
     authHandler: (
       left: string[] | null,

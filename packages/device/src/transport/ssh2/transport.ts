@@ -3,6 +3,7 @@ import type { Listener, Transport } from '../../session/transport.ts'
 import { Cancelled, ConnectionLost, type DeviceError, SecretMissing, Timeout } from '../../target/errors.ts'
 import type { SshAnswer } from '../ssh-questions.ts'
 import type { Stream } from '../stream.ts'
+import { listOf } from './algorithms.ts'
 import { failureOf } from './failures.ts'
 import { HostKeyCheck } from './host-key.ts'
 import { Login } from './login.ts'
@@ -16,12 +17,6 @@ export interface Ssh2Target extends SettingsTarget {
   connect(host: string, port: number): Stream
 }
 
-/** What this package accepts only from old devices. */
-const LEGACY = {
-  kex: ['diffie-hellman-group-exchange-sha1', 'diffie-hellman-group14-sha1', 'diffie-hellman-group1-sha1'],
-  cipher: ['aes256-cbc', 'aes192-cbc', 'aes128-cbc', '3des-cbc'],
-  hmac: ['hmac-md5', 'hmac-sha1-96'],
-}
 /** No size, as without a terminal of one's own: nothing is broken into lines or pages. */
 const WINDOW = { term: 'dumb', cols: 0, rows: 0, width: 0, height: 0 }
 
@@ -63,12 +58,12 @@ export class Ssh2 implements Transport {
     const { ssh2, settings, check, kinds } = about
     const fail = (error: unknown) => this.#fail(error)
     const login = new Login(ssh2, settings, this.#target.answer, fail)
-    const old = Object.entries(this.#target.legacy ? LEGACY : {}).map(([name, append]) => [name, { append }])
+    const { kex, cipher, mac } = settings.algorithms
     client.connect({
       sock: pipe,
       username: settings.user,
       readyTimeout: 0,
-      algorithms: { serverHostKey: kinds, ...Object.fromEntries(old) },
+      algorithms: { serverHostKey: kinds, kex: listOf(kex), cipher: listOf(cipher), hmac: listOf(mac) },
       hostVerifier: (key, verify) => {
         check.check(key).then(() => verify(true), fail)
       },
@@ -131,7 +126,7 @@ export class Ssh2 implements Transport {
   }
 
   #fail(error: unknown): void {
-    this.#failure ??= failureOf(error, this.#target.about)
+    this.#failure ??= failureOf(error, this.#target)
     this.#client?.destroy()
   }
 

@@ -1,0 +1,44 @@
+import { mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { type Circumstances, DeviceError } from '../target/errors.ts'
+import type { Secret } from '../target/secret.ts'
+import type { Address } from '../target/url.ts'
+import { environmentWithout } from './environment.ts'
+import { runSsh, type SshValues, valuesOf } from './ssh-client.ts'
+
+/** The host that a configuration is resolved for. */
+export interface SshHost {
+  address: Address
+  /** They are kept from the environment of ssh. */
+  secrets: readonly Secret[]
+  about: Circumstances
+}
+
+/** What a configuration says about one host. */
+export interface Resolved {
+  readonly values: SshValues
+  /** Which files ssh has read, and how it has expanded paths. */
+  readonly log: string
+}
+
+/**
+ * Asks `ssh -G`, which reads a configuration as for a connection. Resolves to null if there is no ssh.
+ *
+ * @throws DeviceError if ssh refuses the configuration
+ */
+export async function resolveConfig(text: string, host: SshHost): Promise<Resolved | null> {
+  const folder = await mkdtemp(join(tmpdir(), 'czmq-device-'))
+  const config = join(folder, 'config')
+  try {
+    await writeFile(config, text, { mode: 0o600 })
+    const args = ['-GTvvv', '-F', config, '--', host.address.host]
+    const printed = await runSsh(args, environmentWithout(host.secrets))
+    if (printed === null) return null
+    if (printed.ok) return { values: valuesOf(printed.stdout), log: printed.stderr }
+    const line = printed.stderr.split(/\r?\n/).find((each) => !/^debug|^OpenSSH|^$/.test(each))
+    throw new DeviceError(`ssh's configuration is wrong: ${line ?? 'ssh -G has failed'}`, host.about)
+  } finally {
+    await rm(folder, { recursive: true, force: true })
+  }
+}

@@ -1,0 +1,80 @@
+import { createHash } from 'node:crypto'
+import { readFile } from 'node:fs/promises'
+import { homedir, hostname, userInfo } from 'node:os'
+import type { Resolved } from '../ssh-resolve.ts'
+
+const ABSOLUTE = / (?=[/~\\]|[A-Za-z]:[/\\]|__PROGRAMDATA__)/
+
+/**
+ * The files of an option that takes several. `ssh -G` joins them with spaces, which paths may have, too. So they are taken from the line of
+ * the configuration that gives this text. Without such a line they are ssh's defaults, which are absolute.
+ *
+ * @param own the configuration that ssh was given
+ */
+export async function filesOf(option: string, { values, log }: Resolved, own: string): Promise<string[]> {
+  const [printed = 'none'] = values.get(option) ?? []
+  if (printed === 'none') return []
+  const expansions = new Map(
+    Array.from(log.matchAll(/^debug3: expanded \w+ '(.*)' -> '(.*)'\r?$/gm), ([, from, to]) => [from, to]),
+  )
+  const read = new Set(
+    Array.from(log.matchAll(/^debug1: Reading configuration data (.*?)\r?$/gm), ([, file = '']) => file),
+  )
+  const texts = await Promise.all([...read].map((file) => readFile(file, 'utf8').catch(() => '')))
+  const lines = [own, ...texts].join('\n').matchAll(new RegExp(`^[ \\t]*"?${option}"?[ \\t=]+(.*)`, 'gim'))
+  const written = Array.from(lines, ([, rest = '']) => argumentsOf(rest))
+  const found = [
+    ...written.map((files) => files.map((file) => expansions.get(file) ?? file)),
+    ...written,
+  ].find((files) => files.join(' ') === printed)
+  return (found ?? printed.split(ABSOLUTE)).map(withHome)
+}
+
+/** The words of a line of ssh's configuration, without quotes, escapes and a comment. */
+function argumentsOf(text: string): string[] {
+  const words: string[] = text.match(/(?:"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|\\.|[^\s"'\\])+/g) ?? []
+  const comment = words.findIndex((word) => word.startsWith('#'))
+  return words
+    .slice(0, comment < 0 ? undefined : comment)
+    .map((word) =>
+      word.replace(
+        /\\(["'\\ ])|"((?:\\.|[^"\\])*)"|'((?:\\.|[^'\\])*)'/g,
+        (_, escaped?: string, double?: string, single?: string) =>
+          escaped ?? (double ?? single ?? '').replace(/\\(["'\\])/g, '$1'),
+      ),
+    )
+}
+
+/** A path with `~` or Windows' folder for the system's files at its start. */
+export function withHome(path: string): string {
+  return path
+    .replace(/^~(?=[/\\])/, () => homedir())
+    .replace(/^__PROGRAMDATA__/, () => process.env.ProgramData ?? 'C:\\ProgramData')
+}
+
+/**
+ * A path with ssh's tokens, such as `%h`, and variables of the environment in it. `ssh -G` leaves those of `IdentityFile` as they are.
+ *
+ * @param name the host as the user wrote it
+ */
+export function withTokens(path: string, { values }: Resolved, name: string): string {
+  const [h = name, p = '22', r = '', k = name] = ['hostname', 'port', 'user', 'hostkeyalias'].map(
+    (each) => values.get(each)?.[0],
+  )
+  const l = hostname()
+  const tokens: Readonly<Record<string, () => string>> = {
+    ...Object.fromEntries(
+      Object.entries({ h, p, r, k, l, n: name, j: '', '%': '%' }).map(([key, text]) => [key, () => text]),
+    ),
+    C: () => createHash('sha1').update(`${l}${h}${p}${r}`).digest('hex'),
+    L: () => l.replace(/\..*/, ''),
+    d: () => userInfo().homedir,
+    i: () => String(userInfo().uid),
+    u: () => userInfo().username,
+  }
+  return withHome(path).replace(
+    /%(.)|\$\{(\w+)\}/g,
+    (all, token?: string, variable = '') =>
+      (token === undefined ? process.env[variable] : tokens[token]?.()) ?? all,
+  )
+}

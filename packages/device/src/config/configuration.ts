@@ -1,4 +1,3 @@
-import { InvalidTemplate } from '../target/errors.ts'
 import { diffBlocks } from './diff.ts'
 import type { Grammar } from './grammar.ts'
 import { diffSetLines } from './set-lines.ts'
@@ -25,22 +24,20 @@ export interface Configuration {
   negate?: string
   /** Exceptions in a configuration of indented blocks; or `set`, if it consists of `set` lines, as that of Junos. */
   grammar?: Grammar | 'set'
+  /** `false` if the configuration has a form that `diff` does not know, so that it refuses. */
+  diff?: false
 }
 
 /**
  * The lines that lead from the configuration that runs to the wanted one.
  *
- * @throws InvalidTemplate if nothing is wanted: all of the configuration would be removed
+ * @throws InvalidTemplate for a line that cannot be read, or if nothing is wanted: all of the configuration would be removed
  */
 export function diff(
   running: string,
   wanted: string,
   { comment = '!', negate = 'no', grammar = {} }: Configuration,
 ): string[] {
-  if (wanted.split('\n').every((line) => line.trim() === '' || line.trim().startsWith(comment)))
-    throw new InvalidTemplate(
-      'The desired configuration is empty, so everything would be removed. Pass the complete configuration',
-    )
   return grammar === 'set'
     ? diffSetLines(running, wanted)
     : diffBlocks(running, wanted, { comment, negate, grammar })

@@ -13,10 +13,12 @@ const CONTROL = /\p{Cc}/u
  * @throws InvalidTemplate for a value that is missing, or that would be more than a part of its line
  */
 export function fill(lines: readonly Line[], find: (slot: Slot) => unknown, source: string): string[] {
-  return lines.flatMap((line, index) => {
+  const filledLines = lines.filter((each) => !isEmpty(each))
+  const following = new Map(filledLines.map((each, index) => [each, filledLines[index + 1]]))
+  return lines.flatMap((line) => {
     try {
       const filled = fillLine(line, find)
-      const next = lines.slice(index + 1).find((each) => !isEmpty(each))
+      const next = following.get(line)
       if (filled.length !== 1 && next !== undefined && next.indent > line.indent)
         throw new Error(
           'a line that starts a block cannot have a list or null. Call a template for each block',

@@ -19,7 +19,7 @@ export function linesOf(parts: readonly (string | Slot)[]): Line[] {
   const filled = lines.filter((line) => !isEmpty(line))
   const [first, last] = [filled[0], filled.at(-1)]
   if (first === undefined || last === undefined) return []
-  const common = Math.min(...filled.map(({ indent }) => indent))
+  const common = filled.reduce((least, { indent }) => Math.min(least, indent), first.indent)
   return lines.slice(first.number - 1, last.number).map((line) => outdented(line, common))
 }
 

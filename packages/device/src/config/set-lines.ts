@@ -1,115 +1,104 @@
-/** Lists whose order counts: the first entry that fits decides. New entries are added at their end. */
-const ORDERED = /^(term|policy|rule)$/
-/** How a line of each kind is taken back. */
-const OPPOSITES: Readonly<Record<string, string>> = {
-  set: 'delete',
-  deactivate: 'activate',
-  protect: 'unprotect',
-}
+import { type SetLine, setLinesOf } from './set-reader.ts'
+import { SetNode } from './set-tree.ts'
+import { checkText, nothingWanted } from './source.ts'
 
-interface Line {
-  readonly verb: string
+/** The last words before the entries of a list whose order counts, and whose entries are moved by `insert`. */
+const MOVED = /(?<!\b(filter|policy-statement|term|rule|rule-set|group|description)) (term|rule)$|(to-zone \S+|policies global) policy$/
+/** The same for lists of values, which are written again. */
+const REWRITTEN =
+  /(^| )((vrf-|instance-)?(import|export)|import-(policy|rib)|(input|output)-(list|chain)|apply-groups|authentication-order|proposals|domain-search|(name|radius|tacplus)-server|next-hop-groups)$/
+const OPPOSITES: Readonly<Record<string, string>> = { deactivate: 'activate', protect: 'unprotect' }
+
+/** A list that both configurations have. */
+interface List {
   readonly path: readonly string[]
-}
-
-/** The lines that lead from one configuration of `set` lines, as Junos shows it by `display set`, to another. */
-export function diffSetLines(running: string, wanted: string): string[] {
-  const [from, to] = [linesOf(running), linesOf(wanted)]
-  const [removed, added] = [without(from, to), without(to, from)]
-  const [before, after] = [new Paths(from), new Paths(to)]
-  const deleted = new Set(
-    removed.filter(({ verb }) => verb === 'set').flatMap(({ path }) => deletionOf(path, before, after)),
-  )
-  const isDeleted = (path: readonly string[]) =>
-    path.some((_, index) => deleted.has(joined(path.slice(0, index + 1))))
-  const restored = removed.filter(({ verb, path }) => verb !== 'set' && !isDeleted(path))
-  return [
-    ...restored.map(({ verb, path }) => `${OPPOSITES[verb]} ${joined(path)}`),
-    ...[...deleted].map((path) => `delete ${path}`),
-    ...added.map(({ verb, path }) => `${verb} ${joined(path)}`),
-    ...insertions(from, to),
-  ]
-}
-
-function linesOf(text: string): Line[] {
-  return text.split(/\r\n?|\n/).flatMap((line) => {
-    const [verb = '', ...path] = line.match(/"(?:[^"\\]|\\.)*"|\S+/g) ?? []
-    return verb in OPPOSITES ? [{ verb, path }] : []
-  })
-}
-
-function joined(path: readonly string[]): string {
-  return path.join(' ')
-}
-
-function without(lines: readonly Line[], others: readonly Line[]): readonly Line[] {
-  const known = new Set(others.map(({ verb, path }) => `${verb} ${joined(path)}`))
-  return lines.filter(({ verb, path }) => !known.has(`${verb} ${joined(path)}`))
-}
-
-/** What follows each beginning of the lines. */
-class Paths {
-  readonly #next = new Map<string, Set<string>>()
-
-  constructor(lines: readonly Line[]) {
-    for (const { path } of lines.filter(({ verb }) => verb === 'set'))
-      for (const [index, word] of [...path, ''].entries()) {
-        const start = joined(path.slice(0, index))
-        this.#next.set(start, (this.#next.get(start) ?? new Set()).add(word))
-      }
-  }
-
-  has(path: readonly string[]): boolean {
-    return this.#next.has(joined(path))
-  }
-
-  /** How many different words follow. */
-  width(path: readonly string[]): number {
-    return this.#next.get(joined(path))?.size ?? 0
-  }
+  readonly from: SetNode
+  readonly to: SetNode
 }
 
 /**
- * The shortest path that is wanted no more. Junos refuses the value of an option that has only one (`host-name r1`), so a last word that
- * has nothing beside it is left out.
+ * The lines that lead from one configuration of `set` lines, as Junos shows it by `display set`, to another.
+ *
+ * @throws InvalidTemplate for a line that cannot be read
  */
-function deletionOf(path: readonly string[], before: Paths, after: Paths): string[] {
-  const length = path.findIndex((_, index) => !after.has(path.slice(0, index + 1))) + 1
-  if (length === 0) return []
-  const parent = path.slice(0, length - 1)
-  const isValue = length === path.length && length > 1 && before.width(parent) === 1
-  return [joined(isValue ? parent : path.slice(0, length))]
+export function diffSetLines(running: string, wanted: string): string[] {
+  const [from, to] = [setLinesOf(running, 'running'), setLinesOf(wanted, 'desired')]
+  if (!to.some(({ verb }) => verb === 'set')) throw nothingWanted()
+  const [before, after] = [treeOf(from), treeOf(to)]
+  const removed = from.filter(({ verb, path }) => !after.has(verb, path))
+  const deleted = new Map<SetNode, readonly string[]>()
+  for (const { path, from: node } of listsOf(to, before, after, REWRITTEN).filter((each) => movesIn(each, deleted).length > 0))
+    deleted.set(node, path)
+  const isDeleted = (path: readonly string[]) => before.along(path).some((node) => deleted.has(node))
+  for (const { verb, path } of removed) {
+    const deletion = verb === 'set' ? deletionOf(path, before, after) : []
+    const node = before.along(deletion).at(-1)
+    if (node !== undefined) deleted.set(node, deletion)
+  }
+  const restored = removed.filter(({ verb, path }) => verb === 'protect' || (verb === 'deactivate' && !isDeleted(path)))
+  const added = to.filter(({ verb, path }) => !before.has(verb, path) || isDeleted(path))
+  for (const { source } of added) checkText(source)
+  const commandsOf = (wantedVerb: string) => added.flatMap(({ verb, path }) => (verb === wantedVerb ? [`${verb} ${path.join(' ')}`] : []))
+  const moved = listsOf(to, before, after, MOVED).filter(({ path }) => !isDeleted(path))
+  const lines = [
+    ...restored.map(({ verb, path }) => `${OPPOSITES[verb]} ${path.join(' ')}`).sort((a, b) => Number(b.startsWith('un')) - Number(a.startsWith('un'))),
+    ...[...deleted.values()].filter((path) => !isDeleted(path.slice(0, -1))).map((path) => `delete ${path.join(' ')}`),
+    ...commandsOf('set'),
+    ...moved.flatMap((list) => movesIn(list, deleted).map(([name, next]) => `insert ${list.path.join(' ')} ${name} before ${list.path.at(-1)} ${next}`)),
+    ...commandsOf('deactivate'),
+    ...commandsOf('protect'),
+  ]
+  return [...new Set(lines)]
 }
 
-/** Moves entries to their places. */
-function insertions(from: readonly Line[], to: readonly Line[]): string[] {
-  const [before, after] = [listsOf(from), listsOf(to)]
-  return [...after].flatMap(([list, wanted]) => {
-    const old = before.get(list) ?? new Set()
-    const now = [
-      ...[...old].filter((name) => wanted.has(name)),
-      ...[...wanted].filter((name) => !old.has(name)),
-    ]
-    const kind = list.split(' ').at(-1)
-    return [...wanted].flatMap((name, index) => {
-      const other = now[index]
-      if (other === undefined || other === name) return []
-      now.splice(now.indexOf(name, index), 1)
-      now.splice(index, 0, name)
-      return [`insert ${list} ${name} before ${kind} ${other}`]
+function treeOf(lines: readonly SetLine[]): SetNode {
+  const root = new SetNode()
+  // They decide the order of entries
+  for (const { verb, path } of lines) if (verb === 'set') root.add(verb, path)
+  for (const { verb, path } of lines) if (verb !== 'set') root.add(verb, path)
+  return root
+}
+
+/**
+ * The shortest path that is wanted no more; empty if longer lines continue this one. Junos refuses the value of an option that has only one
+ * (`host-name r1`), so a last word that has nothing beside it is left out.
+ */
+function deletionOf(path: readonly string[], before: SetNode, after: SetNode): readonly string[] {
+  const kept = after.along(path).filter(({ isSet }) => isSet).length
+  if (kept === path.length) return []
+  const parent = before.along(path)[kept - 1]
+  const isValue = kept === path.length - 1 && parent?.children.size === 1 && !parent.verbs.has('set')
+  return path.slice(0, isValue ? kept : kept + 1)
+}
+
+/** The lists of both configurations whose last words match. */
+function listsOf(wanted: readonly SetLine[], before: SetNode, after: SetNode, pattern: RegExp): List[] {
+  const seen = new Set<SetNode>()
+  return wanted.flatMap(({ path }) => {
+    const running = before.along(path)
+    return after.along(path).flatMap((to, index) => {
+      const from = running[index]
+      if (from === undefined || to.children.size < 2 || seen.has(to)) return []
+      seen.add(to)
+      const isList = pattern.test(path.slice(Math.max(0, index - 2), index + 1).join(' '))
+      return isList ? [{ path: path.slice(0, index + 1), from, to }] : []
     })
   })
 }
 
-/** The names in each list whose order counts, by the path to them. */
-function listsOf(lines: readonly Line[]): Map<string, ReadonlySet<string>> {
-  const lists = new Map<string, Set<string>>()
-  for (const { path } of lines.filter(({ verb }) => verb === 'set'))
-    for (const [index, word] of path.entries()) {
-      const name = path[index + 1]
-      if (!ORDERED.test(word) || name === undefined) continue
-      const list = joined(path.slice(0, index + 1))
-      lists.set(list, (lists.get(list) ?? new Set()).add(name))
+/** Each entry that has to move, and the entry before which it belongs. The device adds new entries at the end. */
+function movesIn({ from, to }: List, deleted: ReadonlyMap<SetNode, unknown>): [name: string, next: string][] {
+  const wanted = to.names
+  const kept = [...from.children].filter(([name, node]) => node.isSet && !deleted.has(node) && to.children.get(name)?.isSet)
+  const now = new Set([...kept.map(([name]) => name), ...wanted])
+  const rest = now.values()
+  let next = rest.next().value
+  return wanted.flatMap((name): [string, string][] => {
+    if (name === next || next === undefined) {
+      next = rest.next().value
+      return []
     }
-  return lists
+    now.delete(name)
+    return [[name, next]]
+  })
 }

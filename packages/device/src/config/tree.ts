@@ -1,88 +1,68 @@
-import { type Grammar, matched } from './grammar.ts'
-
-/** A line of a configuration, with the lines that are indented below it. */
-export interface Statement {
-  /** Without indentation, and with single spaces, as devices show it. */
-  readonly line: string
-  /** The lines of a text that starts in `line`. */
-  readonly text: readonly string[]
-  readonly children: Statement[]
-  /** It has lines below it, or an `exit` behind it. */
-  isBlock: boolean
-}
+import { type Dialect, type Grammar, matched } from './grammar.ts'
+import { normalized } from './normalize.ts'
+import { type Side, type Source, sourcesOf, unreadable } from './source.ts'
+import type { Statement } from './statement.ts'
+import { type Passage, passagesOf } from './texts.ts'
 
 /** What ends a block, or the whole configuration. */
 const EXIT = /^(exit(-[\w-]+)?|end)$/
+/** Where text begins whose spaces count. */
+const FREE_TEXT = /"|(?:^|\s)(?:description|remark|location|contact)\s+/
+/** Lines that a configuration often begins with, and that never start a block. */
+const HEADER = /^(hostname|version|frr version|Building|Current) /
+const DEEPEST = 64
 
-/** Reads a configuration of indented blocks. */
-export function statementsOf(configuration: string, comment: string, grammar: Grammar): Statement[] {
+/**
+ * Reads a configuration of indented blocks.
+ *
+ * @throws InvalidTemplate for a line that cannot be read
+ */
+export function statementsOf(configuration: string, side: Side, { comment, grammar }: Dialect): Statement[] {
   const root: Statement[] = []
-  let open: { indent: number; statement: Statement }[] = []
-  const lines = joined(configuration.split(/\r\n?|\n/), grammar)
-  for (const [first = '', ...text] of lines) {
-    const line = first.trim().replace(/\s+/g, ' ')
-    const indent = first.search(/\S|$/)
-    if (line === '' || line.startsWith(comment)) continue
-    const left = open.findLast((each) => each.indent === indent)
-    open = open.filter((each) => each.indent < indent)
-    if (EXIT.test(line)) {
-      if (left && line !== 'end') left.statement.isBlock = true
+  const open: { indent: number; statement: Statement }[] = []
+  const sources = sourcesOf(configuration, side)
+  for (const passage of passagesOf(sources.map(({ text }) => text), grammar)) {
+    const source = sources[passage.index]
+    if (source === undefined || source.text.trim() === '' || source.text.trim().startsWith(comment)) continue
+    const statement = statementOf(passage, source)
+    const indent = source.text.search(/\S/)
+    const left = open.splice(open.findLastIndex((each) => each.indent < indent) + 1).find((each) => each.indent === indent)
+    if (EXIT.test(statement.line)) {
+      if (left && statement.line !== 'end') left.statement.isBlock = true
       continue
     }
-    const statement: Statement = { line, text, children: [], isBlock: false }
     const parent = open.at(-1)?.statement
+    if (open.length === 1 && HEADER.test(parent?.line ?? ''))
+      throw unreadable(source, `is indented below line ${parent?.source.number}, which starts no block`)
+    if (open.length >= DEEPEST) throw unreadable(source, `is in more than ${DEEPEST} blocks`)
     if (parent) parent.isBlock = true
     const siblings = parent?.children ?? root
-    if (matched(line, grammar.ignored) === null) siblings.push(statement)
+    if (!isIgnored(statement, parent, grammar)) siblings.push(statement)
     open.push({ indent, statement })
   }
-  return merged(numbered(root, grammar))
+  return normalized(root, grammar)
+}
+
+/** `version 2` below `router rip` is a setting like any other. */
+function isIgnored({ line }: Statement, parent: Statement | undefined, { ignored }: Grammar): boolean {
+  return matched(line, ignored) !== null && !(parent && HEADER.test(line))
+}
+
+function statementOf({ lines, content, isClosed }: Passage, source: Source): Statement {
+  if (!isClosed) throw unreadable(source, 'starts a text whose end is missing')
+  const written = source.text.trim().replaceAll('\t', ' ')
+  const single = written.replace(/\s+/g, ' ')
+  const line = single === written ? single : withFreeText(written)
+  return { line, written, key: content ?? line, text: lines.slice(1), source, children: [], isBlock: false }
+}
+
+function withFreeText(written: string): string {
+  const found = FREE_TEXT.exec(written)
+  const start = found === null ? written.length : found.index + found[0].length
+  return written.slice(0, start).replace(/\s+/g, ' ') + written.slice(start)
 }
 
 /** Lines, each with the rest of the text that starts in it. */
-export function joined(lines: readonly string[], { text: starts = [] }: Grammar): string[][] {
-  const all: string[][] = []
-  let end: string | null = null
-  for (const line of lines) {
-    if (end !== null) {
-      all.at(-1)?.push(line)
-      if (line.includes(end)) end = null
-      continue
-    }
-    all.push([line])
-    const start = starts.map((each) => each.exec(line.trim())).find((found) => found !== null)
-    const mark = start?.[1]
-    if (start && mark !== undefined && !line.trim().slice(start[0].length).includes(mark)) end = mark
-  }
-  return all
-}
-
-/** A block may be written in several parts. */
-function merged(statements: readonly Statement[]): Statement[] {
-  const blocks = new Map<string, Statement>()
-  const rest = statements.filter((each) => {
-    const first = each.isBlock ? blocks.get(each.line) : undefined
-    if (each.isBlock && first === undefined) blocks.set(each.line, each)
-    first?.children.push(...each.children)
-    return first === undefined
-  })
-  return rest.map((each) => ({ ...each, children: merged(each.children) }))
-}
-
-export function keyOf({ line, text }: Statement): string {
-  return [line, ...text].join('\n')
-}
-
-/** The device gives a line without a number the highest one of its list, plus 5. */
-function numbered(statements: readonly Statement[], { numbered: lists = [] }: Grammar): Statement[] {
-  const highest = new Map<string, number>()
-  return statements.map((statement) => {
-    const list = matched(statement.line, lists)
-    if (list === null) return statement
-    const rest = statement.line.slice(list.length)
-    const number = /^ seq (\d+) /.exec(rest)?.[1]
-    const next = number === undefined ? (highest.get(list) ?? 0) + 5 : Number(number)
-    highest.set(list, Math.max(next, highest.get(list) ?? 0))
-    return number === undefined ? { ...statement, line: `${list} seq ${next}${rest}` } : statement
-  })
+export function joined(lines: readonly string[], grammar: Grammar): string[][] {
+  return passagesOf(lines, grammar).map((each) => each.lines)
 }

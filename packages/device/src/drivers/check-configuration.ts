@@ -5,21 +5,29 @@ import { type Mistake, mistakesOfLine, mistakesOfPattern } from './check-rules.t
 const COMMANDS = ['show', 'save', 'commit', 'confirm', 'discard', 'pending', 'comment', 'negate'] as const
 const LISTS = {
   ignored: true,
+  generated: true,
+  misplaced: true,
   implied: true,
   lasting: true,
   basic: true,
+  resets: true,
   single: true,
   short: true,
   owners: true,
+  definitions: true,
   ordered: true,
+  appended: true,
   together: true,
   numbered: true,
+  lists: true,
+  spans: true,
   text: true,
 } satisfies Record<keyof Grammar, true>
+const PAIRS: Readonly<Record<string, readonly string[]>> = { resets: ['line', 'lost'], text: ['start', 'end'] }
 
 /** What is wrong with the way in which a driver configures devices. */
 export function* mistakesOfConfiguration(configuration: Configuration): Iterable<Mistake> {
-  yield* mistakesOfFields('configuration', configuration, [...COMMANDS, 'refusals', 'grammar'])
+  yield* mistakesOfFields('configuration', configuration, [...COMMANDS, 'refusals', 'grammar', 'diff'])
   const { show, commit, confirm, discard, refusals = [], grammar = {} } = configuration
   if (show === undefined) yield ['configuration.show', 'is missing: the command that shows the configuration']
   for (const field of COMMANDS)
@@ -35,7 +43,15 @@ export function* mistakesOfConfiguration(configuration: Configuration): Iterable
   yield* mistakesOfFields('configuration.grammar', grammar, Object.keys(LISTS))
   for (const [name, patterns] of Object.entries(grammar))
     for (const [index, each] of [patterns].flat().entries())
-      yield* mistakesOfPattern(`configuration.grammar.${name}[${index}]`, each)
+      yield* mistakesOfEntry(`configuration.grammar.${name}[${index}]`, each, PAIRS[name])
+}
+
+/** An entry of a grammar is a pattern, or an object with these two patterns. */
+function* mistakesOfEntry(field: string, entry: unknown, pair: readonly string[] | undefined): Iterable<Mistake> {
+  const isPattern = typeof entry !== 'object' || entry === null || (entry instanceof RegExp && pair !== PAIRS.resets)
+  if (pair === undefined || isPattern) return yield* mistakesOfPattern(field, entry)
+  yield* mistakesOfFields(field, entry, pair)
+  for (const name of pair) yield* mistakesOfPattern(`${field}.${name}`, Reflect.get(entry, name))
 }
 
 function* mistakesOfFields(name: string, object: unknown, fields: readonly string[]): Iterable<Mistake> {

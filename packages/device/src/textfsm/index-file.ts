@@ -61,7 +61,9 @@ export class TemplateIndex {
       .map((line, index) => ({ line: index + 1, cells: line.split(',').map((cell) => cell.trim()) }))
       .filter((_, index) => !/^\s*(#|$)/.test(lines[index] ?? ''))
     const [header, ...entries] = rows
-    const columns = header?.cells.map((cell) => cell.toLowerCase()) ?? []
+    const names = header?.cells.map((cell) => cell.toLowerCase()) ?? []
+    // TextFSM's own examples call the platform Vendor
+    const columns = names.includes('platform') ? names : names.map((name) => (name === 'vendor' ? 'platform' : name))
     const missing = ['template', 'platform', 'command'].find((name) => !columns.includes(name))
     if (missing)
       this.#fail(header?.line ?? 1, `there is no column "${missing}"; the first line must name the columns`)

@@ -153,20 +153,21 @@ class Reader {
     const to = found[3] ?? null
     if (then === 'Continue' && to) this.#fail('Continue cannot have a next state: that could go on forever')
     if (then !== 'Error' && to?.startsWith('"')) this.#fail('only Error can have a message')
-    const used = new Set<number>()
-    const match = this.#compiled(this.#substituted(pattern, used))
-    return { line: this.#line, match, values: [...used], then, record, to }
+    const match = this.#compiled(this.#substituted(pattern))
+    // Each group with the name of a value sets it, also one that the rule spells out
+    const groups = new RegExp(`|${match.source}`, match.flags).exec('')?.groups ?? {}
+    const values = this.#values.flatMap(({ name }, index) => (name in groups ? [index] : []))
+    return { line: this.#line, match, values, then, record, to }
   }
 
   /** Puts the patterns of values in the place of their names, and `$` in that of `$$`. */
-  #substituted(pattern: string, used: Set<number>): string {
+  #substituted(pattern: string): string {
     return pattern.replace(VARIABLE, (_, dollar?: string, plain?: string, braced?: string) => {
       if (dollar) return '$'
       const name = plain ?? braced
       if (!name)
         return this.#fail('a $ alone means nothing: write $$ for the end of the line, and $NAME for a value')
       const index = this.#values.findIndex((value) => value.name === name)
-      used.add(index)
       return (
         this.#values[index]?.pattern.replace('(', `(?P<${name}>`) ?? this.#fail(`there is no value ${name}`)
       )

@@ -40,6 +40,12 @@ describe('An index of templates', () => {
     deepEqual(find('show version', ['acme_os'], 'edge7'), 'version')
   })
 
+  it('takes the column Vendor for the platform', () => {
+    const own = new TemplateIndex('Template, Vendor, Command\nclock, Acme, sh[[ow]] clock\n', 'index')
+    deepEqual(own.find({ platforms: ['acme-os'], command: 'sh clock' }), ['clock'])
+    deepEqual(own.find({ platforms: ['other'], command: 'sh clock' }), [])
+  })
+
   it('names the line of a mistake', () => {
     throws(() => find('show version', ['acme_nt']), { message: 'index:9: in sh(ow, a ( has no )' })
     const message = 'index:2: there is no column "platform"; the first line must name the columns'

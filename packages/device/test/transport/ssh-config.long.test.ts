@@ -9,7 +9,7 @@ import { device, type Place } from '../../src/index.ts'
 import { testFolder } from '../bed/folder.ts'
 import { type PasswordOptions, startPasswordServer } from '../bed/passwords.ts'
 import { HAS_SSHD, type Sshd, startSshd } from '../bed/sshd.ts'
-import { describeWith } from '../describe-with.ts'
+import { describeWith } from '../../../../test/helpers/describe-with.ts'
 
 async function echo(place: Place): Promise<string> {
   const host = device(place)

@@ -1,4 +1,5 @@
 import type { DriverData } from '../types.ts'
+import { aristaEosGrammar } from './arista-eos-grammar.ts'
 import { ladder } from './ladder.ts'
 
 /** Switches of Arista. */
@@ -8,5 +9,5 @@ export const aristaEos: DriverData = {
   modes: ladder,
   start: 'privileged',
   setUp: ['terminal length 0', 'terminal width 32767'],
-  configuration: { show: 'show running-config', save: 'write memory', refusals: [/^% /] },
+  configuration: { show: 'show running-config', save: 'write memory', refusals: [/^% /], grammar: aristaEosGrammar },
 }

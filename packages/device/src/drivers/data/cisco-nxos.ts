@@ -1,4 +1,5 @@
 import type { DriverData } from '../types.ts'
+import { ciscoNxosGrammar } from './cisco-nxos-grammar.ts'
 import { ladder } from './ladder.ts'
 
 /** Switches with Cisco NX-OS. */
@@ -12,5 +13,6 @@ export const ciscoNxos: DriverData = {
     show: 'show running-config',
     save: 'copy running-config startup-config',
     refusals: [/^% /, /^ERROR: /],
+    grammar: ciscoNxosGrammar,
   },
 }

@@ -1,5 +1,6 @@
 import type { Configuration } from '../../config/configuration.ts'
 import type { Grammar } from '../../config/grammar.ts'
+import { misplaced } from './ios-family-grammar.ts'
 
 /** Lines with one value, whose `no` forms do not accept it. */
 const values: readonly RegExp[] = [
@@ -22,7 +23,8 @@ const values: readonly RegExp[] = [
  * all others.
  */
 const grammar: Grammar = {
-  ignored: [/^(Building|Current) configuration/, /^frr (version|defaults) /],
+  ignored: [/^(Building|Current) configuration/, /^frr (version|defaults) /, /^#/],
+  misplaced,
   implied: [/^no shutdown$/],
   lasting: [
     /^interface /,
@@ -51,6 +53,12 @@ const grammar: Grammar = {
   ],
   short: values,
   owners: [/^(neighbor \S+) (?:.*peer-group (\S+)|peer-group|interface|remote-as)/],
+  definitions: [
+    /^((?:ip |ipv6 )?(?:access-list|prefix-list) \S+)/,
+    /^bgp as-path access-list (\S+)/,
+    /^bgp (?:large-|ext)?community-list (?:standard |expanded )?(\S+)/,
+    /^route-map (\S+)/,
+  ],
   numbered: [
     /^(ip |ipv6 )?(access-list|prefix-list) \S+(?= (seq \d+ )?(permit|deny) )/,
     /^bgp (as-path access-list|(large-|ext)?community-list (standard|expanded)) \S+(?= (seq \d+ )?(permit|deny) )/,

@@ -1,0 +1,71 @@
+import type { Statement } from './statement.ts'
+
+/** A command to send, with the commands inside the block that it enters. */
+export interface Edit {
+  readonly line: string
+  /** What it adds, removes or enters. */
+  readonly statement: Statement
+  /** The further lines of a text. */
+  readonly text?: readonly string[]
+  /** Present if it enters a block. */
+  readonly inside?: readonly Edit[]
+}
+
+/** The edit that enters a block for other edits; none if there are none. */
+export function inBlock(statement: Statement, inside: readonly Edit[]): Edit[] {
+  return inside.length === 0 ? [] : [{ line: statement.written, statement, inside }]
+}
+
+/** The lines to send. Every block is left, so that the next line cannot be taken for one of its own. */
+export function linesOf(edits: readonly Edit[], indent = ''): string[] {
+  const runs: Run[] = []
+  for (const edit of edits) {
+    const rest = restOf(edit, indent)
+    const member = memberOf(edit, rest)
+    const run = runs.at(-1)
+    if (member && run?.range?.form === member.form && isNext(run.range, member.first)) {
+      run.range.first = Math.min(run.range.first, member.first)
+      run.range.last = Math.max(run.range.last, member.first)
+    } else runs.push({ line: edit.line, rest, range: member })
+  }
+  return runs.flatMap(({ line, rest, range }) => [
+    indent + (range && range.first < range.last ? `${range.before}${range.first}${range.separator}${range.last}${range.after}` : line),
+    ...rest,
+  ])
+}
+
+/** Edits that differ only in consecutive numbers, and are sent as one. */
+interface Run {
+  readonly line: string
+  readonly rest: readonly string[]
+  readonly range: Range | null
+}
+
+interface Range {
+  /** All but the number. */
+  readonly form: string
+  readonly before: string
+  readonly separator: string
+  readonly after: string
+  first: number
+  last: number
+}
+
+/** The text of a certificate ends with `quit`, which leaves its block. */
+function restOf({ text = [], inside }: Edit, indent: string): readonly string[] {
+  if (inside === undefined) return text
+  return [...text, ...linesOf(inside, `${indent} `), ...(inside.at(-1)?.line === 'quit' ? [] : [`${indent}exit`])]
+}
+
+function memberOf({ line, statement: { range } }: Edit, rest: readonly string[]): Range | null {
+  if (range === undefined) return null
+  // The line may have gained or lost the word that negates it
+  const [, before, number, after = ''] = /^(\D* )(\d+)(.*)$/.exec(line) ?? []
+  if (before === undefined || /\d/.test(range.prefix)) return null
+  const form = [before, after, ...rest].join('\n')
+  return { form, before, separator: range.separator, after, first: Number(number), last: Number(number) }
+}
+
+function isNext({ first, last }: Range, number: number): boolean {
+  return number === first - 1 || number === last + 1
+}

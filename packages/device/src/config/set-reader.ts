@@ -1,0 +1,48 @@
+import { type Side, type Source, sourcesOf, unreadable } from './source.ts'
+
+/** A line of Junos's `show configuration | display set`. */
+export interface SetLine {
+  readonly verb: string
+  /** Its words; in quotes only if they need them. */
+  readonly path: readonly string[]
+  readonly source: Source
+}
+
+const VERBS: readonly string[] = ['set', 'deactivate', 'protect']
+/** Comments, and what the device prints before its prompt. */
+const NO_STATEMENT = /^(#|\/\*.*\*\/$|\{(master|backup|primary|secondary|line)[\w:-]*\}|\[edit\]$|$)/
+const WORD = /"(?:[^"\\]|\\.)*"|##.*|[[\]]|(?:[^\s"[\]]|\[[^\s"[\]]*\])+|"/g
+const ADVICE = 'Give set lines, as "show configuration | display set" prints them'
+
+/**
+ * Reads a configuration of `set` lines.
+ *
+ * @throws InvalidTemplate for any other line
+ */
+export function setLinesOf(text: string, side: Side): SetLine[] {
+  return sourcesOf(text, side).flatMap((source) => {
+    const line = source.text.trim()
+    if (NO_STATEMENT.test(line)) return []
+    const words: string[] = line.match(WORD) ?? []
+    const [verb = '', ...path] = words.filter((word) => !word.startsWith('##'))
+    if (!VERBS.includes(verb) || path.length === 0 || /^[^"]*[;{}]$/.test(path.at(-1) ?? ''))
+      throw unreadable(source, `is not a set line. ${ADVICE}`)
+    if (path.includes('"')) throw unreadable(source, 'has a quote that is not closed')
+    // The version is that of the software
+    if (path[0] === 'version') return []
+    return pathsOf(path, source).map((each) => ({ verb, path: each.map(unquoted), source }))
+  })
+}
+
+/** `[ a b ]` at the end stands for a line with each value. */
+function pathsOf(path: readonly string[], source: Source): (readonly string[])[] {
+  const [start, end] = [path.indexOf('['), path.indexOf(']')]
+  if (start < 0 && end < 0) return [path]
+  if (start < 1 || start > 64 || start !== path.lastIndexOf('[') || end !== path.length - 1 || end === start + 1)
+    throw unreadable(source, `has brackets that are not one list of values at its end. ${ADVICE}`)
+  return path.slice(start + 1, end).map((value) => [...path.slice(0, start), value])
+}
+
+function unquoted(word: string): string {
+  return /^"[\w./:-]+"$/.test(word) ? word.slice(1, -1) : word
+}

@@ -1,0 +1,42 @@
+import type { Grammar } from './grammar.ts'
+
+/** A line, with the rest of a text of several lines that starts in it. */
+export interface Passage {
+  /** Where its first line is among all lines. */
+  readonly index: number
+  readonly lines: string[]
+  /** Equal for equal texts, whatever encloses them. Null if the line starts no text. */
+  readonly content: string | null
+  /** False if the end of the text is missing. */
+  readonly isClosed: boolean
+}
+
+/** Divides lines into commands: a banner with all its lines is one. */
+export function passagesOf(lines: readonly string[], grammar: Grammar): Passage[] {
+  const passages: Passage[] = []
+  for (let index = 0; index < lines.length; ) {
+    const passage = passageAt(lines, index, grammar)
+    passages.push(passage)
+    index += passage.lines.length
+  }
+  return passages
+}
+
+function passageAt(lines: readonly string[], index: number, { text: forms = [] }: Grammar): Passage {
+  const first = (lines[index] ?? '').trim()
+  for (const form of forms) {
+    const found = (form instanceof RegExp ? form : form.start).exec(first)
+    const mark = form instanceof RegExp ? found?.[1] : ''
+    if (!found || mark === undefined) continue
+    const isEnd = (line: string) => (form instanceof RegExp ? line.includes(mark) : form.end.test(line.trim()))
+    let last = index
+    if (!isEnd(first.slice(found[0].length)))
+      do last++
+      while (last < lines.length && !isEnd(lines[last] ?? ''))
+    const own = lines.slice(index, last + 1)
+    const whole = own.map((line) => line.trimEnd()).join('\n').trimStart()
+    const content = mark === '' ? whole : found[0].replace(/\S+$/, (word) => word.replace(mark, '\0')) + whole.slice(found[0].length).split(mark)[0]
+    return { index, lines: own, content, isClosed: last < lines.length }
+  }
+  return { index, lines: [lines[index] ?? ''], content: null, isClosed: true }
+}

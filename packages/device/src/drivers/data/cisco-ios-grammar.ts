@@ -1,0 +1,51 @@
+import type { Grammar } from '../../config/grammar.ts'
+import { appended, definitions, lists, misplaced, short, single, switchport, together } from './ios-family-grammar.ts'
+
+/** Cisco IOS and IOS XE, as their command references describe them: `no` and the whole line is accepted for most lines. */
+export const ciscoIosGrammar: Grammar = {
+  ignored: [
+    /^(Building|Current) configuration/,
+    /^(Using \d+ out of \d+ bytes|Load for five secs|Time source is|No time source)/,
+    /^version \d/,
+    /^boot-(start|end)-marker$/,
+    /^ntp clock-period /,
+  ],
+  generated: [/^crypto (pki|ca) certificate (chain|pool)/],
+  misplaced,
+  implied: [/^no shutdown$/, /^no ip address$/],
+  // Only what is not hardware can be removed
+  lasting: [
+    /^interface (?!(Vlan(?!1$)|Loopback|Tunnel|Port-channel|BDI|BVI|Dialer|Virtual-|Multilink|nve)|\S+\.\d+( |$))/i,
+    /^(line|controller) /,
+    /^(control-plane|redundancy)$/,
+    /^vlan (1|100[2-5])$/,
+    /^license udi /,
+  ],
+  resets: [
+    { line: /^(ip )?vrf forwarding /, lost: /^(ip address|ip unnumbered|ipv6 address|ipv6 enable)\b/ },
+    switchport,
+  ],
+  single: [...single, /^(ip )?vrf forwarding /, /^(aaa authentication (banner|fail-message)|macro name \S+)/],
+  short: [...short, /^(aaa authentication (banner|fail-message)|(vacant|refuse)-message)(?= )/],
+  owners: [
+    /^(neighbor \S+) (?:.*peer-group (\S+)|peer-group|remote-as)/,
+    // The first address cannot be removed before the others
+    /^(ip address) (?!.* secondary$)/,
+    /^(username \S+) /,
+    // Its remarks have the same number
+    /^(\d+) (?:permit|deny) /,
+  ],
+  definitions,
+  ordered: [/^(ip|ipv6|mac) access-list /],
+  appended,
+  // Without the first two words and the number, the whole list is removed in any case
+  together: [/^access-list \d+/, ...together],
+  numbered: [/^(ip|ipv6) prefix-list \S+(?= (seq \d+ )?(permit|deny) )/],
+  lists,
+  spans: [/^line (vty |tty )?(?=\d+( \d+)?$)/],
+  text: [
+    /^(?:banner [\w-]+|aaa authentication (?:banner|fail-message)|(?:vacant|refuse)-message) (\^C|\S)/,
+    /^(?:menu \S+ (?:title|prompt)|ip (?:admission|auth-proxy) auth-proxy-banner (?:ftp|http|telnet)) (\^C|[^\w\s])/,
+    { start: /^macro name \S+$/, end: /^@$/ },
+  ],
+}

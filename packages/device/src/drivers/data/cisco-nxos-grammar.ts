@@ -1,0 +1,30 @@
+import type { Grammar } from '../../config/grammar.ts'
+import { appended, definitions, lists, misplaced, short, single, switchport, together } from './ios-family-grammar.ts'
+
+/** Cisco NX-OS, as its command reference describes it. Whether a port is shut down by default depends on the switch, so that is not implied. */
+export const ciscoNxosGrammar: Grammar = {
+  ignored: [/^version \d/],
+  generated: [/^crypto ca certificate/],
+  misplaced,
+  lasting: [
+    /^interface (?!(Vlan(?!1$)|loopback|Tunnel|port-channel|nve|breakout )|\S+\.\d+$)/i,
+    /^(line|vdc|limit-resource) /,
+    /^(control-plane|vlan 1|vrf context management)$/,
+    /^username admin password /,
+  ],
+  resets: [
+    // "Deleted all L3 config on interface"
+    { line: /^vrf member /, lost: /^((no )?(ip|ipv6) (?!port |dhcp snooping|arp inspection)|(hsrp|vrrp|vrrpv3|fabric forwarding) )/ },
+    switchport,
+  ],
+  single: [...single, /^(switchname|vrf member|remote-as|boot (nxos|kickstart|system)|limit-resource \S+) /, /^username \S+ password /],
+  short: [...short, /^\d+(?= remark )/],
+  owners: [/^(ip address) (?!.* secondary\b)/, /^(username \S+) password /],
+  definitions,
+  ordered: [/^(ip|ipv6|mac) access-list /],
+  appended,
+  together,
+  numbered: [/^(ip|ipv6) prefix-list \S+(?= (seq \d+ )?(permit|deny) )/],
+  lists,
+  text: [/^banner [\w-]+ (\^C(?=$)|\S)/],
+}

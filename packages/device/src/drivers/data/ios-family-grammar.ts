@@ -1,0 +1,90 @@
+/** What the configurations of Cisco IOS, NX-OS and Arista EOS have in common. */
+
+import type { Grammar } from '../../config/grammar.ts'
+
+/** Prompts, errors and configurations of other makers; and lines that have lost their indentation. */
+export const misplaced: readonly RegExp[] = [
+  /^[^a-z\d]/i,
+  / \{$/,
+  /^\S+[#>]/,
+  /^((set|delete|show) |conf(igure)? t)/,
+  /^(no )?(description|ip address(?! virtual)|ipv6 address|neighbor|network|match|permit|deny|remote-as|channel-group|name) /,
+  /^(no )?(shutdown|switchport|switchport (mode|access|trunk) .*)$/,
+]
+
+/** The lines that all three have once per block. */
+export const single: readonly RegExp[] = [
+  /^(hostname|description) /,
+  /^banner [\w-]+/,
+  /^ip address (?!.* secondary\b)/,
+  /^(bandwidth|delay) (?=\d)/,
+  /^(duplex|encapsulation|mtu|speed|exec-timeout) /,
+  /^name (?=\S+$)/,
+  /^switchport (mode|access vlan|voice vlan|trunk native vlan|trunk allowed vlan) /,
+  /^ip access-group (?=\S+ in$)/,
+  /^ip access-group (?=\S+ out$)/,
+  /^neighbor \S+ (remote-as|description) /,
+  /^neighbor \S+ (route-map|prefix-list|filter-list|distribute-list) (?=\S+ in$)/,
+  /^neighbor \S+ (route-map|prefix-list|filter-list|distribute-list) (?=\S+ out$)/,
+  /^(bgp )?router-id /,
+  /^snmp-server (contact|location) /,
+  /^spanning-tree (mode|vlan \d+ (priority|hello-time|forward-time|max-age)) /,
+  // A line with the same words replaces the password. Any other change removes the user, who is then written again
+  /^username \S+ (?=privilege \d+ (role \S+ )?secret )/,
+  /^username \S+ (?=privilege \d+ password )/,
+  /^username \S+ (role \S+ )?(secret|password) (?!.* role )/,
+  /^enable (secret|password) (level \d+ |(?!level ))/,
+]
+
+/** What all three remove without the rest of the line. */
+export const short: readonly RegExp[] = [
+  /^(description|exec-timeout|snmp-server (contact|location))(?= )/,
+  /^name(?= \S+$)/,
+  /^banner [\w-]+/,
+  /^enable (secret|password)( level \d+)?(?= )/,
+  /^\d+(?= (permit|deny) )/,
+]
+
+/** What other lines use by its name; each may use those before it. */
+export const definitions: readonly RegExp[] = [
+  /^feature (\S+)/,
+  // Removed first, because a new one may take over the name or the route distinguisher
+  /^(?:vlan \d+|(?:vrf definition|vrf context|vrf instance|ip vrf) \S+)$/,
+  /^(?:object-group (?:ipv6 address|ip address|ip port|\S+)|time-range) (\S+)/,
+  /^(?:ip access-list(?: standard| extended)?|access-list) (?!logging|log-update|persistent|resequence)(\S+)/,
+  /^ipv6 access-list (?:standard )?(\S+)/,
+  /^mac access-list (?:extended )?(\S+)/,
+  /^((?:ip|ipv6) prefix-list \S+)/,
+  /^ip as-path access-list (\S+)/,
+  /^ip (?:ext|large-)?community-list (?:standard |expanded |regexp )?(\S+)/,
+  /^class-map (?:.* )?(\S+)$/,
+  /^policy-map (?:.* )?(\S+)$/,
+  /^route-map (\S+)/,
+]
+
+/** Lists in which the first entry that fits decides, and whose entries have no numbers. */
+export const together: readonly RegExp[] = [
+  /^switchport trunk allowed vlan/,
+  /^ip as-path access-list \S+(?= (permit|deny) )/,
+  /^ip (ext|large-)?community-list (standard |expanded |regexp )?\S+(?= (permit|deny) )/,
+]
+
+/** Classes of a policy, and servers that are asked in their order. */
+export const appended: readonly RegExp[] = [
+  /^class(?= )/,
+  /^server(?=(-private)? )/,
+  /^((tacacs|radius)-server host|boot system)(?= )/,
+  /^ip (name-server|domain[ -]list)( vrf \S+)?(?= )/,
+]
+
+/** Lines with a list of VLANs. */
+export const lists: readonly RegExp[] = [
+  /^vlan (configuration )?(?=\d)/,
+  /^(no )?(spanning-tree vlan(-id)?|ip dhcp snooping vlan|ip arp inspection vlan) (?=\d)/,
+]
+
+/** An interface that becomes a switch port, or a routed one, loses the settings of the other kind. */
+export const switchport: NonNullable<Grammar['resets']>[number] = {
+  line: /^(no )?switchport$/,
+  lost: /^(switchport |vrf |ip vrf forwarding |ip(v6)? address )/,
+}

@@ -1,0 +1,122 @@
+import { ok } from 'node:assert/strict'
+
+/** The platforms that the model has. */
+export type Platform = 'ios' | 'nxos' | 'eos'
+
+/** The lines of a block, each with the lines below it. */
+type Block = Map<string, Block>
+
+const TOP_BLOCK = /^(interface|vlan|line|router|policy-map|aaa group|ip access-list) /
+const ONE_VALUE =
+  /^(hostname|description|name|mtu|vrf (forwarding |member )?|ip access-group|banner motd|enable secret( level \d+)?|ip address(?!.*secondary)|neighbor \S+ (remote-as|description)|username \S+ (secret|autocommand))/
+/** Lines whose order counts, by their list. */
+const IN_ORDER = /^(ip as-path access-list \S+|access-list \d+|class|server|(?=(permit|deny) ))/
+
+/**
+ * How the command lines of Cisco and Arista change a configuration, written from their manuals without regard to the grammars. It looks at
+ * no indentation, and throws where a device would refuse or do harm.
+ */
+export class IosModel {
+  readonly #platform: Platform
+  readonly #root: Block = new Map([1, 2].map((port) => [`interface Ethernet${port}`, new Map()]))
+  /** The open blocks. A range opens several at once. */
+  #open: { line: string; blocks: Block[] }[] = []
+  /** What `no` has taken away since it was loaded. */
+  readonly removed: string[] = []
+
+  constructor(platform: Platform, configuration: string) {
+    this.#platform = platform
+    this.type(configuration.split('\n'))
+  }
+
+  type(lines: readonly string[]): void {
+    const rest = lines.values()
+    for (const line of rest) {
+      const text = [line.trim()]
+      const end = /^banner motd/.test(line) && (this.#platform === 'eos' ? 'EOF' : line.slice(12))
+      while (end && text.at(-1) !== end) text.push(rest.next().value ?? end)
+      this.#command(text.join('\n'))
+      this.#checkUses()
+    }
+    ok(this.#open.length === 0 || this.#open[0]?.line.startsWith('vlan'), 'a block is left open')
+    this.#open = []
+  }
+
+  #command(line: string): void {
+    if (line === 'exit') return void ok(this.#open.pop(), 'exit leaves the configuration mode')
+    // A line that the mode does not have is tried in the one above it
+    if (this.#open[0]?.line.startsWith('vlan') && !/^(no )?name\b/.test(line)) this.#open = []
+    const { line: mode = '', blocks = [this.#root] } = this.#open.at(-1) ?? {}
+    const lines = spelledOut(line)
+    if (mode === '' ? TOP_BLOCK.test(line) : /^(class|address-family) /.test(line)) {
+      const entered = blocks.flatMap((block) => lines.map((each) => block.get(each) ?? add(block, each)))
+      return void this.#open.push({ line, blocks: entered })
+    }
+    for (const block of blocks)
+      for (const each of lines)
+        if (each.startsWith('no ')) this.#remove(block, each.slice(3))
+        else this.#set(block, each)
+  }
+
+  #set(block: Block, line: string): void {
+    const setting = (each: string) => ONE_VALUE.exec(each)?.[0]
+    if (block.has(line)) return
+    if (line.startsWith('vrf ')) drop(block, (each) => each.startsWith('ip address'))
+    if (line.endsWith('secondary')) ok([...block.keys()].some((each) => setting(each) === 'ip address'), 'no first address')
+    if (setting(line)) drop(block, (each) => setting(each) === setting(line))
+    add(block, line)
+  }
+
+  #remove(block: Block, line: string): void {
+    ok(!/^(interface Ethernet|line |vlan 1$)/.test(line), `${line} cannot be removed`)
+    this.removed.push(line)
+    // These remove more than they name
+    const start = /^(access-list \d+|ip as-path access-list \S+|username \S+)/.exec(line)?.[0] ?? line
+    const isMeant = (each: string) =>
+      start === 'enable secret' ? /^enable secret \d/.test(each) : each === start || /^\s/.test(each.startsWith(start) ? each.slice(start.length) : '')
+    const count = drop(block, isMeant)
+    ok(count > 0 || /^ip (address|http server)/.test(line), `there is no ${line}`)
+    if (/^neighbor \S+$/.test(line)) for (const inner of block.values()) drop(inner, isMeant)
+    if (line.startsWith('vrf ')) drop(block, (each) => each.startsWith('ip address'))
+  }
+
+  /** An access list that is applied but not defined lets everything pass. */
+  #checkUses(): void {
+    for (const block of this.#root.values())
+      for (const line of block.keys()) {
+        const [, name] = /^ip access-group (\S+)/.exec(line) ?? []
+        ok(name === undefined || this.#root.has(`ip access-list ${name}`), `${name} is used but not defined`)
+      }
+  }
+
+  /** Equal for equal configurations. */
+  get state(): string[] {
+    return shown(this.#root).filter((line) => !/^(line vty \d+|vlan 1)$/.test(line))
+  }
+}
+
+function add(block: Block, line: string): Block {
+  const inner: Block = new Map()
+  block.set(line, inner)
+  return inner
+}
+
+function drop(block: Block, isMeant: (line: string) => boolean): number {
+  return [...block.keys()].filter((line) => isMeant(line) && block.delete(line)).length
+}
+
+function spelledOut(line: string): string[] {
+  const [, start, numbers = ''] = /^((?:no )?(?:vlan|line vty) )([\d, -]+)$/.exec(line) ?? []
+  if (start === undefined) return [line]
+  return numbers.split(',').flatMap((part) => {
+    const [first = 0, last = first] = part.split(/[ -]/).map(Number)
+    return Array.from({ length: last - first + 1 }, (_, index) => `${start}${first + index}`)
+  })
+}
+
+function shown(block: Block): string[] {
+  const place = (line: string) => IN_ORDER.exec(line)?.[0] ?? line
+  return [...block]
+    .sort(([a], [b]) => Number(place(a) > place(b)) - Number(place(a) < place(b)))
+    .flatMap(([line, inner]) => [line, ...shown(inner).map((each) => `${line} > ${each}`)])
+}

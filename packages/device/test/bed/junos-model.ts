@@ -1,0 +1,47 @@
+import { ok } from 'node:assert/strict'
+
+const ONE_VALUE = /^set .* (host-name|mtu|description|then) /
+const IN_ORDER = /^set .*\b(term|import|authentication-order|name-server)(?= )/
+
+/** How `set`, `delete` and `insert` change a configuration of Junos. It throws where a device would refuse. */
+export class JunosModel {
+  #lines: string[] = []
+
+  constructor(configuration: string) {
+    this.type(configuration.split('\n'))
+  }
+
+  type(lines: readonly string[]): void {
+    for (const line of lines) {
+      const [verb, path = ''] = line.split(/ (.*)/)
+      if (verb !== 'set' && verb !== 'insert') ok(this.#lines.some(below(path)), `statement not found: ${line}`)
+      if (verb === 'delete') this.#lines = this.#lines.filter((each) => !below(path)(each))
+      else if (verb === 'activate') this.#lines = this.#lines.filter((each) => each !== `deactivate ${path}`)
+      else if (verb === 'insert') this.#insert(path)
+      else if (!this.#lines.includes(line)) {
+        const setting = ONE_VALUE.exec(line)?.[0]
+        this.#lines = [...this.#lines.filter((each) => !setting || !each.startsWith(setting)), line]
+      }
+      // An entry keeps its place while it exists, also if it is empty
+      const term = /^set .* term \S+/.exec(line)?.[0]
+      if (term && !this.#lines.includes(term)) this.#lines.push(term)
+    }
+  }
+
+  #insert(command: string): void {
+    const [, list, name, next] = /^(.* term) (\S+) before term (\S+)$/.exec(command) ?? []
+    const [moved, other] = [`set ${list} ${name}`, `set ${list} ${next}`]
+    ok(this.#lines.includes(moved) && this.#lines.includes(other), `statement not found: ${command}`)
+    this.#lines = this.#lines.flatMap((each) => (each === moved ? [] : each === other ? [moved, other] : [each]))
+  }
+
+  /** Equal for equal configurations. */
+  get state(): string[] {
+    const place = (line: string) => (/ term \S+ /.test(line) ? line : (IN_ORDER.exec(line)?.[0] ?? line))
+    return this.#lines.toSorted((a, b) => Number(place(a) > place(b)) - Number(place(a) < place(b)))
+  }
+}
+
+function below(path: string): (line: string) => boolean {
+  return (line) => `${line.slice(line.indexOf(' ') + 1)} `.startsWith(`${path} `)
+}

@@ -36,10 +36,18 @@ export class Comparison {
     const lost = owners.size === 0 ? outer : new Beginnings(owners.keys(), outer)
     const running = surviving.filter(({ line }) => !lost?.of(line).length)
     const pair = block !== null && matched(block, ordered) !== null ? pairsOfOrdered : pairsOf
-    const pairs: Pairs = new Map([...pair(running, wanted, dialect.grammar)].filter(([from, to]) => !this.#isRebuilt(from, to)))
-    const changes = new Map([...pairs].map(([from, to]) => [to, this.of(from.children, to.children, from.line, lost)]))
+    const pairs: Pairs = new Map(
+      [...pair(running, wanted, dialect.grammar)].filter(([from, to]) => !this.#isRebuilt(from, to)),
+    )
+    const changes = new Map(
+      [...pairs].map(([from, to]) => [to, this.of(from.children, to.children, from.line, lost)]),
+    )
     const added = wanted.filter((each) => !changes.has(each))
-    const replaced = replacedOf(running.filter((each) => !pairs.has(each)), added, dialect)
+    const replaced = replacedOf(
+      running.filter((each) => !pairs.has(each)),
+      added,
+      dialect,
+    )
     const remove = this.#once([
       ...running.toReversed().flatMap((each) => {
         const to = pairs.get(each)
@@ -53,7 +61,9 @@ export class Comparison {
     const add = afterResets(wanted, dialect.grammar).flatMap((each) => {
       const change = changes.get(each)
       if (change) return inBlock(each, change.add)
-      const isDone = (sent.has(each.line) && !each.isBlock && !this.#isReset(each)) || (all.length > 0 && matched(each.line, implied) !== null)
+      const isDone =
+        (sent.has(each.line) && !each.isBlock && !this.#isReset(each)) ||
+        (all.length > 0 && matched(each.line, implied) !== null)
       return isDone ? [] : [this.#written(each)]
     })
     return { remove, add }
@@ -69,7 +79,8 @@ export class Comparison {
   /** A line that cannot be removed goes only with its block. */
   #isRebuilt(from: Statement, to: Statement): boolean {
     const { lasting, basic } = this.#dialect.grammar
-    if ((from.children.length === 0 && to.children.length === 0) || matched(from.line, lasting) !== null) return false
+    if ((from.children.length === 0 && to.children.length === 0) || matched(from.line, lasting) !== null)
+      return false
     const [removed, added] = [without(from.children, to.children), without(to.children, from.children)]
     const replaced = replacedOf(removed, added, this.#dialect)
     return (
@@ -104,7 +115,12 @@ export class Comparison {
     const { written: line, text, children, isBlock, source } = statement
     checkText(source)
     if (!isBlock) return { line, statement, text }
-    return { line, statement, text, inside: afterResets(children, this.#dialect.grammar).map((each) => this.#written(each)) }
+    return {
+      line,
+      statement,
+      text,
+      inside: afterResets(children, this.#dialect.grammar).map((each) => this.#written(each)),
+    }
   }
 
   #negated(line: string): string {

@@ -1,3 +1,4 @@
+import { InvalidDriver } from '../target/errors.ts'
 import { diffBlocks } from './diff.ts'
 import type { Grammar } from './grammar.ts'
 import { diffSetLines } from './set-lines.ts'
@@ -32,12 +33,17 @@ export interface Configuration {
  * The lines that lead from the configuration that runs to the wanted one.
  *
  * @throws InvalidTemplate for a line that cannot be read, or if nothing is wanted: all of the configuration would be removed
+ * @throws InvalidDriver if the form of the configuration is not known
  */
 export function diff(
   running: string,
   wanted: string,
-  { comment = '!', negate = 'no', grammar = {} }: Configuration,
+  { comment = '!', negate = 'no', grammar = {}, diff: isKnown }: Configuration,
 ): string[] {
+  if (isKnown === false)
+    throw new InvalidDriver(
+      'The driver has no grammar for diff, so the lines could be wrong. Those of cisco-ios, cisco-nxos, arista-eos, junos and frr have one',
+    )
   return grammar === 'set'
     ? diffSetLines(running, wanted)
     : diffBlocks(running, wanted, { comment, negate, grammar })

@@ -16,7 +16,10 @@ const INTERFACE = /^(int[a-z]*) ([a-z-]+) ?(\d.*)$/i
  */
 export function diffBlocks(running: string, wanted: string, dialect: Dialect): string[] {
   const { grammar } = dialect
-  const [allFrom, allTo] = [statementsOf(running, 'running', dialect), statementsOf(wanted, 'desired', dialect)]
+  const [allFrom, allTo] = [
+    statementsOf(running, 'running', dialect),
+    statementsOf(wanted, 'desired', dialect),
+  ]
   const isWritable = ({ line }: Statement) => matched(line, grammar.generated) === null
   const [from, to] = [allFrom.filter(isWritable), allTo.filter(isWritable)]
   if (to.length === 0) throw nothingWanted()
@@ -30,7 +33,10 @@ export function diffBlocks(running: string, wanted: string, dialect: Dialect): s
 function checkDifferent(removed: Statements, added: Statements, { misplaced }: Grammar): void {
   const stray = [...added, ...removed].find(({ line }) => matched(line, misplaced) !== null)
   if (stray)
-    throw unreadable(stray.source, 'cannot stand outside a block. Write the configuration as the device shows it, with its indentation')
+    throw unreadable(
+      stray.source,
+      'cannot stand outside a block. Write the configuration as the device shows it, with its indentation',
+    )
   const numberOf = ({ line }: Statement) => INTERFACE.exec(line)?.[3] ?? null
   const nameOf = ({ line }: Statement) => INTERFACE.exec(line)?.[2]?.toLowerCase() ?? ''
   const interfaces = grouped(removed, numberOf)
@@ -54,7 +60,11 @@ function inSequence({ remove, add }: Change, wanted: Statements, { definitions =
     for (const each of edits) ranks.at(rankOf(each.statement))?.push(each)
     return ranks
   }
-  return [...remove.filter((each) => !isUndefined(each)), ...byRank(add).flat(), ...byRank(remove.filter(isUndefined)).reverse().flat()]
+  return [
+    ...remove.filter((each) => !isUndefined(each)),
+    ...byRank(add).flat(),
+    ...byRank(remove.filter(isUndefined)).reverse().flat(),
+  ]
 }
 
 /** Notes on what only the device can write, if the wanted configuration has more or other of it. */
@@ -63,5 +73,8 @@ function omissions(running: Statements, wanted: Statements): string[] {
   const known = new Set(running.map(whole))
   return wanted
     .filter((each) => !known.has(whole(each)))
-    .map(({ source }) => `Left out, because it has to be created at the device: line ${source.number}, ${excerptOf(source)}`)
+    .map(
+      ({ source }) =>
+        `Left out, because it has to be created at the device: line ${source.number}, ${excerptOf(source)}`,
+    )
 }

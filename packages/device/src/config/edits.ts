@@ -29,7 +29,10 @@ export function linesOf(edits: readonly Edit[], indent = ''): string[] {
     } else runs.push({ line: edit.line, rest, range: member })
   }
   return runs.flatMap(({ line, rest, range }) => [
-    indent + (range && range.first < range.last ? `${range.before}${range.first}${range.separator}${range.last}${range.after}` : line),
+    indent +
+      (range && range.first < range.last
+        ? `${range.before}${range.first}${range.separator}${range.last}${range.after}`
+        : line),
     ...rest,
   ])
 }
@@ -54,7 +57,11 @@ interface Range {
 /** The text of a certificate ends with `quit`, which leaves its block. */
 function restOf({ text = [], inside }: Edit, indent: string): readonly string[] {
   if (inside === undefined) return text
-  return [...text, ...linesOf(inside, `${indent} `), ...(inside.at(-1)?.line === 'quit' ? [] : [`${indent}exit`])]
+  return [
+    ...text,
+    ...linesOf(inside, `${indent} `),
+    ...(inside.at(-1)?.line === 'quit' ? [] : [`${indent}exit`]),
+  ]
 }
 
 function memberOf({ line, statement: { range } }: Edit, rest: readonly string[]): Range | null {

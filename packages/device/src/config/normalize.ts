@@ -17,10 +17,17 @@ export function normalized(root: readonly Statement[], grammar: Grammar): Statem
       if (count > MOST) throw unreadable(each.source, `makes the ranges stand for more than ${MOST} lines`)
       return members
     })
-    const unique = merged(numbered(all, grammar), (each) => isOrdered || matched(each.line, grammar.together) !== null)
+    const unique = merged(
+      numbered(all, grammar),
+      (each) => isOrdered || matched(each.line, grammar.together) !== null,
+    )
     for (const each of unique)
       if (each.children.length > 0)
-        each.children = level(each.children, matched(each.line, grammar.ordered) !== null || matched(each.line, grammar.generated) !== null, isInRange || each.range !== undefined)
+        each.children = level(
+          each.children,
+          matched(each.line, grammar.ordered) !== null || matched(each.line, grammar.generated) !== null,
+          isInRange || each.range !== undefined,
+        )
     return unique
   }
   return level(root, false, false)
@@ -38,10 +45,14 @@ function membersOf(statement: Statement, { lists, spans }: Grammar): Statement[]
   const members = new Set<number>()
   for (const part of new Set(numbers.split(/, ?/))) {
     const [first = 0, last = first] = part.split(range.separator).map(Number)
-    if (last < first || last > 4096) throw unreadable(statement.source, `has the invalid range ${part.slice(0, 20)}`)
+    if (last < first || last > 4096)
+      throw unreadable(statement.source, `has the invalid range ${part.slice(0, 20)}`)
     for (let number = first; number <= last; number++) members.add(number)
   }
-  return [...members].map((number) => ({ ...reworded(statement, `${prefix}${number}${rest.slice(numbers.length)}`), range }))
+  return [...members].map((number) => ({
+    ...reworded(statement, `${prefix}${number}${rest.slice(numbers.length)}`),
+    range,
+  }))
 }
 
 /** A block may be written in several parts, and a line twice. In a list whose order counts, each line is an entry. */

@@ -9,7 +9,9 @@ type Statements = readonly Statement[]
 /** What stays of a block whose lines are all in order. The device adds new ones at the end, unless they have numbers. */
 export function pairsOfOrdered(running: Statements, wanted: Statements, grammar: Grammar): Pairs {
   const isEntry = ({ line }: Statement) => /^(\d+|sequence|permit|deny|remark) /.test(line)
-  const isNumbered = [...running, ...wanted].filter(isEntry).every(({ line }) => /^(sequence )?\d+ /.test(line))
+  const isNumbered = [...running, ...wanted]
+    .filter(isEntry)
+    .every(({ line }) => /^(sequence )?\d+ /.test(line))
   const hasEntries = running.some(isEntry) || wanted.some(isEntry)
   return isNumbered && hasEntries ? pairsOf(running, wanted, grammar) : inOrder(running, wanted)
 }
@@ -17,7 +19,8 @@ export function pairsOfOrdered(running: Statements, wanted: Statements, grammar:
 /** What stays: the statements that both have, unless their place in a list changes, or another change takes them away. */
 export function pairsOf(running: Statements, wanted: Statements, grammar: Grammar): Pairs {
   const byKey = new Map(wanted.map((each) => [each.key, each]))
-  const isListed = ({ line }: Statement) => (matched(line, grammar.together) ?? matched(line, grammar.appended)) !== null
+  const isListed = ({ line }: Statement) =>
+    (matched(line, grammar.together) ?? matched(line, grammar.appended)) !== null
   const pairs: Pairs = new Map()
   for (const from of running) {
     const to = byKey.get(from.key)
@@ -33,7 +36,11 @@ export function pairsOf(running: Statements, wanted: Statements, grammar: Gramma
   return pairs
 }
 
-function listsOf(running: Statements, wanted: Statements, patterns: readonly RegExp[] = []): [Statements, Statements][] {
+function listsOf(
+  running: Statements,
+  wanted: Statements,
+  patterns: readonly RegExp[] = [],
+): [Statements, Statements][] {
   const [now, then] = [running, wanted].map((all) => grouped(all, ({ line }) => matched(line, patterns)))
   return [...(now ?? [])].map(([name, list]) => [list, then?.get(name) ?? []])
 }
@@ -64,6 +71,8 @@ export function afterResets(statements: Statements, { resets = [] }: Grammar): S
   return resets.reduce((all, { line, lost }) => {
     const end = all.findLastIndex((each) => line.test(each.line)) + 1
     const [before, isLost] = [all.slice(0, end), (each: Statement) => lost.test(each.line)]
-    return end === 0 ? all : [...before.filter((each) => !isLost(each)), ...before.filter(isLost), ...all.slice(end)]
+    return end === 0
+      ? all
+      : [...before.filter((each) => !isLost(each)), ...before.filter(isLost), ...all.slice(end)]
   }, statements)
 }

@@ -5,7 +5,11 @@ import { Beginnings, type Statement } from './statement.ts'
  * The statements that need no removal, because an added one takes their place: another value of the same setting, or
  * `ip address 10.0.0.1/24` instead of `no ip address`.
  */
-export function replacedOf(removed: readonly Statement[], added: readonly Statement[], { negate, grammar }: Dialect): Set<Statement> {
+export function replacedOf(
+  removed: readonly Statement[],
+  added: readonly Statement[],
+  { negate, grammar }: Dialect,
+): Set<Statement> {
   if (removed.length === 0 || added.length === 0) return new Set()
   const slotsOf = ({ line }: Statement) =>
     (grammar.single ?? []).flatMap((pattern, index) => {
@@ -15,19 +19,34 @@ export function replacedOf(removed: readonly Statement[], added: readonly Statem
   const slots = new Set(added.flatMap(slotsOf))
   // `switchport mode access` does not undo `no switchport`
   const settingOf = ({ line }: Statement) =>
-    line.startsWith(`${negate} `) && !grammar.resets?.some((each) => each.line.test(line)) ? [line.slice(negate.length + 1)] : []
+    line.startsWith(`${negate} `) && !grammar.resets?.some((each) => each.line.test(line))
+      ? [line.slice(negate.length + 1)]
+      : []
   const off = new Beginnings(removed.flatMap(settingOf))
   const on = new Set(added.flatMap(({ line }) => off.of(line)))
-  return new Set(removed.filter((each) => settingOf(each).some((name) => on.has(name)) || slotsOf(each).some((slot) => slots.has(slot))))
+  return new Set(
+    removed.filter(
+      (each) => settingOf(each).some((name) => on.has(name)) || slotsOf(each).some((slot) => slots.has(slot)),
+    ),
+  )
 }
 
 /** What is removed with all lines about it, `neighbor 10.0.0.2` for example, and a statement that creates it. */
-export function ownersOf(running: readonly Statement[], isRemoved: (each: Statement) => boolean, { grammar }: Dialect): Map<string, Statement> {
+export function ownersOf(
+  running: readonly Statement[],
+  isRemoved: (each: Statement) => boolean,
+  { grammar }: Dialect,
+): Map<string, Statement> {
   const owners = running.flatMap((statement) => {
-    const [, name, group] = (grammar.owners ?? []).map((each) => each.exec(statement.line)).find(Boolean) ?? []
-    return name === undefined ? [] : [{ statement, name, group: group && name.slice(0, name.lastIndexOf(' ') + 1) + group }]
+    const [, name, group] =
+      (grammar.owners ?? []).map((each) => each.exec(statement.line)).find(Boolean) ?? []
+    return name === undefined
+      ? []
+      : [{ statement, name, group: group && name.slice(0, name.lastIndexOf(' ') + 1) + group }]
   })
   const removed = new Set(owners.filter(({ statement }) => isRemoved(statement)).map(({ name }) => name))
   for (const { name, group } of owners) if (group && removed.has(group)) removed.add(name)
-  return new Map(owners.filter(({ name }) => removed.has(name)).map(({ name, statement }) => [name, statement]))
+  return new Map(
+    owners.filter(({ name }) => removed.has(name)).map(({ name, statement }) => [name, statement]),
+  )
 }

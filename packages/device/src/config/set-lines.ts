@@ -3,7 +3,8 @@ import { SetNode } from './set-tree.ts'
 import { checkText, nothingWanted } from './source.ts'
 
 /** The last words before the entries of a list whose order counts, and whose entries are moved by `insert`. */
-const MOVED = /(?<!\b(filter|policy-statement|term|rule|rule-set|group|description)) (term|rule)$|(to-zone \S+|policies global) policy$/
+const MOVED =
+  /(?<!\b(filter|policy-statement|term|rule|rule-set|group|description)) (term|rule)$|(to-zone \S+|policies global) policy$/
 /** The same for lists of values, which are written again. */
 const REWRITTEN =
   /(^| )((vrf-|instance-)?(import|export)|import-(policy|rib)|(input|output)-(list|chain)|apply-groups|authentication-order|proposals|domain-search|(name|radius|tacplus)-server|next-hop-groups)$/
@@ -27,7 +28,9 @@ export function diffSetLines(running: string, wanted: string): string[] {
   const [before, after] = [treeOf(from), treeOf(to)]
   const removed = from.filter(({ verb, path }) => !after.has(verb, path))
   const deleted = new Map<SetNode, readonly string[]>()
-  for (const { path, from: node } of listsOf(to, before, after, REWRITTEN).filter((each) => movesIn(each, deleted).length > 0))
+  for (const { path, from: node } of listsOf(to, before, after, REWRITTEN).filter(
+    (each) => movesIn(each, deleted).length > 0,
+  ))
     deleted.set(node, path)
   const isDeleted = (path: readonly string[]) => before.along(path).some((node) => deleted.has(node))
   for (const { verb, path } of removed) {
@@ -35,16 +38,27 @@ export function diffSetLines(running: string, wanted: string): string[] {
     const node = before.along(deletion).at(-1)
     if (node !== undefined) deleted.set(node, deletion)
   }
-  const restored = removed.filter(({ verb, path }) => verb === 'protect' || (verb === 'deactivate' && !isDeleted(path)))
+  const restored = removed.filter(
+    ({ verb, path }) => verb === 'protect' || (verb === 'deactivate' && !isDeleted(path)),
+  )
   const added = to.filter(({ verb, path }) => !before.has(verb, path) || isDeleted(path))
   for (const { source } of added) checkText(source)
-  const commandsOf = (wantedVerb: string) => added.flatMap(({ verb, path }) => (verb === wantedVerb ? [`${verb} ${path.join(' ')}`] : []))
+  const commandsOf = (wantedVerb: string) =>
+    added.flatMap(({ verb, path }) => (verb === wantedVerb ? [`${verb} ${path.join(' ')}`] : []))
   const moved = listsOf(to, before, after, MOVED).filter(({ path }) => !isDeleted(path))
   const lines = [
-    ...restored.map(({ verb, path }) => `${OPPOSITES[verb]} ${path.join(' ')}`).sort((a, b) => Number(b.startsWith('un')) - Number(a.startsWith('un'))),
-    ...[...deleted.values()].filter((path) => !isDeleted(path.slice(0, -1))).map((path) => `delete ${path.join(' ')}`),
+    ...restored
+      .map(({ verb, path }) => `${OPPOSITES[verb]} ${path.join(' ')}`)
+      .sort((a, b) => Number(b.startsWith('un')) - Number(a.startsWith('un'))),
+    ...[...deleted.values()]
+      .filter((path) => !isDeleted(path.slice(0, -1)))
+      .map((path) => `delete ${path.join(' ')}`),
     ...commandsOf('set'),
-    ...moved.flatMap((list) => movesIn(list, deleted).map(([name, next]) => `insert ${list.path.join(' ')} ${name} before ${list.path.at(-1)} ${next}`)),
+    ...moved.flatMap((list) =>
+      movesIn(list, deleted).map(
+        ([name, next]) => `insert ${list.path.join(' ')} ${name} before ${list.path.at(-1)} ${next}`,
+      ),
+    ),
     ...commandsOf('deactivate'),
     ...commandsOf('protect'),
   ]
@@ -89,7 +103,9 @@ function listsOf(wanted: readonly SetLine[], before: SetNode, after: SetNode, pa
 /** Each entry that has to move, and the entry before which it belongs. The device adds new entries at the end. */
 function movesIn({ from, to }: List, deleted: ReadonlyMap<SetNode, unknown>): [name: string, next: string][] {
   const wanted = to.names
-  const kept = [...from.children].filter(([name, node]) => node.isSet && !deleted.has(node) && to.children.get(name)?.isSet)
+  const kept = [...from.children].filter(
+    ([name, node]) => node.isSet && !deleted.has(node) && to.children.get(name)?.isSet,
+  )
   const now = new Set([...kept.map(([name]) => name), ...wanted])
   const rest = now.values()
   let next = rest.next().value

@@ -38,7 +38,13 @@ export function setLinesOf(text: string, side: Side): SetLine[] {
 function pathsOf(path: readonly string[], source: Source): (readonly string[])[] {
   const [start, end] = [path.indexOf('['), path.indexOf(']')]
   if (start < 0 && end < 0) return [path]
-  if (start < 1 || start > 64 || start !== path.lastIndexOf('[') || end !== path.length - 1 || end === start + 1)
+  if (
+    start < 1 ||
+    start > 64 ||
+    start !== path.lastIndexOf('[') ||
+    end !== path.length - 1 ||
+    end === start + 1
+  )
     throw unreadable(source, `has brackets that are not one list of values at its end. ${ADVICE}`)
   return path.slice(start + 1, end).map((value) => [...path.slice(0, start), value])
 }

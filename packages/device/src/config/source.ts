@@ -23,14 +23,16 @@ export function sourcesOf(text: string, side: Side): Source[] {
     .split(/\r\n?|\n/)
     .map((line, index) => {
       const source = { side, number: index + 1, text: line }
-      if (side === 'desired' && line.includes('\0')) throw unreadable(source, 'has a NUL character. If the file is UTF-16, save it as UTF-8')
+      if (side === 'desired' && line.includes('\0'))
+        throw unreadable(source, 'has a NUL character. If the file is UTF-16, save it as UTF-8')
       return source
     })
 }
 
 /** @throws InvalidTemplate if a line that is to be sent is not text */
 export function checkText(source: Source): void {
-  if (CONTROL.test(source.text)) throw unreadable(source, 'has a control character, or bytes of another encoding')
+  if (CONTROL.test(source.text))
+    throw unreadable(source, 'has a control character, or bytes of another encoding')
 }
 
 /** The start of a line, without secrets, for messages. */
@@ -41,10 +43,14 @@ export function excerptOf({ text }: Source): string {
 
 /** The error for a line that `diff` cannot account for. */
 export function unreadable(source: Source, problem: string): InvalidTemplate {
-  return new InvalidTemplate(`In the ${source.side} configuration, line ${source.number}, ${excerptOf(source)}, ${problem}`)
+  return new InvalidTemplate(
+    `In the ${source.side} configuration, line ${source.number}, ${excerptOf(source)}, ${problem}`,
+  )
 }
 
 /** The error for a desired configuration in which no line counts. */
 export function nothingWanted(): InvalidTemplate {
-  return new InvalidTemplate('The desired configuration is empty, so everything would be removed. Pass the complete configuration')
+  return new InvalidTemplate(
+    'The desired configuration is empty, so everything would be removed. Pass the complete configuration',
+  )
 }

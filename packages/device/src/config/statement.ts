@@ -24,7 +24,10 @@ export function reworded(statement: Statement, line: string): Statement {
 }
 
 /** Statements by what `groupOf` returns for them, in their order; those with null are left out. */
-export function grouped(statements: readonly Statement[], groupOf: (each: Statement) => string | null): Map<string, Statement[]> {
+export function grouped(
+  statements: readonly Statement[],
+  groupOf: (each: Statement) => string | null,
+): Map<string, Statement[]> {
   const groups = new Map<string, Statement[]>()
   for (const each of statements) {
     const name = groupOf(each)

@@ -28,14 +28,22 @@ function passageAt(lines: readonly string[], index: number, { text: forms = [] }
     const found = (form instanceof RegExp ? form : form.start).exec(first)
     const mark = form instanceof RegExp ? found?.[1] : ''
     if (!found || mark === undefined) continue
-    const isEnd = (line: string) => (form instanceof RegExp ? line.includes(mark) : form.end.test(line.trim()))
+    const isEnd = (line: string) =>
+      form instanceof RegExp ? line.includes(mark) : form.end.test(line.trim())
     let last = index
     if (!isEnd(first.slice(found[0].length)))
       do last++
       while (last < lines.length && !isEnd(lines[last] ?? ''))
     const own = lines.slice(index, last + 1)
-    const whole = own.map((line) => line.trimEnd()).join('\n').trimStart()
-    const content = mark === '' ? whole : found[0].replace(/\S+$/, (word) => word.replace(mark, '\0')) + whole.slice(found[0].length).split(mark)[0]
+    const whole = own
+      .map((line) => line.trimEnd())
+      .join('\n')
+      .trimStart()
+    const content =
+      mark === ''
+        ? whole
+        : found[0].replace(/\S+$/, (word) => word.replace(mark, '\0')) +
+          whole.slice(found[0].length).split(mark)[0]
     return { index, lines: own, content, isClosed: last < lines.length }
   }
   return { index, lines: [lines[index] ?? ''], content: null, isClosed: true }

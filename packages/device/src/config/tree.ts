@@ -21,12 +21,17 @@ export function statementsOf(configuration: string, side: Side, { comment, gramm
   const root: Statement[] = []
   const open: { indent: number; statement: Statement }[] = []
   const sources = sourcesOf(configuration, side)
-  for (const passage of passagesOf(sources.map(({ text }) => text), grammar)) {
+  for (const passage of passagesOf(
+    sources.map(({ text }) => text),
+    grammar,
+  )) {
     const source = sources[passage.index]
     if (source === undefined || source.text.trim() === '' || source.text.trim().startsWith(comment)) continue
     const statement = statementOf(passage, source)
     const indent = source.text.search(/\S/)
-    const left = open.splice(open.findLastIndex((each) => each.indent < indent) + 1).find((each) => each.indent === indent)
+    const left = open
+      .splice(open.findLastIndex((each) => each.indent < indent) + 1)
+      .find((each) => each.indent === indent)
     if (EXIT.test(statement.line)) {
       if (left && statement.line !== 'end') left.statement.isBlock = true
       continue

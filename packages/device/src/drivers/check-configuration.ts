@@ -23,7 +23,10 @@ const LISTS = {
   spans: true,
   text: true,
 } satisfies Record<keyof Grammar, true>
-const PAIRS: Readonly<Record<string, readonly string[]>> = { resets: ['line', 'lost'], text: ['start', 'end'] }
+const PAIRS: Readonly<Record<string, readonly string[]>> = {
+  resets: ['line', 'lost'],
+  text: ['start', 'end'],
+}
 
 /** What is wrong with the way in which a driver configures devices. */
 export function* mistakesOfConfiguration(configuration: Configuration): Iterable<Mistake> {
@@ -47,8 +50,13 @@ export function* mistakesOfConfiguration(configuration: Configuration): Iterable
 }
 
 /** An entry of a grammar is a pattern, or an object with these two patterns. */
-function* mistakesOfEntry(field: string, entry: unknown, pair: readonly string[] | undefined): Iterable<Mistake> {
-  const isPattern = typeof entry !== 'object' || entry === null || (entry instanceof RegExp && pair !== PAIRS.resets)
+function* mistakesOfEntry(
+  field: string,
+  entry: unknown,
+  pair: readonly string[] | undefined,
+): Iterable<Mistake> {
+  const isPattern =
+    typeof entry !== 'object' || entry === null || (entry instanceof RegExp && pair !== PAIRS.resets)
   if (pair === undefined || isPattern) return yield* mistakesOfPattern(field, entry)
   yield* mistakesOfFields(field, entry, pair)
   for (const name of pair) yield* mistakesOfPattern(`${field}.${name}`, Reflect.get(entry, name))

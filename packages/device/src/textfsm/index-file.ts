@@ -63,7 +63,9 @@ export class TemplateIndex {
     const [header, ...entries] = rows
     const names = header?.cells.map((cell) => cell.toLowerCase()) ?? []
     // TextFSM's own examples call the platform Vendor
-    const columns = names.includes('platform') ? names : names.map((name) => (name === 'vendor' ? 'platform' : name))
+    const columns = names.includes('platform')
+      ? names
+      : names.map((name) => (name === 'vendor' ? 'platform' : name))
     const missing = ['template', 'platform', 'command'].find((name) => !columns.includes(name))
     if (missing)
       this.#fail(header?.line ?? 1, `there is no column "${missing}"; the first line must name the columns`)

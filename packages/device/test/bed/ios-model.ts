@@ -62,7 +62,11 @@ export class IosModel {
     const setting = (each: string) => ONE_VALUE.exec(each)?.[0]
     if (block.has(line)) return
     if (line.startsWith('vrf ')) drop(block, (each) => each.startsWith('ip address'))
-    if (line.endsWith('secondary')) ok([...block.keys()].some((each) => setting(each) === 'ip address'), 'no first address')
+    if (line.endsWith('secondary'))
+      ok(
+        [...block.keys()].some((each) => setting(each) === 'ip address'),
+        'no first address',
+      )
     if (setting(line)) drop(block, (each) => setting(each) === setting(line))
     add(block, line)
   }
@@ -73,7 +77,9 @@ export class IosModel {
     // These remove more than they name
     const start = /^(access-list \d+|ip as-path access-list \S+|username \S+)/.exec(line)?.[0] ?? line
     const isMeant = (each: string) =>
-      start === 'enable secret' ? /^enable secret \d/.test(each) : each === start || /^\s/.test(each.startsWith(start) ? each.slice(start.length) : '')
+      start === 'enable secret'
+        ? /^enable secret \d/.test(each)
+        : each === start || /^\s/.test(each.startsWith(start) ? each.slice(start.length) : '')
     const count = drop(block, isMeant)
     ok(count > 0 || /^ip (address|http server)/.test(line), `there is no ${line}`)
     if (/^neighbor \S+$/.test(line)) for (const inner of block.values()) drop(inner, isMeant)

@@ -14,7 +14,8 @@ export class JunosModel {
   type(lines: readonly string[]): void {
     for (const line of lines) {
       const [verb, path = ''] = line.split(/ (.*)/)
-      if (verb !== 'set' && verb !== 'insert') ok(this.#lines.some(below(path)), `statement not found: ${line}`)
+      if (verb !== 'set' && verb !== 'insert')
+        ok(this.#lines.some(below(path)), `statement not found: ${line}`)
       if (verb === 'delete') this.#lines = this.#lines.filter((each) => !below(path)(each))
       else if (verb === 'activate') this.#lines = this.#lines.filter((each) => each !== `deactivate ${path}`)
       else if (verb === 'insert') this.#insert(path)
@@ -32,7 +33,9 @@ export class JunosModel {
     const [, list, name, next] = /^(.* term) (\S+) before term (\S+)$/.exec(command) ?? []
     const [moved, other] = [`set ${list} ${name}`, `set ${list} ${next}`]
     ok(this.#lines.includes(moved) && this.#lines.includes(other), `statement not found: ${command}`)
-    this.#lines = this.#lines.flatMap((each) => (each === moved ? [] : each === other ? [moved, other] : [each]))
+    this.#lines = this.#lines.flatMap((each) =>
+      each === moved ? [] : each === other ? [moved, other] : [each],
+    )
   }
 
   /** Equal for equal configurations. */

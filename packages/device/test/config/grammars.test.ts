@@ -1,34 +1,133 @@
 import { deepEqual, doesNotMatch, match, throws } from 'node:assert/strict'
 import { diff } from '../../src/config/configuration.ts'
+import { known } from '../../src/drivers/data/index.ts'
 import { findDriver } from '../../src/drivers/registry.ts'
 
 /** Lines are separated by "|" here. */
 function difference(driver: string, running: string, wanted: string): string {
-  const [a = '', b = ''] = [running, wanted].map((text) => `${driver === 'junos' ? 'set a b' : 'ip cef'}|${text}`.replaceAll('|', '\n'))
+  const [a = '', b = ''] = [running, wanted].map((text) =>
+    `${driver === 'junos' ? 'set a b' : 'ip cef'}|${text}`.replaceAll('|', '\n'),
+  )
   return diff(a, b, findDriver(driver).configuration ?? { show: '' }).join('|')
 }
 
 /** What is shown, the driver, the running and the wanted lines, and the result. */
 const cases: readonly (readonly [string, string, string, string, string])[] = [
-  ['adds one VLAN to a list', 'nxos', 'vlan 1,248|vlan 248|  name a', 'vlan 1,248,300|vlan 248|  name a', 'vlan 300'],
+  [
+    'adds one VLAN to a list',
+    'nxos',
+    'vlan 1,248|vlan 248|  name a',
+    'vlan 1,248,300|vlan 248|  name a',
+    'vlan 300',
+  ],
   ['names one VLAN of a list', 'ios', 'vlan 10,20', 'vlan 10| name a|vlan 20', 'vlan 10| name a|exit'],
   ['removes a range of VLANs', 'eos', 'vlan 1-99', 'vlan 2-9,50', 'no vlan 51-99|no vlan 10-49'],
-  ['changes a list of VLANs in a setting', 'ios', 'ip dhcp snooping vlan 1,5', 'ip dhcp snooping vlan 1,7', 'no ip dhcp snooping vlan 5|ip dhcp snooping vlan 7'],
-  ['keeps the settings of lines that are grouped otherwise', 'ios', 'line vty 0 4| login local|line vty 5 15| login local| length 0', 'line vty 0 15| login local', 'line vty 5 15| no length 0|exit'],
-  ['writes a banner of EOS as a whole', 'eos', 'banner login|on|EOF', 'banner login| off|EOF', 'banner login| off|EOF'],
+  [
+    'changes a list of VLANs in a setting',
+    'ios',
+    'ip dhcp snooping vlan 1,5',
+    'ip dhcp snooping vlan 1,7',
+    'no ip dhcp snooping vlan 5|ip dhcp snooping vlan 7',
+  ],
+  [
+    'keeps the settings of lines that are grouped otherwise',
+    'ios',
+    'line vty 0 4| login local|line vty 5 15| login local| length 0',
+    'line vty 0 15| login local',
+    'line vty 5 15| no length 0|exit',
+  ],
+  [
+    'writes a banner of EOS as a whole',
+    'eos',
+    'banner login|on|EOF',
+    'banner login| off|EOF',
+    'banner login| off|EOF',
+  ],
   ['removes a banner of NX-OS as a whole', 'nxos', 'banner motd ^|logging on|^', '', 'no banner motd'],
-  ['knows the banners of AAA', 'ios', 'aaa authentication fail-message ^C|a|^C', '', 'no aaa authentication fail-message'],
-  ['compares banners without their delimiters', 'ios', 'banner prompt-timeout ^Ca|b^C', 'banner prompt-timeout #a|b#', ''],
-  ['does not indent a text in a block', 'ios', 'line con 0', 'line con 0| vacant-message #|free|#', 'line con 0| vacant-message #|free|#|exit'],
-  ['writes a macro as a whole', 'ios', 'macro name m|shutdown|@', 'macro name m|reload|@', 'macro name m|reload|@'],
-  ['writes the address again behind a VRF', 'ios', 'interface Gi1| ip address a m', 'interface Gi1| ip address a m| vrf forwarding B', 'interface Gi1| vrf forwarding B| ip address a m|exit'],
-  ['makes a routed port a switch port', 'eos', 'interface Ethernet1| no switchport', 'interface Ethernet1| switchport mode trunk', 'interface Ethernet1| switchport|exit|interface Ethernet1| switchport mode trunk|exit'],
-  ['keeps hardware and the version', 'nxos', 'version 9.3(8) Bios:version|interface Ethernet1/3|  mtu 9216|interface Vlan7', '', 'no interface Vlan7|interface Ethernet1/3| no mtu 9216|exit'],
-  ['compares the version of a protocol', 'ios', 'router rip| network a', 'router rip| version 2| network a', 'router rip| version 2|exit'],
-  ['removes the secret of one level', 'ios', 'enable secret 9 a|enable secret level 7 9 b', 'enable secret 9 c', 'no enable secret level 7|enable secret 9 c'],
-  ['takes a privilege from a user', 'ios', 'username a privilege 15 secret 9 x', 'username a secret 9 x', 'no username a|username a secret 9 x'],
-  ['replaces a password without removing the user', 'ios', 'username a privilege 15 secret 9 x', 'username a privilege 15 secret 9 y', 'username a privilege 15 secret 9 y'],
-  ['keeps and compares spaces in a description', 'ios', 'interface Gi1| description a b', 'interface Gi1| description a  b', 'interface Gi1| description a  b|exit'],
+  [
+    'knows the banners of AAA',
+    'ios',
+    'aaa authentication fail-message ^C|a|^C',
+    '',
+    'no aaa authentication fail-message',
+  ],
+  [
+    'compares banners without their delimiters',
+    'ios',
+    'banner prompt-timeout ^Ca|b^C',
+    'banner prompt-timeout #a|b#',
+    '',
+  ],
+  [
+    'does not indent a text in a block',
+    'ios',
+    'line con 0',
+    'line con 0| vacant-message #|free|#',
+    'line con 0| vacant-message #|free|#|exit',
+  ],
+  [
+    'writes a macro as a whole',
+    'ios',
+    'macro name m|shutdown|@',
+    'macro name m|reload|@',
+    'macro name m|reload|@',
+  ],
+  [
+    'writes the address again behind a VRF',
+    'ios',
+    'interface Gi1| ip address a m',
+    'interface Gi1| ip address a m| vrf forwarding B',
+    'interface Gi1| vrf forwarding B| ip address a m|exit',
+  ],
+  [
+    'makes a routed port a switch port',
+    'eos',
+    'interface Ethernet1| no switchport',
+    'interface Ethernet1| switchport mode trunk',
+    'interface Ethernet1| switchport|exit|interface Ethernet1| switchport mode trunk|exit',
+  ],
+  [
+    'keeps hardware and the version',
+    'nxos',
+    'version 9.3(8) Bios:version|interface Ethernet1/3|  mtu 9216|interface Vlan7',
+    '',
+    'no interface Vlan7|interface Ethernet1/3| no mtu 9216|exit',
+  ],
+  [
+    'compares the version of a protocol',
+    'ios',
+    'router rip| network a',
+    'router rip| version 2| network a',
+    'router rip| version 2|exit',
+  ],
+  [
+    'removes the secret of one level',
+    'ios',
+    'enable secret 9 a|enable secret level 7 9 b',
+    'enable secret 9 c',
+    'no enable secret level 7|enable secret 9 c',
+  ],
+  [
+    'takes a privilege from a user',
+    'ios',
+    'username a privilege 15 secret 9 x',
+    'username a secret 9 x',
+    'no username a|username a secret 9 x',
+  ],
+  [
+    'replaces a password without removing the user',
+    'ios',
+    'username a privilege 15 secret 9 x',
+    'username a privilege 15 secret 9 y',
+    'username a privilege 15 secret 9 y',
+  ],
+  [
+    'keeps and compares spaces in a description',
+    'ios',
+    'interface Gi1| description a b',
+    'interface Gi1| description a  b',
+    'interface Gi1| description a  b|exit',
+  ],
   ['compares no spaces elsewhere', 'ios', 'access-list 1 deny   any', 'access-list 1 deny any', ''],
   [
     'defines a list, applies it, and then removes the old one',
@@ -37,16 +136,64 @@ const cases: readonly (readonly [string, string, string, string, string])[] = [
     'interface Gi1| ip access-group B in|ip access-list extended B| deny ip any any',
     'ip access-list extended B| deny ip any any|exit|interface Gi1| ip access-group B in|exit|no ip access-list extended A',
   ],
-  ['removes a remark without its entry', 'ios', 'ip access-list standard A| 10 remark x| 10 permit any', 'ip access-list standard A| 10 permit any', 'ip access-list standard A| no 10 remark x|exit'],
-  ['writes the remark of a changed entry again', 'ios', 'ip access-list standard A| 10 remark x| 10 permit any', 'ip access-list standard A| 10 remark x| 10 deny any', 'ip access-list standard A| no 10|exit|ip access-list standard A| 10 remark x| 10 deny any|exit'],
-  ['inserts a numbered entry alone', 'nxos', 'ip access-list A| 20 deny ip any any', 'ip access-list A| 10 permit tcp any any| 20 deny ip any any', 'ip access-list A| 10 permit tcp any any|exit'],
-  ['writes a community list again for a new first entry', 'ios', 'ip community-list 1 permit 1:1', 'ip community-list 1 deny 1:2|ip community-list 1 permit 1:1', 'no ip community-list 1|ip community-list 1 deny 1:2|ip community-list 1 permit 1:1'],
-  ['returns a negation once', 'ios', 'ip http server|no ip domain lookup', 'no ip http server|ip domain lookup', 'ip domain lookup|no ip http server'],
+  [
+    'removes a remark without its entry',
+    'ios',
+    'ip access-list standard A| 10 remark x| 10 permit any',
+    'ip access-list standard A| 10 permit any',
+    'ip access-list standard A| no 10 remark x|exit',
+  ],
+  [
+    'writes the remark of a changed entry again',
+    'ios',
+    'ip access-list standard A| 10 remark x| 10 permit any',
+    'ip access-list standard A| 10 remark x| 10 deny any',
+    'ip access-list standard A| no 10|exit|ip access-list standard A| 10 remark x| 10 deny any|exit',
+  ],
+  [
+    'inserts a numbered entry alone',
+    'nxos',
+    'ip access-list A| 20 deny ip any any',
+    'ip access-list A| 10 permit tcp any any| 20 deny ip any any',
+    'ip access-list A| 10 permit tcp any any|exit',
+  ],
+  [
+    'writes a community list again for a new first entry',
+    'ios',
+    'ip community-list 1 permit 1:1',
+    'ip community-list 1 deny 1:2|ip community-list 1 permit 1:1',
+    'no ip community-list 1|ip community-list 1 deny 1:2|ip community-list 1 permit 1:1',
+  ],
+  [
+    'returns a negation once',
+    'ios',
+    'ip http server|no ip domain lookup',
+    'no ip http server|ip domain lookup',
+    'ip domain lookup|no ip http server',
+  ],
   ['keeps certificates', 'ios', 'crypto pki certificate chain A| certificate 01|  3082|  quit', '', ''],
-  ['reports a certificate that it leaves out', 'ios', '', 'crypto pki certificate chain A| certificate 01|  3082|  quit', '! Left out, because it has to be created at the device: line 2, "crypto pki certificate chain A"'],
+  [
+    'reports a certificate that it leaves out',
+    'ios',
+    '',
+    'crypto pki certificate chain A| certificate 01|  3082|  quit',
+    '! Left out, because it has to be created at the device: line 2, "crypto pki certificate chain A"',
+  ],
   ['keeps the version', 'junos', 'set version 21.4R3', '', ''],
-  ['reads lists, quotes and comments', 'junos', 'set p import A|set p import B|set d "x"|{master:0}', 'set p import [ A B ]|/* a */|set d x ## SECRET-DATA', ''],
-  ['writes a chain again for a new first policy', 'junos', 'set p import A', 'set p import B|set p import A', 'delete p import|set p import B|set p import A'],
+  [
+    'reads lists, quotes and comments',
+    'junos',
+    'set p import A|set p import B|set d "x"|{master:0}',
+    'set p import [ A B ]|/* a */|set d x ## SECRET-DATA',
+    '',
+  ],
+  [
+    'writes a chain again for a new first policy',
+    'junos',
+    'set p import A',
+    'set p import B|set p import A',
+    'delete p import|set p import B|set p import A',
+  ],
   ['unprotects what it deletes', 'junos', 'set p q r|protect p q', '', 'unprotect p q|delete p'],
 ]
 
@@ -81,12 +228,21 @@ describe('the grammar of a driver', () => {
       throws(() => difference(driver, running, wanted), { name: 'InvalidTemplate', message })
     })
 
+  it('is missing for all other drivers, which refuse', () => {
+    const others = known.filter(({ name }) => !/^(frr|cisco-(ios|nxos)|arista-eos|junos)$/.test(name))
+    for (const { configuration = { show: '', diff: false as const } } of others)
+      throws(() => diff('a', 'b', configuration), { name: 'InvalidDriver', message: /no grammar/ })
+  })
+
   it('names a line of the running configuration, without its secret', () => {
-    throws(() => difference('junos', 'secret "hidden";', ''), (error: Error) => {
-      match(error.message, /running configuration, line 2/)
-      doesNotMatch(error.message, /hidden/)
-      return true
-    })
+    throws(
+      () => difference('junos', 'secret "hidden";', ''),
+      (error: Error) => {
+        match(error.message, /running configuration, line 2/)
+        doesNotMatch(error.message, /hidden/)
+        return true
+      },
+    )
   })
 
   it('refuses a configuration in which no line counts, and reads one with a BOM', () => {

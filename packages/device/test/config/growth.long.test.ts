@@ -6,7 +6,8 @@ import { findDriver } from '../../src/drivers/registry.ts'
 import { template } from '../../src/index.ts'
 import { testFolder } from '../bed/folder.ts'
 
-const times = (count: number, line: (index: number) => string): string => Array.from({ length: count }, (_, index) => line(index)).join('\n')
+const times = (count: number, line: (index: number) => string): string =>
+  Array.from({ length: count }, (_, index) => line(index)).join('\n')
 
 /** Eight times the input may take 24 times as long; quadratic time would be 64. */
 function checkLinear(prepare: (count: number) => () => unknown, count: number): void {
@@ -19,8 +20,12 @@ function checkLinear(prepare: (count: number) => () => unknown, count: number): 
   ok(large < 24 * small + 300_000, `${small} µs, and ${large} µs for eight times as much`)
 }
 
-const bgp = (count: number) => `router bgp 1\n${times(count, (n) => ` neighbor n${n} remote-as 2\n neighbor n${n} description a`)}`
-const both = (line: (n: number, side: number) => string, start = '') => (count: number) => [0, 1].map((side) => start + times(count, (n) => line(side === 0 ? n : count - n, side)))
+const bgp = (count: number) =>
+  `router bgp 1\n${times(count, (n) => ` neighbor n${n} remote-as 2\n neighbor n${n} description a`)}`
+const both =
+  (line: (n: number, side: number) => string, start = '') =>
+  (count: number) =>
+    [0, 1].map((side) => start + times(count, (n) => line(side === 0 ? n : count - n, side)))
 
 const shapes: readonly (readonly [string, string, (count: number) => string[]])[] = [
   ['neighbours are removed', 'ios', (count) => [bgp(count), bgp(count / 2)]],
@@ -37,7 +42,8 @@ describe('the time for a difference', () => {
     it(`is linear if ${what}`, () => {
       checkLinear((count) => {
         const [running = '', wanted = ''] = make(count)
-        return () => ok(diff(running, wanted, findDriver(driver).configuration ?? { show: '' }).length >= count / 2)
+        return () =>
+          ok(diff(running, wanted, findDriver(driver).configuration ?? { show: '' }).length >= count / 2)
       }, 16_000)
     })
 
@@ -53,7 +59,10 @@ describe('the time for a template', () => {
   it('is linear', () => {
     checkLinear((count) => {
       const file = join(path, String(count))
-      writeFileSync(file, times(count, (n) => `ip prefix-list \${name} seq ${n} deny any`))
+      writeFileSync(
+        file,
+        times(count, (n) => `ip prefix-list \${name} seq ${n} deny any`),
+      )
       return () => equal(template<{ name: string }>(file)({ name: 'A' }).length, count)
     }, 136_000)
   })

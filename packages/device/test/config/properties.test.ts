@@ -37,7 +37,9 @@ describe('the difference of random configurations', () => {
   })
 
   it('never drops a line that is added: it is returned or refused', () => {
-    const line = fc.stringMatching(/^[ -~]{1,12}$/).filter((text) => /^ ?[^ !#]/.test(text) && !/^ ?(end|exit) *$/.test(text))
+    const line = fc
+      .stringMatching(/^[ -~]{1,12}$/)
+      .filter((text) => /^ ?[^ !#]/.test(text) && !/^ ?(end|exit) *$/.test(text))
     for (const [running, configuration] of [
       ['hostname r1\nrouter rip', { show: '', grammar: ciscoIosGrammar }],
       ['set system host-name r1', junos],
@@ -45,7 +47,9 @@ describe('the difference of random configurations', () => {
       fc.assert(
         fc.property(line, (added) => {
           try {
-            return diff(running, `${running}\n${added}`, configuration).some((each) => each.trim() === added.trim())
+            return diff(running, `${running}\n${added}`, configuration).some(
+              (each) => each.trim() === added.trim(),
+            )
           } catch (error) {
             return /^InvalidTemplate: In the desired configuration, line [23],/.test(String(error))
           }

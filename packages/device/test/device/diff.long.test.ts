@@ -20,7 +20,10 @@ function pathsOf(text: string): string[] {
 describeWith('frr', HAS_FRR, 'the difference of random configurations of FRRouting', () => {
   it('leads the router from each one to the next', async () => {
     const router = await startRouter('bgpd')
-    const sw1 = device({ url: `telnet://:zebra@127.0.0.1:${router.port}/frr`, secrets: { enable: secret('zebrapw') } })
+    const sw1 = device({
+      url: `telnet://:zebra@127.0.0.1:${router.port}/frr`,
+      secrets: { enable: secret('zebrapw') },
+    })
     try {
       for (const wanted of fc.sample(frrConfiguration, { seed: 25, numRuns: 25 })) {
         await sw1.configure(await sw1.diff(wanted))

@@ -57,7 +57,9 @@ describe('parse', () => {
   })
 
   it('sets a value by a group with its name', () => {
-    deepEqual(rows(['VLAN (\\S+)'], ['  ^vlan (?P<VLAN>\\d+)(?P<other>x)? -> Record'], 'vlan 10x'), [{ vlan: '10' }])
+    deepEqual(rows(['VLAN (\\S+)'], ['  ^vlan (?P<VLAN>\\d+)(?P<other>x)? -> Record'], 'vlan 10x'), [
+      { vlan: '10' },
+    ])
   })
 
   it('changes the state, goes on with a line, and clears values', () => {

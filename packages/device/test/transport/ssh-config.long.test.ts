@@ -5,11 +5,11 @@ import { once } from 'node:events'
 import { chmodSync, copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { type AddressInfo, createServer } from 'node:net'
 import { dirname, join } from 'node:path'
+import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { device, type Place } from '../../src/index.ts'
 import { testFolder } from '../bed/folder.ts'
 import { type PasswordOptions, startPasswordServer } from '../bed/passwords.ts'
 import { HAS_SSHD, type Sshd, startSshd } from '../bed/sshd.ts'
-import { describeWith } from '../../../../test/helpers/describe-with.ts'
 
 async function echo(place: Place): Promise<string> {
   const host = device(place)

@@ -1,5 +1,14 @@
 import type { Grammar } from '../../config/grammar.ts'
-import { appended, definitions, lists, misplaced, short, single, switchport, together } from './ios-family-grammar.ts'
+import {
+  appended,
+  definitions,
+  lists,
+  misplaced,
+  short,
+  single,
+  switchport,
+  together,
+} from './ios-family-grammar.ts'
 
 /** Arista EOS, as its manual describes it. */
 export const aristaEosGrammar: Grammar = {
@@ -9,8 +18,14 @@ export const aristaEosGrammar: Grammar = {
     /^interface (?!(Vlan|Loopback|Tunnel|Port-Channel|Vxlan|profile |defaults)|\S+\.\d+$)/i,
     /^(vlan 1|system control-plane|management (console|ssh|telnet))$/,
   ],
-  resets: [{ line: /^vrf (forwarding )?\S+$/, lost: /^(ip address|ipv6 address|ip virtual-router address) / }, switchport],
-  single: [...single, /^(boot system|service routing protocols model|transceiver qsfp default-mode|aaa root) /],
+  resets: [
+    { line: /^vrf (forwarding )?\S+$/, lost: /^(ip address|ipv6 address|ip virtual-router address) / },
+    switchport,
+  ],
+  single: [
+    ...single,
+    /^(boot system|service routing protocols model|transceiver qsfp default-mode|aaa root) /,
+  ],
   short: [...short, /^\d+(?= remark )/, /^seq \d+(?= (permit|deny) )/],
   owners: [
     /^(neighbor \S+) (?:.*peer[ -]group (\S+)|peer[ -]group|remote-as)/,

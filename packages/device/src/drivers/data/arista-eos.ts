@@ -9,5 +9,10 @@ export const aristaEos: DriverData = {
   modes: ladder,
   start: 'privileged',
   setUp: ['terminal length 0', 'terminal width 32767'],
-  configuration: { show: 'show running-config', save: 'write memory', refusals: [/^% /], grammar: aristaEosGrammar },
+  configuration: {
+    show: 'show running-config',
+    save: 'write memory',
+    refusals: [/^% /],
+    grammar: aristaEosGrammar,
+  },
 }

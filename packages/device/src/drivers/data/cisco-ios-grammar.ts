@@ -1,5 +1,14 @@
 import type { Grammar } from '../../config/grammar.ts'
-import { appended, definitions, lists, misplaced, short, single, switchport, together } from './ios-family-grammar.ts'
+import {
+  appended,
+  definitions,
+  lists,
+  misplaced,
+  short,
+  single,
+  switchport,
+  together,
+} from './ios-family-grammar.ts'
 
 /** Cisco IOS and IOS XE, as their command references describe them: `no` and the whole line is accepted for most lines. */
 export const ciscoIosGrammar: Grammar = {

@@ -1,5 +1,14 @@
 import type { Grammar } from '../../config/grammar.ts'
-import { appended, definitions, lists, misplaced, short, single, switchport, together } from './ios-family-grammar.ts'
+import {
+  appended,
+  definitions,
+  lists,
+  misplaced,
+  short,
+  single,
+  switchport,
+  together,
+} from './ios-family-grammar.ts'
 
 /** Cisco NX-OS, as its command reference describes it. Whether a port is shut down by default depends on the switch, so that is not implied. */
 export const ciscoNxosGrammar: Grammar = {
@@ -14,10 +23,17 @@ export const ciscoNxosGrammar: Grammar = {
   ],
   resets: [
     // "Deleted all L3 config on interface"
-    { line: /^vrf member /, lost: /^((no )?(ip|ipv6) (?!port |dhcp snooping|arp inspection)|(hsrp|vrrp|vrrpv3|fabric forwarding) )/ },
+    {
+      line: /^vrf member /,
+      lost: /^((no )?(ip|ipv6) (?!port |dhcp snooping|arp inspection)|(hsrp|vrrp|vrrpv3|fabric forwarding) )/,
+    },
     switchport,
   ],
-  single: [...single, /^(switchname|vrf member|remote-as|boot (nxos|kickstart|system)|limit-resource \S+) /, /^username \S+ password /],
+  single: [
+    ...single,
+    /^(switchname|vrf member|remote-as|boot (nxos|kickstart|system)|limit-resource \S+) /,
+    /^username \S+ password /,
+  ],
   short: [...short, /^\d+(?= remark )/],
   owners: [/^(ip address) (?!.* secondary\b)/, /^(username \S+) password /],
   definitions,

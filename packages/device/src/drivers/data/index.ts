@@ -4,6 +4,7 @@ import { ciscoAsa } from './cisco-asa.ts'
 import { ciscoIos } from './cisco-ios.ts'
 import { ciscoNxos } from './cisco-nxos.ts'
 import { ciscoXr } from './cisco-xr.ts'
+import { comparedIfKnown } from './compared.ts'
 import { fortinetFortios } from './fortinet-fortios.ts'
 import { frr } from './frr.ts'
 import { hpComware } from './hp-comware.ts'
@@ -33,4 +34,4 @@ export const known: readonly DriverData[] = [
   mikrotikRouteros,
   nokiaSros,
   paloaltoPanos,
-]
+].map(comparedIfKnown)

@@ -131,6 +131,13 @@ export class Agent implements AsyncDisposable {
           return (await device.configure(lines, options)).map(Reply.partsOf)
         }),
       diff: (name, wanted) => drive(name, (device) => device.diff(wanted)),
+      save: (name, options) =>
+        drive(name, (device, signal) => done(device.save(optionsFrom(options, signal)))),
+      backup: (name, sent) =>
+        drive(name, (device, signal) =>
+          device.backup({ ...optionsFrom(sent, signal), secrets: sent?.secrets ?? 'keep' }),
+        ),
+      detect: (name) => drive(name, (device) => device.detect()),
       enter: (name, mode) => drive(name, (device) => done(device.enter(mode))),
       open: (name) => drive(name, (device) => done(device.open())),
       close: (name) => drive(name, (device) => done(device.close())),

@@ -1,5 +1,5 @@
-import type { ConfigureOptions } from '../device/configure.ts'
-import type { CommandOptions } from '../device/options.ts'
+import type { BackupOptions } from '../device/backup.ts'
+import type { CommandOptions, ConfigureOptions } from '../device/options.ts'
 import type { ReplyParts } from '../device/reply.ts'
 import { slowPart } from '../drivers/repetition.ts'
 import { readSecret, secret } from '../target/secret.ts'
@@ -26,6 +26,9 @@ export interface AgentApi {
     options?: SentConfigureOptions,
   ): Promise<Answer<ReplyParts[]>>
   diff(device: string, wanted: string | readonly string[]): Promise<Answer<string[]>>
+  save(device: string, options?: SentOptions): Promise<Answer<null>>
+  backup(device: string, options?: SentOptions & Pick<BackupOptions, 'secrets'>): Promise<Answer<string>>
+  detect(device: string): Promise<Answer<string>>
   enter(device: string, mode: string): Promise<Answer<null>>
   open(device: string): Promise<Answer<null>>
   close(device: string): Promise<Answer<null>>

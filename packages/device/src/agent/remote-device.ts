@@ -1,6 +1,7 @@
 import type { Context } from '@czmq/remote'
-import type { ConfigureOptions } from '../device/configure.ts'
+import type { BackupOptions } from '../device/backup.ts'
 import type { Device } from '../device/device.ts'
+import type { ConfigureOptions } from '../device/options.ts'
 import { type CommandOptions, checkCommand } from '../device/options.ts'
 import type { Reply } from '../device/reply.ts'
 import { replyFrom } from './failures.ts'
@@ -47,6 +48,15 @@ export function remoteDevice(context: Context, name: string): Device {
     run,
     configure,
     diff: (wanted: string | readonly string[]) => ask((agent) => agent.diff(name, wanted)),
+    save: async (options: CommandOptions = {}) => {
+      const sent = await optionsToSend(options)
+      await ask((agent) => agent.save(name, sent), options.signal)
+    },
+    backup: async (options: BackupOptions = {}) => {
+      const sent = await optionsToSend(options)
+      return ask((agent) => agent.backup(name, sent), options.signal)
+    },
+    detect: () => ask((agent) => agent.detect(name)),
     enter: (wanted: string) => done((agent) => agent.enter(name, wanted)),
     open: () => done((agent) => agent.open(name)),
     close,

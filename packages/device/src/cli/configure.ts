@@ -1,5 +1,5 @@
 import { templateWith } from '../config/template.ts'
-import type { ConfigureOptions } from '../device/configure.ts'
+import type { ConfigureOptions } from '../device/options.ts'
 import type { Reply } from '../device/reply.ts'
 import type { Entry } from '../inventory/entry.ts'
 import { fieldValue } from '../inventory/filter.ts'

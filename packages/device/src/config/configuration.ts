@@ -9,14 +9,36 @@ export interface Configuration {
   show: string
   /** Keeps the configuration for the next start. */
   save?: string
+  /** The mode for `save`, if it is not `start`. */
+  saveIn?: string
+  /** The device keeps each change for the next start by itself. So does one that has `commit` and no `save`. */
+  autosave?: true
+  /** Opens a candidate named `%n`, instead of the step to the mode `config`. If that has no effect, the step is used. */
+  session?: string
+  /** The prompt while there is a candidate, if only some versions of the device have one. */
+  candidate?: RegExp
+  /** The mode for `commit` and `discard`, if it is not `config`. */
+  commitIn?: string
   /** Commits the candidate configuration, on devices that have one. */
   commit?: string
-  /** Commits, but the device rolls back after `%m` minutes unless `commit` follows. */
+  /** Commits, but the device rolls back after `%m` minutes (or `%s` seconds, or `%t` as hh:mm:ss) unless `accept` follows. */
   confirm?: string
+  /** Confirms such a commit; `commit` by default. */
+  accept?: string
+  /** The device rolls back as soon as the mode `config` is left, so the session stays in it until the commit is confirmed. */
+  confirmsInMode?: true
+  /** Finds the name of a candidate that waits to be confirmed: the first group of `name` in the output of `command`. */
+  unconfirmed?: { command: string; name: RegExp }
+  /** Leads to the top level of the configuration, if `discard` needs that. */
+  top?: string
+  /** Answers to the questions of `commit`, `confirm`, `discard` and `save`. */
+  answers?: readonly (readonly [question: RegExp, answer: string])[]
   /** Drops the candidate. */
   discard?: string
   /** Shows uncommitted changes. If there are any, another user is editing, and no line is sent. */
   pending?: string
+  /** What the output of `pending` has if there are changes; by default, any output means changes. */
+  changes?: RegExp
   /** Lines by which the device refuses a line of a configuration, besides those by which it refuses any command. */
   refusals?: readonly RegExp[]
   /** What comments start with; `!` by default. */

@@ -1,22 +1,28 @@
-import type { Configuration } from '../config/configuration.ts'
-import { behaviourOf, configurationOf, findDriver } from '../drivers/registry.ts'
-import type { Behaviour } from '../session/behaviour.ts'
 import { Keyring } from '../session/keyring.ts'
 import type { Rule } from '../session/machine.ts'
 import { observed } from '../session/observed.ts'
 import { Observer } from '../session/observer.ts'
 import { Redactor } from '../session/redact.ts'
+import { hasLine } from '../session/refusal.ts'
 import { type Output, type RefusedStep, Session } from '../session/session.ts'
 import { Ended } from '../session/terminal.ts'
+import { transcoded } from '../session/transcoded.ts'
+import { type Encoding, encodingOf } from '../target/encoding.ts'
 import {
   AuthenticationFailed,
   type Circumstances,
+  ConnectionLost,
   DeviceError,
+  InvalidTemplate,
   ModeUnreachable,
   Timeout,
 } from '../target/errors.ts'
 import type { Destination, Route } from '../target/place.ts'
 import { nameOf } from '../target/url.ts'
+import { Replay } from '../transport/replay.ts'
+import { Continuity } from './continuity.ts'
+import { detect } from './detect.ts'
+import { DriverChoice, type Profile } from './driver-choice.ts'
 import { type Guard, guarded } from './guard.ts'
 import { endOfLogin, silentProgram } from './login-failures.ts'
 import type { CommandOptions, DeviceOptions } from './options.ts'
@@ -25,13 +31,19 @@ import { CommandFailed, type Platform, Reply } from './reply.ts'
 import { transportOf } from './transport-of.ts'
 
 const INCOMPLETE = 'The command is not complete: a quote, a bracket or a block in it is not closed'
+/** A line that says why a command has failed. */
+const REASON = /^ *%|error|fail|invalid|MINOR|MAJOR/i
+/** Programs of local:// that are shells. Without a name, it is the user's. */
+const SHELL = /^(\S*\/)?(ba|da|a|k|z|fi|t?c)?sh( |$)|^$/
+/** In the mode `config`, these commands are not lines of a configuration. */
+const SHOWING = /^\s*(do|run|sh(ow?)?|dis(p\w*)?|more|get|info|compare)\s/
 
 /** A device and its session, which is opened when it is needed. */
 export class Connection {
   readonly name: string
   readonly rules: Map<string, Rule> = new OwnRules()
-  /** How the device is configured, or null if its driver does not say it. */
-  readonly configuration: Configuration | null
+  /** The name of the candidate whose commit waits to be confirmed, and the mode to return to then. */
+  unconfirmed: { readonly name: string; readonly before: string | null } | null = null
   /** See {@link guardDevice}. */
   guard: Guard = () => {}
   /** The last host that has let us in. */
@@ -39,8 +51,9 @@ export class Connection {
   readonly #route: Route
   readonly #to: Destination
   readonly #options: Required<DeviceOptions>
-  readonly #behaviour: Behaviour
-  readonly #platform: Platform
+  readonly #choice: DriverChoice
+  readonly #encoding: Encoding
+  readonly #continuity = new Continuity()
   readonly #redactor = new Redactor()
   readonly #hide = (text: string): string => this.#redactor.hideAll(text)
   readonly observer: Observer
@@ -53,12 +66,10 @@ export class Connection {
     this.#route = route
     this.#to = to
     this.#options = options
-    const driver = findDriver(to.driver)
-    this.#behaviour = behaviourOf(driver)
-    this.configuration = configurationOf(driver)
-    this.#platform = { platforms: [driver.name, ...(driver.aliases ?? [])], hostname: this.name }
-    const { user, host, protocol } = to.address
-    this.observer = new Observer(`${protocol}://${to.hop}/${driver.name}`, user, this.#redactor)
+    this.#choice = new DriverChoice(to.driver)
+    this.#encoding = encodingOf(to.encoding)
+    const { user, host } = to.address
+    this.observer = new Observer(this.#title(), user, this.#redactor)
     this.#keyring = new Keyring(to.secrets, user === null ? host : `${user}@${host}`, this.#redactor)
   }
 
@@ -67,37 +78,69 @@ export class Connection {
     return this.#session?.mode ?? null
   }
 
-  /** The mode in which commands run first, or null if it is the one that the login leads to. */
-  get start(): string | null {
-    return this.#behaviour.start
+  /** The last prompt, with the line above it if that says where the device is. */
+  get prompt(): string {
+    return this.#session?.position.prompt ?? ''
   }
 
-  async open(signal: AbortSignal = new AbortController().signal): Promise<Session> {
+  /** What the driver says about the device. With `autodetect`, it is that of `common` until the first login. */
+  get profile(): Profile {
+    return this.#choice.profile
+  }
+
+  /** Resolves to the final profile. It logs in only if the driver depends on the device. */
+  async knownProfile(signal?: AbortSignal): Promise<Profile> {
+    if (!this.#choice.isFinal) await this.open(signal)
+    return this.profile
+  }
+
+  /** Opens a session, whatever the last one was in. */
+  begin(): Promise<Session> {
+    this.#continuity.forget()
+    return this.open()
+  }
+
+  /**
+   * Resolves to a session that is in the state in which the last command left the device.
+   *
+   * @param command the next one, which need not be told about the loss of its own effect
+   * @throws ConnectionLost once, if a session has ended in a state that cannot be restored
+   */
+  async open(signal: AbortSignal = new AbortController().signal, command = ''): Promise<Session> {
     if (this.#session !== null && this.mode !== null) return this.#session
-    const transport = transportOf(this.#route, {
-      device: this.name,
-      keyring: this.#keyring,
-      redactor: this.#redactor,
-      connectTimeout: this.#options.connectTimeout,
-      settle: this.#options.settle,
-      reached: (hop) => {
-        this.reached = hop
-      },
+    const lost = this.#continuity.take(command)
+    if (lost !== null && 'what' in lost) throw this.#lost(lost.what)
+    const session = await this.#logIn(signal).catch((error: unknown) => {
+      this.#continuity.keep(lost)
+      throw error
     })
-    const notes = this.#to.address.protocol === 'telnet' ? ['telnet, not encrypted'] : []
-    const session = new Session({
-      transport: guarded(observed(transport, this.observer, notes), () => this.guard()),
-      onState: (state) => this.observer.state(state),
-      behaviour: this.#behaviour,
-      keyring: this.#keyring,
-      redactor: this.#redactor,
-      connectTimeout: this.#options.connectTimeout,
-      settle: this.#options.settle,
-    })
+    this.#continuity.begin(session.position)
+    if (lost !== null && lost.mode !== this.mode) await this.enter(lost.mode)
+    for (const each of lost?.commands ?? [])
+      if (!(await this.run(each, { signal })).ok) throw this.#lost("the shell's directory")
+    return session
+  }
+
+  #lost(what: string): ConnectionLost {
+    const message = `The session with ${this.name} has ended, and with it ${what}. The command was not sent; the next one runs in a new session`
+    return new ConnectionLost(message, this.#about(null, false))
+  }
+
+  async #logIn(signal: AbortSignal): Promise<Session> {
+    const { session, replay } = this.#newSession()
     this.#session = session
     this.reached = null
     try {
-      const refused = await session.open(signal, this.#rules())
+      await session.logIn(signal, this.#rules())
+      if (!this.#choice.isFinal) {
+        await this.#choice.settle(session, () => this.#detect(session, signal), replay?.driver)
+        this.observer.title = this.#title()
+        // The prompt that the shell was given would hide the driver's modes
+        if (session.position.isShell && this.profile.hidesShell)
+          return session.abandon().then(() => this.#logIn(signal))
+        session.use(this.profile.behaviour)
+      }
+      const refused = await session.setUp(signal, this.#rules())
       this.reached = this.#to.hop
       if (refused !== null) throw this.#refusedStep(refused)
       return session
@@ -106,6 +149,54 @@ export class Connection {
         error instanceof Timeout && session.screen === '' && this.#to.address.protocol === 'local'
       throw await this.#failed(session, isSilent ? silentProgram(this.#to.address.host) : error, false)
     }
+  }
+
+  #newSession(): { session: Session; replay: Replay | null } {
+    const { connectTimeout, settle } = this.#options
+    const parts = { keyring: this.#keyring, redactor: this.#redactor, connectTimeout, settle }
+    const reached = (hop: string): void => {
+      this.reached = hop
+    }
+    const transport = transportOf(this.#route, { ...parts, device: this.name, reached })
+    const replay = transport instanceof Replay ? transport : null
+    const { protocol, host } = this.#to.address
+    const notes = protocol === 'telnet' ? ['telnet, not encrypted'] : []
+    // A transcript has the text, not the device's bytes
+    const seen = observed(replay ?? transcoded(transport, this.#encoding), this.observer, notes)
+    const session: Session = new Session({
+      ...parts,
+      transport: guarded(seen, () => this.guard()),
+      behaviour: this.profile.behaviour,
+      isShell: () => replay?.isShell ?? (protocol === 'local' && session.mode === null && SHELL.test(host)),
+      onState: (state) => this.observer.state(state),
+    })
+    return { session, replay }
+  }
+
+  #title(): string {
+    return `${this.#to.address.protocol}://${this.#to.hop}/${this.#choice.name}`
+  }
+
+  /** Resolves to the name of the driver that fits. */
+  async detect(): Promise<string> {
+    const session = await this.open()
+    return this.#detect(session).catch(async (error: unknown) => {
+      throw await this.#failed(session, error, 'unknown')
+    })
+  }
+
+  #detect(session: Session, signal?: AbortSignal): Promise<string> {
+    const { maxOutput, timeout } = this.#options
+    const run = (command: string) => session.run(command, this.#rules(), { maxOutput, timeout, signal })
+    return detect(run, session.position)
+  }
+
+  /** @throws InvalidTemplate if the device's encoding does not have a character of the text */
+  checkEncoding(text: string): void {
+    const missing = this.#encoding.missingIn(text)
+    if (missing === null) return
+    const message = `The encoding ${this.#to.encoding} has no ${JSON.stringify(missing)}. Nothing was sent`
+    throw new InvalidTemplate(message, this.#about(null, false))
   }
 
   /** A session that is open already is recorded from its prompt on. */
@@ -117,16 +208,21 @@ export class Connection {
   async close(): Promise<void> {
     const session = this.#session
     this.#session = null
+    this.#continuity.forget()
     await session?.close()
   }
 
   async run(command: string, options: CommandOptions): Promise<Reply> {
-    const session = await this.open(options.signal)
+    this.checkEncoding(command)
+    const session = await this.open(options.signal, command)
+    const isLine = this.mode === 'config' && !SHOWING.test(command)
     const start = performance.now()
     try {
       const request = { maxOutput: this.#options.maxOutput, timeout: this.#options.timeout, ...options }
       const output = await session.run(command, this.#rules(), request)
-      return this.#replyOf(command, output, performance.now() - start)
+      this.#continuity.note(session.mode === null ? null : session.position, command, output.status === 0)
+      const reply = this.#replyOf(command, output, performance.now() - start)
+      return isLine ? this.asLine(reply) : reply
     } catch (error) {
       throw await this.#failed(session, error, 'unknown')
     }
@@ -143,7 +239,13 @@ export class Connection {
       if (error instanceof ModeUnreachable) throw Object.assign(error, this.#about(session, false))
       throw await this.#failed(session, error, 'unknown')
     }
+    this.#continuity.note(session.position)
     if (refused !== null) throw this.#refusedStep(refused)
+  }
+
+  /** Runs `work`. If the session is lost meanwhile, only the state before it counts as lost. */
+  keepingState<T>(work: () => Promise<T>): Promise<T> {
+    return this.#continuity.during(work, () => this.mode === null)
   }
 
   /**
@@ -154,7 +256,8 @@ export class Connection {
   refusal(reply: Reply, replies: readonly Reply[] = []): CommandFailed {
     const hidden = Reply.hidden(reply)
     const reason = reply.status === null ? '' : ` with exit status ${reply.status}`
-    const last = hidden.text.trim().split('\n').at(-1)
+    const lines = hidden.text.slice(-4000).trim().split('\n')
+    const last = (reply.status === null && lines.findLast((line) => REASON.test(line))) || lines.at(-1)
     const message = `${JSON.stringify(hidden.command)} failed${reason}${last ? `: ${last}` : ''}`
     return new CommandFailed(message, {
       ...this.#about(this.#session, true),
@@ -163,9 +266,10 @@ export class Connection {
     })
   }
 
-  /** The same reply, of a device that has refused the command. */
-  refused(reply: Reply): Reply {
-    return new Reply({ ...reply, ok: false }, this.#platform, this.#hide)
+  /** The same reply to a line of a configuration, which a device has more ways to refuse. */
+  asLine(reply: Reply): Reply {
+    const isRefused = reply.ok && hasLine(reply.text.split('\n'), this.profile.configuration?.refusals ?? [])
+    return isRefused ? new Reply({ ...reply, ok: false }, this.#platform(), this.#hide) : reply
   }
 
   #refusedStep({ step, output }: RefusedStep): DeviceError {
@@ -175,6 +279,10 @@ export class Connection {
     return new AuthenticationFailed(message, about)
   }
 
+  #platform(): Platform {
+    return { platforms: this.profile.names, hostname: this.name }
+  }
+
   #rules(): readonly Rule[] {
     return [...this.rules.values()]
   }
@@ -182,7 +290,7 @@ export class Connection {
   #replyOf(command: string, { text, status, isComplete, isRefused }: Output, duration: number): Reply {
     const ok = isComplete && !isRefused && (status ?? 0) === 0
     const about = { command, text: isComplete ? text : INCOMPLETE, status, duration, ok }
-    return new Reply(about, this.#platform, this.#hide)
+    return new Reply(about, this.#platform(), this.#hide)
   }
 
   /** After a failure nobody knows what the device would still send, so the session is closed. */
@@ -192,6 +300,8 @@ export class Connection {
     await session.abandon()
     const error = cause instanceof Ended ? (cause.failure ?? endOfLogin(session.screen)) : cause
     if (!(error instanceof DeviceError)) return error
+    if (this.#continuity.takeVariables())
+      error.message += ". The session is closed, and the shell's variables are lost"
     // It may have happened on the way
     return Object.assign(error, about, { hop: error.hop ?? about.hop })
   }

@@ -1,10 +1,18 @@
 import type { Rule } from '../session/machine.ts'
 import type { Topic } from '../session/observer.ts'
 import { routeOf, type Target } from '../target/place.ts'
-import { type ConfigureOptions, checkLines, configure, difference } from './configure.ts'
+import { type BackupOptions, backup } from './backup.ts'
+import { configure, save } from './configure.ts'
 import { Connection } from './connection.ts'
+import { difference } from './difference.ts'
 import { guardable } from './guard.ts'
-import { type CommandOptions, checkCommand, type DeviceOptions, withDefaults } from './options.ts'
+import {
+  type CommandOptions,
+  type ConfigureOptions,
+  checkCommand,
+  type DeviceOptions,
+  withDefaults,
+} from './options.ts'
 import { Queue } from './queue.ts'
 import type { Reply } from './reply.ts'
 
@@ -38,7 +46,22 @@ export interface Device extends AsyncDisposable {
    * omits is removed.
    */
   diff(wanted: string | readonly string[]): Promise<string[]>
-  /** Logs in now, and not with the first command. */
+  /**
+   * Keeps the running configuration for the next start. On a device that does so by itself, nothing is sent.
+   *
+   * @throws CommandFailed if the device does not report success
+   */
+  save(options?: CommandOptions): Promise<void>
+  /**
+   * Resolves to the whole configuration, without lines that change by themselves, such as times and sizes.
+   *
+   * @throws CommandFailed if the device refuses to show it, or the output is incomplete
+   * @throws InvalidDriver if the driver has no command for it
+   */
+  backup(options?: BackupOptions): Promise<string>
+  /** Resolves to the name of the driver that fits the device, or to `common`. It sends only commands that read, such as `show version`. */
+  detect(): Promise<string>
+  /** Logs in now, and not with the first command. If a session was lost, this accepts that its mode and directory are lost, too. */
   open(): Promise<void>
   /** Ends the session. The next command would open another one. */
   close(): Promise<void>
@@ -92,18 +115,27 @@ export function device(target: Target | readonly Target[], options: DeviceOption
     return reply.text
   }
   const open = async () => {
-    await queue.run(() => connection.open())
+    await queue.run(() => connection.begin())
   }
-  const enter = (mode: string) => queue.run(() => connection.enter(mode))
+  const enter = (mode: string) => queue.run(() => connection.begin().then(() => connection.enter(mode)))
   const on: Device['on'] = (event, listener) => connection.observer.on(event, listener)
   const parts = {
     run,
     enter,
     configure: async (text: string | readonly string[], about: ConfigureOptions = {}) => {
       checkCommand('', about)
-      const lines = checkLines(connection, text, about)
+      const lines = Array.isArray(text) ? [...text] : text
       return queue.run(() => configure(connection, lines, about))
     },
+    save: async (about: CommandOptions = {}) => {
+      checkCommand('', about)
+      return queue.run(() => save(connection, about))
+    },
+    backup: async (about: BackupOptions = {}) => {
+      checkCommand('', about)
+      return queue.run(() => backup(connection, about))
+    },
+    detect: () => queue.run(() => connection.detect()),
     diff: async (wanted: string | readonly string[]) =>
       queue.run(() => difference(connection, [wanted].flat().join('\n'))),
     open,

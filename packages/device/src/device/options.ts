@@ -23,6 +23,19 @@ export interface CommandOptions {
   newPrompt?: boolean
 }
 
+export interface ConfigureOptions extends CommandOptions {
+  /**
+   * What to do if a line is refused. `'stop'`, the default, sends no further line. `'continue'` sends the others, and the
+   * line's reply has `ok: false`. `'discard'` is like `'stop'`, but requires a device with a candidate configuration. Both
+   * discard the candidate.
+   */
+  onError?: 'stop' | 'continue' | 'discard'
+  /** The device rolls the lines back after this many minutes, unless `configure([])` confirms them. */
+  confirm?: number
+  /** Also keep the configuration for the next start. */
+  save?: boolean
+}
+
 const DEFAULTS: Required<DeviceOptions> = {
   connectTimeout: 15_000,
   timeout: 30_000,

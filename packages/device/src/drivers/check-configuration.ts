@@ -2,7 +2,23 @@ import type { Configuration } from '../config/configuration.ts'
 import type { Grammar } from '../config/grammar.ts'
 import { type Mistake, mistakesOfLine, mistakesOfPattern } from './check-rules.ts'
 
-const COMMANDS = ['show', 'save', 'commit', 'confirm', 'discard', 'pending', 'comment', 'negate'] as const
+const COMMANDS = [
+  'show',
+  'save',
+  'commit',
+  'confirm',
+  'discard',
+  'pending',
+  'comment',
+  'negate',
+  'saveIn',
+  'session',
+  'commitIn',
+  'accept',
+  'top',
+] as const
+const PATTERNS = ['candidate', 'changes'] as const
+const OTHERS = ['autosave', 'confirmsInMode', 'unconfirmed', 'answers']
 const LISTS = {
   ignored: true,
   generated: true,
@@ -30,13 +46,31 @@ const PAIRS: Readonly<Record<string, readonly string[]>> = {
 
 /** What is wrong with the way in which a driver configures devices. */
 export function* mistakesOfConfiguration(configuration: Configuration): Iterable<Mistake> {
-  yield* mistakesOfFields('configuration', configuration, [...COMMANDS, 'refusals', 'grammar', 'diff'])
+  yield* mistakesOfFields('configuration', configuration, [
+    ...COMMANDS,
+    ...PATTERNS,
+    ...OTHERS,
+    'refusals',
+    'grammar',
+    'diff',
+  ])
   const { show, commit, confirm, discard, refusals = [], grammar = {} } = configuration
   if (show === undefined) yield ['configuration.show', 'is missing: the command that shows the configuration']
   for (const field of COMMANDS)
     if (configuration[field] !== undefined)
       yield* mistakesOfLine(`configuration.${field}`, configuration[field])
-  if (confirm !== undefined && !confirm.includes('%m'))
+  for (const field of PATTERNS)
+    if (configuration[field] !== undefined)
+      yield* mistakesOfPattern(`configuration.${field}`, configuration[field])
+  for (const [index, [question, answer]] of (configuration.answers ?? []).entries()) {
+    yield* mistakesOfPattern(`configuration.answers[${index}]`, question)
+    yield* mistakesOfLine(`configuration.answers[${index}]`, answer)
+  }
+  if (configuration.unconfirmed !== undefined) {
+    yield* mistakesOfLine('configuration.unconfirmed.command', configuration.unconfirmed.command)
+    yield* mistakesOfPattern('configuration.unconfirmed.name', configuration.unconfirmed.name)
+  }
+  if (confirm !== undefined && !/%[mst]/.test(confirm))
     yield ['configuration.confirm', 'has no %m for the minutes']
   if (commit === undefined && (confirm ?? discard) !== undefined)
     yield ['configuration.commit', 'is missing, without which there is nothing to confirm or to discard']
@@ -62,7 +96,11 @@ function* mistakesOfEntry(
   for (const name of pair) yield* mistakesOfPattern(`${field}.${name}`, Reflect.get(entry, name))
 }
 
-function* mistakesOfFields(name: string, object: unknown, fields: readonly string[]): Iterable<Mistake> {
+export function* mistakesOfFields(
+  name: string,
+  object: unknown,
+  fields: readonly string[],
+): Iterable<Mistake> {
   if (typeof object !== 'object' || object === null) return yield [name, 'is not an object']
   const unknown = Object.keys(object).find((field) => !fields.includes(field))
   if (unknown !== undefined)

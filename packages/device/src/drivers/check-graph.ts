@@ -3,7 +3,7 @@ import type { Mode, Step } from '../session/modes.ts'
 import { type Mistake, mistakesOfLine, mistakesOfPattern } from './check-rules.ts'
 
 const LOGIN = ['connecting', 'login', 'learning', 'other']
-const FIELDS = ['prompt', 'to', 'shell']
+const FIELDS = ['prompt', 'to', 'shell', 'above']
 
 /** What is wrong with the modes of a driver. The first one is that in which a login ends. */
 export function* mistakesOfModes(modes: Readonly<Record<string, Mode>>, start?: string): Iterable<Mistake> {
@@ -16,6 +16,7 @@ export function* mistakesOfModes(modes: Readonly<Record<string, Mode>>, start?: 
     if (unknown !== undefined)
       yield [`${field}.${unknown}`, `is not a field of a mode. Valid fields: ${FIELDS.join(', ')}`]
     yield* mistakesOfPrompt(`${field}.prompt`, mode.prompt)
+    if (mode.above !== undefined) yield* mistakesOfPattern(`${field}.above`, mode.above)
     for (const [to, step] of Object.entries(mode.to ?? {})) {
       if (!names.includes(to))
         yield [`${field}.to.${to}`, `leads to a mode that does not exist. Valid modes: ${names.join(', ')}`]
@@ -36,7 +37,8 @@ function* mistakesOfPrompt(field: string, prompt: unknown): Iterable<Mistake> {
 }
 
 function* mistakesOfStep(field: string, step: string | Step): Iterable<Mistake> {
-  const { send, secret } = typeof step === 'string' ? { send: step } : { ...step }
+  const { send, secret, first }: Step = typeof step === 'string' ? { send: step } : { ...step }
+  if (first !== undefined) yield* mistakesOfLine(`${field}.first`, first)
   yield* mistakesOfLine(field, send)
   if (send === '') yield [field, 'sends nothing']
   if (secret !== undefined && (typeof secret !== 'string' || secret === ''))
@@ -45,10 +47,11 @@ function* mistakesOfStep(field: string, step: string | Step): Iterable<Mistake> 
 
 function* samePrompts(modes: Readonly<Record<string, Mode>>): Iterable<Mistake> {
   const known = new Map<string, string>()
-  for (const [name, { prompt }] of Object.entries(modes)) {
-    const other = known.get(String(prompt).trim())
+  for (const [name, { prompt, above }] of Object.entries(modes)) {
+    const key = `${above}\n${String(prompt).trim()}`
+    const other = known.get(key)
     if (other !== undefined) yield [`modes.${name}.prompt`, `is the same as that of the mode ${other}`]
-    known.set(String(prompt).trim(), name)
+    known.set(key, name)
   }
 }
 

@@ -4,7 +4,7 @@ import { slowPart } from './repetition.ts'
 /** What is wrong, and in which field. */
 export type Mistake = readonly [field: string, problem: string]
 
-const FIELDS = ['in', 'when', 'send', 'to', 'fail']
+const FIELDS = ['in', 'when', 'send', 'to', 'fail', 'wait', 'times', 'hide']
 const FAILURES = ['AuthenticationFailed', 'ConnectionRefused', 'CommandFailed', 'ConnectionLost']
 /** States of a login, before there is a mode. */
 const LOGIN = ['connecting', 'login', 'learning']
@@ -32,6 +32,9 @@ export function* mistakesOfRule(field: string, rule: Rule): Iterable<Mistake> {
     yield [`${field}.${unknown}`, `is not a field of a rule. Valid fields: ${FIELDS.join(', ')}`]
   yield* mistakesOfWhen(field, rule)
   yield* mistakesOfSend(field, rule)
+  for (const name of ['wait', 'times'] as const)
+    if (rule[name] !== undefined && !(Number.isInteger(rule[name]) && rule[name] > 0 && rule[name] < 2 ** 31))
+      yield [`${field}.${name}`, 'is not a positive whole number']
   if (rule.fail !== undefined && !FAILURES.includes(rule.fail))
     yield [`${field}.fail`, `is not one of ${FAILURES.join(', ')}`]
   if (rule.fail === 'CommandFailed' && [rule.in].flat().some((state) => LOGIN.includes(String(state))))

@@ -2,6 +2,7 @@ import type { Rule } from '../session/machine.ts'
 import type { Mode } from '../session/modes.ts'
 import { InvalidDriver } from '../target/errors.ts'
 import { mistakesOfConfiguration } from './check-configuration.ts'
+import { mistakesOfFunctions } from './check-functions.ts'
 import { mistakesOfModes, mistakesOfStates } from './check-graph.ts'
 import { type Mistake, mistakesOfLine, mistakesOfPattern, mistakesOfRule } from './check-rules.ts'
 import type { DriverData } from './types.ts'
@@ -18,7 +19,11 @@ const FIELDS: readonly string[] = [
   'refusals',
   'relearn',
   'logs',
+  'checks',
   'configuration',
+  'backup',
+  'detect',
+  'variants',
 ]
 const NAME = /^[a-z0-9][\w.-]*$/i
 
@@ -50,6 +55,7 @@ function* mistakesOf(data: DriverData, inherited: Inherited): Iterable<Mistake> 
   for (const [name, rule] of Object.entries(data.rules ?? {})) yield* mistakesOfRule(`rules.${name}`, rule)
   if (data.configuration !== undefined) yield* mistakesOfConfiguration(data.configuration)
   const modes = data.modes ?? inherited.modes
+  yield* mistakesOfFunctions(data, Object.keys(modes))
   yield* mistakesOfModes(modes, data.start)
   const names = Object.keys(modes)
   yield* mistakesOfStates(data.rules ?? {}, inherited.rules, names.length === 0 ? ['exec'] : names)

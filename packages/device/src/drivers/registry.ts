@@ -8,7 +8,7 @@ import { common } from './data/common.ts'
 import { known } from './data/index.ts'
 import { nearest } from './nearest.ts'
 import { PLATFORMS } from './platforms.ts'
-import type { Driver, DriverData } from './types.ts'
+import type { Backup, Driver, DriverData } from './types.ts'
 
 const drivers = new Map<string, Driver>()
 const families = new Map(
@@ -92,8 +92,8 @@ function lookUp<T>(all: ReadonlyMap<string, T>, key: string): T | undefined {
 /** Everything about a driver, with what it has of others. */
 export function behaviourOf(driver: Driver): Behaviour {
   const { modes, start = null, setUp = [], tearDown = [], rules, ...lines } = inherit(ancestry(driver))
-  const { refusals = [], relearn = [], logs = [] } = lines
-  return { modes: new Modes(modes), start, setUp, tearDown, rules, refusals, relearn, logs }
+  const { refusals = [], checks = [], relearn = [], logs = [] } = lines
+  return { modes: new Modes(modes), start, setUp, tearDown, rules, refusals, checks, relearn, logs }
 }
 
 function inherit(line: readonly Driver[]): Omit<DriverData, 'name' | 'rules'> & { rules: Rules } {
@@ -104,6 +104,16 @@ function inherit(line: readonly Driver[]): Omit<DriverData, 'name' | 'rules'> & 
 /** How devices of a driver are configured, or null if neither it nor those that it extends say that. */
 export function configurationOf(driver: Driver): Configuration | null {
   return ancestry(driver).find(({ configuration }) => configuration !== undefined)?.configuration ?? null
+}
+
+/** How the configuration of a driver's devices is read, or null. */
+export function backupOf(driver: Driver): Backup | null {
+  return ancestry(driver).find(({ backup }) => backup !== undefined)?.backup ?? null
+}
+
+/** All drivers that are registered. */
+export function allDrivers(): Driver[] {
+  return [...new Set(drivers.values())]
 }
 
 /** The rules of each driver, without those that a driver before it replaces. */
@@ -117,7 +127,7 @@ function rulesOf(line: readonly Driver[]): Rules {
 }
 
 /** The driver, its parent, and so on. */
-function ancestry(driver: Driver): Driver[] {
+export function ancestry(driver: Driver): Driver[] {
   const parent = parents.get(driver)
   return parent === undefined ? [driver] : [driver, ...ancestry(parent)]
 }

@@ -1,6 +1,36 @@
 import type { Configuration } from '../config/configuration.ts'
 import type { Rule } from '../session/machine.ts'
 import type { Mode } from '../session/modes.ts'
+import type { Check } from '../session/refusal.ts'
+
+/** How the whole configuration of a device is read. */
+export interface Backup {
+  /** Commands that show it. The first one that the device neither refuses nor answers with nothing is used. */
+  commands: readonly string[]
+  /** The mode for them, if it is not `start`. */
+  mode?: string
+  /** The last line of a complete configuration, apart from volatile lines. */
+  end?: RegExp
+  /** If this is set, only a configuration that has such a line needs `end`. */
+  begin?: RegExp
+  /** Lines that change by themselves, and are left out. */
+  volatile?: readonly RegExp[]
+  /**
+   * Secrets besides those that are found on any platform. A pattern's first group stays, and the rest of its match is masked. With
+   * `within`, only what that pattern matches is searched.
+   */
+  secrets?: readonly (RegExp | { within: RegExp; secret: RegExp })[]
+}
+
+/** How `detect()` recognises a device. */
+export interface Detection {
+  /** A command that only reads. That of a driver with a shell is only sent to shells. */
+  command: string
+  /** It is matched against the whole output. */
+  output: RegExp
+  /** The command is only sent at such a prompt. */
+  prompt?: RegExp
+}
 
 /** What is particular about a kind of device. A driver is data: what it leaves out is as in the driver that it extends. */
 export interface DriverData {
@@ -22,12 +52,20 @@ export interface DriverData {
   rules?: Readonly<Record<string, Rule>>
   /** Lines by which the device refuses a command. */
   refusals?: readonly RegExp[]
+  /** How replies to commits, saves and the like are judged. */
+  checks?: readonly Check[]
   /** Commands that change the prompt, or start a program with another one. */
   relearn?: readonly RegExp[]
   /** Lines that the device prints by itself, also behind a prompt. */
   logs?: readonly RegExp[]
-  /** How the device is configured. It needs a mode `config`. */
+  /** How the device is configured. Lines are sent in the mode `config`, if a step leads there. */
   configuration?: Readonly<Configuration>
+  /** How the whole configuration is read. */
+  backup?: Readonly<Backup>
+  /** How the device is recognised. It is not inherited. */
+  detect?: Readonly<Detection>
+  /** Drivers that take over if the prompt after the login, with the line above it, matches their pattern. It is not inherited. */
+  variants?: Readonly<Record<string, RegExp>>
 }
 
 /** A driver that has been checked. */

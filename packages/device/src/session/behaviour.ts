@@ -1,5 +1,6 @@
 import type { Rule } from './machine.ts'
 import type { Modes } from './modes.ts'
+import type { Check } from './refusal.ts'
 
 /** How a device behaves in a session: the part of a driver that talking to it needs. */
 export interface Behaviour {
@@ -14,6 +15,8 @@ export interface Behaviour {
   readonly rules: readonly (readonly Rule[])[]
   /** Lines by which the device refuses a command. */
   readonly refusals: readonly RegExp[]
+  /** How replies to commits, saves and the like are judged. */
+  readonly checks: readonly Check[]
   /** Commands that change the prompt, or start a program with another one. */
   readonly relearn: readonly RegExp[]
   /** Lines that the device prints by itself, also behind a prompt. */

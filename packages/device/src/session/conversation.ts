@@ -1,54 +1,62 @@
 import { ConnectionLost } from '../target/errors.ts'
 import type { Behaviour } from './behaviour.ts'
 import { type Dialogue, Unanswered } from './dialogue.ts'
-import { endOfEcho } from './echo.ts'
-import { learnPrompt, UNLIKELY } from './learn.ts'
+import type { Echoing } from './echo.ts'
+import { type End, Exchange, type ExchangeParts, LEAVING } from './exchange.ts'
+import { learnPrompt } from './learn.ts'
 import type { Rules } from './machine.ts'
 import { leadOf, outputOf } from './output.ts'
-import { endsLikePrompt } from './prompt.ts'
-import { type Found, Prompts } from './prompts.ts'
-import { lines } from './screen.ts'
-import { type ShellState, shellPrompt } from './shell-prompt.ts'
-import { Ended, type Finding, type Limits, type Terminal } from './terminal.ts'
+import { Prompts } from './prompts.ts'
+import { type Dialect, dialectOfPrompt, dialectOfReply, shellPrompt } from './shell-prompt.ts'
+import { Ended, type Limits, type Terminal } from './terminal.ts'
 
-/** So many ms without anything new make a prompt of a line that follows a command for another prompt. */
-const RENEWED = 50
-/** Commands after which the far end is expected to end the session. */
-const LEAVING = /^\s*(exit|logout|quit|logoff|bye)(?![\w-])/
+const [INTERRUPT, ERASE_LINE] = ['\x03', '\x15']
 
 export interface Answer {
   readonly text: string
   /** The exit status if a shell has run the line, or "+" if it waits for more. */
   readonly status: number | '+' | null
-  /** A rule says that the command has failed. */
+  /** A rule says that the command has failed, or the device shows it again to be corrected. */
   readonly hasFailed?: boolean
   /** It has failed with a question that has no answer, so nothing else can be sent. */
   readonly isStuck?: boolean
 }
 
-/** How a reply ends: with our prompt in a shell, with another one, or with one that has to be learned. */
-type End = { shell: ShellState } | Found | 'new'
+export interface ConversationOptions {
+  terminal: Terminal
+  dialogue: Dialogue
+  behaviour: Behaviour
+  settle: number
+  /** Is the far end known to be a shell, whatever its prompt looks like? */
+  isShell?: (() => boolean) | undefined
+}
 
 /** Exchanges lines for what the device prints, and knows by its prompts which mode it is in. */
 export class Conversation {
-  readonly #terminal: Terminal
-  readonly #dialogue: Dialogue
-  readonly #behaviour: Behaviour
-  readonly #settle: number
+  readonly prompts: Prompts
+  readonly #options: ConversationOptions
   readonly #shell = shellPrompt()
-  readonly #prompts: Prompts
+  #behaviour: Behaviour
+  #echoing: Echoing = 'unknown'
+  #dialect: Dialect = 'posix'
 
-  constructor(terminal: Terminal, dialogue: Dialogue, behaviour: Behaviour, settle: number) {
-    this.#terminal = terminal
-    this.#dialogue = dialogue
-    this.#behaviour = behaviour
-    this.#settle = settle
-    this.#prompts = new Prompts(behaviour.modes, settle)
+  constructor(options: ConversationOptions) {
+    this.#options = options
+    this.#behaviour = options.behaviour
+    this.prompts = new Prompts(options.behaviour.modes, options.settle)
   }
 
   /** The driver's mode with this prompt, `exec` if it has no modes, or `other`. */
   get mode(): string {
-    return this.#prompts.mode
+    return this.prompts.mode
+  }
+
+  /** Goes on with another driver. */
+  use(behaviour: Behaviour): void {
+    this.#behaviour = behaviour
+    this.prompts.use(behaviour.modes)
+    this.#options.dialogue.modes = behaviour.modes
+    this.#options.dialogue.enter(this.mode)
   }
 
   /** Sends a line, and waits for the next prompt. */
@@ -57,24 +65,25 @@ export class Conversation {
     rules: Rules,
     limits: Limits & { newPrompt?: boolean | undefined },
   ): Promise<Answer> {
+    const { dialogue } = this.#options
     const isNew = limits.newPrompt === true || this.#behaviour.relearn.some((each) => line.search(each) >= 0)
-    this.#dialogue.hasFailed = false
+    const exchange = this.#exchangeOf(line, isNew ? 'soon' : null)
     try {
-      const end = await this.#send(line, rules, limits, isNew)
-      const text = this.#outputOf(line, end)
-      if (end === 'new') await this.learn(rules, limits, this.#prompts.isShell ? 'shell' : 'other')
+      const end = await this.#run(exchange, rules, limits)
+      const text = this.#outputOf(line, exchange, end)
+      const hasFailed = dialogue.hasFailed || end === 'retyped'
+      if (end === 'new') await this.learn(rules, limits, this.prompts.isShell ? 'shell' : 'other')
       // A rule may have led to another state
-      this.#dialogue.enter(this.mode)
-      const status = typeof end === 'object' && 'shell' in end ? end.shell.status : null
-      return { text, status, hasFailed: this.#dialogue.hasFailed }
+      dialogue.enter(this.mode)
+      return { text, status: isShellEnd(end) ? end.shell.status : null, hasFailed }
     } catch (error) {
-      return this.#lastOf(line, error)
+      return this.#lastOf(line, exchange, error)
     }
   }
 
   /** The answer to a command after which there is no prompt. */
-  #lastOf(line: string, error: unknown): Answer {
-    const text = () => this.#outputOf(line, null)
+  #lastOf(line: string, exchange: Exchange, error: unknown): Answer {
+    const text = () => this.#outputOf(line, exchange, null)
     if (error instanceof Unanswered) return { text: text(), status: null, hasFailed: true, isStuck: true }
     if (!(error instanceof Ended)) throw error
     if (error.isExpected || (error.failure === null && LEAVING.test(line)))
@@ -84,64 +93,88 @@ export class Conversation {
 
   /** Learns the prompt. A shell then gets one of ours. */
   async learn(rules: Rules, limits: Limits, before: 'login' | 'shell' | 'other' = 'login'): Promise<void> {
-    const { modes } = this.#behaviour
-    const parts = { terminal: this.#terminal, dialogue: this.#dialogue, modes, settle: this.#settle }
-    const prompt = await learnPrompt(parts, rules, limits)
-    this.#prompts.show(prompt)
-    if (this.#prompts.isLikeShell(prompt, before)) await this.#send(this.#shell.command, rules, limits)
-    this.#dialogue.enter(this.mode)
+    const { terminal, dialogue, settle, isShell } = this.#options
+    const { modes, logs } = this.#behaviour
+    const prompt = await learnPrompt({ terminal, dialogue, modes, logs, settle }, rules, limits)
+    this.prompts.show(prompt, prompt.lead.at(-1))
+    // It may be another program
+    this.#echoing = 'unknown'
+    const dialect = dialectOfPrompt(terminal.screen.head)
+    const isKnown = dialect !== null || isShell?.() === true
+    if (this.prompts.mayBeShell && (isKnown || this.prompts.isLikeShell(before)))
+      await this.#setPrompt(dialect ?? 'posix', rules, limits)
+    dialogue.enter(this.mode)
+  }
+
+  /** Tries one dialect, and then the one that the reply points to. What accepts neither keeps its prompt. */
+  async #setPrompt(first: Dialect, rules: Rules, limits: Limits): Promise<void> {
+    const tried = new Set<Dialect>()
+    let end: End = 'new'
+    for (let next: Dialect = first; !tried.has(next); ) {
+      tried.add(next)
+      end = await this.#run(this.#exchangeOf(this.#shell.command(next), 'late'), rules, limits)
+      this.#dialect = next
+      if (isShellEnd(end)) return
+      next = dialectOfReply(this.#options.terminal.screen.last(20).join('\n')) ?? 'posix'
+    }
+    if (end !== 'new') return
+    const { terminal, dialogue, settle } = this.#options
+    this.prompts.show(await learnPrompt({ ...this.#behaviour, terminal, dialogue, settle }, rules, limits))
   }
 
   /** A shell would wait for the rest of a line that is not complete. */
   async interrupt(rules: Rules, limits: Limits): Promise<void> {
-    this.#terminal.screen.clear()
-    this.#terminal.type('\x03')
-    await this.#wait('', rules, limits)
+    const { terminal, dialogue } = this.#options
+    terminal.screen.clear()
+    terminal.type(INTERRUPT)
+    const find = (line: string) => (this.#shell.read(line) === null ? null : { value: null, quiet: 0 })
+    await dialogue.until({ line: () => terminal.screen.waiting, find }, rules, limits)
   }
 
-  async #send(line: string, rules: Rules, limits: Limits, isNew = false): Promise<End> {
-    this.#terminal.screen.clear(line.length)
-    this.#terminal.type(`${line}\r`)
-    const end = await this.#wait(line, rules, limits, isNew)
-    if (end === 'new') return end
-    if ('shell' in end) this.#prompts.showShell(end.shell)
-    // With another prompt, other lines can stand before it
-    else if (end.prompt !== this.#prompts.last)
-      this.#prompts.show({
-        ...end.prompt,
-        lead: leadOf(lines(this.#terminal.screen.tail), this.#prompts.last?.lead ?? []),
-      })
+  #exchangeOf(line: string, newPrompt: ExchangeParts['newPrompt']): Exchange {
+    const { terminal, dialogue } = this.#options
+    const { prompts } = this
+    const inShell = this.#dialect === 'fish' ? 'first line' : 'optional'
+    const echoing = prompts.isShell ? inShell : this.#echoing
+    const { logs } = this.#behaviour
+    dialogue.begin()
+    return new Exchange(line, { terminal, dialogue, prompts, shell: this.#shell, logs, echoing, newPrompt })
+  }
+
+  async #run(exchange: Exchange, rules: Rules, limits: Limits): Promise<End> {
+    const end = await exchange.run(rules, limits)
+    const { echo } = exchange
+    if (echo.hasLetters && !this.prompts.isShell) this.#echoing = echo.start === null ? 'optional' : 'always'
+    if (end === 'retyped') this.#options.terminal.type(ERASE_LINE)
+    if (typeof end === 'string') return end
+    if ('shell' in end) this.prompts.showShell(end.shell)
+    else this.#showPrompt(end.prompt, exchange.above)
     return end
   }
 
-  #wait(command: string, rules: Rules, limits: Limits, isNew = false): Promise<End> {
-    const { screen } = this.#terminal
-    const isLeaving = LEAVING.test(command)
-    let isEchoed = command === ''
-    const line = () => {
-      isEchoed ||= endOfEcho(screen.head, command) >= 0
-      return isEchoed || this.#shell.read(screen.tail) !== null
-        ? screen.lineBefore(this.#behaviour.logs)
-        : null
-    }
-    const find = (last: string): Finding<End> | null => {
-      const shell = this.#shell.read(screen.tail)
-      if (shell !== null) return { value: { shell }, quiet: 0 }
-      if (last.trim() === '') return null
-      if (isNew) return { value: 'new', quiet: endsLikePrompt(last) ? RENEWED : UNLIKELY }
-      const found = this.#prompts.find(last, isLeaving)
-      return found && { value: found, quiet: found.quiet }
-    }
-    return this.#dialogue.until(line, find, rules, limits)
+  /** With another prompt, other lines can stand before it. */
+  #showPrompt(prompt: NonNullable<Prompts['last']>, above: readonly string[]): void {
+    const { last } = this.prompts
+    const isSame = prompt === last && !this.prompts.isShell
+    this.prompts.show(isSame ? prompt : { ...prompt, lead: leadOf(above, last?.lead ?? []) }, above.at(-1))
   }
 
   /** @param end how it ended, or null if no prompt has followed */
-  #outputOf(command: string, end: End | null): string {
-    const { text } = this.#terminal.screen
-    // Output without a line break at its end stands before our own prompt
-    if (end !== null && end !== 'new' && 'shell' in end) return outputOf(this.#shell.cut(text), { command })
-    const lead = this.#prompts.last?.lead ?? []
-    const before = end === null || end === 'new' ? undefined : end.before
-    return outputOf(text, { command, logs: this.#behaviour.logs, before, ...(end !== null && { lead }) })
+  #outputOf(command: string, exchange: Exchange, end: End | null): string {
+    const lines = exchange.lines(end)
+    const logs = this.prompts.isShell ? [] : this.#behaviour.logs
+    if (end === null) return outputOf(lines, { command, logs })
+    const last = lines.pop() ?? ''
+    // Output without a line break at its end stands before the prompt
+    if (isShellEnd(end))
+      return outputOf(this.#dialect === 'fish' ? lines : [...lines, this.#shell.cut(last)], { command, logs })
+    if (typeof end === 'object' && end.before !== undefined)
+      return outputOf([...lines, end.before], { command, logs })
+    const { isAnswered } = this.#options.dialogue
+    return outputOf(lines, { command, logs, prompt: this.prompts.last ?? undefined, isAnswered })
   }
+}
+
+function isShellEnd(end: End): end is Extract<End, { shell: unknown }> {
+  return typeof end === 'object' && 'shell' in end
 }

@@ -2,10 +2,10 @@
 
 import { PromptNotFound } from '../target/errors.ts'
 import type { Dialogue } from './dialogue.ts'
+import { beforeLog, lastLineOf } from './logs.ts'
 import type { Rules } from './machine.ts'
 import type { Modes } from './modes.ts'
 import { endsLikePrompt, isQuestion, type Prompt, promptOf, type Sample } from './prompt.ts'
-import { lines } from './screen.ts'
 import type { Finding, Limits, Terminal } from './terminal.ts'
 
 /** So many ms without anything new make a prompt of a line that does not end like one. */
@@ -21,25 +21,35 @@ export interface Learner {
   terminal: Terminal
   dialogue: Dialogue
   modes: Modes
+  logs: readonly RegExp[]
   settle: number
 }
 
 /** The prompt is what a device shows again after a return. */
 export async function learnPrompt(
-  { terminal, dialogue, modes, settle }: Learner,
+  { terminal, dialogue, modes, logs, settle }: Learner,
   rules: Rules,
   limits: Limits,
 ): Promise<Prompt> {
   const { screen } = terminal
   const isLogin = !modes.has(dialogue.state)
   const find = (line: string): Finding<Sample | 'asleep'> | null => {
-    if (isLogin && line.trim() === '' && ASLEEP.test(screen.tail)) return { value: 'asleep', quiet: SLEEP }
+    if (isLogin && line.trim() === '' && ASLEEP.test(screen.above.slice(-8).join('\n')))
+      return { value: 'asleep', quiet: SLEEP }
     if (line.trim() === '' || (isLogin && isQuestion(line) && modes.of(line, null) === null)) return null
     const quiet = endsLikePrompt(line) ? settle : UNLIKELY
-    return { value: { line, before: lines(screen.tail).slice(0, -1) }, quiet }
+    const { above } = screen
+    // What a message has interrupted says nothing about the lines that belong to a prompt
+    const before = above.some((each) => beforeLog(each, logs) !== null) ? [] : above
+    return { value: { line, before }, quiet }
+  }
+  const line = (): string => {
+    const { text, index } = lastLineOf(screen, logs)
+    // Behind a line of a welcome, a message does not make a prompt of it
+    return index === screen.count || /[>#$\]] ?$/.test(text) ? text : ''
   }
   const sample = async (): Promise<Sample> => {
-    const found = await dialogue.until(() => screen.lineBefore([]), find, rules, limits)
+    const found = await dialogue.until({ line, find }, rules, limits)
     if (found !== 'asleep') return found
     screen.clear()
     terminal.type('\r')

@@ -4,6 +4,8 @@ import { quote } from './text.ts'
 export interface Mode {
   /** The end of the prompt, where `%h` is the name of the device: `%h#`. A pattern may match anywhere in it. */
   prompt: string | RegExp
+  /** The line above the prompt, if only that tells this mode from another one: `(ex)[/configure]`. */
+  above?: RegExp
   /** The modes that one command leads to. */
   to?: Readonly<Record<string, string | Step>>
   /** Commands run in a shell like that of POSIX, which has exit statuses. */
@@ -15,6 +17,8 @@ export interface Step {
   send: string
   /** The name of the secret for the password that the device may ask for. */
   secret?: string
+  /** A command that is sent before, if the step only works at the top level: `exit all`. */
+  first?: string
 }
 
 /** A step, and the mode that it leads to. */
@@ -47,27 +51,52 @@ export class Modes {
     return state === 'other' || (this.#modes.size === 0 ? state === 'exec' : this.#modes.has(state))
   }
 
+  /** Do commands run in a shell in one of the modes? */
+  get hasShell(): boolean {
+    return this.names.some((mode) => this.isShell(mode))
+  }
+
+  /** Does a step lead to this mode? */
+  leadsTo(mode: string): boolean {
+    return [...this.#modes.values()].some(({ to = {} }) => Object.hasOwn(to, mode))
+  }
+
   isShell(mode: string): boolean {
     return this.#modes.get(mode)?.shell === true
   }
 
-  /** The mode that has this prompt, and the device's name in it. If a name is known already, it comes first. */
-  of(prompt: string, known: string | null): { mode: string; name: string | null } | null {
-    const names = known === null ? [NAME, '\\S+'] : [beginning(known), NAME]
-    return this.#find(prompt, names[0] ?? NAME, known) ?? this.#find(prompt, names[1] ?? NAME, known)
+  /**
+   * The mode that has this prompt, and the device's name in it. If a name is known already, it comes first.
+   *
+   * @param above the line above the prompt
+   */
+  of(prompt: string, known: string | null, above = ''): { mode: string; name: string | null } | null {
+    for (const name of known === null ? [NAME, '\\S+'] : [beginning(known), NAME]) {
+      const found = this.#matches(prompt, name)
+      const test = ({ mode }: { mode: string }) => this.#modes.get(mode)?.above?.test(above)
+      const best = found.find((each) => test(each) === true) ?? found.find((each) => test(each) === undefined)
+      if (best !== undefined) return { mode: best.mode, name: best.match.groups?.name ?? known }
+    }
+    return null
   }
 
   /** Is this the prompt of a mode, with the name that the device has? */
   knows(line: string, name: string | null): boolean {
-    return name !== null && this.#find(line, beginning(name), name) !== null
+    return name !== null && this.#matches(line, beginning(name)).length > 0
   }
 
-  #find(prompt: string, name: string, known: string | null): { mode: string; name: string | null } | null {
-    for (const [mode, pattern] of this.#patterns(name)) {
-      const found = pattern.exec(prompt.trim())
-      if (found !== null) return { mode, name: found.groups?.name ?? known }
-    }
-    return null
+  /** Is this the prompt of a mode, whatever name it has? No other word may stand before it. */
+  isPrompt(line: string): boolean {
+    return this.#matches(line, NAME).some(
+      ({ match }) => !/[\s<]/.test(line.slice(0, match.index)) && line[0] !== ' ',
+    )
+  }
+
+  #matches(prompt: string, name: string): { mode: string; match: RegExpExecArray }[] {
+    return this.#patterns(name).flatMap(([mode, pattern]) => {
+      const match = pattern.exec(prompt.trim())
+      return match === null ? [] : [{ mode, match }]
+    })
   }
 
   /** The prompts, with a pattern for the name in them. */

@@ -42,7 +42,7 @@ export function observed(transport: Transport, observer: Observer, notes: readon
       }
     },
     write(text) {
-      observer.typed(text)
+      observer.typed(String(text))
       transport.write(text)
     },
     close() {

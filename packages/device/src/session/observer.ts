@@ -1,7 +1,7 @@
 import { StringDecoder } from 'node:string_decoder'
+import { clean, unfinishedAt } from './escapes.ts'
 import { Recorder } from './recorder.ts'
 import { Redaction, Redactor } from './redact.ts'
-import { clean, unfinishedAt } from './screen.ts'
 import { markIn } from './shell-prompt.ts'
 
 /** What a device tells: the states of its session, and the text that it sends. */
@@ -20,7 +20,8 @@ interface Entry {
 
 /** Tells listeners what happens in the sessions of a device, and records it, both without secrets. */
 export class Observer {
-  readonly #title: string
+  /** What transcripts call the device. */
+  title: string
   readonly #user: string | null
   readonly #redactor: Redactor
   readonly #listeners: Readonly<Record<Topic, Set<Entry>>> = {
@@ -38,11 +39,10 @@ export class Observer {
   #isAsked = true
 
   /**
-   * @param title what transcripts call the device
    * @param user a transcript can be played with another one
    */
   constructor(title: string, user: string | null, redactor: Redactor) {
-    this.#title = title
+    this.title = title
     this.#user = user
     this.#redactor = redactor
     this.#redaction = new Redaction(redactor)
@@ -67,7 +67,7 @@ export class Observer {
     const recorder = new Recorder(file)
     this.#recorder = recorder
     if (line === null) return
-    recorder.begin(this.#title)
+    recorder.begin(this.title)
     recorder.received(this.#marks.hide(line), true)
   }
 
@@ -79,7 +79,7 @@ export class Observer {
     this.#decoder = new StringDecoder('utf8')
     this.#marks = new Redactor()
     this.#markRedaction = new Redaction(this.#marks)
-    this.#recorder?.begin(this.#title)
+    this.#recorder?.begin(this.title)
   }
 
   /** @param isAsked something is expected from the device */

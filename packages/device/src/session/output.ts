@@ -1,43 +1,51 @@
-import { withoutEcho } from './echo.ts'
-import { isLog, lines } from './screen.ts'
+import { beforeLog, withoutLogs } from './logs.ts'
 
 /** `[edit]`, `{master:0}[edit]` or `*(ex)[/configure]`: devices print them before prompts to tell where one is. */
 const PLACE = /^[*!]*(\{[^{}]*\}|\([^()]*\)|\[[^[\]]*\]){1,4}$/
-/** If a device has printed more lines of a log than that, they are what was asked for. */
-const FEW = 10
 
 export interface OutputOptions {
   command: string
   /** Lines that the device prints by itself. */
-  logs?: readonly RegExp[]
-  /** Lines before the prompt at the end. Without them, there is no prompt. */
-  lead?: readonly string[]
-  /** Output in the line of the prompt: no lines are between it and the prompt. */
-  before?: string | undefined
+  logs: readonly RegExp[]
+  /** The prompt behind the output, and the lines that are printed before it. */
+  prompt?: { readonly text: string; readonly lead: readonly string[] } | undefined
+  /** A question was answered. If it took one key, the return behind the key has got a prompt of its own. */
+  isAnswered?: boolean
 }
 
-/** What a command has printed, without its echo and the prompt. */
-export function outputOf(received: string, { command, logs = [], lead, before }: OutputOptions): string {
-  const all = lines(withoutEcho(received, command))
-  if (lead === undefined) return withoutLogs(all, command, logs).join('\n').replace(/\n$/, '')
-  // No prompt follows what a device prints by itself
-  while (all.length > 0 && (all.at(-1) === '' || isLog(all.at(-1) ?? '', logs))) all.pop()
-  const output = before === undefined ? withoutLead(all.slice(0, -1), lead) : [...all.slice(0, -1), before]
+/** The text of an output, from the lines between the echo and the prompt. */
+export function outputOf(lines: readonly string[], options: OutputOptions): string {
+  const { command, logs, prompt } = options
+  const output = prompt === undefined ? lines : withoutLead(beforeFirstPrompt(lines, options), prompt.lead)
   return withoutLogs(output, command, logs).join('\n').replace(/\n$/, '')
 }
 
-/** Lines before another prompt than the last one: the same as before that one, or places. */
-export function leadOf(shown: readonly string[], known: readonly string[]): readonly string[] {
-  const before = shown.slice(0, -1)
-  if (known.length > 0 && withoutLead(before, known).length < before.length)
-    return before.slice(-known.length)
-  return before.slice(before.findLastIndex((line) => !PLACE.test(line)) + 1)
+/** A device shows its prompt again behind a message, and for a return that was not needed. */
+function beforeFirstPrompt(lines: readonly string[], options: OutputOptions): readonly string[] {
+  const { logs, prompt, isAnswered = false } = options
+  let end = lines.length
+  let isRepeated = isAnswered
+  for (let at = lines.length - 1; at >= 0; at--) {
+    const line = lines[at] ?? ''
+    const before = beforeLog(line, logs)
+    isRepeated ||= before !== null
+    const text = (before ?? line).trim()
+    if (isRepeated && text === prompt?.text.trim()) end = at
+    else if (text !== '' && !isPlace(text)) break
+  }
+  return end === lines.length ? lines : lines.slice(0, end)
 }
 
-function withoutLogs(all: readonly string[], command: string, logs: readonly RegExp[]): readonly string[] {
-  if (logs.length === 0 || /log/i.test(command)) return all
-  const output = all.filter((line) => !isLog(line, logs))
-  return all.length - output.length > FEW ? all : output
+/** Does this line say where in the configuration the device is? */
+export function isPlace(line: string): boolean {
+  return PLACE.test(line)
+}
+
+/** Of the lines before another prompt than the last one, those that belong to it: the same as before, or places. */
+export function leadOf(before: readonly string[], known: readonly string[]): readonly string[] {
+  if (known.length > 0 && withoutLead(before, known).length < before.length)
+    return before.slice(-known.length)
+  return before.slice(before.findLastIndex((line) => !isPlace(line)) + 1)
 }
 
 /** One of the lines can be a clock. */
@@ -50,7 +58,7 @@ function withoutLead(output: readonly string[], lead: readonly string[]): readon
   const start = output.length - lead.length
   const isSame = (line: string, index: number) => {
     const found = output[start + index] ?? ''
-    return withoutDigits(found) === withoutDigits(line) || (PLACE.test(found) && PLACE.test(line))
+    return withoutDigits(found) === withoutDigits(line) || (isPlace(found) && isPlace(line))
   }
   return lead.length > 0 && start >= 0 && lead.every(isSame) ? output.slice(0, start) : output
 }

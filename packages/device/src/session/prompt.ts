@@ -59,9 +59,24 @@ export function outputBefore({ name, pattern }: Prompt, line: string): string | 
 }
 
 /** The prompt of another mode, of which only one sample is known. */
-export function renewed(prompt: Prompt, line: string): Prompt {
+export function renewed(prompt: Prompt, line: string, kind?: 'renamed'): Prompt {
   const pattern = quote(line).replace(/\d+/g, '\\d+')
-  return { ...prompt, text: line, pattern: new RegExp(`^${pattern}$`) }
+  const name = kind === 'renamed' ? nameOf(line) : prompt.name
+  return { ...prompt, name, text: line, pattern: new RegExp(`^${pattern}$`) }
+}
+
+/**
+ * Is this line the prompt with another name or directory in it? It begins and ends as before. Either its first word is the same, as in
+ * `PS C:\>`, or the command has its new name.
+ */
+export function isRenamed({ text }: Prompt, line: string, command: string): boolean {
+  const frame = (prompt: string) => `${/^\W*/.exec(prompt)?.[0]}${NEW_END.exec(prompt)?.[0]}`
+  if (!NEW_END.test(line) || line.includes('?') || frame(line) !== frame(text)) return false
+  const first = (prompt: string) => /^\W*[\w.@-]{2,}[ :]/.exec(prompt)?.[0]
+  if (first(line) !== undefined && first(line) === first(text)) return true
+  const words = line.match(/[\w.-]{2,}/g) ?? []
+  const given = command.split(/[^\w.-]+/).slice(1)
+  return words.length > 0 && words.every((word) => given.includes(word) || text.includes(word))
 }
 
 /**

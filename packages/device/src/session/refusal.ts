@@ -7,6 +7,7 @@ const REFUSED = new RegExp(
     '(command|input|syntax) (is |was )?(not (found|recogni[sz]ed|supported|allowed)|incomplete|ambiguous|unknown|invalid|rejected|error|parse error)\\b',
     'no such command\\b',
     '(\\S+: )+(command )?not found\\W*$',
+    '[\\w./-]+: .*: (no such file or directory|permission denied)\\W*$',
     'type "[^"]+ \\?" for ',
     '(command )?(access|permission|authori[sz]ation) (denied|failed)\\W*$',
   ].join('|')})`,
@@ -17,12 +18,37 @@ const ERROR = /^\W*error: /i
 /** It stands below the mistake. */
 const MARK = /^ *\^ *$/
 
+/** How the reply to certain commands, such as a commit or a save, is judged. All of its lines count. */
+export interface Check {
+  command: RegExp
+  /** A reply without such a line is a failure, unless it is empty. */
+  success?: RegExp
+  /** A reply with such a line is a failure. */
+  failure?: RegExp
+}
+
+/** Does one of the lines match one of the patterns? */
+export function hasLine(lines: readonly string[], patterns: readonly (RegExp | undefined)[]): boolean {
+  return lines.some((line) => patterns.some((each) => each !== undefined && line.search(each) >= 0))
+}
+
 /** A refusal is the last thing that a device says about a command; further up it may be part of a log. */
 export function isRefusal(text: string, refusals: readonly RegExp[]): boolean {
   const all = text
     .slice(-2000)
     .split('\n')
     .filter((line) => line.trim() !== '')
-  if (all.slice(-SHORT).some((line) => refusals.some((each) => line.search(each) >= 0))) return true
-  return all.length <= SHORT && all.some((line) => REFUSED.test(line) || ERROR.test(line) || MARK.test(line))
+  if (hasLine(all.slice(-SHORT), refusals)) return true
+  return all.length <= SHORT && hasLine(all, [REFUSED, ERROR, MARK])
+}
+
+/** Does a reply fail a check for its command? */
+export function failsCheck(command: string, text: string, checks: readonly Check[]): boolean {
+  const own = checks.filter((each) => command.trim().search(each.command) >= 0)
+  if (own.length === 0 || text.trim() === '') return false
+  const lines = text.split('\n')
+  return own.some(
+    ({ success, failure }) =>
+      hasLine(lines, [failure]) || (success !== undefined && !hasLine(lines, [success])),
+  )
 }

@@ -1,184 +1,168 @@
-const ESCAPE = '\x1b'
-const BELL = '\x07'
-/** Colours, titles and movements of the cursor: they are removed, and none is answered. */
-const ESCAPES = new RegExp(
-  [
-    String.raw`${ESCAPE}\][^\x07${ESCAPE}]*(?:\x07|${ESCAPE}\\)`,
-    String.raw`${ESCAPE}\[[0-?]*[ -/]*[@-~]`,
-    `${ESCAPE}[()*+#%][0-~]`,
-    String.raw`${ESCAPE}[0-Z\\^_\x60a-~]`,
-    String.raw`[\x00\x07]`,
-  ].join('|'),
-  'g',
-)
-/** The beginning of one, whose end has not been received yet. */
-const UNFINISHED = new RegExp(
-  String.raw`${ESCAPE}(?:\][^\x07${ESCAPE}]*${ESCAPE}?|\[[0-?]*[ -/]*|[()*+#%])?$`,
-)
+import { clean, isLineBreak, SEQUENCE, unfinishedAt } from './escapes.ts'
+import { Line } from './line.ts'
+
+/** What is not written to the screen as it is. */
+const CONTROL = new RegExp(String.raw`\r?\n|[\r\x00\x07\x08]|${SEQUENCE}`, 'g')
 /** What devices send to keep a session open. */
-const UNSEEN = new RegExp(`^[\\0${BELL}]*$`)
-/** How much of an unfinished line is looked at: prompts and questions are shorter. */
-const SIGHT = 4096
+// biome-ignore lint/suspicious/noControlCharactersInRegex: these are what is looked for
+const UNSEEN = /^[\x00\x07]*$/
+/** So many characters of the beginning are kept as they were received. */
+const HEAD = 4096
+/** So many lines at the end are kept apart. The others are joined, which takes less memory. */
+const RECENT = 256
 
-/** Removes escape sequences. */
-export function clean(text: string): string {
-  return text.replace(ESCAPES, '')
-}
+/** Is told each line when it ends, with its number. `written` is that of {@link Line}. */
+export type Watcher = (shown: string, written: string | null, index: number) => void
 
-/** Where an escape sequence begins whose end has not been received, or the length of the text. */
-export function unfinishedAt(text: string): number {
-  const at = text.slice(-SIGHT).search(UNFINISHED)
-  return at < 0 ? text.length : Math.max(0, text.length - SIGHT) + at
-}
-
-/** Stands for a movement of the cursor in its line; the next character says how far. */
-const MOVE = '\x1c'
-/** Stands for removing the rest of the line. */
-const ERASE = '\x1d'
-const MOVEMENTS = new RegExp(String.raw`${ESCAPE}\[(\d*)([CDGK])`, 'g')
-/** Lines that a terminal shows otherwise than they were sent. */
-const MOVED = new RegExp(`[\\r\\b${MOVE}${ERASE}]`)
-/** No line of a terminal is wider. */
-const WIDEST = 1000
-/** Characters for private use, which no device sends. */
-const NOWHERE = 0xe000 + WIDEST
-
-/** All characters that stand for movements, for a class of a pattern. */
-export const MOVES: string = `${MOVE}${ERASE}\\ue000-\\uf8ff`
-
-/** Removes escape sequences, except that movements in a line become one or two characters. */
-export function withMovements(text: string): string {
-  if (!text.includes(ESCAPE)) return clean(text)
-  const move = (columns: number) =>
-    MOVE + String.fromCharCode(NOWHERE + Math.max(-WIDEST, Math.min(columns, WIDEST)))
-  const moved = text.replace(MOVEMENTS, (_, count: string, kind: string) => {
-    const times = Number(count || 1)
-    if (kind === 'C') return move(times)
-    if (kind === 'D') return move(-times)
-    if (kind === 'G') return `\r${move(times - 1)}`
-    return count === '1' ? '' : count === '2' ? `\r${ERASE}` : ERASE
-  })
-  return clean(moved)
-}
-
-/** What a terminal shows of a line in which the cursor goes back to write over something. */
-export function shown(line: string): string {
-  return MOVED.test(line) ? drawn(line).text : line
-}
-
-/** The same up to the cursor: some prompts have a part at the right margin. */
-function shownToCursor(line: string): string {
-  if (!MOVED.test(line)) return line
-  const { text, column } = drawn(line)
-  return column === 0 ? text : text.slice(0, column)
-}
-
-function drawn(line: string): { text: string; column: number } {
-  const cells: string[] = []
-  let column = 0
-  let isMove = false
-  for (const each of line) {
-    if (isMove) column = Math.max(0, Math.min(column + each.charCodeAt(0) - NOWHERE, WIDEST))
-    else if (each === '\r') column = 0
-    else if (each === '\b') column = Math.max(0, column - 1)
-    else if (each === ERASE) cells.splice(column)
-    else if (each !== MOVE) {
-      while (cells.length < column) cells.push(' ')
-      cells[column++] = each
-    }
-    isMove = each === MOVE
-  }
-  return { text: cells.join(''), column }
-}
-
-/** Lines as a terminal shows them, without escape sequences. */
+/** Lines as a terminal shows them. */
 export function lines(text: string): string[] {
-  return (
-    withMovements(text)
-      .split('\n')
-      .map((line) => line.replace(/\r+$/, ''))
-      // Spaces at the end are what has been written over the line of a pager
-      .map((line) => (MOVED.test(line) ? shown(line).trimEnd() : line))
-  )
+  const screen = new Screen()
+  screen.add(text)
+  return screen.lines
 }
 
-/** What a device has sent since the last `clear`. Adding to it takes as long for the last piece as for the first one. */
+/**
+ * What a device has sent since the last `clear`, as a terminal of unlimited width would show it. The result does not depend on how the
+ * text is divided into pieces. The cursor never goes up: a line that has ended is final. No request of the device is answered.
+ */
 export class Screen {
-  #pieces: string[] = []
-  #head = ''
-  #tail = ''
-  #sight = SIGHT
+  /** How many characters were received. */
   length = 0
+  /** How many lines have ended. */
+  count = 0
+  #older: string[] = []
+  #recent: string[] = []
+  /** Of recent lines that ended with the cursor inside them, the part before it, by their numbers. */
+  #cut = new Map<number, string>()
+  #line = new Line()
+  /** The first line that has not been answered. */
+  #passed = 0
+  #head = ''
+  /** An escape sequence whose end has not been received. */
+  #rest = ''
+  /** The row to which the cursor was last set, and that in which the line began; null if unknown. */
+  #row: number | null = null
+  #rowOfLine: number | null = null
+  #column = 0
+  #watcher: Watcher | null = null
 
   /** @returns whether there is something to see: bells and zeros keep a session open */
-  add(text: string): boolean {
-    const isSeen = !UNSEEN.test(text) || UNFINISHED.test(this.#tail)
-    this.#pieces.push(text)
-    this.length += text.length
-    if (this.#head.length < this.#sight) this.#head += text.slice(0, this.#sight)
-    this.#tail = (this.#tail + text).slice(-SIGHT)
-    return isSeen
+  add(received: string): boolean {
+    const all = this.#rest + received
+    const text = all.slice(0, unfinishedAt(all))
+    this.#rest = all.slice(text.length)
+    this.length += received.length
+    if (this.#head.length < HEAD) this.#head += received.slice(0, HEAD)
+    let at = 0
+    for (const found of text.matchAll(CONTROL)) {
+      if (found.index > at) this.#write(text.slice(at, found.index))
+      this.#control(found[0], found[1], found[2])
+      at = found.index + found[0].length
+    }
+    if (at < text.length) this.#write(text.slice(at))
+    return !UNSEEN.test(all)
   }
 
-  /** Begins anew; the echo of a command of `length` characters is expected. */
-  clear(length = 0): void {
-    this.#pieces = []
-    this.#head = ''
-    this.#tail = ''
-    this.#sight = SIGHT + 3 * length
-    this.length = 0
+  #write(text: string): void {
+    if (this.#row !== this.#rowOfLine && this.#rowOfLine !== null && !this.#line.isEmpty) {
+      const row = this.#row
+      this.#endLine()
+      this.#row = row
+      this.#line.moveTo(this.#column)
+    }
+    this.#rowOfLine = this.#row
+    this.#line.write(text)
   }
 
-  /** The last line has been dealt with: it stays in the text, but is not seen again. */
-  pass(): void {
-    this.#tail = ''
+  #control(control: string, parameters = '', final = ''): void {
+    if (control === '\r\n' || control === '\n' || isLineBreak(control)) this.#endLine()
+    else if (control === '\r') this.#line.carriageReturn()
+    else if (control === '\b') this.#line.moveBy(-1)
+    else if (final !== '') this.#sequence(parameters, final)
   }
 
-  /** Removes the last line: that of a pager, for example. */
-  drop(): void {
-    this.#tail = ''
-    while (this.#pieces.length > 0) {
-      const last = this.#pieces.pop() ?? ''
-      const end = last.lastIndexOf('\n') + 1
-      this.length -= last.length - end
-      if (end > 0) return void this.#pieces.push(last.slice(0, end))
+  #sequence(parameters: string, final: string): void {
+    const line = this.#line
+    const [first = 0, second = 0] = parameters.split(';').map((each) => Number(each) || 0)
+    if (final === 'C') line.moveBy(first || 1)
+    else if (final === 'D') line.moveBy(-(first || 1))
+    else if (final === 'G') line.moveTo((first || 1) - 1)
+    else if (final === 'K') line.erase(first === 0 ? 'behind' : first === 1 ? 'before' : 'all')
+    else if (final === 'J' && first === 0) line.erase('behind')
+    else if (final === 'H' || final === 'f') {
+      this.#row = first || 1
+      this.#column = (second || 1) - 1
+      line.moveTo(this.#column)
     }
   }
 
-  get text(): string {
-    const text = this.#pieces.join('')
-    this.#pieces = [text]
-    return text
+  #endLine(): void {
+    const { shown, written, beforeCursor } = this.#line
+    if (beforeCursor !== null) this.#cut.set(this.count, beforeCursor)
+    if (this.#cut.size > 0) this.#cut.delete(this.count - RECENT)
+    this.#line = new Line()
+    this.#row = null
+    this.#rowOfLine = null
+    this.#recent.push(shown)
+    if (this.#recent.length >= 2 * RECENT) this.#older.push(this.#recent.splice(0, RECENT).join('\n'))
+    this.#watcher?.(shown, written, this.count)
+    this.count++
   }
 
-  /** The last characters. Of a large output, no copy is made for them. */
-  end(length: number): string {
-    let text = ''
-    for (let at = this.#pieces.length - 1; at >= 0 && text.length < length; at--)
-      text = (this.#pieces[at] ?? '') + text
-    return text.slice(-length)
+  /** Begins anew. */
+  clear(watcher: Watcher | null = null): void {
+    this.#older = []
+    this.#recent = []
+    this.#cut.clear()
+    this.#line = new Line()
+    this.#head = ''
+    this.#watcher = watcher
+    this.#passed = 0
+    this.length = 0
+    this.count = 0
   }
 
-  /** The beginning, where the echo of a command is. */
+  /** The last line has been answered: it stays, but neither it nor a line before it is `waiting` or in `above` any more. */
+  pass(): void {
+    this.#line.pass()
+    this.#passed = this.count
+  }
+
+  /** Removes the last `length` characters of the line that waits, which are a pager. */
+  removePager(length: number): void {
+    this.#line.removePager(length)
+    this.#passed = this.count
+  }
+
+  /** Is the cursor still behind a pager that has got its key? */
+  get hasPager(): boolean {
+    return this.#line.hasPager
+  }
+
+  /** The last line, which has no end yet: a prompt or a question, if the device waits. */
+  get waiting(): string {
+    return this.#line.waiting
+  }
+
+  /** The lines before the last one that have not been answered, each up to its cursor, or the last few hundred of them. */
+  get above(): string[] {
+    const above = this.#recent.slice(Math.max(0, this.#recent.length - (this.count - this.#passed)))
+    if (this.#cut.size === 0) return above
+    return above.map((line, at) => this.#cut.get(this.count - above.length + at) ?? line)
+  }
+
+  /** All lines. The last one has no end, and may be empty. */
+  get lines(): string[] {
+    return [...this.#older.flatMap((each) => each.split('\n')), ...this.#recent, this.#line.shown]
+  }
+
+  /** The last lines, at most a few hundred. */
+  last(count: number): string[] {
+    return [...this.#recent.slice(1 - count), this.#line.shown]
+  }
+
+  /** The beginning of what was received, without escape sequences, but with what has been overwritten. */
   get head(): string {
     return clean(this.#head)
   }
-
-  /** The end of what has been received, as it came: no cursor has moved in it. */
-  get tail(): string {
-    return clean(this.#tail).replace(UNFINISHED, '')
-  }
-
-  /** The last line, which has no end yet. Lines behind it that `logs` knows do not count: the device has printed them by itself. */
-  lineBefore(logs: readonly RegExp[]): string {
-    const tail = withMovements(this.#tail).replace(UNFINISHED, '')
-    const last = tail.split('\n').map((line) => shownToCursor(line.replace(/\r+$/, '')))
-    while (last.length > 2 && last.at(-1) === '' && isLog(last.at(-2) ?? '', logs)) last.splice(-2)
-    return last.at(-1) ?? ''
-  }
-}
-
-/** Is this a line that the device has printed by itself? */
-export function isLog(line: string, logs: readonly RegExp[]): boolean {
-  return logs.some((each) => line.search(each) >= 0)
 }

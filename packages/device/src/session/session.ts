@@ -7,19 +7,19 @@ import { Dialogue } from './dialogue.ts'
 import type { Keyring } from './keyring.ts'
 import { type Rule, ruleForEvent } from './machine.ts'
 import type { Way } from './modes.ts'
+import { SECRET_QUESTION } from './password-question.ts'
 import type { Redactor } from './redact.ts'
-import { isRefusal } from './refusal.ts'
-import { lines } from './screen.ts'
+import { failsCheck, isRefusal } from './refusal.ts'
 import { type Limits, Terminal } from './terminal.ts'
 import type { Transport } from './transport.ts'
 
-/** The question for the secret of a step. */
-const PASSWORD = /(pass(word|code|phrase)|secret)[^:]*: ?$/i
 /** So much of the output the last lines are looked for in, and so much before it that a secret may end in. */
 const SCREEN = 8192
 const MARGIN = 1024
 /** So many ms a device has for each command before the session is closed. */
 const FAREWELL = 1000
+/** A step that leaves one level of a mode is sent at most so many times. */
+const LEVELS = 16
 
 export interface SessionOptions {
   transport: Transport
@@ -30,6 +30,8 @@ export interface SessionOptions {
   connectTimeout: number
   /** So many ms without anything new after a prompt end a reply. */
   settle: number
+  /** Is the far end known to be a shell, whatever its prompt looks like? */
+  isShell?: (() => boolean) | undefined
   /** Is told each new state. */
   onState?: ((state: string) => void) | undefined
 }
@@ -49,6 +51,13 @@ export interface Output {
   readonly isRefused: boolean
 }
 
+/** Where in its command line a device is. */
+export interface Position {
+  readonly mode: string
+  readonly prompt: string
+  readonly isShell: boolean
+}
+
 /** A step to another mode that the device has refused, and what it said. */
 export interface RefusedStep {
   readonly step: Way
@@ -57,7 +66,7 @@ export interface RefusedStep {
 
 /** A login at a device: its prompt is learned, and then commands are exchanged for their output. */
 export class Session {
-  readonly #options: SessionOptions
+  #options: SessionOptions
   readonly #terminal: Terminal
   readonly #dialogue: Dialogue
   readonly #conversation: Conversation
@@ -68,9 +77,9 @@ export class Session {
   constructor(options: SessionOptions) {
     this.#options = options
     this.#terminal = new Terminal(options.transport)
-    const { behaviour, keyring, settle, onState } = options
+    const { behaviour, keyring, onState } = options
     this.#dialogue = new Dialogue({ terminal: this.#terminal, keyring, modes: behaviour.modes, onState })
-    this.#conversation = new Conversation(this.#terminal, this.#dialogue, behaviour, settle)
+    this.#conversation = new Conversation({ ...options, terminal: this.#terminal, dialogue: this.#dialogue })
   }
 
   get state(): string {
@@ -82,31 +91,47 @@ export class Session {
     return this.#isReady && this.#terminal.isOpen ? this.#conversation.mode : null
   }
 
+  /** The last prompt, with the line above it if that says where the device is. It is kept after the end of the session. */
+  get position(): Position {
+    const { mode, text, isShell } = this.#conversation.prompts
+    return { mode, prompt: text, isShell }
+  }
+
   /** The last 20 lines, without secrets. */
   get screen(): string {
-    const { screen } = this.#terminal
-    const all = this.#options.redactor.hideAll(lines(screen.end(SCREEN + MARGIN)).join('\n'))
+    const last = this.#terminal.screen.last(64).join('\n')
+    const all = this.#options.redactor.hideAll(last.slice(-SCREEN - MARGIN))
     // A secret may have begun before it
-    const isCut = screen.length > SCREEN + MARGIN
+    const isCut = last.length > SCREEN + MARGIN
     return (isCut ? all.slice(MARGIN) : all).split('\n').slice(-20).join('\n')
   }
 
   /**
-   * Logs in. Resolves to the step to the driver's first mode if the device has refused it.
+   * Logs in, and learns the prompt.
    *
    * @param own the device's own rules, which come before those of its driver
    */
-  async open(signal: AbortSignal, own: readonly Rule[]): Promise<RefusedStep | null> {
+  async logIn(signal: AbortSignal, own: readonly Rule[]): Promise<void> {
     const { transport, keyring, connectTimeout, behaviour } = this.#options
-    const limits = { timeout: connectTimeout, signal }
     keyring.begin()
     await transport.open(this.#terminal, anySignal(signal, this.#abandoned.signal))
     this.#dialogue.enter('login')
-    await this.#conversation.learn([own, ...behaviour.rules], limits)
+    await this.#conversation.learn([own, ...behaviour.rules], { timeout: connectTimeout, signal })
+  }
+
+  /** Goes on with another driver. */
+  use(behaviour: Behaviour): void {
+    this.#options = { ...this.#options, behaviour }
+    this.#conversation.use(behaviour)
+  }
+
+  /** Prepares the session after the login. Resolves to the step to the driver's first mode if the device has refused it. */
+  async setUp(signal: AbortSignal, own: readonly Rule[]): Promise<RefusedStep | null> {
+    const limits = { timeout: this.#options.connectTimeout, signal }
     await this.#entered(own, limits)
     const refused = await this.#start(own, limits)
     if (refused !== null) return refused
-    for (const line of behaviour.setUp) await this.#exchange(line, own, limits)
+    for (const line of this.#options.behaviour.setUp) await this.#exchange(line, own, limits)
     this.#isReady = true
     return null
   }
@@ -149,10 +174,22 @@ export class Session {
     const path = modes.path(this.#conversation.mode, mode)
     if (path === null) throw new ModeUnreachable(modes.adviceFor(this.#conversation.mode, mode))
     for (const step of path) {
-      const output = await this.#line(step.send, own, limits)
+      const output = await this.#step(step, own, limits)
       if (this.#conversation.mode !== step.to) return { step, output }
     }
     return null
+  }
+
+  /** A step is repeated as long as it only leads to another level of the same mode. */
+  async #step({ first, send }: Way, own: readonly Rule[], limits: Limits): Promise<Output> {
+    if (first !== undefined) await this.#line(first, own, limits)
+    for (let level = 1; ; level++) {
+      const before = this.position
+      const output = await this.#line(send, own, limits)
+      const { mode, prompt } = this.position
+      const isLevel = mode === before.mode && prompt.replace(/\d/g, '') !== before.prompt.replace(/\d/g, '')
+      if (!isLevel || output.isRefused || level === LEVELS) return output
+    }
   }
 
   /** Without the secrets for it, commands run in the mode that the login leads to. */
@@ -190,15 +227,16 @@ export class Session {
     keyring.begin()
     const answers = (request.answers ?? []).map(([when, answer]): Rule => ({ when, send: () => answer }))
     const secret = behaviour.modes.secretOf(line)
-    const step: Rule[] = secret === null ? [] : [{ when: PASSWORD, send: { secret } }]
+    const step: Rule[] = secret === null ? [] : [{ when: SECRET_QUESTION, send: { secret } }]
     const rules = [answers, own, step, ...behaviour.rules]
     const { text, status, hasFailed, isStuck } = await this.#conversation.exchange(line, rules, request)
     if (isStuck) await this.abandon()
+    const isFailure = () => isRefusal(text, behaviour.refusals) || failsCheck(line, text, behaviour.checks)
     return {
       text,
       status: status === '+' ? null : status,
       isComplete: status !== '+',
-      isRefused: hasFailed === true || (status === null && isRefusal(text, behaviour.refusals)),
+      isRefused: hasFailed === true || (status === null && isFailure()),
     }
   }
 }

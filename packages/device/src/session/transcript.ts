@@ -122,6 +122,11 @@ export function parseTranscript(text: string): Step[][] {
   return sessions.map((steps) => steps.map(stepOf)).filter((steps) => steps.some(({ received }) => received))
 }
 
+/** The driver that the first title of a transcript names, or null. */
+export function driverIn(text: string): string | null {
+  return /^=== \w+:\/\/.*\/([\w.-]+), \d{4}-.*$/m.exec(text)?.[1] ?? null
+}
+
 interface Draft {
   typed: string | null
   lines: string[]

@@ -11,7 +11,7 @@ export interface Listener {
 export interface Transport {
   /** Resolves when the device has let us in or has begun to speak. */
   open(listener: Listener, signal: AbortSignal): Promise<void>
-  write(text: string): void
+  write(data: string | Uint8Array): void
   /** Resolves when everything that was started for it has ended. */
   close(): Promise<void>
   /** While something is waited for, the transport keeps the process running; an idle one does not. */

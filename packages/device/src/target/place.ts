@@ -1,3 +1,4 @@
+import { isEncoding } from './encoding.ts'
 import { InvalidUrl } from './errors.ts'
 import { isWindows } from './platform.ts'
 import { type Secret, secret } from './secret.ts'
@@ -14,6 +15,8 @@ export interface Place {
   name?: string
   /** The name of a driver; `common` if neither this nor the URL names one. */
   driver?: string
+  /** The encoding of the device's text, in both directions: `'gbk'` or `'latin1'`, for example. The default is UTF-8. */
+  encoding?: string
   password?: Secret
   /** Other secrets, by the names that drivers use: `code` for a second factor, `passphrase` for a key file, `su`. */
   secrets?: Readonly<Record<string, Secret>>
@@ -109,6 +112,10 @@ export function destinationOf(target: Target): Destination {
     throw new InvalidUrl(`onward is ${JSON.stringify(options.onward)}, not 'tunnel' or 'shell'`)
   if (!['openssh', 'ssh2', undefined].includes(options.transport))
     throw new InvalidUrl(`transport is ${JSON.stringify(options.transport)}, not 'openssh' or 'ssh2'`)
+  if (options.encoding !== undefined && !isEncoding(options.encoding))
+    throw new InvalidUrl(
+      `encoding is ${JSON.stringify(options.encoding)}, not the name of an encoding for terminals, such as 'utf-8', 'latin1' or 'gbk'`,
+    )
   const { password: inUrl, ...address } = parseUrl(url)
   const own = inUrl === null ? password : secret(inUrl)
   return {

@@ -64,7 +64,7 @@ export class Local implements Transport {
     return new DeviceError(`${command[0] ?? 'The shell'} cannot be started: ${this.#output.trim()}`, about)
   }
 
-  write(text: string): void {
+  write(text: string | Uint8Array): void {
     this.#hasTyped = true
     this.#child?.stdin.write(text)
   }

@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import type { Keyring } from '../session/keyring.ts'
-import { parseTranscript, type Step } from '../session/transcript.ts'
+import { markIn } from '../session/shell-prompt.ts'
+import { driverIn, parseTranscript, type Step } from '../session/transcript.ts'
 import type { Listener, Transport } from '../session/transport.ts'
 import { Cancelled, type Circumstances, TranscriptFailed } from '../target/errors.ts'
 
@@ -25,6 +26,8 @@ const PLACEHOLDER = /<[\w.-]+>/
 export class Replay implements Transport {
   readonly #target: ReplayTarget
   readonly #placeholders = new Map<string, string>()
+  /** The driver with which the transcript was recorded, once it is open. */
+  driver = 'common'
   #scenes: Scene[] = []
   #at = 0
   #later = ''
@@ -47,7 +50,9 @@ export class Replay implements Transport {
   async #read(): Promise<Scene[]> {
     const { file, about } = this.#target
     try {
-      const sessions = parseTranscript(await readFile(file, 'utf8'))
+      const text = await readFile(file, 'utf8')
+      const sessions = parseTranscript(text)
+      this.driver = driverIn(text) ?? 'common'
       if (sessions.length === 0) throw new SyntaxError('it has no session')
       return sessions.flatMap(scenesOf)
     } catch (cause) {
@@ -56,7 +61,13 @@ export class Replay implements Transport {
     }
   }
 
-  write(text: string): void {
+  /** Did the recorded session set the prompt of a shell at this point? */
+  get isShell(): boolean {
+    return this.#scenes[this.#at + 1]?.typed?.includes("'_''<mark>:") === true
+  }
+
+  write(data: string | Uint8Array): void {
+    const text = String(data)
     this.#tellLater()
     const prompt = promptOf(this.#scenes[this.#at])
     const order = [...this.#scenes.slice(this.#at + 1), ...this.#scenes.slice(0, this.#at + 1)]
@@ -65,8 +76,15 @@ export class Replay implements Transport {
       order.find((scene) => scene.prompt === prompt && this.#isTyped(scene, text)) ??
       // Behind a line that the device printed by itself, the prompt is not known
       order.find((scene) => (prompt === '' || scene.prompt === '') && scene.typed === text)
-    if (next === undefined) this.#end(this.#unknown(text))
-    else this.#play(this.#scenes.indexOf(next))
+    if (next !== undefined) this.#play(this.#scenes.indexOf(next))
+    else if (markIn(text) === null) this.#end(this.#unknown(text))
+    else this.#ignore(text)
+  }
+
+  /** The package tries some commands by itself, and does without them if they have no effect. A transcript need not have these. */
+  #ignore(text: string): void {
+    const prompt = lastLine(this.#scenes[this.#at])
+    setImmediate(() => this.#send(`${text}\n${prompt}`))
   }
 
   #isTyped({ typed }: Scene, text: string): boolean {

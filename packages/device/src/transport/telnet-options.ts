@@ -4,6 +4,8 @@ const [ECHO, SUPPRESS_GO_AHEAD, TERMINAL_TYPE, WINDOW_SIZE] = [1, 3, 24, 31] as 
 const [IS, SEND] = [0, 1] as const
 /** The widest terminal whose size has no byte that would have to be escaped: long lines are not broken. */
 const SIZE = [1, 254, 0, 200] as const
+/** A subnegotiation that has no end after so many bytes is given up. */
+const LONGEST = 65_536
 
 /** Tells the text of a telnet connection from its negotiation, however they are cut into pieces. */
 export class TelnetDecoder {
@@ -39,6 +41,8 @@ export class TelnetDecoder {
     if (verb === SB && option === TERMINAL_TYPE && detail === SEND)
       return [IAC, SB, TERMINAL_TYPE, IS, ...Buffer.from('dumb'), IAC, SE]
     if (verb === WILL) return this.#agree(DO, DONT, option, [ECHO, SUPPRESS_GO_AHEAD])
+    if (verb === WONT) return this.#withdraw(DO, DONT, option)
+    if (verb === DONT) return this.#withdraw(WILL, WONT, option)
     if (verb !== DO) return []
     const reply = this.#agree(WILL, WONT, option, [SUPPRESS_GO_AHEAD, TERMINAL_TYPE, WINDOW_SIZE])
     return option === WINDOW_SIZE && reply.length > 0
@@ -53,6 +57,11 @@ export class TelnetDecoder {
     this.#agreed.add(agreement)
     return [IAC, yes, option]
   }
+
+  /** Only a change is confirmed, or both sides would confirm each other forever. */
+  #withdraw(yes: number, no: number, option: number): number[] {
+    return this.#agreed.delete(`${yes} ${option}`) ? [IAC, no, option] : []
+  }
 }
 
 /** Of a command with its IAC, or null if its end has not been received. */
@@ -60,8 +69,10 @@ function lengthOf(input: Buffer, start: number): number | null {
   const verb = input[start + 1]
   if (verb === undefined) return null
   if (verb === SB) {
-    const end = input.indexOf(Buffer.of(IAC, SE), start)
-    return end < 0 ? null : end + 2 - start
+    // IAC IAC is a byte of data (RFC 855)
+    for (let at = input.indexOf(IAC, start + 2); at >= 0; at = input.indexOf(IAC, at + 2))
+      if (input[at + 1] === SE) return at + 2 - start
+    return input.length - start > LONGEST ? input.length - start : null
   }
   const length = verb >= WILL && verb <= DONT ? 3 : 2
   return start + length <= input.length ? length : null

@@ -20,9 +20,10 @@ export class Telnet implements Transport {
     return this.#stream.open({ data, end: (failure) => listener.end(failure) }, signal)
   }
 
-  write(text: string): void {
-    // A return alone is followed by NUL (RFC 854)
-    this.#stream.write(text.replaceAll('\r', '\r\0'))
+  write(data: string | Uint8Array): void {
+    // A return alone is followed by NUL, and the byte 255 is doubled (RFC 854)
+    const bytes = Buffer.from(data).toString('latin1').replaceAll('\r', '\r\0').replaceAll('\xff', '\xff\xff')
+    this.#stream.write(Buffer.from(bytes, 'latin1'))
   }
 
   close(): Promise<void> {

@@ -1,6 +1,6 @@
-import { endOfEcho } from '../session/echo.ts'
+import { Echo } from '../session/echo.ts'
 import { endsLikePrompt } from '../session/prompt.ts'
-import { clean, lines } from '../session/screen.ts'
+import { lines } from '../session/screen.ts'
 import { Session, type SessionOptions } from '../session/session.ts'
 import { isMarked } from '../session/shell-prompt.ts'
 import { Ended, type Finding, type Limits, Terminal } from '../session/terminal.ts'
@@ -50,7 +50,9 @@ export class TypedHop implements Transport {
   async open(listener: Listener, signal: AbortSignal): Promise<void> {
     const { session, hop, reached, about, address, isStrict } = this.#options
     try {
-      await new Session({ ...session, transport: this.#relay }).open(signal, [])
+      const opened = new Session({ ...session, transport: this.#relay })
+      await opened.logIn(signal, [])
+      await opened.setUp(signal, [])
     } catch (error) {
       throw onTheWay(error, { ...about, hop })
     }
@@ -70,16 +72,17 @@ export class TypedHop implements Transport {
     const { address, about, hop } = this.#options
     const terminal = new Terminal(this.#relay)
     this.#relay.listener = terminal
-    const failure = () => typedFailureOf(textBehind(terminal, command), hop, about)
-    terminal.screen.clear(command.length)
+    const echo = new Echo(command)
+    const failure = () => typedFailureOf(textBehind(terminal, echo), hop, about)
+    terminal.screen.clear(echo.watch)
     terminal.type(`${command}\r`)
     let answered = 0
     try {
       for (;;) {
-        const line = await terminal.until(() => waitingLine(terminal, command), limits)
+        const line = await terminal.until(() => waitingLine(terminal, echo), limits)
         if (back.test(line)) throw failure()
-        if (address.protocol !== 'ssh' || !SSH_QUESTION.test(line)) return textBehind(terminal, command)
-        const text = textBehind(terminal, command)
+        if (address.protocol !== 'ssh' || !SSH_QUESTION.test(line)) return textBehind(terminal, echo)
+        const text = textBehind(terminal, echo)
         const answer = await this.#answerTo(line, text.slice(answered))
         answered = text.length
         terminal.screen.pass()
@@ -99,7 +102,7 @@ export class TypedHop implements Transport {
     return answer(isAboutKey ? text : line, isOwn || isAboutKey)
   }
 
-  write(text: string): void {
+  write(text: string | Uint8Array): void {
     this.#relay.write(text)
   }
 
@@ -113,16 +116,15 @@ export class TypedHop implements Transport {
 }
 
 /** The last line, if somebody waits there for something to be typed. */
-function waitingLine({ screen }: Terminal, command: string): Finding<string> | null {
-  if (endOfEcho(screen.head, command) < 0) return null
-  const line = screen.lineBefore([])
+function waitingLine({ screen }: Terminal, echo: Echo): Finding<string> | null {
+  if (echo.start === null && screen.count === 0) return null
+  const line = screen.waiting
   if (line.trim() === '' || PROGRESS.test(line)) return null
   return { value: line, quiet: endsLikePrompt(line) || SSH_QUESTION.test(line) ? SETTLE : UNLIKELY }
 }
 
-function textBehind({ screen }: Terminal, command: string): string {
-  const text = clean(screen.text)
-  return text.slice(Math.max(0, endOfEcho(text, command)))
+function textBehind({ screen }: Terminal, echo: Echo): string {
+  return screen.lines.slice(echo.start ?? 0).join('\r\n')
 }
 
 /** The error for something that has failed at a host on the way. */
@@ -159,7 +161,7 @@ class Relay implements Transport {
     return this.#transport.open({ data, end: (failure) => this.listener.end(failure) }, signal)
   }
 
-  write(text: string): void {
+  write(text: string | Uint8Array): void {
     this.#transport.write(text)
   }
 

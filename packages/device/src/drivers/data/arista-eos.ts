@@ -1,5 +1,6 @@
 import type { DriverData } from '../types.ts'
 import { aristaEosGrammar } from './arista-eos-grammar.ts'
+import { ciscoLikeRefusals, fileCommands, SAVE } from './failures.ts'
 import { ladder } from './ladder.ts'
 
 /** Switches of Arista. */
@@ -12,7 +13,26 @@ export const aristaEos: DriverData = {
   configuration: {
     show: 'show running-config',
     save: 'write memory',
+    session: 'configure session %n',
+    candidate: /\(config-s-/,
+    commit: 'commit',
+    confirm: 'commit timer %t',
+    accept: 'configure session %n commit',
+    unconfirmed: { command: 'show configuration sessions', name: /^[ *]*(\S+) +pendingCommitTimer/m },
+    discard: 'abort',
     refusals: [/^% /],
     grammar: aristaEosGrammar,
   },
+  refusals: ciscoLikeRefusals,
+  checks: [
+    fileCommands,
+    { command: SAVE, success: /Copy completed successfully|\[OK\]/ },
+    { command: /^(configure session \S+ )?commit\b/, failure: /^% / },
+  ],
+  backup: {
+    commands: ['show running-config'],
+    end: /^end$/,
+    volatile: [/^! (Time:|Startup-config last modified)/],
+  },
+  detect: { command: 'show version', output: /^ *Arista (?!Networks Inc)/m },
 }

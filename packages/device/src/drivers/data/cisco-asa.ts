@@ -1,4 +1,5 @@
 import type { DriverData } from '../types.ts'
+import { ciscoLikeRefusals, fileCommands, SAVE } from './failures.ts'
 import { ladder } from './ladder.ts'
 
 /** Firewalls with Cisco ASA. */
@@ -8,5 +9,21 @@ export const ciscoAsa: DriverData = {
   modes: ladder,
   start: 'privileged',
   setUp: ['terminal pager 0'],
-  refusals: [/^ERROR: /],
+  refusals: [...ciscoLikeRefusals, /^ERROR: /],
+  checks: [fileCommands, { command: SAVE, success: /\[OK\]|bytes copied/ }],
+  rules: {
+    // It is asked when the mode for configurations is first entered; "ask later" decides nothing
+    reporting: { when: /\[Y\]es, \[N\]o, \[A\]sk later: ?$/, send: 'A' },
+  },
+  configuration: { show: 'show running-config', save: 'write memory', refusals: [/^ERROR: /], diff: false },
+  backup: {
+    // Only the first one shows the keys of tunnels, and only the second one works in a context
+    commands: ['more system:running-config', 'show running-config'],
+    end: /^: ?end$/,
+    volatile: [/^: Written by /],
+  },
+  detect: {
+    command: 'show version',
+    output: /^(?![\s\S]*Threat Defense)[\s\S]*Cisco Adaptive Security Appliance Software/,
+  },
 }

@@ -1,5 +1,6 @@
 import type { DriverData } from '../types.ts'
 import { ciscoIosConfiguration } from './cisco-ios-configuration.ts'
+import { ciscoLikeRefusals, fileCommands, SAVE } from './failures.ts'
 import { ladder } from './ladder.ts'
 
 /** Routers and switches with Cisco IOS or IOS XE. */
@@ -10,4 +11,16 @@ export const ciscoIos: DriverData = {
   start: 'privileged',
   setUp: ['terminal length 0', 'terminal width 511'],
   configuration: ciscoIosConfiguration,
+  refusals: ciscoLikeRefusals,
+  checks: [fileCommands, { command: SAVE, success: /\[OK\]|bytes copied/ }],
+  backup: {
+    commands: ['show running-config'],
+    end: /^end$/,
+    volatile: [
+      /^(Building configuration|Current configuration ?:|Load for five secs|Time source is|No time source)/,
+      /^! (Last configuration change|NVRAM config last updated|No configuration change since)/,
+      /^ntp clock-period /,
+    ],
+  },
+  detect: { command: 'show version', output: /^Cisco (IOS (?!XR)|Internetwork Operating System)/m },
 }

@@ -1,5 +1,6 @@
 import type { DriverData } from '../types.ts'
 import { ciscoNxosGrammar } from './cisco-nxos-grammar.ts'
+import { ciscoLikeRefusals, fileCommands, SAVE } from './failures.ts'
 import { ladder } from './ladder.ts'
 
 /** Switches with Cisco NX-OS. */
@@ -15,4 +16,11 @@ export const ciscoNxos: DriverData = {
     refusals: [/^% /, /^ERROR: /],
     grammar: ciscoNxosGrammar,
   },
+  refusals: ciscoLikeRefusals,
+  checks: [fileCommands, { command: SAVE, success: /Copy complete|\] 100%/ }],
+  backup: {
+    commands: ['show running-config'],
+    volatile: [/^!(Time:|Running configuration last done|No configuration change since)/],
+  },
+  detect: { command: 'show version', output: /^Cisco Nexus Operating System/m },
 }

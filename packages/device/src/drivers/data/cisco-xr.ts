@@ -1,4 +1,5 @@
 import type { DriverData } from '../types.ts'
+import { ciscoLikeRefusals, fileCommands } from './failures.ts'
 
 /** Routers with Cisco IOS XR. */
 export const ciscoXr: DriverData = {
@@ -6,11 +7,36 @@ export const ciscoXr: DriverData = {
   aliases: ['cisco_xr', 'cisco_iosxr', 'iosxr', 'cisco.iosxr.iosxr'],
   modes: {
     exec: { prompt: '%h#', to: { config: 'configure terminal' } },
-    config: { prompt: /%h\([^)]+\)#$/, to: { exec: 'end' } },
+    // A long prompt leaves the name out
+    config: { prompt: /(%h\([^)]+|\(config[^)]*)\)#$/, to: { exec: 'end' } },
   },
   start: 'exec',
   setUp: ['terminal length 0', 'terminal width 512', 'terminal exec prompt no-timestamp'],
   rules: {
     uncommitted: { when: /^Uncommitted changes found.*:? ?$/, send: 'cancel', fail: 'CommandFailed' },
+    // Another session has committed in the meantime
+    overtaken: { when: /proceed with this commit anyway\? \[no\]: ?$/, send: 'no', fail: 'CommandFailed' },
+    unconfirmed: { when: /Do you wish to exit\? \[no\]: ?$/, send: 'no', fail: 'CommandFailed' },
   },
+  refusals: ciscoLikeRefusals,
+  checks: [fileCommands, { command: /^commit\b/, failure: /^% ?(Failed|Error|Cannot|Invalid|Commit)/i }],
+  configuration: {
+    show: 'show running-config',
+    commit: 'commit',
+    confirm: 'commit confirmed minutes %m',
+    confirmsInMode: true,
+    discard: 'abort',
+    refusals: [/^% ?(?!Warning|No (modifications|configuration changes)|Confirming commit|[A-Z][\w-]*-\d-)/],
+    grammar: { text: [/^banner [\w-]+ (\S)/] },
+    diff: false,
+  },
+  backup: {
+    commands: ['show running-config'],
+    end: /^end$/,
+    volatile: [
+      /^[A-Z][a-z]{2} [A-Z][a-z]{2} +\d+ [\d:.]+ \S+$/,
+      /^(Building configuration|!! (Last configuration change|No configuration change since))/,
+    ],
+  },
+  detect: { command: 'show version', output: /^Cisco IOS XR Software/m },
 }

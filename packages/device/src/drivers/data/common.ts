@@ -1,4 +1,6 @@
+import { PASSWORD_QUESTION } from '../../session/password-question.ts'
 import type { DriverData } from '../types.ts'
+import { refusals } from './failures.ts'
 
 /** "Press any key to continue", but not "to reboot", or with a way to prevent something. */
 const PRESS = '\\b(press|hit|strike|type)( the)?'
@@ -7,6 +9,20 @@ const GO_ON =
 /** Pagers name their keys: the space is one if it is written as such, and not in "disk space". */
 const KEYS =
   /^(?!.*([Rr]e(boot|load|start)|[Ee]ras))(.*\b[Nn](ext|EXT) [Pp](age|AGE)\b.*\b([Qq]|[Qq]uit|QUIT)\b|.*(<[Ss]pace>|\bSPACE\b|\b[Ss]pace ?bar\b).*\b([Nn]ext|[Mm]ore|[Cc]ontinue|[Qq]uit)\b|.*\bany key continues\b)/
+/** "More" between dashes, and perhaps a percentage or the keys. Only such a line cannot be a part of an output. */
+const MORE =
+  /(?<pager>(<|(?<!-))-{2,4} ?\(?more( \(?\d+%\)?)?\)? ?-{2,4}>?( ?[,([].{0,80}| (or|press|next) .{0,80})? *)$/i
+/** Pagers that could be a part of an output: a line that begins with "more" and a sign, and those of `less`. */
+const LESS =
+  /^ *[-<([]+ ?more\b(?!.*\? *$)|^ *more *:|^-- \[Q quit|^:$|(?<pager>lines \d+-\d+(\/\d+)?( \d+%)? ?)$/i
+/** So many ms of silence tell a pager from an output that stalls. */
+const STALL = 250
+
+/** A message of Cisco's systems and those like them. A number, a host or a card, and a time may stand before it. */
+const SYSLOG =
+  /^(\d+: )?([\w.-]+: |(RP|LC|\d+)\/[\w/]+:)?([*.]?(\d{4} )?([A-Z][a-z]{2} +\d+ |\d+:\d\d|\d+[ywd]\d|\d{4}-\d\d)[^%]{0,100})?%[A-Z][\w-]*-\d-\w+ ?: /
+/** A message of Huawei's VRP or of Comware. */
+const INFO_CENTER = /^[%#*]?[A-Z][a-z]{2} +\d+ [\d :.+-]{8,40}\S+ (%%\d\d)?[A-Z\d_]+\/\d\/\w+/
 
 /** Any device: what logins, pagers and shells have in common. */
 export const common: DriverData = {
@@ -14,31 +30,35 @@ export const common: DriverData = {
   aliases: ['generic', 'generic_telnet', 'autodetect'],
   rules: {
     user: { in: 'login', when: /(user ?(name|id)?|login|account)( name)?: ?$/i, send: { secret: 'user' } },
-    password: {
+    password: { in: ['login', 'learning'], when: PASSWORD_QUESTION, send: { secret: 'password' } },
+    expired: {
       in: ['login', 'learning'],
-      when: /pass(word|code|phrase)[^:]*: ?$/i,
-      send: { secret: 'password' },
+      when: /^(please )?(enter |input )?(the |your |a )?(new|old|\(current\) UNIX|current) password ?: ?$/i,
+      fail: 'AuthenticationFailed',
     },
-    sudo: { when: /^\[sudo\][^:]*: ?$/, send: { secret: 'password' } },
-    su: { when: /^password: ?$/i, send: { secret: 'su' } },
-    end: { when: /\(END\) ?$/, send: { key: 'q' } },
-    more: {
-      when: /[-<([] ?more\b(?!.*\? *$)|^ *more *:|^-- \[Q quit|^lines \d+-\d+|^:$/i,
+    sudo: { when: /^\[sudo\][^:]*: ?$/, send: { secret: 'password' }, hide: true },
+    su: { when: /^password: ?$/i, send: { secret: 'su' }, hide: true },
+    end: { when: /(?<pager>(lines \d+-\d+\/\d+ )?\(END\) ?)$/, send: { key: 'q' }, wait: STALL },
+    more: { when: MORE, send: { key: ' ' } },
+    less: { when: LESS, send: { key: ' ' }, wait: STALL },
+    keys: { when: KEYS, send: { key: ' ' }, wait: STALL },
+    enter: {
+      when: new RegExp(`${PRESS} <?(enter|return|cr)>?${GO_ON}`, 'i'),
+      send: { key: '\r' },
+      wait: STALL,
+    },
+    key: {
+      when: new RegExp(`${PRESS} (any key|a key|<?space(bar)?>?)${GO_ON}`, 'i'),
       send: { key: ' ' },
+      wait: STALL,
     },
-    keys: { when: KEYS, send: { key: ' ' } },
-    enter: { when: new RegExp(`${PRESS} <?(enter|return|cr)>?${GO_ON}`, 'i'), send: { key: '\r' } },
-    key: { when: new RegExp(`${PRESS} (any key|a key|<?space(bar)?>?)${GO_ON}`, 'i'), send: { key: ' ' } },
   },
-  refusals: [
-    /^% ?(\[\w+\] ?)?(Invalid|Incomplete|Ambiguous|Unknown|Unrecognized)/,
-    /^Error: (Unrecognized|Incomplete|Wrong) /,
-  ],
+  refusals,
   relearn: [
     /^\s*(export\s+)?PS1=/,
     /^\s*hostname\s+[^-\s]/,
-    /^\s*(exec\s+)?(sudo\s+)?(su|(ba|da|k|z|fi)?sh|login|newgrp|vtysh)(\s+-\S*|\s+[\w-]+)?\s*$/,
+    /^\s*(exec\s+)?(sudo\s+)?(su|(ba|da|k|z|fi|t?c)?sh|login|newgrp|vtysh)(\s+-\S*|\s+[\w-]+)?\s*$/,
     /^\s*sudo\s+-[is]\b/,
   ],
-  logs: [/^(\*?[A-Z][a-z]{2} +\d+ [\d:.]+.*)?%[A-Z][\w-]*-\d-\w+: /],
+  logs: [SYSLOG, INFO_CENTER],
 }

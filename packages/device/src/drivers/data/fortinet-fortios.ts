@@ -11,4 +11,16 @@ export const fortinetFortios: DriverData = {
   refusals: [
     /^(command parse error|Command fail|Unknown action|value parse error|object check operator error)/i,
   ],
+  rules: { banner: { in: ['login', 'learning'], when: /\(Press 'a' to accept\): ?$/, send: { key: 'a' } } },
+  configuration: { show: 'show', autosave: true, comment: '#', diff: false },
+  backup: {
+    mode: 'exec',
+    // An output that is filtered has no pager
+    commands: ['show | grep .', 'show', 'show full-configuration'],
+    end: /^end$/,
+    volatile: [/^#conf_file_ver=/],
+    // The name of a community is the community
+    secrets: [{ within: /^config system snmp community$[\s\S]*?^end$/m, secret: /(^ *set name )".*"/m }],
+  },
+  detect: { command: 'get system status', output: /^Version: Forti(Gate|WiFi)/m },
 }

@@ -1,4 +1,5 @@
 import type { DriverData } from '../types.ts'
+import { SAVE } from './failures.ts'
 import { frrConfiguration } from './frr-configuration.ts'
 import { ladder } from './ladder.ts'
 
@@ -10,4 +11,13 @@ export const frr: DriverData = {
   start: 'privileged',
   setUp: ['terminal length 0'],
   configuration: frrConfiguration,
+  checks: [
+    { command: SAVE, success: /\[OK\]|[Cc]onfiguration saved to/, failure: /^(Can't |% )|\bfailed\b/ },
+  ],
+  backup: {
+    commands: ['show running-config'],
+    end: /^end$/,
+    volatile: [/^(Building|Current) configuration/],
+  },
+  detect: { command: 'show version', output: /^(FRRouting|Quagga) \d/m },
 }

@@ -11,4 +11,15 @@ export const hpComware: DriverData = {
   start: 'exec',
   setUp: ['screen-length disable'],
   refusals: [/^ *% ?(Unrecognized|Incomplete|Ambiguous|Too many|Wrong) /],
+  checks: [{ command: /^save\b/, success: /successfully/i, failure: /\b(failed|can't|cannot)\b/i }],
+  configuration: {
+    show: 'display current-configuration',
+    save: 'save force',
+    comment: '#',
+    refusals: [/^ *(% |Error: |Failed to |Permission denied)/],
+    grammar: { text: [/^header \w+ (\S)/] },
+    diff: false,
+  },
+  backup: { commands: ['display current-configuration'], begin: /^ *version /, end: /^return$/ },
+  detect: { command: 'display version', output: /Comware (Platform )?Software/ },
 }

@@ -20,10 +20,26 @@ export const junos: DriverData = {
     commit: 'commit',
     confirm: 'commit confirmed %m',
     discard: 'rollback 0',
+    top: 'top',
     pending: 'show | compare',
     comment: '#',
     negate: 'delete',
     grammar: 'set',
   },
   refusals: [/^(syntax error|unknown command|missing argument|invalid |error: )/],
+  checks: [
+    {
+      command: /^commit\b/,
+      success: /^(commit complete|configuration check succeeds|commit at will be executed)/,
+      failure: /^error: /,
+    },
+    { command: /^(load|save|file|request)\b/, failure: /^error: |^load complete \(\d+ errors?\)/i },
+  ],
+  backup: {
+    // Without "omit", what has "apply-flags omit" is left out
+    commands: ['show configuration | display omit', 'show configuration', 'show configuration | display set'],
+    end: /^(\}|(set|deactivate|protect) .*)$/,
+    volatile: [/^## Last (commit|changed): /],
+  },
+  detect: { command: 'show version', output: /^(Junos: \d|JUNOS .*\[\d)/m },
 }

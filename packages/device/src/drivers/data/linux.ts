@@ -8,4 +8,5 @@ export const linux: DriverData = {
     exec: { prompt: '$', to: { privileged: { send: 'sudo -i', secret: 'password' } }, shell: true },
     privileged: { prompt: '#', to: { exec: 'exit' }, shell: true },
   },
+  detect: { command: 'uname', output: /^Linux$/m },
 }

@@ -8,4 +8,28 @@ export const mikrotikRouteros: DriverData = {
   refusals: [
     /^(bad command name|syntax error|expected |input does not match|no such item|invalid value|failure: )/,
   ],
+  rules: {
+    licence: {
+      in: ['login', 'learning'],
+      when: /see the software license\? \[Y\/n\]: ?$/,
+      send: { key: 'n' },
+    },
+  },
+  configuration: { show: '/export', autosave: true, comment: '#', diff: false },
+  backup: {
+    // Version 7 leaves secrets out unless it is asked, and version 6 refuses the option
+    commands: ['/export show-sensitive', '/export'],
+    volatile: [/^# .* by RouterOS /, /^# (poe-out status|inactive time|managed by CAPsMAN|channel: )/],
+    secrets: [
+      {
+        within: /^\/snmp community\b[\s\S]*?(?=^\/|$(?![\s\S]))/m,
+        secret: /(\bname=(?:\\\n *)?)("[^"]*"|\S+)/,
+      },
+    ],
+  },
+  detect: {
+    command: '/system resource print',
+    prompt: /\] .*> ?$/,
+    output: /^ *(platform: MikroTik|board-name: )/m,
+  },
 }

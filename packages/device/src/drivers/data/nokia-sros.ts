@@ -1,15 +1,67 @@
 import type { DriverData } from '../types.ts'
 
-/** Routers of Nokia. Modes are those of the classic CLI; the other one has one prompt for all. */
+const refusals = [/^(Error|MINOR|MAJOR|CRITICAL): /]
+const volatile = [/^# (Generated|Finished|Last modified|Commit ID| {2}Committed) /]
+
+/** Routers of Nokia with the classic command line. If the login leads to the MD-CLI, its driver takes over. */
 export const nokiaSros: DriverData = {
   name: 'nokia-sros',
   aliases: ['nokia_sros', 'alcatel_sros', 'sros', 'community.network.sros'],
+  variants: { 'nokia-sros-md': /\]\n[A-D]:\S+@\S+#$/ },
   modes: {
     exec: { prompt: '%h#', to: { config: 'configure' } },
     // What was just created has a "$"
     config: { prompt: /%h>config\S*[#$]$/, to: { exec: 'exit all' } },
   },
-  // Each CLI refuses the command of the other one
+  // Each command line refuses the command of the other one
   setUp: ['environment no more', 'environment more false'],
-  refusals: [/^(Error|MINOR|MAJOR|CRITICAL): /],
+  refusals,
+  checks: [
+    { command: /^\/?admin save\b/, success: /Completed|\bOK\b/, failure: /^(Error|MINOR|MAJOR|CRITICAL): / },
+  ],
+  configuration: {
+    show: 'admin display-config',
+    save: 'admin save',
+    saveIn: 'exec',
+    comment: '#',
+    refusals,
+    diff: false,
+  },
+  backup: { mode: 'exec', commands: ['admin display-config'], end: /^exit all$/, volatile },
+  detect: { command: 'show version', output: /^TiMOS-/m },
+}
+
+/** Routers of Nokia with the MD-CLI. Only the line above the prompt shows the mode. */
+export const nokiaSrosMd: DriverData = {
+  name: 'nokia-sros-md',
+  aliases: ['nokia_sros_md_cli', 'nokia.sros.md'],
+  modes: {
+    exec: { prompt: '%h#', to: { config: 'edit-config exclusive' } },
+    config: {
+      prompt: '%h#',
+      above: /^[!*]*[([](ex|pr|gl|ro)[):]/,
+      to: { exec: { first: 'exit all', send: 'quit-config' } },
+    },
+  },
+  start: 'exec',
+  setUp: ['environment more false'],
+  rules: {
+    uncommitted: { when: /^Discard uncommitted changes\? \[y,n\] ?$/, send: 'n', fail: 'CommandFailed' },
+  },
+  refusals,
+  checks: [{ command: /^\/?(commit|validate|admin save)\b/, failure: /^(Error|MINOR|MAJOR|CRITICAL): / }],
+  configuration: {
+    show: 'admin show configuration',
+    save: 'admin save',
+    commit: 'commit',
+    confirm: 'commit confirmed %m',
+    accept: 'commit confirmed accept',
+    confirmsInMode: true,
+    discard: 'discard',
+    top: 'exit all',
+    comment: '#',
+    refusals,
+    diff: false,
+  },
+  backup: { commands: ['admin show configuration'], end: /^ *\}$/, volatile },
 }

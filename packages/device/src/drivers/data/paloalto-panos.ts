@@ -11,4 +11,23 @@ export const paloaltoPanos: DriverData = {
   start: 'exec',
   setUp: ['set cli pager off', 'set cli terminal width 500'],
   refusals: [/^(Unknown command|Invalid syntax|Server error)/],
+  checks: [
+    {
+      command: /^commit\b/,
+      success: /committed successfully|no changes to commit/i,
+      failure: /^(Commit failed|Validation Error)/i,
+    },
+  ],
+  configuration: {
+    show: 'show config running',
+    commit: 'commit',
+    discard: 'revert config',
+    pending: 'check pending-changes',
+    changes: /^yes\b/im,
+    comment: '#',
+    refusals: [/^(Unknown command|Invalid syntax|Server error|Object doesn't exist)/],
+    diff: false,
+  },
+  backup: { commands: ['show config running'], end: /^(\}|<\/\w+>)$/ },
+  detect: { command: 'show system info', output: /^model: (PA-|Panorama|M-\d)[\s\S]*^sw-version: /m },
 }

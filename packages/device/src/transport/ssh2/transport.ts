@@ -130,7 +130,7 @@ export class Ssh2 implements Transport {
     this.#client?.destroy()
   }
 
-  write(text: string): void {
+  write(text: string | Uint8Array): void {
     this.#channel?.write(text)
   }
 

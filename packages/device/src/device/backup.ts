@@ -1,0 +1,83 @@
+import { secrets as everywhere } from '../drivers/data/secrets.ts'
+import type { Backup } from '../drivers/types.ts'
+import { hasLine } from '../session/refusal.ts'
+import { InvalidDriver } from '../target/errors.ts'
+import type { Connection } from './connection.ts'
+import { inMode } from './in-mode.ts'
+import type { CommandOptions } from './options.ts'
+import { Reply } from './reply.ts'
+
+export interface BackupOptions extends Pick<CommandOptions, 'timeout' | 'signal'> {
+  /** `'hide'` replaces passwords, keys and communities with `<hidden>`. The default, `'keep'`, leaves them as the device shows them. */
+  secrets?: 'keep' | 'hide'
+}
+
+const HIDDEN = '<hidden>'
+
+/** The whole configuration, without volatile lines. */
+export async function backup(connection: Connection, options: BackupOptions): Promise<string> {
+  const { secrets = 'keep', ...limits } = options
+  if (secrets !== 'keep' && secrets !== 'hide')
+    throw new TypeError(`secrets is ${String(secrets)}, not 'keep' or 'hide'`)
+  const { backup: data, behaviour, names } = await connection.knownProfile(options.signal)
+  if (data === null)
+    throw new InvalidDriver(
+      `The driver ${names[0]} has no command that shows the configuration of ${connection.name}. Name the device's driver, such as cisco-ios, or add the field backup to a driver`,
+    )
+  await connection.open(options.signal)
+  const reply = await inMode(connection, data.mode ?? behaviour.start, () => shown(connection, data, limits))
+  const text = withoutVolatile(reply.text, data)
+  if (reply.ok && isComplete(text, data)) return secrets === 'hide' ? hideSecrets(text, data) : text
+  // The error may be printed or logged
+  const parts = { ...Reply.partsOf(reply), text: hideSecrets(reply.text, data), ok: false }
+  const error = connection.refusal(new Reply(parts, parts.platform))
+  if (reply.ok)
+    error.message = `The configuration of ${connection.name} is incomplete: the output of ${JSON.stringify(reply.command)} ${text === '' ? 'is empty' : 'does not have its last line'}`
+  throw Object.assign(error, { screen: hideSecrets(error.screen, data) })
+}
+
+/** The reply to the first command that the device knows, or else the first refusal. */
+async function shown(connection: Connection, { commands }: Backup, limits: CommandOptions): Promise<Reply> {
+  const [first = '', ...others] = commands
+  let reply = await connection.run(first, limits)
+  for (const command of others) {
+    if (reply.ok && reply.text.trim() !== '') break
+    const next = await connection.run(command, limits)
+    if (reply.ok || (next.ok && next.text.trim() !== '')) reply = next
+  }
+  return reply
+}
+
+function withoutVolatile(text: string, { volatile = [] }: Backup): string {
+  const lines = text.split('\n').filter((line) => !hasLine([line], volatile))
+  const isText = (line: string) => line.trim() !== ''
+  return lines.slice(Math.max(0, lines.findIndex(isText)), lines.findLastIndex(isText) + 1).join('\n')
+}
+
+function isComplete(text: string, { begin, end }: Backup): boolean {
+  if (text === '') return false
+  if (end === undefined || (begin !== undefined && !hasLine(text.split('\n'), [begin]))) return true
+  return hasLine([text.slice(text.lastIndexOf('\n') + 1).trimEnd()], [end])
+}
+
+/** The text with as many lines as before, and without secrets. */
+export function hideSecrets(text: string, { secrets = [] }: Pick<Backup, 'secrets'>): string {
+  return [...secrets, ...everywhere].reduce<string>(
+    (rest, each) =>
+      each instanceof RegExp
+        ? mask(rest, each)
+        : rest.replace(globalOf(each.within), (part) => mask(part, each.secret)),
+    text,
+  )
+}
+
+function mask(text: string, pattern: RegExp): string {
+  return text.replace(globalOf(pattern), (found: string, group: unknown) => {
+    const kept = typeof group === 'string' ? group : ''
+    return kept + found.slice(kept.length).replace(/\S.*/g, HIDDEN)
+  })
+}
+
+function globalOf(pattern: RegExp): RegExp {
+  return pattern.global ? pattern : new RegExp(pattern, `${pattern.flags}g`)
+}

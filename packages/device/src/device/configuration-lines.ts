@@ -1,0 +1,42 @@
+import type { Configuration } from '../config/configuration.ts'
+import { joined } from '../config/tree.ts'
+import { InvalidDriver, InvalidTemplate } from '../target/errors.ts'
+import type { Connection } from './connection.ts'
+
+const CONTROL = /\p{Cc}/u
+
+/** @throws InvalidDriver if the driver does not say how the device is configured */
+export async function configurationOf(connection: Connection, signal?: AbortSignal): Promise<Configuration> {
+  const { configuration } = await connection.knownProfile(signal)
+  if (configuration !== null) return configuration
+  throw new InvalidDriver(
+    `The driver of ${connection.name} does not say how the device is configured. Name another one in the URL, such as /frr, or add the field configuration`,
+  )
+}
+
+/**
+ * What is typed, without comments. A text that the device reads without prompts, such as a banner, is one entry with returns in it.
+ *
+ * @throws InvalidTemplate for a line that the device would not take as it is
+ */
+export function linesToSend(text: string | readonly string[], configuration: Configuration): string[] {
+  const lines = typeof text === 'string' ? text.split(/\r\n?|\n/) : text
+  const { comment = '!', grammar = {} } = configuration
+  return joined(lines.map(checkedLine), grammar === 'set' ? {} : grammar)
+    .filter(([first = '']) => first.trim() !== '' && !first.trim().startsWith(comment))
+    .map((each) => each.join('\r'))
+}
+
+function checkedLine(line: unknown, index: number): string {
+  if (typeof line !== 'string') throw new TypeError(`Line ${index + 1} is ${typeof line}, not a string`)
+  // Devices take a tab for a request to complete the word, and "?" for a request for help
+  const text = line.replaceAll('\t', ' ')
+  const found = CONTROL.test(text)
+    ? 'a line break or another control character'
+    : text.includes('?') && 'a "?"'
+  if (found)
+    throw new InvalidTemplate(
+      `Line ${index + 1} has ${found}, which the device would not take as text. Nothing was sent`,
+    )
+  return text
+}

@@ -1,0 +1,41 @@
+import { allDrivers, ancestry, behaviourOf } from '../drivers/registry.ts'
+import type { Driver } from '../drivers/types.ts'
+import type { Output, Position } from '../session/session.ts'
+
+/** A system names itself at the beginning of an output. */
+const SIGHT = 8192
+
+/** Resolves to the name of the one driver that recognises the device, or to `common` if none or several do. */
+export async function detect(run: (command: string) => Promise<Output>, position: Position): Promise<string> {
+  const drivers = allDrivers().filter((driver) => isPossible(driver, position))
+  for (const command of commandsOf(drivers)) {
+    const text = (await run(command)).text.slice(0, SIGHT)
+    const found = drivers.filter(
+      ({ detect }) => detect?.command === command && text.search(detect.output) >= 0,
+    )
+    // A driver is more exact than the one that it extends
+    const [best, other] = found.filter(
+      (one) => !found.some((each) => each !== one && ancestry(each).includes(one)),
+    )
+    if (best !== undefined) return other === undefined ? best.name : 'common'
+  }
+  return 'common'
+}
+
+function isPossible(driver: Driver, { prompt, isShell }: Position): boolean {
+  if (driver.detect === undefined) return false
+  if (driver.detect.prompt !== undefined) return prompt.search(driver.detect.prompt) >= 0
+  return isShell || !behaviourOf(driver).modes.hasShell
+}
+
+/** First the commands that recognise most drivers, and last those of drivers that others extend. */
+function commandsOf(drivers: readonly Driver[]): string[] {
+  const weights = new Map<string, number>()
+  for (const driver of drivers) {
+    const { command = '', prompt } = driver.detect ?? {}
+    const isGeneral = drivers.some((each) => each !== driver && ancestry(each).includes(driver))
+    const weight = prompt !== undefined ? drivers.length : isGeneral ? 0 : 1
+    weights.set(command, (weights.get(command) ?? 0) + weight)
+  }
+  return [...weights].sort(([, one], [, other]) => other - one).map(([command]) => command)
+}

@@ -1,0 +1,48 @@
+import { mistakesOfFields } from './check-configuration.ts'
+import { type Mistake, mistakesOfLine, mistakesOfPattern } from './check-rules.ts'
+import type { Backup, DriverData } from './types.ts'
+
+/** What is wrong with the way in which a driver checks replies, makes backups, and recognises its devices. */
+export function* mistakesOfFunctions(data: DriverData, modes: readonly string[]): Iterable<Mistake> {
+  const { checks = [], backup, detect, variants = {}, configuration } = data
+  for (const [index, each] of checks.entries()) {
+    yield* mistakesOfFields(`checks[${index}]`, each, ['command', 'success', 'failure'])
+    yield* mistakesOfPatterns(`checks[${index}]`, { command: null, ...(each as object) })
+  }
+  if (backup !== undefined) yield* mistakesOfBackup(backup)
+  if (detect !== undefined) {
+    yield* mistakesOfFields('detect', detect, ['command', 'output', 'prompt'])
+    yield* mistakesOfLine('detect.command', detect.command)
+    yield* mistakesOfPatterns('detect', { output: detect.output ?? null, prompt: detect.prompt })
+  }
+  yield* mistakesOfPatterns('variants', variants)
+  const named = {
+    'backup.mode': backup?.mode,
+    'configuration.saveIn': configuration?.saveIn,
+    'configuration.commitIn': configuration?.commitIn,
+  }
+  for (const [field, mode] of Object.entries(named))
+    if (mode !== undefined && !modes.includes(mode))
+      yield [field, `is not a mode. Valid modes: ${modes.join(', ')}`]
+}
+
+function* mistakesOfBackup(backup: Backup): Iterable<Mistake> {
+  yield* mistakesOfFields('backup', backup, ['commands', 'mode', 'begin', 'end', 'volatile', 'secrets'])
+  const { commands, begin, end, volatile = [], secrets = [] } = backup
+  if (!Array.isArray(commands) || commands.length === 0)
+    return yield ['backup.commands', 'is not a list of commands']
+  for (const [index, each] of commands.entries()) yield* mistakesOfLine(`backup.commands[${index}]`, each)
+  yield* mistakesOfPatterns('backup', { begin, end })
+  for (const [index, each] of volatile.entries()) yield* mistakesOfPattern(`backup.volatile[${index}]`, each)
+  for (const [index, each] of secrets.entries()) {
+    const field = `backup.secrets[${index}]`
+    if (each instanceof RegExp) yield* mistakesOfPattern(field, each)
+    else yield* mistakesOfPatterns(field, { within: each?.within ?? null, secret: each?.secret ?? null })
+  }
+}
+
+/** Fields that are undefined are optional. */
+function* mistakesOfPatterns(name: string, fields: Readonly<Record<string, unknown>>): Iterable<Mistake> {
+  for (const [field, each] of Object.entries(fields))
+    if (each !== undefined) yield* mistakesOfPattern(`${name}.${field}`, each)
+}

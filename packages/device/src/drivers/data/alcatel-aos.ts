@@ -1,0 +1,14 @@
+import type { DriverData } from '../types.ts'
+
+/** OmniSwitch of Alcatel-Lucent Enterprise. It has one mode. */
+export const alcatelAos: DriverData = {
+  name: 'alcatel-aos',
+  refusals: [/^ERROR: /],
+  configuration: {
+    show: 'show configuration snapshot',
+    save: 'write memory',
+    refusals: [/^ERROR: /],
+    diff: false,
+  },
+  backup: { commands: ['show configuration snapshot'] },
+}

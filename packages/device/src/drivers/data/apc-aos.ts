@@ -1,0 +1,9 @@
+import type { DriverData } from '../types.ts'
+
+/** Network management cards of APC. Their configuration is the file `config.ini`, which no command shows. */
+export const apcAos: DriverData = {
+  name: 'apc-aos',
+  checks: [{ command: /^/, failure: /^E1\d\d: / }],
+  configuration: { show: 'about', autosave: true, comment: ';', diff: false },
+  detect: { command: 'about', prompt: /^apc> ?$/, output: /^E000: Success[\s\S]*^Hardware Factory/m },
+}

@@ -1,0 +1,24 @@
+import type { DriverData } from '../types.ts'
+import { ciscoLikeRefusals } from './failures.ts'
+
+/** Access points of Aruba without a controller. A commit also saves. */
+export const arubaInstant: DriverData = {
+  name: 'aruba-instant',
+  modes: {
+    privileged: { prompt: '%h#', to: { config: 'configure terminal' } },
+    config: { prompt: /%h \(.+\) ?#$/, to: { privileged: 'end' } },
+  },
+  start: 'privileged',
+  refusals: [...ciscoLikeRefusals, /^% Parse error/],
+  checks: [{ command: /^commit apply/, success: /configuration committed/i }],
+  configuration: {
+    show: 'show running-config',
+    commit: 'commit apply',
+    discard: 'commit revert',
+    commitIn: 'privileged',
+    refusals: [/^% /],
+    diff: false,
+  },
+  backup: { commands: ['show running-config no-encrypt', 'show running-config'] },
+  detect: { command: 'show version', output: /^ArubaOS \(MODEL: \d{3}[A-Z]{0,3}\)/m },
+}

@@ -1,0 +1,34 @@
+import type { DriverData } from '../types.ts'
+import { ciscoLikeRefusals, fileCommands, SAVE } from './failures.ts'
+
+/** Wireless controllers of Aruba. */
+export const arubaOs: DriverData = {
+  name: 'aruba-os',
+  modes: {
+    exec: {
+      prompt: /\(%h\) ([*^]*\[[^\]]*\] ?)?[*^]?>$/,
+      to: { privileged: { send: 'enable', secret: 'enable' } },
+    },
+    privileged: {
+      prompt: /^\(%h\) ([*^]*\[[^\]]*\] ?)?[*^]?#$/,
+      to: { exec: 'disable', config: 'configure terminal' },
+    },
+    config: { prompt: /\(%h\) ([*^]*\[[^\]]*\] )?[*^]?\(.+\) ?#$/, to: { privileged: 'end' } },
+  },
+  start: 'privileged',
+  setUp: ['no paging'],
+  refusals: [...ciscoLikeRefusals, /^(% Parse error|Error:)/],
+  checks: [fileCommands, { command: SAVE, success: /Configuration Saved/i }],
+  configuration: {
+    show: 'show running-config',
+    save: 'write memory',
+    refusals: [/^(% |Error)/],
+    diff: false,
+  },
+  backup: {
+    commands: ['show running-config'],
+    end: /^end$/,
+    volatile: [/^Building Configuration/i, /^controller config \d+/],
+  },
+  detect: { command: 'show version', output: /^ArubaOS \(MODEL: Aruba(?!S\d)/m },
+}

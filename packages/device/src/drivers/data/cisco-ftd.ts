@@ -1,0 +1,9 @@
+import type { DriverData } from '../types.ts'
+
+/** Firewalls with Cisco Threat Defense. They are configured by their manager, and not on the command line. */
+export const ciscoFtd: DriverData = {
+  name: 'cisco-ftd',
+  refusals: [/^(ERROR: |Syntax error: )/],
+  backup: { commands: ['show running-config', 'show running-config all'], end: /^: ?end$/ },
+  detect: { command: 'show version', output: /^Model +: .*Threat Defense/m },
+}

@@ -1,0 +1,37 @@
+/*
+ * Where configurations have secrets, on any platform. Each pattern is matched against the whole text. Its first group stays, and the
+ * rest of the match is masked. Masking a harmless word is better than showing a secret, so an unquoted value reaches to the end of its
+ * line: it may contain blanks.
+ */
+
+const WORDS = 'passw(?:or)?d|passphrase|passcode|pwd|secret|psk|phash|key|token|credentials?'
+/** A name that says that its value is secret: `httpdPassword`, `pre-shared-key`, `rocommunity`. */
+const NAME = String.raw`[\w.-]{0,40}(?:${WORDS}|community|pass|hash|prv|pin)[\w.-]{0,20}`
+const QUOTED = String.raw`"(?:\\[^]|[^"\\]){0,65536}"|'[^'\n]*'`
+/** How a secret is stored, between the keyword and the secret. */
+const KIND = String.raw`(?: (?:\d{1,2}|ENC|ascii|ascii-text|hex|hexadecimal|cipher|ciphertext|plaintext|simple|plain|encrypted|clear|hash|md5|sha\d*|irreversible-cipher|secret|set-key|value)(?= \S)){0,4}`
+/** Lines that have a keyword and no secret. */
+const HARMLESS = String.raw`(?<!\b(?:crypto|ssh) |\bpublic[ -]|\bauthorized-|\btrusted-|\bhost-|^ *(?:description|remark) .{0,200})key(?! chain | \d{1,2} *\{?$)`
+const KEYWORD = String.raw`(?:${WORDS.replace('|key|', `|${HARMLESS}|`)}|[-_]pass|(?:key|secret|password)[-_](?:string|hash|value|text|data|hex)|(?:key|passwd|password|secret)\d|wep\w*|cipher|ciphertext|securityname)`
+/** Behind these words, `password` is the topic of a setting. */
+const SETTING = String.raw`(?! +(?:\{|(?:encryption|strength-check|min(?:imum)?-length|policy|recovery|expir\w+|complexity)\b))`
+/** Communities of BGP are no secrets. */
+const BGP = String.raw`(?<!\b(?:set|match|then|from|add|delete|apply|policy-options|send|ip|bgp) )community(?! +(?:\[|\{|\d+:\d|add |set |delete |\S+ members ))`
+
+export const secrets: readonly RegExp[] = [
+  String.raw`(-----BEGIN [A-Z\d ]*(?:PRIVATE KEY|Static key V\d)-----)(?:(?!-----END )[^]){0,65536}`,
+  String.raw`(<(?:${NAME}|tls)>)(?![01]<)(?:<!\[CDATA\[.{0,65536}?\]\]>|[^<]*[^<\s])`,
+  `("${NAME}" *: *)(?:${QUOTED})`,
+  String.raw`(^${NAME} ?= ?)\S.*`,
+  // RouterOS continues a line behind a backslash, also inside a value
+  String.raw`((?<![\w.-])${NAME}=(?:\\\n *)?)(?!(?:yes|no)\s)(?:${QUOTED}|(?:\\\n *|[^\s\\]|\\.){1,4096})`,
+  String.raw`(:\/\/[^\s:@/]{0,100}:)[^\s/]{1,200}(?=@)`,
+  String.raw`(${KEYWORD}(?<![<=]\S{0,80})${SETTING}${KIND}:? +)(?!<hidden>;?$)(?:(?:${QUOTED})(?=[\s;]|$)|\S.*?(?=;? *(?:## SECRET-DATA)?$))`,
+  String.raw`((?:(?<![\w-])(?:(?:ro|rw|trap-|snmp-|read-|write-)?${BGP}|(?:ro|rw)?community(?:6|-name|-string|-map)|trap-group)|snmp community)(?: (?:read|write|create|name|string|simple|[078])(?= \S)){0,3} +)(?:${QUOTED}|[^\s;]+)`,
+  String.raw`(^ *snmp-server host (?!.* community )\S+(?: (?:vrf \S+|traps?|informs?|version (?:v?1|v?2c?|3 \w+))){0,4} +)(?!use-vrf |source-interface |filter-vrf )\S+`,
+  String.raw`((?:\bauth|\bauthentication(?:-mode)?|\bv3 .{0,40}) (?:hmac-)?(?:md5|sha[\w-]*|text|simple|plain)${KIND} +|\bpriv(?:acy)?(?:-mode)? (?=.* localized|3?des|aes))(?!key-chain |\{)\S.*`,
+  String.raw`(^ *(?:standby|vrrp|ip nhrp|glbp)(?: \d+)? authentication +|^ {4,}authentication (?=\S+$))(?!md5 |text |message-digest|\{)\S.*`,
+  String.raw`(^[^"\n]*)".*"(?=; ## SECRET-DATA)`,
+  // Hashes and ciphers that say what they are
+  String.raw`( ENC )\S+|(?<=[\s"'>=])(?:\$(?:\d[a-z]?|c|h|y|sha\d+)\$|%\^%#|%@%@|%\$%\$|-AQ==)[^\s"'<]+`,
+].map((source) => new RegExp(source, 'gim'))

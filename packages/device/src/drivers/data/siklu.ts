@@ -1,0 +1,14 @@
+import type { DriverData } from '../types.ts'
+
+/** EtherHaul radios of Siklu. They have one mode. */
+export const siklu: DriverData = {
+  name: 'siklu',
+  configuration: {
+    show: 'copy running-configuration display',
+    save: 'copy running-configuration startup-configuration',
+    comment: '#',
+    refusals: [/^% /],
+    diff: false,
+  },
+  backup: { commands: ['copy running-configuration display'] },
+}

@@ -1,0 +1,21 @@
+import type { DriverData } from '../types.ts'
+import { ciscoLikeRefusals, fileCommands } from './failures.ts'
+import { ladder } from './ladder.ts'
+
+/** Switches of SmartByte. They show their configuration in any mode. */
+export const smartbyte: DriverData = {
+  name: 'smartbyte',
+  modes: ladder,
+  setUp: ['terminal length 0'],
+  refusals: ciscoLikeRefusals,
+  checks: [fileCommands],
+  configuration: {
+    show: 'show running-config',
+    save: 'write',
+    saveIn: 'privileged',
+    refusals: [/^% /],
+    diff: false,
+  },
+  backup: { commands: ['show running-config'], end: /^end$/ },
+  detect: { command: 'show version', output: /^ *Vendor oid: 56166$/m },
+}

@@ -1,0 +1,23 @@
+import type { DriverData } from '../types.ts'
+import { fileCommands } from './failures.ts'
+import { ladder } from './ladder.ts'
+
+/** Switches and OLTs of TP-Link. */
+export const tplinkJetstream: DriverData = {
+  name: 'tplink-jetstream',
+  aliases: ['tplink'],
+  modes: {
+    ...ladder,
+    privileged: { prompt: '%h#', to: { exec: 'disable', config: 'configure' } },
+  },
+  start: 'privileged',
+  refusals: [/^(Error|Bad command|Invalid parameter|Incomplete command)/],
+  checks: [fileCommands],
+  configuration: {
+    show: 'show running-config',
+    save: 'copy running-config startup-config',
+    comment: '#',
+    diff: false,
+  },
+  backup: { commands: ['show running-config'], end: /^end$/ },
+}

@@ -1,0 +1,37 @@
+import type { DriverData } from '../types.ts'
+
+/** VyOS, and its relatives EdgeOS and Vyatta. Each session has a candidate of its own. */
+export const vyos: DriverData = {
+  name: 'vyos',
+  modes: {
+    exec: { prompt: /%h(:\S*\$|>)$/, to: { config: 'configure' } },
+    config: { prompt: '%h#', to: { exec: 'exit' } },
+  },
+  start: 'exec',
+  setUp: ['set terminal length 0', 'set terminal width 512'],
+  refusals: [
+    /^ *((Set|Delete|Commit) failed|(Invalid|Incomplete|Ambiguous) command|Cannot exit: )/,
+    /^ *Configuration path: .* is (not valid|ambiguous)/,
+  ],
+  checks: [
+    {
+      command: /^commit\b/,
+      failure: /^(Commit failed|\[\[.*\]\] failed|Configuration system temporarily locked)/,
+    },
+    { command: /^save\b/, failure: /\b(error|failed|cannot|denied|no space left)\b/i },
+  ],
+  configuration: {
+    show: 'show configuration commands',
+    save: 'save',
+    saveIn: 'config',
+    commit: 'commit',
+    confirm: 'commit-confirm %m',
+    accept: 'confirm',
+    discard: 'discard',
+    answers: [[/Proceed ?\? ?\[(Y\/n|confirm)\](\[y\])? ?$/i, 'y']],
+    comment: '#',
+    diff: false,
+  },
+  backup: { commands: ['show configuration commands | no-more', 'show configuration commands'] },
+  detect: { command: 'show version', output: /^Version: +VyOS /m },
+}

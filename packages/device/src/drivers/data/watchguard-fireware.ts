@@ -1,0 +1,16 @@
+import type { DriverData } from '../types.ts'
+import { ciscoLikeRefusals } from './failures.ts'
+
+/** Firewalls of WatchGuard. */
+export const watchguardFireware: DriverData = {
+  name: 'watchguard-fireware',
+  aliases: ['fireware'],
+  modes: {
+    // The account decides whether the prompt ends with ">" or "#"
+    exec: { prompt: /%h(<[\w<>-]+>)?[>#]$/, to: { config: 'configure' } },
+    config: { prompt: /%h(<[\w<>-]+>)?\([^)]+\)(<[\w<>-]+>)?#$/, to: { exec: 'exit' } },
+  },
+  refusals: ciscoLikeRefusals,
+  configuration: { show: 'export config to console', autosave: true, refusals: [/^% ?Error/], diff: false },
+  backup: { commands: ['export config to console'], end: /^<\/\w+>$/ },
+}

@@ -1,0 +1,113 @@
+import type { Dialogue } from './dialogue.ts'
+import { Echo, type Echoing } from './echo.ts'
+import { UNLIKELY } from './learn.ts'
+import { type LastLine, lastLineOf } from './logs.ts'
+import type { Rules } from './machine.ts'
+import { endsLikePrompt } from './prompt.ts'
+import { type Found, type Prompts, RENEWED, UNSURE } from './prompts.ts'
+import type { ShellPrompt, ShellState } from './shell-prompt.ts'
+import type { Finding, Limits, Terminal } from './terminal.ts'
+
+/** Commands after which the far end is expected to end the session. */
+export const LEAVING: RegExp = /^\s*(exit|logout|quit|logoff|bye)(?![\w-])/
+
+/**
+ * How a reply ends: with our prompt in a shell, with another one, with one that has to be learned, or with the refused line shown again
+ * behind the prompt.
+ */
+export type End = { shell: ShellState } | Found | 'new' | 'retyped'
+
+export interface ExchangeParts {
+  readonly terminal: Terminal
+  readonly dialogue: Dialogue
+  readonly prompts: Prompts
+  readonly shell: ShellPrompt
+  readonly logs: readonly RegExp[]
+  readonly echoing: Echoing
+  /** Any line may be the prompt that ends the reply: `soon` if another prompt is expected, `late` if it is only possible. */
+  readonly newPrompt: 'soon' | 'late' | null
+}
+
+/** One typed line, or a text of several, and its reply. What arrives before the echo belongs to something else. */
+export class Exchange {
+  readonly echo: Echo
+  readonly #typed: string
+  readonly #parts: ExchangeParts
+  #last: LastLine = { text: '', index: 0 }
+
+  constructor(typed: string, parts: ExchangeParts) {
+    this.#typed = typed
+    this.#parts = parts
+    this.echo = new Echo(typed, parts)
+  }
+
+  /** Types the line, and waits for the end of its reply. */
+  run(rules: Rules, limits: Limits): Promise<End> {
+    const { terminal, dialogue } = this.#parts
+    terminal.screen.clear(this.echo.watch)
+    terminal.type(`${this.#typed}\r`)
+    const looker = {
+      line: () => this.#line(),
+      find: (line: string) => this.#find(line),
+      least: () => this.#least(),
+    }
+    return dialogue.until(looker, rules, limits)
+  }
+
+  /** The lines between the echo and the prompt, and with them the line of the prompt as the last one. */
+  lines(end: End | null): string[] {
+    const { terminal, dialogue } = this.#parts
+    const start = this.echo.start ?? 0
+    const all = terminal.screen.lines.slice(start, end === null ? undefined : this.#last.index + 1)
+    const omitted = new Set([...this.echo.further, ...dialogue.hidden])
+    if (omitted.size === 0) return all
+    return all.filter((_, index) => !omitted.has(start + index) || index === all.length - 1)
+  }
+
+  /** The last few lines before the prompt. */
+  get above(): string[] {
+    const { screen } = this.#parts.terminal
+    const { above } = screen
+    const first = Math.max(0, (this.echo.start ?? 0) - (screen.count - above.length))
+    return above.slice(first, Math.max(0, above.length - (screen.count - this.#last.index)))
+  }
+
+  /** The last line, or null while nothing can be a reply. */
+  #line(): string | null {
+    const { terminal, shell, logs, echoing, prompts } = this.#parts
+    const { screen } = terminal
+    this.#last = lastLineOf(screen, prompts.isShell ? [] : logs)
+    if (this.echo.start !== null) return this.#last.index >= this.echo.start ? this.#last.text : null
+    if (echoing === 'first line') return null
+    if (shell.read(screen.waiting) !== null) return this.#last.text
+    const isAwaited = echoing === 'always' && this.echo.hasLetters
+    return isAwaited || screen.count === 0 ? null : this.#last.text
+  }
+
+  /** While an echo may still arrive, a prompt or a question may be that of something else. */
+  #least(): number {
+    const { echoing } = this.#parts
+    if (this.echo.isComplete || echoing === 'optional' || !this.echo.hasLetters) return 0
+    return UNSURE
+  }
+
+  #find(line: string): Finding<End> | null {
+    const { shell, prompts, newPrompt } = this.#parts
+    const state = shell.read(line)
+    if (state !== null) return { value: { shell: state }, quiet: 0 }
+    if (line.trim() === '') return null
+    if (this.#isRetyped(line)) return { value: 'retyped', quiet: UNSURE }
+    if (newPrompt === 'soon') return { value: 'new', quiet: endsLikePrompt(line) ? RENEWED : UNLIKELY }
+    const found = prompts.find(line, this.#typed, LEAVING.test(this.#typed))
+    if (found !== null) return { value: found, quiet: found.quiet }
+    return newPrompt === 'late' && endsLikePrompt(line) ? { value: 'new', quiet: UNSURE } : null
+  }
+
+  #isRetyped(line: string): boolean {
+    const { shell, prompts } = this.#parts
+    const typed = this.#typed.trim()
+    if (this.echo.start === null || typed === '' || !line.trimEnd().endsWith(typed)) return false
+    const prompt = line.trimEnd().slice(0, -typed.length)
+    return shell.isIn(prompt) || prompt.trim() === prompts.last?.text.trim()
+  }
+}

@@ -1,0 +1,35 @@
+import { isAscii } from 'node:buffer'
+import type { Encoding } from '../target/encoding.ts'
+import { InvalidTemplate } from '../target/errors.ts'
+import type { Transport } from './transport.ts'
+
+/** A transport that delivers valid UTF-8 and takes text, whatever the device's encoding is. */
+export function transcoded(transport: Transport, encoding: Encoding): Transport {
+  let rest: Buffer = Buffer.alloc(0)
+  return {
+    open: (listener, signal) =>
+      transport.open(
+        {
+          data(bytes) {
+            if (rest.length === 0 && isAscii(bytes)) return listener.data(bytes)
+            const decoded = encoding.decode(Buffer.concat([rest, bytes]))
+            rest = decoded.rest
+            if (decoded.text !== '') listener.data(Buffer.from(decoded.text))
+          },
+          end: (failure) => listener.end(failure),
+        },
+        signal,
+      ),
+    write(data) {
+      const text = String(data)
+      // It may be a password, so the character is not named
+      if (encoding.missingIn(text) !== null)
+        throw new InvalidTemplate(
+          `An answer has a character that the encoding ${encoding.name} does not have`,
+        )
+      transport.write(encoding.encode(text))
+    },
+    close: () => transport.close(),
+    keepAlive: (isNeeded) => transport.keepAlive(isNeeded),
+  }
+}

@@ -1,0 +1,111 @@
+import { isAscii, isUtf8 } from 'node:buffer'
+import { TextDecoder } from 'node:util'
+
+/** No character has more bytes. */
+const LONGEST = 4
+const made = new Map<string, Encoding>()
+
+/** Is this the name of an encoding in which ASCII stands for itself, as a terminal needs it? */
+export function isEncoding(name: unknown): name is string {
+  return typeof name === 'string' && standardName(name) !== null
+}
+
+/** The encoding of a name that {@link isEncoding} accepts. */
+export function encodingOf(name = 'utf-8'): Encoding {
+  const standard = standardName(name) ?? name
+  const encoding = made.get(standard) ?? new Encoding(standard)
+  made.set(standard, encoding)
+  return encoding
+}
+
+/** Python's spellings are accepted, too: `latin-1`, `utf_8`. */
+function standardName(name: string): string | null {
+  for (const label of [name, name.replaceAll('_', '-'), name.replace(/[-_]/g, '')])
+    try {
+      const { encoding } = new TextDecoder(label)
+      return /^(utf-16|iso-2022)/.test(encoding) ? null : encoding
+    } catch {
+      // Not in this spelling
+    }
+  return null
+}
+
+/** Converts between text and the bytes of a device, and loses nothing in silence. */
+export class Encoding {
+  readonly name: string
+  readonly #decoder: TextDecoder
+  #table: ReadonlyMap<string, Buffer> | null = null
+
+  constructor(name: string) {
+    this.name = name
+    this.#decoder = new TextDecoder(name, { ignoreBOM: true })
+  }
+
+  /** A byte that is not part of a character becomes an escape such as `\xfc`. `rest` begins a character whose end has not arrived. */
+  decode(bytes: Buffer): { text: string; rest: Buffer } {
+    const whole = this.#valid(bytes)
+    if (whole !== null) return { text: whole, rest: Buffer.alloc(0) }
+    let text = ''
+    let at = 0
+    while (at < bytes.length) {
+      const next = this.#next(bytes, at)
+      if (next === null) break
+      text += next.text
+      at += next.length
+    }
+    return { text, rest: Buffer.from(bytes.subarray(at)) }
+  }
+
+  /** The first character of a text that the encoding does not have, or null. */
+  missingIn(text: string): string | null {
+    if (this.name === 'utf-8') return null
+    return [...text].find((letter) => this.#bytesOf(letter) === undefined) ?? null
+  }
+
+  /** For a text in which nothing is missing. */
+  encode(text: string): Buffer {
+    if (this.name === 'utf-8') return Buffer.from(text)
+    return Buffer.concat([...text].flatMap((letter) => this.#bytesOf(letter) ?? []))
+  }
+
+  #next(bytes: Buffer, at: number): { text: string; length: number } | null {
+    let end = at
+    while ((bytes[end] ?? 0x80) < 0x80) end++
+    if (end > at) return { text: bytes.toString('latin1', at, end), length: end - at }
+    for (let length = 1; length <= LONGEST && at + length <= bytes.length; length++) {
+      const text = this.#valid(bytes.subarray(at, at + length))
+      if (text !== null) return { text, length }
+    }
+    const isNearEnd = bytes.length - at < LONGEST
+    if (isNearEnd && new TextDecoder(this.name).decode(bytes.subarray(at), { stream: true }) === '')
+      return null
+    return { text: `\\x${bytes.toString('hex', at, at + 1)}`, length: 1 }
+  }
+
+  #valid(bytes: Buffer): string | null {
+    if (this.name === 'utf-8') return isUtf8(bytes) ? bytes.toString() : null
+    if (isAscii(bytes)) return bytes.toString('latin1')
+    const text = this.#decoder.decode(bytes)
+    return text.includes('\ufffd') ? null : text
+  }
+
+  #bytesOf(letter: string): Buffer | undefined {
+    if (letter < '\x80') return Buffer.from(letter)
+    this.#table ??= this.#invert()
+    return this.#table.get(letter)
+  }
+
+  /** Node.js only decodes, so the bytes of each character are found by decoding all sequences of one or two bytes. */
+  #invert(): Map<string, Buffer> {
+    const table = new Map<string, Buffer>()
+    const add = (bytes: Buffer): boolean => {
+      const letter = this.#valid(bytes)
+      if (letter !== null && !table.has(letter)) table.set(letter, bytes)
+      return letter !== null
+    }
+    for (let first = 0x80; first <= 0xff; first++)
+      if (!add(Buffer.of(first)))
+        for (let second = 0x40; second <= 0xfe; second++) add(Buffer.of(first, second))
+    return table
+  }
+}

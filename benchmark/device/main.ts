@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { parseArgs } from 'node:util'
 import { median, table, whole } from '../measure.ts'
+import { transfers } from './transfer.ts'
 
 /** Milliseconds, milliseconds of processor time, and the largest memory in MiB. */
 type Sample = readonly [time: number, processor: number, memory: number]
@@ -110,6 +111,7 @@ async function main(): Promise<void> {
   } finally {
     child.kill()
   }
+  console.log(await transfers(Number(values.runs)))
 }
 
 await main()

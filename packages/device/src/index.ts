@@ -4,6 +4,7 @@ export type { Grammar } from './config/grammar.ts'
 export { config, template } from './config/template.ts'
 export type { BackupOptions } from './device/backup.ts'
 export { type Device, device } from './device/device.ts'
+export type { Files } from './device/files.ts'
 export type { CommandOptions, ConfigureOptions, DeviceOptions } from './device/options.ts'
 export { CommandFailed, type Reply } from './device/reply.ts'
 export { driver } from './drivers/registry.ts'
@@ -35,8 +36,16 @@ export {
   SecretMissing,
   Timeout,
   TranscriptFailed,
+  TransferFailed,
   Unreachable,
   UnsupportedProtocol,
 } from './target/errors.ts'
 export type { Place, Target } from './target/place.ts'
 export { type Secret, secret } from './target/secret.ts'
+export type {
+  Transfer,
+  TransferOptions,
+  TransferProgress,
+  TransferProtocol,
+  Transferred,
+} from './transfer/types.ts'

@@ -4,6 +4,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { czmqDevice } from './bed/command.ts'
+import { type FileServer, HAS_FILE_SERVER, startFileServer } from './bed/file-server.ts'
 import { HAS_FRR, startRouter } from './bed/frr.ts'
 import { type PasswordServer, startPasswordServer } from './bed/passwords.ts'
 
@@ -30,6 +31,7 @@ const printed: Readonly<Record<string, RegExp>> = {
   transcript: /^connecting\nlogin\nlearning\nexec\nclosed\nLinux\n$/,
   jump: /^FRRouting .*\(sw1\)/,
   local: /^Linux\n$/,
+  files: /^0 of \d+ bytes\n(\d+) of \1 bytes\nsha256:[\da-f]{64}\n$/,
   ssh2: /^Linux\n$/,
   answers: /^Overwrite \(y\/n\)\? y\ny\n$/,
 }
@@ -37,10 +39,12 @@ const printed: Readonly<Record<string, RegExp>> = {
 describe('the documents of @czmq/device', () => {
   let server: PasswordServer
   let router: Awaited<ReturnType<typeof startRouter>> | undefined
+  let files: FileServer | undefined
   let folder: string
   before(async () => {
     server = await startPasswordServer()
     if (HAS_FRR) router = await startRouter()
+    if (HAS_FILE_SERVER) files = await startFileServer('sftp')
     mkdirSync(BUILD, { recursive: true })
     // Beside node_modules, where programs find the package
     folder = mkdtempSync(join(BUILD, 'device-'))
@@ -48,6 +52,7 @@ describe('the documents of @czmq/device', () => {
   after(async () => {
     await server.stop()
     await router?.stop()
+    await files?.stop()
     rmSync(folder, { recursive: true })
   })
 
@@ -74,11 +79,16 @@ describe('the documents of @czmq/device', () => {
   for (const { name, text } of shown)
     it(`has an example ${name} that runs, and ends`, async function () {
       if (text.includes('router.example.org') && router === undefined) this.skip()
+      if (text.includes('files.example.org') && files === undefined) this.skip()
       const program = text
         .replace(/device\(('.*?')\)/, 'device({ url: $1 })')
         .replace(
           /device\(\{|(defaults|gate) = \{/,
           `$& knownHosts: ${JSON.stringify(join(folder, 'known_hosts'))},`,
+        )
+        .replace(
+          "'ssh://ada@files.example.org/linux'",
+          `'${files?.place.url}/linux', identity: '${files?.place.identity}'`,
         )
         .replace('router.example.org', `127.0.0.1:${router?.port}`)
         .replace('host.example.org', `127.0.0.1:${server.port}`)

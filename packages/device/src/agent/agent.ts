@@ -7,6 +7,7 @@ import { checkAccess } from './access.ts'
 import { ClaimedDevices } from './claimed-devices.ts'
 import { failureToSend } from './failures.ts'
 import { type AgentApi, type Answer, DEVICES, optionsFrom } from './messages.ts'
+import { copyFor } from './transfers.ts'
 
 /** Options of an agent: those of a daemon of `@czmq/remote`, and its devices. Times are in ms. */
 export interface AgentOptions extends DaemonOptions {
@@ -138,6 +139,7 @@ export class Agent implements AsyncDisposable {
           device.backup({ ...optionsFrom(sent, signal), secrets: sent?.secrets ?? 'keep' }),
         ),
       detect: (name) => drive(name, (device) => device.detect()),
+      transfer: (name, sent) => drive(name, (device, signal) => copyFor(device, sent, signal)),
       enter: (name, mode) => drive(name, (device) => done(device.enter(mode))),
       open: (name) => drive(name, (device) => done(device.open())),
       close: (name) => drive(name, (device) => done(device.close())),

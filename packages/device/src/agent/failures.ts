@@ -28,7 +28,9 @@ import {
   SecretMissing,
   Timeout,
   TranscriptFailed,
+  TransferFailed,
   Unreachable,
+  UnsupportedProtocol,
 } from '../target/errors.ts'
 
 /** Those that a device can fail with and that have no fields of their own. */
@@ -47,7 +49,9 @@ const CLASSES: readonly (new (message: string, about: Circumstances) => DeviceEr
   SecretMissing,
   Timeout,
   TranscriptFailed,
+  TransferFailed,
   Unreachable,
+  UnsupportedProtocol,
 ]
 
 /** What an error has besides its message and the name of its class. */

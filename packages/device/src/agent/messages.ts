@@ -3,6 +3,7 @@ import type { CommandOptions, ConfigureOptions } from '../device/options.ts'
 import type { ReplyParts } from '../device/reply.ts'
 import { slowPart } from '../drivers/repetition.ts'
 import { readSecret, secret } from '../target/secret.ts'
+import type { Sent, SentTransfer } from './transfers.ts'
 
 /** The interface that agents provide. */
 export const DEVICES = 'org.czmq.device'
@@ -29,6 +30,7 @@ export interface AgentApi {
   save(device: string, options?: SentOptions): Promise<Answer<null>>
   backup(device: string, options?: SentOptions & Pick<BackupOptions, 'secrets'>): Promise<Answer<string>>
   detect(device: string): Promise<Answer<string>>
+  transfer(device: string, sent: SentTransfer): Promise<Answer<Sent>>
   enter(device: string, mode: string): Promise<Answer<null>>
   open(device: string): Promise<Answer<null>>
   close(device: string): Promise<Answer<null>>

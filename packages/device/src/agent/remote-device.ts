@@ -1,12 +1,14 @@
 import type { Context } from '@czmq/remote'
 import type { BackupOptions } from '../device/backup.ts'
 import type { Device } from '../device/device.ts'
+import { type Copier, filesOf } from '../device/files.ts'
 import type { ConfigureOptions } from '../device/options.ts'
 import { type CommandOptions, checkCommand } from '../device/options.ts'
 import type { Reply } from '../device/reply.ts'
 import { replyFrom } from './failures.ts'
 import { type Answer, optionsToSend } from './messages.ts'
 import { Route } from './route.ts'
+import { askToCopy } from './transfers.ts'
 
 /** A device that an agent drives. */
 export function remoteDevice(context: Context, name: string): Device {
@@ -44,7 +46,14 @@ export function remoteDevice(context: Context, name: string): Device {
     await ask(question)
   }
   const close = () => done((agent) => agent.close(name))
+  const copier: Copier = (end, remote, options) =>
+    askToCopy((sent, signal) => ask((agent) => agent.transfer(name, sent), signal), end, {
+      ...options,
+      remote,
+    })
   const parts = {
+    // The agent keeps the order of calls
+    ...filesOf(name, copier, (work) => work()),
     run,
     configure,
     diff: (wanted: string | readonly string[]) => ask((agent) => agent.diff(name, wanted)),

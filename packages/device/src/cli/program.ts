@@ -8,6 +8,7 @@ import { explainMissing } from './missing.ts'
 import { duration, existingFile, pairs, positive, several } from './parsing.ts'
 import type { AnswerFlags } from './record.ts'
 import type { OutputFlags } from './run.ts'
+import { transferCommands } from './transfer-commands.ts'
 
 const AFTERWORD = `
 Examples:
@@ -32,6 +33,7 @@ export function program(): Command {
     runCommand(),
     pollCommand(),
     configureCommand(),
+    ...transferCommands(),
     recordCommand(),
     checkCommand(),
     agentCommand(),

@@ -2,14 +2,17 @@
 export class Progress {
   readonly #count: number
   readonly #isShown: boolean
+  readonly #detail: (() => string) | undefined
   #running = 0
   #done = 0
   #failed = 0
   #timer: NodeJS.Timeout | null = null
 
-  constructor(count: number) {
+  /** @param detail what the line begins with, such as a bar; it may change at any time */
+  constructor(count: number, detail?: () => string) {
+    this.#detail = detail
     this.#count = count
-    this.#isShown = process.stderr.isTTY === true && count > 1
+    this.#isShown = process.stderr.isTTY === true && (count > 1 || detail !== undefined)
   }
 
   /** The work on a device begins. */
@@ -37,6 +40,11 @@ export class Progress {
     if (this.#isShown) process.stderr.write('\r\x1b[K')
   }
 
+  /** Shows the line again after `clear`. */
+  resume(): void {
+    this.#plan()
+  }
+
   /** Not for each device: terminals are slow. */
   #plan(): void {
     if (!this.#isShown) return
@@ -47,7 +55,10 @@ export class Progress {
         `${this.#failed} failed`,
         `${this.#running} running`,
       ]
-      process.stderr.write(`\r\x1b[K${parts.join(', ')}`)
+      const line = [...(this.#detail ? [this.#detail()] : []), ...(this.#count > 1 ? parts : [])].join(', ')
+      // A line that wraps cannot be replaced
+      process.stderr.write(`\r\x1b[K${line.slice(0, (process.stderr.columns || 200) - 1)}`)
+      if (this.#detail) this.#plan()
     }, 100)
   }
 }

@@ -28,10 +28,10 @@ export async function workOn<T>(
   inventory: Inventory,
   work: Work<T>,
   toResult: (outcome: Outcome<T>) => Result,
-  { limit, json }: Pick<OutputFlags, 'limit' | 'json'>,
+  { limit, json, detail }: Pick<OutputFlags, 'limit' | 'json'> & { detail?: () => string },
 ): Promise<void> {
   const names = [...inventory].map(({ name }) => name)
-  const progress = new Progress(names.length)
+  const progress = new Progress(names.length, detail)
   const results = new Map<string, Result>()
   const stopped: Cancelled[] = []
   const watched: Work<T> = (device, entry, signal) => {
@@ -47,6 +47,7 @@ export async function workOn<T>(
     if (!json) continue
     progress.clear()
     await printJson(result.json)
+    progress.resume()
   }
   progress.clear()
   // In the order of the inventory, whichever was first

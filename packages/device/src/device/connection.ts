@@ -19,6 +19,7 @@ import {
 } from '../target/errors.ts'
 import type { Destination, Route } from '../target/place.ts'
 import { nameOf } from '../target/url.ts'
+import type { Channel, Request } from '../transport/channel.ts'
 import { Replay } from '../transport/replay.ts'
 import { Continuity } from './continuity.ts'
 import { detect } from './detect.ts'
@@ -28,7 +29,7 @@ import { endOfLogin, silentProgram } from './login-failures.ts'
 import type { CommandOptions, DeviceOptions } from './options.ts'
 import { OwnRules } from './own-rules.ts'
 import { CommandFailed, type Platform, Reply } from './reply.ts'
-import { transportOf } from './transport-of.ts'
+import { channelsOf, type TransportContext, transportOf } from './transport-of.ts'
 
 const INCOMPLETE = 'The command is not complete: a quote, a bracket or a block in it is not closed'
 /** A line that says why a command has failed. */
@@ -154,10 +155,7 @@ export class Connection {
   #newSession(): { session: Session; replay: Replay | null } {
     const { connectTimeout, settle } = this.#options
     const parts = { keyring: this.#keyring, redactor: this.#redactor, connectTimeout, settle }
-    const reached = (hop: string): void => {
-      this.reached = hop
-    }
-    const transport = transportOf(this.#route, { ...parts, device: this.name, reached })
+    const transport = transportOf(this.#route, this.#context())
     const replay = transport instanceof Replay ? transport : null
     const { protocol, host } = this.#to.address
     const notes = protocol === 'telnet' ? ['telnet, not encrypted'] : []
@@ -171,6 +169,45 @@ export class Connection {
       onState: (state) => this.observer.state(state),
     })
     return { session, replay }
+  }
+
+  #context(): TransportContext {
+    const { connectTimeout, settle } = this.#options
+    const reached = (hop: string): void => {
+      this.reached = hop
+    }
+    return {
+      keyring: this.#keyring,
+      redactor: this.#redactor,
+      connectTimeout,
+      settle,
+      device: this.name,
+      reached,
+    }
+  }
+
+  /**
+   * Makes connections beside the session, for files. Each one logs in.
+   *
+   * @throws UnsupportedProtocol unless the device is reached by ssh, directly or through tunnels
+   */
+  channels(): (request: Request) => Channel {
+    return channelsOf(this.#route, { ...this.#context(), reached: () => {} })
+  }
+
+  /** The longest silence of a command, in ms. */
+  get timeout(): number {
+    return this.#options.timeout
+  }
+
+  /** The same error of such a connection, without secrets, and with where it happened. */
+  explained(error: DeviceError, delivered: boolean | 'unknown'): DeviceError {
+    return Object.assign(error, {
+      message: this.#hide(error.message),
+      hop: error.hop ?? this.#to.hop,
+      device: this.name,
+      delivered,
+    })
   }
 
   #title(): string {

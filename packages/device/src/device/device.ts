@@ -5,6 +5,7 @@ import { type BackupOptions, backup } from './backup.ts'
 import { configure, save } from './configure.ts'
 import { Connection } from './connection.ts'
 import { difference } from './difference.ts'
+import { type Copier, type Files, filesOf, withCopier } from './files.ts'
 import { guardable } from './guard.ts'
 import {
   type CommandOptions,
@@ -15,9 +16,10 @@ import {
 } from './options.ts'
 import { Queue } from './queue.ts'
 import type { Reply } from './reply.ts'
+import { transfer } from './transfer.ts'
 
 /** A device: call it with a command. Calls run one after the other; the first one logs in, and so does the next one after a session has ended. */
-export interface Device extends AsyncDisposable {
+export interface Device extends AsyncDisposable, Files {
   /**
    * Resolves to what the command prints.
    *
@@ -119,7 +121,9 @@ export function device(target: Target | readonly Target[], options: DeviceOption
   }
   const enter = (mode: string) => queue.run(() => connection.begin().then(() => connection.enter(mode)))
   const on: Device['on'] = (event, listener) => connection.observer.on(event, listener)
+  const copier: Copier = (...about) => transfer(connection, ...about)
   const parts = {
+    ...filesOf(connection.name, copier, (work) => queue.run(work)),
     run,
     enter,
     configure: async (text: string | readonly string[], about: ConfigureOptions = {}) => {
@@ -150,5 +154,5 @@ export function device(target: Target | readonly Target[], options: DeviceOption
   Object.defineProperty(call, 'mode', { get: () => connection.mode, enumerable: true })
   Object.defineProperty(call, 'reached', { get: () => connection.reached, enumerable: true })
   const made = Object.assign(call, parts) as typeof call & typeof parts & Pick<Device, 'mode' | 'reached'>
-  return guardable(made, connection)
+  return withCopier(guardable(made, connection), (...about) => queue.run(() => copier(...about)))
 }

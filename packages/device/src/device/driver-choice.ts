@@ -1,8 +1,17 @@
 import type { Configuration } from '../config/configuration.ts'
-import { allDrivers, backupOf, behaviourOf, configurationOf, findDriver, keyOf } from '../drivers/registry.ts'
+import {
+  allDrivers,
+  backupOf,
+  behaviourOf,
+  configurationOf,
+  findDriver,
+  keyOf,
+  transferOf,
+} from '../drivers/registry.ts'
 import type { Backup, Driver } from '../drivers/types.ts'
 import type { Behaviour } from '../session/behaviour.ts'
 import type { Session } from '../session/session.ts'
+import type { Transfer } from '../transfer/types.ts'
 
 const AUTODETECT = 'autodetect'
 
@@ -13,6 +22,7 @@ export interface Profile {
   readonly behaviour: Behaviour
   readonly configuration: Configuration | null
   readonly backup: Backup | null
+  readonly transfer: Transfer | null
   /** It has modes, and none of them is treated as a shell. */
   readonly hidesShell: boolean
 }
@@ -61,6 +71,7 @@ function profileOf(driver: Driver): Profile {
     behaviour,
     configuration: configurationOf(driver),
     backup: backupOf(driver),
+    transfer: transferOf(driver),
     hidesShell: modes.names.length > 0 && !modes.hasShell,
   }
 }

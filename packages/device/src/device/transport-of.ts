@@ -2,10 +2,11 @@ import { behaviourOf, findDriver } from '../drivers/registry.ts'
 import { Keyring } from '../session/keyring.ts'
 import type { Redactor } from '../session/redact.ts'
 import type { Transport } from '../session/transport.ts'
-import { InvalidUrl } from '../target/errors.ts'
+import { InvalidUrl, UnsupportedProtocol } from '../target/errors.ts'
 import type { Destination, Route } from '../target/place.ts'
 import { isWindows } from '../target/platform.ts'
 import type { Secret } from '../target/secret.ts'
+import type { Channel, Request } from '../transport/channel.ts'
 import { JumpHost } from '../transport/jump-host.ts'
 import { Local } from '../transport/local.ts'
 import { type OpenSshTarget, openSsh, tunnel } from '../transport/openssh.ts'
@@ -53,7 +54,40 @@ export function transportOf({ hops, target }: Route, context: TransportContext):
   return last.transport
 }
 
-type Way = Pick<OpenSshTarget, 'jump' | 'secrets'>
+/**
+ * Makes connections to a device that run a request instead of a terminal.
+ *
+ * @throws UnsupportedProtocol unless the device is reached by ssh, directly or through tunnels
+ */
+export function channelsOf(
+  { hops, target }: Route,
+  context: TransportContext,
+): (request: Request) => Channel {
+  const typedAt = hops.find((each) => !leadsOn(each))
+  if (target.address.protocol !== 'ssh')
+    throw new UnsupportedProtocol(
+      `Files are copied over ssh, but ${context.device} is reached by ${target.address.protocol}`,
+    )
+  if (typedAt !== undefined)
+    throw new UnsupportedProtocol(
+      `Files cannot be copied through the shell of ${typedAt.hop}. A jump host has to forward connections`,
+    )
+  const secrets = [...hops, target].flatMap(secretsOf)
+  return (request) => {
+    const stopAt = (to: Destination): Stop => ({
+      to,
+      keyring: new Keyring(to.secrets, to.hop, context.redactor),
+    })
+    const jump = hops.reduce<JumpHost | null>(
+      (before, to) => jumpHost(stopAt(to), { jump: before, secrets }, context),
+      null,
+    )
+    context.keyring.begin()
+    return ssh({ to: target, keyring: context.keyring }, { jump, secrets, request }, context)
+  }
+}
+
+type Way = Pick<OpenSshTarget, 'jump' | 'secrets' | 'request'>
 
 /** Does a host forward connections? */
 function leadsOn({ address, onward }: Destination): boolean {
@@ -72,23 +106,33 @@ function jumpHost(stop: Stop, way: Way, context: TransportContext): JumpHost {
 
 /** From this machine, or from a host that forwards the connection. */
 function direct(stop: Stop, way: Way, context: TransportContext): Transport {
-  const { connectTimeout, device } = context
   const { address, hop } = stop.to
-  const about = { device, hop }
-  const { jump, secrets } = way
-  const connect = (host: string, port: number): Stream => {
-    const to = { host, port, connectTimeout, about }
-    return jump === null ? new Tcp(to) : tunnel({ ...to, secrets, jump })
-  }
-  if (address.protocol === 'ssh' && (stop.to.transport === 'ssh2' || isWindows))
-    return new Ssh2({ ...{ ...sshTarget(stop, context), secrets }, connect })
-  if (address.protocol === 'ssh') return openSsh({ ...sshTarget(stop, context), ...way })
+  const about = { device: context.device, hop }
+  const { secrets } = way
+  if (address.protocol === 'ssh') return ssh(stop, way, context)
   if (address.protocol === 'replay') return new Replay({ file: address.host, about, keyring: stop.keyring })
   if (address.protocol === 'local') {
     const command = address.host.split(/\s+/).filter((word) => word !== '')
     return new Local({ command, secrets, about })
   }
-  return new Telnet(connect(address.host, address.port ?? 23))
+  return new Telnet(connector(stop, way, context)(address.host, address.port ?? 23))
+}
+
+function ssh(stop: Stop, way: Way, context: TransportContext): Channel {
+  const target = { ...sshTarget(stop, context), ...way }
+  if (stop.to.transport !== 'ssh2' && !isWindows) return openSsh(target)
+  return new Ssh2({ ...target, connect: connector(stop, way, context) })
+}
+
+function connector(
+  { to: { hop } }: Stop,
+  { jump, secrets }: Way,
+  { connectTimeout, device }: TransportContext,
+): (host: string, port: number) => Stream {
+  return (host, port) => {
+    const to = { host, port, connectTimeout, about: { device, hop } }
+    return jump === null ? new Tcp(to) : tunnel({ ...to, secrets, jump })
+  }
 }
 
 /** From the shell of the host before it. */

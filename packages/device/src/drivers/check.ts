@@ -5,6 +5,7 @@ import { mistakesOfConfiguration } from './check-configuration.ts'
 import { mistakesOfFunctions } from './check-functions.ts'
 import { mistakesOfModes, mistakesOfStates } from './check-graph.ts'
 import { type Mistake, mistakesOfLine, mistakesOfPattern, mistakesOfRule } from './check-rules.ts'
+import { mistakesOfTransfer } from './check-transfer.ts'
 import type { DriverData } from './types.ts'
 
 const FIELDS: readonly string[] = [
@@ -22,6 +23,7 @@ const FIELDS: readonly string[] = [
   'checks',
   'configuration',
   'backup',
+  'transfer',
   'detect',
   'variants',
 ]
@@ -54,6 +56,7 @@ function* mistakesOf(data: DriverData, inherited: Inherited): Iterable<Mistake> 
       yield* mistakesOfLine(`${field}[${index}]`, line)
   for (const [name, rule] of Object.entries(data.rules ?? {})) yield* mistakesOfRule(`rules.${name}`, rule)
   if (data.configuration !== undefined) yield* mistakesOfConfiguration(data.configuration)
+  if (data.transfer !== undefined) yield* mistakesOfTransfer(data.transfer)
   const modes = data.modes ?? inherited.modes
   yield* mistakesOfFunctions(data, Object.keys(modes))
   yield* mistakesOfModes(modes, data.start)

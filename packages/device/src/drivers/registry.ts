@@ -3,6 +3,7 @@ import type { Behaviour } from '../session/behaviour.ts'
 import type { Rules } from '../session/machine.ts'
 import { Modes } from '../session/modes.ts'
 import { DriverNotFound, InvalidDriver } from '../target/errors.ts'
+import type { Transfer } from '../transfer/types.ts'
 import { check } from './check.ts'
 import { common } from './data/common.ts'
 import { known } from './data/index.ts'
@@ -109,6 +110,11 @@ export function configurationOf(driver: Driver): Configuration | null {
 /** How the configuration of a driver's devices is read, or null. */
 export function backupOf(driver: Driver): Backup | null {
   return ancestry(driver).find(({ backup }) => backup !== undefined)?.backup ?? null
+}
+
+/** How the files of a driver's devices are named and verified, or null. */
+export function transferOf(driver: Driver): Transfer | null {
+  return ancestry(driver).find(({ transfer }) => transfer !== undefined)?.transfer ?? null
 }
 
 /** All drivers that are registered. */

@@ -2,6 +2,7 @@ import type { Configuration } from '../config/configuration.ts'
 import type { Rule } from '../session/machine.ts'
 import type { Mode } from '../session/modes.ts'
 import type { Check } from '../session/refusal.ts'
+import type { Transfer } from '../transfer/types.ts'
 
 /** How the whole configuration of a device is read. */
 export interface Backup {
@@ -62,6 +63,8 @@ export interface DriverData {
   configuration?: Readonly<Configuration>
   /** How the whole configuration is read. */
   backup?: Readonly<Backup>
+  /** How `upload` and `download` verify a file, and write its name in a command. */
+  transfer?: Readonly<Transfer>
   /** How the device is recognised. It is not inherited. */
   detect?: Readonly<Detection>
   /** Drivers that take over if the prompt after the login, with the line above it, matches their pattern. It is not inherited. */

@@ -68,6 +68,8 @@ export class ConnectionLost extends DeviceError {}
 export class ModeUnreachable extends DeviceError {}
 /** A command printed more than `maxOutput`. */
 export class OutputTooLarge extends DeviceError {}
+/** A file could not be copied, or the copy could not be verified. */
+export class TransferFailed extends DeviceError {}
 /** The signal of the call was aborted. */
 export class Cancelled extends DeviceError {}
 

@@ -3,6 +3,7 @@ import { type Circumstances, DeviceError } from '../target/errors.ts'
 import type { Secret } from '../target/secret.ts'
 import type { Address } from '../target/url.ts'
 import { answerQuestions } from './askpass.ts'
+import type { Request } from './channel.ts'
 import type { Jump } from './passage.ts'
 import { type SshOptions, sshConfig } from './ssh-config.ts'
 import { hasSpoken } from './ssh-failures.ts'
@@ -18,6 +19,8 @@ export interface OpenSshTarget extends SshOptions {
   about: Circumstances
   /** The last host on the way to this one. */
   jump: Jump | null
+  /** What runs instead of a terminal. */
+  request?: Request
 }
 
 /**
@@ -26,7 +29,7 @@ export interface OpenSshTarget extends SshOptions {
  * @param socket makes it a connection without a terminal, which other clients use through this socket
  */
 export function openSsh(target: OpenSshTarget, socket?: string): SshProcess {
-  const { address, about, answer, jump, secrets, connectTimeout } = target
+  const { address, about, answer, jump, secrets, connectTimeout, request } = target
   const ask = async (question: string): Promise<string> => {
     ssh.progress()
     try {
@@ -46,12 +49,18 @@ export function openSsh(target: OpenSshTarget, socket?: string): SshProcess {
     legacy: target.legacy,
     prepare: async (config, through) => {
       await writeFile(config, await sshConfig(target, { through, socket }), { mode: 0o600 })
-      const session = socket === undefined ? ['-tt', '-e', 'none'] : ['-N']
       const { environment, stop } = await answerQuestions(ask)
-      return { args: [...session, '-F', config, '--', address.host], environment, stop }
+      const session = socket === undefined ? sessionOptions(request) : ['-N']
+      const args = [...session, '-F', config, '--', address.host, ...(request ? [request.text] : [])]
+      return { args, environment, stop, ...(request && { input: request.greeting }) }
     },
   })
   return ssh
+}
+
+function sessionOptions(request: Request | undefined): string[] {
+  if (request === undefined) return ['-tt', '-e', 'none']
+  return ['-Tax', '-e', 'none', ...(request.kind === 'subsystem' ? ['-s'] : [])]
 }
 
 interface TunnelTarget extends Pick<OpenSshTarget, 'secrets' | 'about' | 'connectTimeout'> {

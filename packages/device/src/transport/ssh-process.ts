@@ -6,13 +6,13 @@ import type { Readable, Writable } from 'node:stream'
 import type { Listener } from '../session/transport.ts'
 import { Cancelled, type Circumstances, DeviceError } from '../target/errors.ts'
 import type { Secret } from '../target/secret.ts'
+import { type Channel, flushed } from './channel.ts'
 import { environmentWithout } from './environment.ts'
 import { change } from './handles.ts'
 import type { Jump, Passage } from './passage.ts'
 import { theReaper } from './reaper.ts'
 import { Semaphore } from './semaphore.ts'
-import { failureOf, hasSpoken, silenceOf } from './ssh-failures.ts'
-import type { Stream } from './stream.ts'
+import { failureOf, hasSpoken, isLoggedIn, silenceOf } from './ssh-failures.ts'
 
 type Child = ChildProcess & { stdin: Writable; stdout: Readable }
 
@@ -20,6 +20,8 @@ type Child = ChildProcess & { stdin: Writable; stdout: Readable }
 export interface Start {
   args: readonly string[]
   environment?: Readonly<Record<string, string>>
+  /** What it reads first. */
+  input?: Uint8Array
   /** Called when it has ended, or could not be started. */
   stop?(): void
 }
@@ -48,7 +50,7 @@ const starts = new Semaphore(20)
 let next = 0
 
 /** An ssh that runs on plain pipes. What it has to say is in a log. */
-export class SshProcess implements Stream {
+export class SshProcess implements Channel {
   readonly #options: SshProcessOptions
   #files = ''
   #command = ''
@@ -70,6 +72,14 @@ export class SshProcess implements Stream {
     return hasSpoken(log) ? log : `${log}\n${textOf(`${this.#files}.errors`)}`
   }
 
+  get isLoggedIn(): boolean {
+    return isLoggedIn(this.log)
+  }
+
+  get errors(): string {
+    return textOf(`${this.#files}.errors`)
+  }
+
   /** Resolves with the first output, and rejects if ssh ends before. */
   async open(listener: Listener, signal: AbortSignal): Promise<void> {
     const { jump, about } = this.#options
@@ -88,7 +98,7 @@ export class SshProcess implements Stream {
     const { secrets, about, prepare } = this.#options
     const { folder, keep } = await theReaper()
     this.#files = `${folder}/ssh-${next++}`
-    const { args, environment, stop } = await prepare(`${this.#files}.config`, this.#passage?.config)
+    const { args, environment, input, stop } = await prepare(`${this.#files}.config`, this.#passage?.config)
     if (stop !== undefined) this.#stop = stop
     if (signal.aborted) throw new Cancelled('The signal was aborted', about)
     const errors = openSync(`${this.#files}.errors`, 'wx', 0o600)
@@ -103,6 +113,7 @@ export class SshProcess implements Stream {
     this.#child = child
     this.#command = args.join(' ')
     child.stdin.on('error', () => {})
+    if (input?.length) child.stdin.write(input)
     keep(child)
     await this.#watch(child, listener, signal)
   }
@@ -169,6 +180,15 @@ export class SshProcess implements Stream {
 
   write(data: string | Uint8Array): void {
     this.#child?.stdin.write(data)
+  }
+
+  pause(isPaused: boolean): void {
+    if (isPaused) this.#child?.stdout.pause()
+    else this.#child?.stdout.resume()
+  }
+
+  flushed(): Promise<void> {
+    return flushed(this.#child?.stdin)
   }
 
   close(): Promise<void> {

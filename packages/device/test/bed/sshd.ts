@@ -24,7 +24,11 @@ export interface Sshd {
   stop(): Promise<void>
 }
 
-export async function startSshd(lines: readonly string[] = []): Promise<Sshd> {
+/** @param program what runs for each session, in the given home folder; by default a shell */
+export async function startSshd(
+  lines: readonly string[] = [],
+  program = (home: string): string => `HOME=${home} exec bash --login`,
+): Promise<Sshd> {
   const folder = testFolder()
   const at = (name: string) => join(folder.path, name)
   makeKey(at('host'))
@@ -40,7 +44,7 @@ export async function startSshd(lines: readonly string[] = []): Promise<Sshd> {
     ],
     ...[
       // What the files of the user who runs the tests do at login is no part of them
-      `ForceCommand HOME=${folder.path} exec bash --login`,
+      `ForceCommand ${program(folder.path)}`,
       'SetEnv SHLVL=5',
       'StrictModes no',
       'UsePAM no',

@@ -35,4 +35,5 @@ export const aristaEos: DriverData = {
     volatile: [/^! (Time:|Startup-config last modified)/],
   },
   detect: { command: 'show version', output: /^ *Arista (?!Networks Inc)/m },
+  transfer: { checksum: { command: 'verify /md5 file:%p', algorithm: 'md5' } },
 }

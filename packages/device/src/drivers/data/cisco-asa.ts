@@ -26,4 +26,5 @@ export const ciscoAsa: DriverData = {
     command: 'show version',
     output: /^(?![\s\S]*Threat Defense)[\s\S]*Cisco Adaptive Security Appliance Software/,
   },
+  transfer: { checksum: { command: 'verify /md5 %f', algorithm: 'md5' } },
 }

@@ -23,4 +23,5 @@ export const ciscoIos: DriverData = {
     ],
   },
   detect: { command: 'show version', output: /^Cisco (IOS (?!XR)|Internetwork Operating System)/m },
+  transfer: { checksum: { command: 'verify /md5 %f', algorithm: 'md5' } },
 }

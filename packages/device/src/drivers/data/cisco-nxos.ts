@@ -23,4 +23,5 @@ export const ciscoNxos: DriverData = {
     volatile: [/^!(Time:|Running configuration last done|No configuration change since)/],
   },
   detect: { command: 'show version', output: /^Cisco Nexus Operating System/m },
+  transfer: { checksum: { command: 'show file %f md5sum', algorithm: 'md5' } },
 }

@@ -42,4 +42,5 @@ export const junos: DriverData = {
     volatile: [/^## Last (commit|changed): /],
   },
   detect: { command: 'show version', output: /^(Junos: \d|JUNOS .*\[\d)/m },
+  transfer: { checksum: { command: 'file checksum md5 %p', algorithm: 'md5' } },
 }

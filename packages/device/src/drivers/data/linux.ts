@@ -9,4 +9,12 @@ export const linux: DriverData = {
     privileged: { prompt: '#', to: { exec: 'exit' }, shell: true },
   },
   detect: { command: 'uname', output: /^Linux$/m },
+  transfer: {
+    shell: true,
+    // A relative name is in the home folder, wherever the session is. BSD and macOS have other programs
+    checksum: {
+      command: `sh -c 'cd; test -f "$0" && (sha256sum || shasum -a 256 || sha256) <"$0"' %p`,
+      algorithm: 'sha256',
+    },
+  },
 }

@@ -23,10 +23,15 @@ export interface Client extends EventEmitter {
       next: (attempt: Attempt | false) => void,
     ) => void
   }): void
-  shell(window: object, then: (error: Error | undefined, channel: Duplex) => void): void
+  shell(window: object, then: Opened): void
+  exec(command: string, then: Opened): void
+  subsys(name: string, then: Opened): void
   end(): void
   destroy(): void
 }
+
+/** Called with the channel of a session. */
+export type Opened = (error: Error | undefined, channel: Duplex & { stderr: Duplex }) => void
 
 export interface Key {
   getPublicSSH(): Buffer

@@ -1,18 +1,21 @@
 import type { Duplex } from 'node:stream'
-import type { Listener, Transport } from '../../session/transport.ts'
+import type { Listener } from '../../session/transport.ts'
 import { Cancelled, ConnectionLost, type DeviceError, SecretMissing, Timeout } from '../../target/errors.ts'
+import { type Channel, flushed, type Request } from '../channel.ts'
 import type { SshAnswer } from '../ssh-questions.ts'
 import type { Stream } from '../stream.ts'
 import { listOf } from './algorithms.ts'
 import { failureOf } from './failures.ts'
 import { HostKeyCheck } from './host-key.ts'
 import { Login } from './login.ts'
-import { type Client, loadSsh2, type Ssh2Package } from './package.ts'
+import { type Client, loadSsh2, type Opened, type Ssh2Package } from './package.ts'
 import { Pipe } from './pipe.ts'
 import { type Settings, type SettingsTarget, settingsOf } from './settings.ts'
 
 export interface Ssh2Target extends SettingsTarget {
   answer: SshAnswer
+  /** What runs instead of a terminal. */
+  request?: Request
   /** The connection to a host and port, which the configuration may have changed. */
   connect(host: string, port: number): Stream
 }
@@ -21,7 +24,9 @@ export interface Ssh2Target extends SettingsTarget {
 const WINDOW = { term: 'dumb', cols: 0, rows: 0, width: 0, height: 0 }
 
 /** The client of the npm package ssh2, in this process. */
-export class Ssh2 implements Transport {
+export class Ssh2 implements Channel {
+  isLoggedIn = false
+  errors = ''
   readonly #target: Ssh2Target
   #stream: Stream | null = null
   #client: Client | null = null
@@ -75,7 +80,7 @@ export class Ssh2 implements Transport {
 
   /** Resolves when there is a terminal. */
   #watch(client: Client, pipe: Pipe, listener: Listener, signal: AbortSignal): Promise<void> {
-    const { about, connectTimeout } = this.#target
+    const { about, connectTimeout, request } = this.#target
     return new Promise((resolve, reject) => {
       let hasEnded = false
       const cancel = () => this.#fail(new Cancelled('The signal was aborted', about))
@@ -95,11 +100,16 @@ export class Ssh2 implements Transport {
         this.#fail(new SecretMissing(`The password of ${about.hop} has expired. Change it by hand.`)),
       )
       client.on('ready', () => {
-        client.shell(WINDOW, (error, channel) => {
+        this.isLoggedIn = true
+        this.#start(client, (error, channel) => {
           if (error) return this.#fail(error)
           this.#channel = channel
           channel.on('data', (bytes: Buffer) => listener.data(bytes))
           channel.on('error', () => {})
+          channel.stderr.on('data', (bytes: Buffer) => {
+            this.errors = (this.errors + bytes).slice(-1000)
+          })
+          if (request?.greeting.length) channel.write(request.greeting)
           channel.on('exit', () => {
             hasEnded = true
           })
@@ -125,6 +135,13 @@ export class Ssh2 implements Transport {
     })
   }
 
+  #start(client: Client, opened: Opened): void {
+    const { request } = this.#target
+    if (request === undefined) client.shell(WINDOW, opened)
+    else if (request.kind === 'subsystem') client.subsys(request.text, opened)
+    else client.exec(request.text, opened)
+  }
+
   #fail(error: unknown): void {
     this.#failure ??= failureOf(error, this.#target)
     this.#client?.destroy()
@@ -132,6 +149,15 @@ export class Ssh2 implements Transport {
 
   write(text: string | Uint8Array): void {
     this.#channel?.write(text)
+  }
+
+  pause(isPaused: boolean): void {
+    if (isPaused) this.#channel?.pause()
+    else this.#channel?.resume()
+  }
+
+  flushed(): Promise<void> {
+    return flushed(this.#channel)
   }
 
   async close(): Promise<void> {

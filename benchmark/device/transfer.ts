@@ -1,0 +1,97 @@
+// A large file by @czmq/device and by OpenSSH's sftp, to and from the same sshd on this machine.
+
+import { execFileSync, spawn } from 'node:child_process'
+import { randomBytes } from 'node:crypto'
+import { once } from 'node:events'
+import { appendFileSync, mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { type AddressInfo, createServer } from 'node:net'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { median, table, whole } from '../measure.ts'
+
+const MEGABYTES = 1000
+const CLIENTS = ['sftp', 'openssh', 'ssh2'] as const
+
+/** Milliseconds of the whole process with its login, and its largest memory in MiB. */
+type Sample = readonly [time: number, memory: number]
+
+async function startSshd(at: (name: string) => string): Promise<() => void> {
+  const probe = createServer().listen(0, '127.0.0.1')
+  await once(probe, 'listening')
+  const { port } = probe.address() as AddressInfo
+  await once(probe.close(), 'close')
+  for (const key of ['host', 'id'])
+    execFileSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', at(key)])
+  const lines = [
+    `ListenAddress 127.0.0.1:${port}`,
+    `HostKey ${at('host')}`,
+    `AuthorizedKeysFile ${at('id.pub')}`,
+  ]
+  writeFileSync(
+    at('sshd.conf'),
+    [...lines, 'StrictModes no', 'UsePAM no', 'PidFile none', 'Subsystem sftp internal-sftp'].join('\n'),
+  )
+  const own = [
+    `Port ${port}`,
+    `IdentityFile ${at('id')}`,
+    `UserKnownHostsFile ${at('known')}`,
+    'StrictHostKeyChecking accept-new',
+  ]
+  writeFileSync(at('config'), own.join('\n'))
+  if (process.getuid?.() === 0) mkdirSync('/run/sshd', { recursive: true })
+  const server = spawn('/usr/sbin/sshd', ['-D', '-e', '-f', at('sshd.conf')], {
+    stdio: ['ignore', 'ignore', 'pipe'],
+  })
+  await once(server.stderr, 'data')
+  return () => server.kill()
+}
+
+function copy(client: string, direction: string, at: (name: string) => string): Sample {
+  const [from, to] = [at('image'), at('copy')]
+  const input = `${direction === 'upload' ? 'put' : 'get'} ${from} ${to}\n`
+  const program = [
+    join(import.meta.dirname, 'transfer-client.mjs'),
+    client,
+    direction,
+    at('config'),
+    from,
+    to,
+  ]
+  const start = performance.now()
+  const printed =
+    client === 'sftp'
+      ? execFileSync('sftp', ['-q', '-b', '-', '-F', at('config'), '127.0.0.1'], { input })
+      : execFileSync(process.execPath, program)
+  const time = performance.now() - start
+  if (statSync(to).size !== MEGABYTES * 1e6) throw new Error(`The copy by ${client} is not complete`)
+  rmSync(to)
+  return [time, Number(printed)]
+}
+
+function rowsOf(direction: string, runs: number, at: (name: string) => string): string[][] {
+  const rounds = Array.from({ length: runs }, () => CLIENTS.map((client) => copy(client, direction, at)))
+  const of = (client: number, value: 0 | 1) => median(rounds.map((round) => round[client]?.[value] ?? 0))
+  return [1, 2].map((client) => [
+    `${direction} of 1 GB, transport ${CLIENTS[client]}`,
+    `${whole(of(client, 0))} ms`,
+    `${whole(of(0, 0))} ms`,
+    (of(0, 0) / of(client, 0)).toFixed(2),
+    `${of(client, 1)} MiB`,
+  ])
+}
+
+/** The table of transfers. */
+export async function transfers(runs: number): Promise<string> {
+  const folder = mkdtempSync(join(tmpdir(), 'device-benchmark-'))
+  const at = (name: string) => join(folder, name)
+  const stop = await startSshd(at)
+  try {
+    const block = randomBytes(1e6)
+    for (let count = 0; count < MEGABYTES; count++) appendFileSync(at('image'), block)
+    const rows = ['upload', 'download'].flatMap((direction) => rowsOf(direction, runs, at))
+    return table(['what', '@czmq/device', 'sftp', 'times as fast', 'memory'], rows)
+  } finally {
+    stop()
+    rmSync(folder, { recursive: true })
+  }
+}

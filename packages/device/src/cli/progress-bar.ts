@@ -1,0 +1,48 @@
+import type { TransferProgress } from '../transfer/types.ts'
+
+const WIDTH = 20
+
+/** How far the transfers of all devices are, as one line. */
+export class ProgressBar {
+  readonly #count: number
+  readonly #running = new Map<string, TransferProgress>()
+  #start: number | null = null
+  #ended = 0
+  #endedBytes = 0
+
+  /** @param count the number of devices */
+  constructor(count: number) {
+    this.#count = count
+  }
+
+  set(device: string, progress: TransferProgress): void {
+    this.#start ??= performance.now()
+    this.#running.set(device, progress)
+  }
+
+  /** The transfer of a device has succeeded or failed. */
+  end(device: string): void {
+    this.#endedBytes += this.#running.get(device)?.bytes ?? 0
+    this.#running.delete(device)
+    this.#ended++
+  }
+
+  /** Each device counts the same, because the size of a file is not known before its turn. */
+  get text(): string {
+    const running = [...this.#running.values()]
+    const share =
+      running.reduce((sum, { bytes, total }) => sum + (total === 0 ? 1 : bytes / total), this.#ended) /
+      this.#count
+    const bytes = running.reduce((sum, each) => sum + each.bytes, this.#endedBytes)
+    const bar = `[${'#'.repeat(Math.floor(share * WIDTH)).padEnd(WIDTH, '-')}] ${Math.floor(share * 100)}%`
+    if (this.#start === null) return `${bar} connecting`
+    const seconds = Math.max(performance.now() - this.#start, 1) / 1000
+    const isVerifying = running.length > 0 && running.every((each) => each.bytes === each.total)
+    return `${bar} ${sizeOf(bytes)}, ${isVerifying ? 'verifying' : `${sizeOf(bytes / seconds)}/s`}`
+  }
+}
+
+function sizeOf(bytes: number): string {
+  if (bytes < 1e6) return `${Math.round(bytes / 1e3)} kB`
+  return bytes < 1e9 ? `${(bytes / 1e6).toFixed(1)} MB` : `${(bytes / 1e9).toFixed(2)} GB`
+}

@@ -1,0 +1,33 @@
+import { Command, Option } from 'commander'
+import { withDevices, withEach } from './command-options.ts'
+import type { TransferFlags } from './transfer.ts'
+
+/** The commands `upload` and `download`. */
+export function transferCommands(): Command[] {
+  return [
+    withTransfer(new Command('upload'))
+      .description('Copy a file to all devices, and verify it.')
+      .argument('<local>', 'the file')
+      .argument('<remote>', 'its name on the devices, or a folder')
+      .action(async (local: string, remote: string, flags: TransferFlags) => {
+        const { upload } = await import('./transfer.ts')
+        await upload(local, remote, flags)
+      }),
+    withTransfer(new Command('download'))
+      .description('Copy a file from all devices, and verify it.')
+      .argument('<remote>', 'the file on the devices')
+      .argument('<local>', 'a file or a folder; with several devices, a folder that gets one for each device')
+      .action(async (remote: string, local: string, flags: TransferFlags) => {
+        const { download } = await import('./transfer.ts')
+        await download(remote, local, flags)
+      }),
+  ]
+}
+
+function withTransfer(command: Command): Command {
+  return withEach(withDevices(command))
+    .addOption(
+      new Option('--protocol <name>', 'only this one; by default SFTP, or else SCP').choices(['sftp', 'scp']),
+    )
+    .option('--no-checksum', 'verify only the size')
+}

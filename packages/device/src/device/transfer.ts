@@ -1,0 +1,134 @@
+import { createHash, type Hash } from 'node:crypto'
+import { DeviceError, TransferFailed } from '../target/errors.ts'
+import { copy, type Job } from '../transfer/copier.ts'
+import { argumentOf, inFolder, isFolderName } from '../transfer/names.ts'
+import type {
+  Copied,
+  Report,
+  Sink,
+  Source,
+  Transfer,
+  TransferOptions,
+  Transferred,
+} from '../transfer/types.ts'
+import type { Connection } from './connection.ts'
+import { inMode } from './in-mode.ts'
+import type { Reply } from './reply.ts'
+
+/** The shortest time between two reports, in ms. */
+const INTERVAL = 100
+/** How fast a device computes a checksum at least, in bytes per ms. */
+const SLOWEST = 500
+
+/** One end of a transfer, which may be on the machine of an agent's client. */
+export type End = { readonly source: Source } | { readonly sink: Sink }
+
+/** Copies a file over a connection of its own, and verifies it in the session. */
+export async function transfer(
+  connection: Connection,
+  end: End,
+  given: string,
+  options: TransferOptions,
+): Promise<Omit<Transferred, 'local'>> {
+  const { signal = new AbortController().signal, timeout = connection.timeout, progress } = options
+  const remote = 'source' in end && isFolderName(given) ? inFolder(given, end.source.name) : given
+  let delivered: boolean | 'unknown' = false
+  try {
+    const channel = connection.channels()
+    const { transfer: data } = await connection.knownProfile(signal)
+    const checksum = options.checksum === false ? undefined : data?.checksum
+    // A name that cannot be verified is refused before the file is copied
+    if (checksum) argumentOf(remote, data)
+    const hash = checksum && createHash(checksum.algorithm)
+    const throttled = throttle(progress)
+    const report: Report = (bytes, total) => {
+      delivered = 'unknown'
+      throttled(bytes, total)
+    }
+    const job: Job = { ...(hash ? hashed(end, hash) : end), remote, report }
+    const guard = () => connection.guard()
+    const { protocol, ...copied } = await copy(job, {
+      channel,
+      protocol: options.protocol,
+      transfer: data,
+      signal,
+      timeout,
+      guard,
+    })
+    progress?.({ bytes: copied.bytes, total: copied.bytes })
+    const result = { remote: copied.places[0]?.name ?? remote, bytes: copied.bytes, protocol, checksum: null }
+    if (!checksum || !hash) return result
+    const own = hash.digest('hex')
+    const limits = { signal, timeout: Math.min(Math.ceil(timeout + copied.bytes / SLOWEST), 2 ** 31 - 1) }
+    const run = (command: string) =>
+      inMode(connection, connection.profile.behaviour.start, () => connection.run(command, limits))
+    return {
+      ...result,
+      remote: await verified(copied, own, { ...data, checksum }, run),
+      checksum: `${checksum.algorithm}:${own}`,
+    }
+  } catch (error) {
+    throw error instanceof DeviceError ? connection.explained(error, delivered) : error
+  }
+}
+
+/** Both protocols take the bytes in their order. */
+function hashed(end: End, hash: Hash): End {
+  if ('sink' in end) {
+    const sink: Sink = async (pieces) => {
+      const written = end.sink(pieces)
+      for (const piece of pieces) hash.update(piece)
+      await written
+    }
+    return { sink }
+  }
+  const read: Source['read'] = async (position, length) => {
+    const bytes = await end.source.read(position, length)
+    hash.update(bytes)
+    return bytes
+  }
+  return { source: { ...end.source, read } }
+}
+
+/** The end is reported when the device has confirmed it. */
+function throttle(progress: TransferOptions['progress']): Report {
+  let last = Number.NEGATIVE_INFINITY
+  return (bytes, total) => {
+    if (progress === undefined || bytes === total || performance.now() - last < INTERVAL) return
+    last = performance.now()
+    progress({ bytes, total })
+  }
+}
+
+/**
+ * Resolves to the name of the device's file that has this checksum.
+ *
+ * @throws TransferFailed if it has another one, or the device tells none
+ */
+async function verified(
+  { places }: Copied,
+  own: string,
+  data: Transfer & Required<Pick<Transfer, 'checksum'>>,
+  run: (command: string) => Promise<Reply>,
+): Promise<string> {
+  const said: string[] = []
+  for (const { name, path } of places) {
+    const { command, algorithm } = data.checksum
+    const reply = await run(
+      command.replace(/%[fp]/g, (which) => argumentOf(which === '%f' ? name : path, data)),
+    )
+    // The output may repeat the name, which may look like a checksum
+    const words = reply.ok ? reply.text.toLowerCase().split(/[\s=]+/) : []
+    const sums = words.filter((word) => word.length === own.length && /^[\da-f]+$/.test(word))
+    const theirs = sums.find((sum) => sum !== name.toLowerCase()) ?? sums[1]
+    if (theirs === own) return name
+    if (theirs !== undefined)
+      throw new TransferFailed(
+        `${JSON.stringify(name)} has the ${algorithm} checksum ${theirs} on the device, but the copied bytes have ${own}`,
+      )
+    said.push(`${JSON.stringify(reply.command)} printed ${JSON.stringify(reply.text.trim().slice(-200))}`)
+  }
+  throw new TransferFailed(
+    `The device told no checksum, so the copy is not verified: ${said[0]}. To do without it, set checksum to false`,
+  )
+}

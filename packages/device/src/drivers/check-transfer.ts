@@ -1,0 +1,17 @@
+import type { Transfer } from '../transfer/types.ts'
+import { mistakesOfFields } from './check-configuration.ts'
+import { type Mistake, mistakesOfLine } from './check-rules.ts'
+
+const ALGORITHMS = ['md5', 'sha1', 'sha256', 'sha512']
+
+/** What is wrong with the way in which a driver verifies files. */
+export function* mistakesOfTransfer(transfer: Transfer): Iterable<Mistake> {
+  yield* mistakesOfFields('transfer', transfer, ['checksum', 'shell'])
+  const { checksum } = transfer
+  if (checksum === undefined) return
+  yield* mistakesOfFields('transfer.checksum', checksum, ['command', 'algorithm'])
+  yield* mistakesOfLine('transfer.checksum.command', checksum.command)
+  if (!/%[fp]/.test(checksum.command)) yield ['transfer.checksum.command', 'has no %f or %p for the file']
+  if (!ALGORITHMS.includes(checksum.algorithm))
+    yield ['transfer.checksum.algorithm', `is not one of ${ALGORITHMS.join(', ')}`]
+}

@@ -1,0 +1,70 @@
+import { Cancelled, DeviceError } from '../target/errors.ts'
+import type { Channel, Request } from '../transport/channel.ts'
+import { argumentOf } from './names.ts'
+import { scpDownload, scpRequest, scpUpload } from './scp.ts'
+import { sftpDownload, sftpUpload } from './sftp.ts'
+import { SFTP, SftpClient } from './sftp-client.ts'
+import type { Copied, Report, Sink, Source, Transfer, TransferProtocol } from './types.ts'
+import { Wire, type WireOptions } from './wire.ts'
+
+/** A file to copy, in one direction or the other. */
+export type Job = { readonly remote: string; readonly report: Report } & (
+  | { readonly source: Source }
+  | { readonly sink: Sink }
+)
+
+export interface CopyOptions extends WireOptions {
+  /** A new connection to the device, which is not open yet. */
+  channel(request: Request): Channel
+  readonly protocol: TransferProtocol | undefined
+  readonly transfer: Transfer | null
+}
+
+/** Copies a file by SFTP, or by SCP if the device accepts the login but does not start SFTP. */
+export async function copy(job: Job, options: CopyOptions): Promise<Copied & { protocol: TransferProtocol }> {
+  const first = options.protocol === 'scp' ? null : await bySftp(job, options)
+  if (first !== null && !(first instanceof DeviceError)) return { ...first, protocol: 'sftp' }
+  return { ...(await byScp(job, options, first)), protocol: 'scp' }
+}
+
+/** Resolves to an error if SCP is to be tried instead. */
+async function bySftp(job: Job, options: CopyOptions): Promise<Copied | DeviceError> {
+  const wire = new Wire(options.channel(SFTP), options)
+  const client = new SftpClient(wire)
+  let isStarted = false
+  try {
+    await wire.open()
+    await client.start()
+    isStarted = true
+    const { remote, report } = job
+    return await ('source' in job
+      ? sftpUpload(client, job.source, remote, report)
+      : sftpDownload(client, remote, job.sink, report))
+  } catch (error) {
+    if (isStarted || !wire.isLoggedIn || !(error instanceof DeviceError) || error instanceof Cancelled)
+      throw error
+    if (options.protocol === undefined) return error
+    throw Object.assign(error, { message: `The device does not start SFTP. ${error.message}` })
+  } finally {
+    await wire.close()
+  }
+}
+
+/** @param noSftp why SFTP was not used */
+async function byScp(job: Job, options: CopyOptions, noSftp: DeviceError | null): Promise<Copied> {
+  const { remote, report } = job
+  const request = scpRequest('source' in job ? 'upload' : 'download', argumentOf(remote, options.transfer))
+  const wire = new Wire(options.channel(request), options)
+  try {
+    await wire.open()
+    return await ('source' in job
+      ? scpUpload(wire, job.source, remote, report)
+      : scpDownload(wire, remote, job.sink, report))
+  } catch (error) {
+    if (noSftp !== null && error instanceof DeviceError && !wire.hasReceived && !(error instanceof Cancelled))
+      error.message = `The device starts neither SFTP nor SCP: enable one of them there. ${error.message}`
+    throw error
+  } finally {
+    await wire.close()
+  }
+}

@@ -1,0 +1,94 @@
+import { randomBytes } from 'node:crypto'
+import { constants, type Stats } from 'node:fs'
+import { type FileHandle, open, realpath, rename, rm, stat } from 'node:fs/promises'
+import { basename, dirname, join } from 'node:path'
+import { TransferFailed } from '../target/errors.ts'
+import { baseNameOf } from './names.ts'
+import type { Sink, Source } from './types.ts'
+
+/**
+ * Lets `work` read a file of this machine.
+ *
+ * @throws TransferFailed if it cannot be read, or changes meanwhile
+ */
+export async function fromFile<T>(path: string, work: (source: Source) => Promise<T>): Promise<T> {
+  const fail = failing(`${path} cannot be read`)
+  // A named pipe would wait for a writer
+  const file = await open(path, constants.O_RDONLY | (constants.O_NONBLOCK ?? 0)).catch(fail)
+  try {
+    const before = await file.stat().catch(fail)
+    if (!before.isFile()) throw notAFile(path, before)
+    const changed = () =>
+      new TransferFailed(`${path} has changed during the transfer, so the copy on the device is not valid`)
+    const read = async (position: number, length: number): Promise<Uint8Array> => {
+      const bytes = Buffer.allocUnsafeSlow(length)
+      for (let at = 0; at < length; ) {
+        const { bytesRead } = await file.read(bytes, at, length - at, position + at).catch(fail)
+        if (bytesRead === 0) throw changed()
+        at += bytesRead
+      }
+      return bytes
+    }
+    const result = await work({ name: basename(path), size: before.size, mode: before.mode & 0o777, read })
+    const after = await file.stat().catch(fail)
+    if (after.size !== before.size || after.mtimeMs !== before.mtimeMs) throw changed()
+    return result
+  } finally {
+    await file.close()
+  }
+}
+
+/**
+ * Lets `work` write a file beside the wanted one, whose place it takes only if `work` succeeds. A new file is its owner's alone.
+ *
+ * @param given a file, or a folder for a file with the name of `remote`
+ * @throws TransferFailed if it cannot be written
+ */
+export async function toFile<T>(
+  given: string,
+  remote: string,
+  work: (sink: Sink) => Promise<T>,
+): Promise<T & { local: string }> {
+  const statusOf = (path: string) => stat(path).catch(() => null)
+  const local =
+    /[/\\]$/.test(given) || (await statusOf(given))?.isDirectory() ? join(given, baseNameOf(remote)) : given
+  const fail = failing(`${local} cannot be written`)
+  const old = await statusOf(local)
+  if (old !== null && !old.isFile()) throw notAFile(local, old)
+  const path = old === null ? local : await realpath(local).catch(fail)
+  const temporary = join(dirname(path), `.czmq-device-${randomBytes(8).toString('hex')}.part`)
+  const file = await open(temporary, 'wx', 0o600).catch(fail)
+  try {
+    const result = await work((pieces) => writeAll(file, pieces).catch(fail))
+    if (old !== null) await file.chmod(old.mode & 0o777).catch(fail)
+    await file.close().catch(fail)
+    await rename(temporary, path).catch(fail)
+    return { ...result, local }
+  } catch (error) {
+    await file.close().catch(() => {})
+    await rm(temporary, { force: true })
+    throw error
+  }
+}
+
+/** On a full disk, the first attempt writes a part, and only the next one fails. */
+async function writeAll(file: FileHandle, pieces: readonly Uint8Array[]): Promise<void> {
+  const { bytesWritten } = await file.writev(pieces)
+  if (bytesWritten < pieces.reduce((sum, { length }) => sum + length, 0))
+    await file.writeFile(Buffer.concat(pieces).subarray(bytesWritten))
+}
+
+function notAFile(path: string, status: Stats): TransferFailed {
+  return new TransferFailed(
+    `${path} is ${status.isDirectory() ? 'a folder' : 'not a regular file'}. Name one file`,
+  )
+}
+
+function failing(what: string): (cause: unknown) => never {
+  return (cause) => {
+    throw new TransferFailed(
+      `${what}: ${cause instanceof Error ? cause.message.replace(/, \w+ '.*/s, '') : cause}`,
+      { cause },
+    )
+  }
+}

@@ -1,0 +1,107 @@
+/** The protocol of `scp -t` and `scp -f`: a line with mode, size and name, then the bytes; each step is confirmed by a byte 0. */
+
+import { TransferFailed } from '../target/errors.ts'
+import type { Request } from '../transport/channel.ts'
+import { inFolder } from './names.ts'
+import type { Copied, Report, Sink, Source } from './types.ts'
+import { quoted, type Wire } from './wire.ts'
+
+const YES = Buffer.of(0)
+const [BLOCK, PIECE] = [1 << 20, 1 << 16]
+const LONGEST_LINE = 8192
+/** What ssh may still hold when the last byte was written to it, and the slowest link that is waited for, in bytes per ms. */
+const [BUFFERED, SLOWEST] = [4 << 20, 8]
+
+/** @param argument the name of the file, as the device's command line takes it */
+export function scpRequest(direction: 'upload' | 'download', argument: string): Request {
+  if (direction === 'upload')
+    return { kind: 'command', text: `scp -t ${argument}`, greeting: Buffer.alloc(0) }
+  return { kind: 'command', text: `scp -f ${argument}`, greeting: YES }
+}
+
+/** Copies a file to the device, which confirms that it has written this many bytes. */
+export async function scpUpload(wire: Wire, source: Source, name: string, report: Report): Promise<Copied> {
+  const what = `${JSON.stringify(name)} cannot be written`
+  const { size, mode } = source
+  await confirmation(wire, what)
+  wire.write(Buffer.from(`C${mode.toString(8).padStart(4, '0')} ${size} ${source.name}\n`))
+  await confirmation(wire, what)
+  report(0, size)
+  for (let start = 0; start < size; start += BLOCK) {
+    const block = await source.read(start, Math.min(BLOCK, size - start))
+    for (let at = 0; at < block.length; at += PIECE) {
+      // It speaks now only to complain
+      if (wire.hasUnread) throw await complaint(wire, await wire.read(1), what)
+      wire.write(block.subarray(at, at + PIECE))
+      await wire.flushed()
+      report(start + at, size)
+    }
+  }
+  wire.write(YES)
+  await confirmation(wire, what, Math.min(size, BUFFERED) / SLOWEST)
+  // SCP does not tell whether the name is that of a folder
+  return {
+    bytes: size,
+    places: [name, inFolder(name, source.name)].map((each) => ({ name: each, path: each })),
+  }
+}
+
+/** Copies a file from the device. The name that the device gives it is not used. */
+export async function scpDownload(wire: Wire, name: string, sink: Sink, report: Report): Promise<Copied> {
+  const what = `${JSON.stringify(name)} cannot be read`
+  const size = await sizeOf(wire, what)
+  wire.write(YES)
+  report(0, size)
+  for (let bytes = 0; bytes < size; ) {
+    const pieces = await wire.pieces(1, Math.min(BLOCK, size - bytes))
+    await sink(pieces)
+    for (const { length } of pieces) bytes += length
+    report(bytes, size)
+  }
+  await confirmation(wire, what)
+  wire.write(YES)
+  return { bytes: size, places: [{ name, path: name }] }
+}
+
+async function sizeOf(wire: Wire, what: string): Promise<number> {
+  let line = await lineOf(wire)
+  // Some devices send the times of the file unasked
+  if (/^T\d+ \d+ \d+ \d+$/.test(line)) {
+    wire.write(YES)
+    line = await lineOf(wire)
+  }
+  const [, size] = /^C[0-7]{3,6} (\d{1,15}) /.exec(line) ?? []
+  if (size === undefined) throw failure(line, what)
+  return Number(size)
+}
+
+async function confirmation(wire: Wire, what: string, allowance = 0): Promise<void> {
+  const first = await wire.read(1, allowance)
+  if (first[0] !== 0) throw await complaint(wire, first, what)
+}
+
+async function complaint(wire: Wire, first: Buffer, what: string): Promise<TransferFailed> {
+  return failure(first.toString() + (await lineOf(wire).catch(() => '')), what)
+}
+
+function failure(line: string, what: string): TransferFailed {
+  if (line.startsWith('\x01') || line.startsWith('\x02'))
+    return new TransferFailed(`${what} on the device: ${quoted(line.slice(1))}`)
+  return new TransferFailed(
+    `${what}: the device says ${quoted(line)}, which is not SCP. Check that SCP is enabled, and that a login prints nothing`,
+  )
+}
+
+/** The next line that is not empty; or what there is of it, if the device ends. */
+async function lineOf(wire: Wire): Promise<string> {
+  const bytes: number[] = []
+  for (let count = 0; count < LONGEST_LINE; count++) {
+    const [byte] = await wire.read(1).catch((error: unknown) => {
+      if (bytes.length === 0 || !(error instanceof TransferFailed)) throw error
+      return [10]
+    })
+    if (byte === 10 && bytes.length > 0) break
+    if (byte !== undefined && byte !== 10 && byte !== 13) bytes.push(byte)
+  }
+  return Buffer.from(bytes).toString()
+}

@@ -1,0 +1,84 @@
+/** The encoding of version 3 of SFTP (draft-ietf-secsh-filexfer-02), which all servers speak. */
+
+import { TransferFailed } from '../target/errors.ts'
+
+/** The types of packets. */
+export const TYPE = {
+  init: 1,
+  version: 2,
+  open: 3,
+  close: 4,
+  read: 5,
+  write: 6,
+  realpath: 16,
+  stat: 17,
+  status: 101,
+  handle: 102,
+  data: 103,
+  name: 104,
+  attributes: 105,
+  extended: 200,
+  extendedReply: 201,
+} as const
+
+/** Which attributes follow. */
+export const HAS = { size: 1, owner: 2, permissions: 4 } as const
+
+/** A number has 32 bits, a bigint 64; strings and bytes have their length before them. */
+export type Field = number | bigint | string | Uint8Array
+
+/** The parts of a packet. The data of a last field is not copied. */
+export function packetOf(type: number, fields: readonly Field[]): Uint8Array[] {
+  const parts = fields.flatMap((field) => {
+    if (typeof field === 'number') return [uint32(field)]
+    if (typeof field === 'bigint') return [uint32(Number(field >> 32n)), uint32(Number(field & 0xffffffffn))]
+    const bytes = typeof field === 'string' ? Buffer.from(field) : field
+    return [uint32(bytes.length), bytes]
+  })
+  const length = parts.reduce((sum, part) => sum + part.length, 1)
+  const data = type === TYPE.write ? parts.splice(-1) : []
+  return [Buffer.concat([uint32(length), Buffer.of(type), ...parts]), ...data]
+}
+
+function uint32(value: number): Buffer {
+  const bytes = Buffer.allocUnsafe(4)
+  bytes.writeUInt32BE(value)
+  return bytes
+}
+
+/** The error for bytes that are not what SFTP prescribes. */
+export function malformed(): TransferFailed {
+  return new TransferFailed('The device has sent something that is not a valid reply of SFTP')
+}
+
+/** Reads the fields of a packet, one after the other. */
+export class Fields {
+  #rest: Buffer
+
+  constructor(pieces: readonly Uint8Array[]) {
+    this.#rest = Buffer.concat(pieces)
+  }
+
+  get isEmpty(): boolean {
+    return this.#rest.length === 0
+  }
+
+  #take(length: number): Buffer {
+    if (length > this.#rest.length) throw malformed()
+    const taken = this.#rest.subarray(0, length)
+    this.#rest = this.#rest.subarray(length)
+    return taken
+  }
+
+  uint32(): number {
+    return this.#take(4).readUInt32BE()
+  }
+
+  uint64(): number {
+    return Number(this.#take(8).readBigUInt64BE())
+  }
+
+  bytes(): Buffer {
+    return this.#take(this.uint32())
+  }
+}

@@ -1,0 +1,164 @@
+import { TransferFailed } from '../target/errors.ts'
+import { inFolder } from './names.ts'
+import { type SftpClient, SMALL } from './sftp-client.ts'
+import { HAS, malformed, TYPE } from './sftp-packets.ts'
+import type { Copied, Report, Sink, Source } from './types.ts'
+
+/** The most bytes that are on their way, which bounds memory; and the most that are read from a file, or written to one, at once. */
+const [WINDOW, BLOCK] = [4 << 20, 1 << 20]
+/** The most requests that wait for their replies. */
+const REQUESTS = 64
+const FLAGS = { read: 1, write: 2 | 8 | 16 }
+
+interface Pending {
+  readonly id: number
+  readonly position: number
+  readonly length: number
+}
+
+/** Copies a file to the device, and compares its size there. */
+export async function sftpUpload(
+  client: SftpClient,
+  source: Source,
+  given: string,
+  report: Report,
+): Promise<Copied> {
+  const name = (await client.status(given))?.kind === 'folder' ? inFolder(given, source.name) : given
+  const what = `${JSON.stringify(name)} cannot be written`
+  const handle = await client.open(what, name, FLAGS.write, HAS.permissions, source.mode)
+  const pace = new Pace(client)
+  const pending: Pending[] = []
+  const confirm = async (most: () => number) => {
+    for (const { id, position, length } of shifted(pending, most)) {
+      await client.done(id, what)
+      pace.add(length)
+      report(position + length, source.size)
+    }
+  }
+  report(0, source.size)
+  for (let start = 0; start < source.size; ) {
+    const block = await source.read(
+      start,
+      Math.min(Math.floor(BLOCK / pace.size) * pace.size, source.size - start),
+    )
+    for (let at = 0; at < block.length; ) {
+      const data = block.subarray(at, at + pace.size)
+      pending.push({
+        id: client.send(TYPE.write, handle, BigInt(start + at), data),
+        position: start + at,
+        length: data.length,
+      })
+      at += data.length
+      await confirm(() => pace.requests)
+    }
+    start += block.length
+  }
+  await confirm(() => 0)
+  await client.done(client.send(TYPE.close, handle), what)
+  checkSize(name, (await client.status(name))?.size ?? null, source.size)
+  return { bytes: source.size, places: [{ name, path: await client.absolute(name) }] }
+}
+
+/** Copies a file from the device, and compares the bytes with the size that it had before. */
+export async function sftpDownload(
+  client: SftpClient,
+  name: string,
+  sink: Sink,
+  report: Report,
+): Promise<Copied> {
+  const what = `${JSON.stringify(name)} cannot be read`
+  const { kind = 'file', size = null } = (await client.status(name)) ?? {}
+  if (kind !== 'file')
+    throw new TransferFailed(
+      `${what} on the device: it is ${kind === 'folder' ? 'a folder' : 'not a regular file'}`,
+    )
+  const path = await client.absolute(name)
+  const handle = await client.open(what, name, FLAGS.read, 0)
+  let [bytes, written] = [0, 0]
+  const block: Uint8Array[] = []
+  report(0, size ?? 0)
+  for await (const piece of piecesOf(client, handle, { what, size })) {
+    block.push(...piece)
+    bytes += lengthOf(piece)
+    // Files that a system makes when they are read have the size 0
+    if (size && bytes > size) checkSize(name, size, bytes)
+    if (bytes - written >= BLOCK) {
+      await sink(block.splice(0))
+      written = bytes
+    }
+    report(bytes, Math.max(bytes, size ?? 0))
+  }
+  if (block.length > 0) await sink(block)
+  await client.done(client.send(TYPE.close, handle), what)
+  checkSize(name, size || null, bytes)
+  return { bytes, places: [{ name, path }] }
+}
+
+/** The content of a file, in its order. */
+async function* piecesOf(
+  client: SftpClient,
+  handle: Buffer,
+  { what, size }: { what: string; size: number | null },
+): AsyncIterable<Uint8Array[]> {
+  const pace = new Pace(client)
+  const ask = (position: number, length: number): Pending => ({
+    id: client.send(TYPE.read, handle, BigInt(position), length),
+    position,
+    length,
+  })
+  const pending: Pending[] = []
+  for (let next = 0; ; ) {
+    // One request beyond the known size finds the end
+    for (; pending.length < (size && next >= size ? 1 : pace.requests); next += pace.size)
+      pending.push(ask(next, pace.size))
+    const { id, position, length } = pending.shift() ?? ask(next, 0)
+    const pieces = await client.data(id, what)
+    if (pieces === null) return
+    const received = lengthOf(pieces)
+    if (received === 0 || received > length) throw malformed()
+    // A server may send less than was asked for
+    if (received < length) pending.unshift(ask(position + received, length - received))
+    pace.add(received)
+    yield pieces
+  }
+}
+
+/** Large requests are faster, but on a slow link one of them could take longer than the timeout. */
+class Pace {
+  readonly #largest: number
+  readonly #start = performance.now()
+  #bytes = 0
+  size: number
+
+  constructor({ largest }: SftpClient) {
+    this.#largest = largest
+    this.size = Math.min(SMALL, largest)
+  }
+
+  get requests(): number {
+    return Math.min(REQUESTS, Math.ceil(WINDOW / this.size))
+  }
+
+  add(bytes: number): void {
+    this.#bytes += bytes
+    const isFast = this.#bytes > BLOCK && this.#bytes / (performance.now() - this.#start) > 500
+    this.size = isFast ? this.#largest : Math.min(SMALL, this.#largest)
+  }
+}
+
+/** Takes the oldest entries, until no more than `most` are left. */
+function* shifted<T>(queue: T[], most: () => number): Iterable<T> {
+  while (queue.length > most()) yield* queue.splice(0, 1)
+}
+
+function lengthOf(pieces: readonly Uint8Array[]): number {
+  return pieces.reduce((sum, { length }) => sum + length, 0)
+}
+
+/** Some servers tell no sizes. Then each block has been confirmed, or the end of the file was reported. */
+function checkSize(name: string, size: number | null, copied: number): void {
+  if (size !== null && size !== copied)
+    throw new TransferFailed(
+      `${JSON.stringify(name)} has ${size} bytes on the device, but ${copied} were copied`,
+    )
+}

@@ -1,0 +1,64 @@
+import { deepEqual, equal, rejects, throws } from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
+import { existsSync } from 'node:fs'
+import fc from 'fast-check'
+import { describeWith } from '../../../../test/helpers/describe-with.ts'
+import { device, driver } from '../../src/index.ts'
+import { argumentOf, baseNameOf } from '../../src/transfer/names.ts'
+import { testFolder } from '../bed/folder.ts'
+
+for (const shell of ['sh', 'bash', 'zsh', 'fish', 'tcsh'])
+  describeWith(shell, existsSync(`/bin/${shell}`), `the name of a file in a command of ${shell}`, () => {
+    const { path, remove } = testFolder()
+    after(remove)
+    it('is one word that means itself', () => {
+      const names = fc.sample(fc.stringMatching(/^[ -,.-~]{1,8}$/), { seed: 32, numRuns: 200 })
+      const line = `/usr/bin/printf '%s\\n' ${names.map((name) => argumentOf(name, { shell: true })).join(' ')}`
+      const printed = execFileSync(`/bin/${shell}`, ['-c', line], {
+        encoding: 'utf8',
+        cwd: path,
+        env: { HOME: path },
+      })
+      deepEqual(printed.split('\n'), [...names, ''])
+    })
+  })
+
+describe('the name of a file', () => {
+  it('is refused if a device without a shell would need quotes for it', () => {
+    equal(argumentOf('flash:/a-1.bin', {}), 'flash:/a-1.bin')
+    throws(() => argumentOf('a | reload', {}), { name: 'TransferFailed' })
+  })
+
+  it('has no folder or file system if it is kept in a local folder', () => {
+    deepEqual(['flash:a.bin', '/var/a.bin', '..\\a.bin'].map(baseNameOf), ['a.bin', 'a.bin', 'a.bin'])
+    for (const name of ['..', 'a/', 'flash:']) throws(() => baseNameOf(name), /is a folder/)
+  })
+})
+
+describe('a transfer that cannot work', () => {
+  const file = import.meta.filename
+  const host = device('ssh://127.0.0.1:1')
+  it('is refused before a connection is opened', async () => {
+    await rejects(host.upload(file, 'a\nb'), TypeError)
+    await rejects(host.download('', 'a'), TypeError)
+    await rejects(host.upload(file, 'a', { protocol: 'ftp' as 'scp' }), TypeError)
+    await rejects(host.upload(`${file}.none`, 'a'), {
+      name: 'TransferFailed',
+      message: /cannot be read: ENOENT/,
+    })
+    await rejects(host.upload(import.meta.dirname, 'a'), /is a folder/)
+    await rejects(host.download('a', `${file}.none/a`), /cannot be written: ENOENT/)
+    await rejects(host.download('a', '/dev/null'), /not a regular file/)
+    await rejects(device('ssh://127.0.0.1:1/ios').upload(file, 'a b'), /cannot be part of a command/)
+    await rejects(device('telnet://127.0.0.1:1').upload(file, 'a'), { name: 'UnsupportedProtocol' })
+    await rejects(
+      device([{ url: '127.0.0.1:1', onward: 'shell' }, '127.0.0.1:1']).upload(file, 'a'),
+      /through the shell/,
+    )
+  })
+
+  it('is refused in a driver', () => {
+    const checksum = { command: 'sum', algorithm: 'md5' } as const
+    throws(() => driver({ name: 'wrong', transfer: { checksum } }), /transfer\.checksum\.command has no %f/)
+  })
+})

@@ -3,7 +3,7 @@
  *
  * @packageDocumentation
  */
-export type { Calls, Result, Speed, Variables } from './engines/calls.ts'
+export type { Calls, Result, Speed, Variables, Yielded } from './engines/calls.ts'
 export type { Each } from './engines/each.ts'
 export { Engine, type EngineStatistics } from './engines/engine.ts'
 export { type EngineSearch, Engines } from './engines/engines.ts'
@@ -14,8 +14,10 @@ export type { SshOptions } from './engines/ssh.ts'
 export type { StartOptions } from './engines/start.ts'
 export type { OutputLine } from './host/output.ts'
 export type { SshSettings } from './links/ssh-command.ts'
+export type { Column } from './message/columns.ts'
 export type { EngineInfo } from './message/message.ts'
 export { NdArray, type TypedArray } from './message/nd-array.ts'
+export { type Columns, Table } from './message/table.ts'
 export { type Task, task } from './runtime/task.ts'
 export { EngineDied, TaskError } from './schedule/errors.ts'
 export type { MapOptions, Progress, TaskOptions } from './schedule/options.ts'

@@ -1,12 +1,14 @@
-import { deepEqual, equal } from 'node:assert/strict'
+import { deepEqual, equal, match } from 'node:assert/strict'
 import { execFile } from 'node:child_process'
-import { readdirSync, readFileSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { HAS_NUMPY, HAS_PYTHON } from './started.ts'
+import { HAS_NUMPY, HAS_PYTHON, hasPackage } from './started.ts'
 
 const ROOT = join(import.meta.dirname, '..')
-const readme = readFileSync(join(ROOT, 'README.md'), 'utf8')
+const pages = ['README.md', ...readdirSync(join(ROOT, 'docs')).map((name) => join('docs', name))]
+const readme = pages.map((page) => readFileSync(join(ROOT, page), 'utf8')).join('\n')
 const shown = [...readme.matchAll(/<!-- examples\/(\S+)\.ts -->\n```ts\n(.*?)```/gs)].map(
   ([, name = '', text = '']) => ({ name, text }),
 )
@@ -16,8 +18,11 @@ const printed: Readonly<Record<string, string>> = {
   squares: '1\n4\n9\n',
   numpy: 'Float64Array(5) [ 0, 0.25, 0.5, 0.75, 1 ]\n[ 1.3693063937629153, 5 ]\n12.56636\n',
   live: "5\n7.211102550927978\n4 [ 'a', 'b', 'math' ]\n",
+  tables: '[{"city":"Oslo","price":4},{"city":"Rome","price":2}] Float64Array(2) [ 4, 2 ]\n',
+  streams: '[ 10, 20, 30 ]\n[ 6, 2000 ]\n10\n100\n1000\n',
+  setup: '[ 3, 6, 9 ]\n',
   failures: `0 is 0
-1 failed: TaskError: one is not allowed
+1 failed: TaskError: RangeError: one is not allowed
 2 has lost its engine
 3 failed: TimeoutError: The task ran longer than its timeout of 1000 ms
 4 is 4
@@ -25,7 +30,12 @@ const printed: Readonly<Record<string, string>> = {
 }
 
 /** Whether there is what a program needs besides Node.js. */
-const canRun: Readonly<Record<string, boolean>> = { numpy: HAS_NUMPY, live: HAS_PYTHON }
+const canRun: Readonly<Record<string, boolean>> = {
+  numpy: HAS_NUMPY,
+  live: HAS_PYTHON,
+  setup: HAS_PYTHON,
+  tables: hasPackage('pandas'),
+}
 
 describe('the README of @czmq/engine', () => {
   it('shows all examples as they are', () => {
@@ -41,6 +51,18 @@ describe('the README of @czmq/engine', () => {
       if (canRun[name] === false && process.env.CI !== 'true') this.skip()
       equal(await run(`${name}.ts`), output)
     })
+
+  it('has an example that sums a CSV file in parts, whose fields may contain line ends', async function () {
+    if (!canRun.tables && process.env.CI !== 'true') this.skip()
+    const folder = mkdtempSync(join(tmpdir(), 'czmq-csv-'))
+    const file = join(folder, 'orders.csv')
+    const rows = `"${'a line\r\n'.repeat(20)}",left,1.5\r\nnone,right,2\r\n`
+    writeFileSync(file, `\uFEFFnote,side,kg\r\n${rows.repeat(50_000)}last,right,7`)
+    const output = await run('csv/main.ts', file, 'side', 'kg').finally(() =>
+      rmSync(folder, { recursive: true }),
+    )
+    match(output, /'right' +│ +50001 +│ +100007 +│ +7 .*\n.*'left' +│ +50000 +│ +75000 /)
+  })
 
   it('has an example that finds out what files repeat themselves', async () => {
     const output = await run('density/main.ts', join(ROOT, 'src/message'))

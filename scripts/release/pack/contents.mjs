@@ -24,7 +24,8 @@ const expected = {
   engine: [
     /^README\.md$|^LICENSE$|^package\.json$/,
     /^dist\/.+\.js$/,
-    /^dist\/runtime\/(engine|host)\.py$/,
+    /^docs\/[\w-]+\.md$/,
+    /^dist\/runtime\/(engine|host|czmq_engine\/\w+)\.py$/,
     /^dist\/runtime\/node\.cjs$/,
     /^dist\/[\w-]+\.(cjs|d\.c?ts)$|^dist\/types\/(package\.json|.+\.d\.ts)$/,
   ],

@@ -3,6 +3,10 @@ import type { AnyFunction } from '../tasks/known.ts'
 /** The awaited result of a task. */
 export type Result<F extends AnyFunction> = Awaited<ReturnType<F>>
 
+/** The items of the generator that a task returns. */
+export type Yielded<F extends AnyFunction> =
+  Result<F> extends AsyncIterable<infer Item> | Iterable<infer Item> ? Awaited<Item> : unknown
+
 /**
  * An object with the values of variables. The caller may specify its type, even as an interface, which `unknown` would not
  * allow.

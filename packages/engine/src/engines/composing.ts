@@ -1,11 +1,12 @@
 // The messages of single tasks.
 
-import { encode, NamedArguments } from '../message/encode.ts'
+import { encode } from '../message/encode.ts'
 import { KIND } from '../message/message.ts'
+import { copied } from '../message/snapshot.ts'
 import type { Origin } from '../schedule/errors.ts'
 import type { TaskOptions } from '../schedule/options.ts'
 import type { TaskParts } from '../schedule/task.ts'
-import type { AnyFunction } from '../tasks/known.ts'
+import { type AnyFunction, bound, checkNamedLast, type KnownFunction } from '../tasks/known.ts'
 import { knownFunction } from '../tasks/source.ts'
 
 /** How errors name the arguments of calls that have values of the user. */
@@ -29,11 +30,33 @@ export function taskOf(
 ): TaskParts {
   const uses = knownFunction(task)
   const frames: Uint8Array[] = []
-  if (args.slice(0, -1).some((arg) => arg instanceof NamedArguments))
-    throw new TypeError('kwargs() must be the last argument')
-  const encoded = args.map((arg, index) => encode(arg, frames, `argument ${index + 1}`))
-  const body = `[${uses.id},${JSON.stringify(encoded)}]`
+  const body = `[${uses.id},${JSON.stringify(encodeArguments(args, frames))}]`
+  // A task may wait, or run again: the program can change its arrays meanwhile
   return { kind: KIND.RUN, name: uses.name, body, frames: copied(frames), uses, origin, options }
+}
+
+function encodeArguments(args: readonly unknown[], frames: Uint8Array[]): unknown[] {
+  checkNamedLast(args)
+  return args.map((arg, index) => encode(arg, frames, `argument ${index + 1}`))
+}
+
+const generators = new WeakMap<KnownFunction, KnownFunction>()
+
+/** The call of a generator function, for the key under which its engine is to keep the generator. */
+export function streamOf(
+  task: AnyFunction,
+  args: readonly unknown[],
+  options: TaskOptions,
+  origin: Origin,
+): (key: string) => TaskParts {
+  const known = knownFunction(task)
+  const uses = generators.get(known) ?? bound(known, 'stream')
+  generators.set(known, uses)
+  return (key) => {
+    const frames: Uint8Array[] = []
+    const body = `[${uses.id},${JSON.stringify([key, ...encodeArguments(args, frames)])}]`
+    return { kind: KIND.RUN, name: uses.name, body, frames: copied(frames), uses, origin, options }
+  }
 }
 
 /** Something else that is asked of an engine. */
@@ -55,9 +78,4 @@ export function callOf(
     origin,
     options,
   }
-}
-
-/** A task may wait, or run again: the program can change its arrays meanwhile. */
-function copied(frames: readonly Uint8Array[]): Uint8Array[] {
-  return frames.map((frame) => new Uint8Array(frame))
 }

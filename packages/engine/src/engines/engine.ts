@@ -5,11 +5,12 @@ import { originOf } from '../schedule/errors.ts'
 import { checkTaskOptions, combined, type TaskOptions } from '../schedule/options.ts'
 import { Pool } from '../schedule/pool.ts'
 import { TaskQueue } from '../schedule/queue.ts'
+import { Stream } from '../schedule/stream.ts'
 import { Task } from '../schedule/task.ts'
 import type { AnyFunction } from '../tasks/known.ts'
-import type { Calls, Result, Speed, Variables } from './calls.ts'
+import type { Calls, Result, Speed, Variables, Yielded } from './calls.ts'
 import { checkText, checkTexts, checkValues } from './checks.ts'
-import { callOf, taskOf } from './composing.ts'
+import { callOf, streamOf, taskOf } from './composing.ts'
 import { namespaceOf } from './ns.ts'
 import { readSources } from './sources.ts'
 
@@ -55,6 +56,11 @@ function ownOf(engineQueue: EngineQueue): Own {
   }
   owns.set(engineQueue, own)
   return own
+}
+
+/** The queue of the tasks for this engine alone. */
+export function ownQueueOf(engineQueue: EngineQueue): TaskQueue {
+  return ownOf(engineQueue).queue
 }
 
 /**
@@ -185,6 +191,15 @@ export class Engine implements Calls, AsyncDisposable {
     return (await this.#own.queue.run(new Task(parts))) as Result<F>
   }
 
+  /** The items of a generator that runs in this engine. See {@link Engines.stream}. */
+  stream<F extends AnyFunction>(task: F, ...args: Parameters<F>): AsyncIterableIterator<Yielded<F>> {
+    this.#checkAlive()
+    const opening = streamOf(task, args, this.#options, originOf(this.stream))
+    return new Stream({ opening, queue: this.#own.queue, queueOf: ownQueueOf }) as AsyncIterableIterator<
+      Yielded<F>
+    >
+  }
+
   async ping(): Promise<number> {
     const start = performance.now()
     await this.#call('ping')
@@ -217,7 +232,7 @@ export class Engine implements Calls, AsyncDisposable {
     return new Engine(this.#own, combined(this.#options, options))
   }
 
-  /** Ends the engine, and what runs there. */
+  /** Ends the engine: its tasks are interrupted, and its process has 5 seconds to exit normally. */
   async close(): Promise<void> {
     await this.#own.engineQueue.close()
   }

@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os'
 import { type InspectOptions, inspect } from 'node:util'
-import { originOf } from '../schedule/errors.ts'
+import { type Origin, originOf } from '../schedule/errors.ts'
 import { canRun, noEngine } from '../schedule/languages.ts'
 import { MapRun } from '../schedule/map.ts'
 import { checkNames, type OptionNames } from '../schedule/option-names.ts'
@@ -13,14 +13,16 @@ import {
 } from '../schedule/options.ts'
 import { Pool } from '../schedule/pool.ts'
 import { TaskQueue } from '../schedule/queue.ts'
+import type { Items } from '../schedule/source.ts'
+import { Stream } from '../schedule/stream.ts'
 import { Task } from '../schedule/task.ts'
 import { AHEAD } from '../schedule/window.ts'
-import type { AnyFunction } from '../tasks/known.ts'
+import { type AnyFunction, bound, type KnownFunction } from '../tasks/known.ts'
 import { knownFunction } from '../tasks/source.ts'
-import type { Result, Speed } from './calls.ts'
-import { taskOf } from './composing.ts'
+import type { Result, Speed, Yielded } from './calls.ts'
+import { streamOf, taskOf } from './composing.ts'
 import { type Each, eachOf } from './each.ts'
-import { Engine } from './engine.ts'
+import { Engine, ownQueueOf } from './engine.ts'
 import { HostSearch } from './find.ts'
 import { checkFind, type FindOptions } from './find-options.ts'
 import { Results } from './results.ts'
@@ -75,7 +77,7 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
   /**
    * Starts engines on this machine. They end with `close`, with `await using`, and with the program.
    *
-   * @throws Error if the interpreter is missing, or with what an engine has written if it ends at once
+   * @throws Error if the interpreter is missing, or with what an engine has written if it ends at once; the error of `setup`
    */
   static async start(options: StartOptions = {}): Promise<Engines> {
     checkStart(options)
@@ -197,8 +199,7 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
   }
 
   /**
-   * Runs a function for each item, on all engines. Items are taken as results are read, so there may be any number of them. Some are taken in
-   * advance, so each must be an object or array of its own: a source must not fill the same one again.
+   * Runs a function for each item, on all engines. Items are taken as results are read, so there may be any number of them.
    *
    * @throws TypeError if the function cannot be sent, or no engine has its language
    * @example
@@ -212,13 +213,57 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
     options: MapOptions = {},
   ): Results<Result<F>> {
     checkMapOptions(options)
-    const uses = knownFunction(task as AnyFunction)
-    const { engineQueues } = this.#own.pool
-    if (![...engineQueues].some((engineQueue) => canRun(uses, engineQueue)))
-      throw noEngine(uses, engineQueues)
-    return new Results(
-      new MapRun(this.#own.pool, uses, items, combined(this.#options, options), originOf(this.map)),
+    const known = knownFunction(task as AnyFunction)
+    const uses = options.args?.length ? bound(known, 'map', options.args) : known
+    return this.#map(uses, items, options, originOf(this.map))
+  }
+
+  /**
+   * Like {@link map}, but each item is a list of arguments.
+   *
+   * @example
+   * ```ts
+   * console.log(await engines.starmap((a: number, b: number) => a * b, [[2, 3], [4, 5]]).toArray())
+   * ```
+   */
+  starmap<F extends AnyFunction>(
+    task: F,
+    items: Iterable<readonly Parameters<F>[number][]> | AsyncIterable<readonly Parameters<F>[number][]>,
+    options: MapOptions = {},
+  ): Results<Result<F>> {
+    checkMapOptions(options)
+    return this.#map(
+      bound(knownFunction(task), 'starmap', options.args),
+      items,
+      options,
+      originOf(this.starmap),
     )
+  }
+
+  #map<T>(uses: KnownFunction, items: Items, options: MapOptions, origin: Origin): Results<T> {
+    const { pool } = this.#own
+    if (![...pool.engineQueues].some((each) => canRun(uses, each))) throw noEngine(uses, pool.engineQueues)
+    return new Results(new MapRun(pool, uses, items, combined(this.#options, options), origin))
+  }
+
+  /**
+   * The items of a generator that runs on the engine that is free first. It begins when they are first asked for, and is at most
+   * 64 items ahead of the reader. Leaving the loop closes the generator.
+   *
+   * @throws TypeError if the function or an argument cannot be sent
+   * @example
+   * ```ts
+   * function* count(end: number) {
+   *   for (let each = 0; each < end; each++) yield each
+   * }
+   * for await (const each of engines.stream(count, 3)) console.log(each)
+   * ```
+   */
+  stream<F extends AnyFunction>(task: F, ...args: Parameters<F>): AsyncIterableIterator<Yielded<F>> {
+    const opening = streamOf(task, args, this.#options, originOf(this.stream))
+    return new Stream({ opening, queue: this.#own.queue, queueOf: ownQueueOf }) as AsyncIterableIterator<
+      Yielded<F>
+    >
   }
 
   /** The same engines, with options for all tasks. */
@@ -254,7 +299,7 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
     return new Engines(speeds.sort((one, other) => one.time - other.time).map(({ engine }) => engine))
   }
 
-  /** Ends the engines that were started with this container, and what runs there. */
+  /** Ends the engines that were started with this container: their tasks are interrupted, and each has 5 seconds to exit normally. */
   async close(): Promise<void> {
     const started = this.#own.started.splice(0)
     await Promise.all([this.#own.search?.close(), ...started.map((engine) => engine.close())])

@@ -43,6 +43,10 @@ export function checkFind(options: FindOptions): void {
     throw new TypeError("tags must be a list of strings, such as ['gpu']")
   if (session !== undefined && (typeof session !== 'string' || session === ''))
     throw new TypeError('session must be a name')
+  if (session !== undefined && (options.maxTasks !== undefined || options.maxMemory !== undefined))
+    throw new TypeError(
+      'The engines of a session cannot have maxTasks or maxMemory, because other programs use them, too',
+    )
   for (const [name, value] of Object.entries({ connectTimeout, patience }))
     if (!(value >= 0 && value <= LONGEST))
       throw new RangeError(`${name} must be a number of milliseconds, not ${value}`)

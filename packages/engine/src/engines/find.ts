@@ -4,11 +4,12 @@ import { randomUUID } from 'node:crypto'
 import type { Context, NameChange } from '@czmq/remote'
 import { ENGINES } from '../host/service-api.ts'
 import { RemoteHost } from '../links/remote-host.ts'
+import { EngineDied, TaskError } from '../schedule/errors.ts'
 import { Engine } from './engine.ts'
 import type { FindOptions } from './find-options.ts'
 import { nothingFound, problemOf } from './find-problem.ts'
 import { KnownHost } from './known-host.ts'
-import { startEngines } from './start.ts'
+import { type Start, startEngines, startOf } from './start.ts'
 
 /** The container that engines join and leave. */
 interface Container {
@@ -18,15 +19,18 @@ interface Container {
 
 const CONNECT_TIMEOUT = 5000
 const PATIENCE = 1000
+/** Milliseconds in which a host must report that its engines have exited. It kills them after 5 seconds. */
+const LONGEST_EXIT = 6000
 
 export class HostSearch {
   readonly #options: FindOptions
+  readonly #start: Start
   readonly #engines: Container
   readonly #context: Context
   readonly #connectTimeout: number
   readonly #known = new Map<string, KnownHost>()
-  /** Those that are used. */
-  readonly #hosts = new Set<RemoteHost>()
+  /** Those that are used, with their engines. */
+  readonly #hosts = new Map<RemoteHost, readonly Engine[]>()
   readonly #ended = new AbortController()
   /** Why no nameserver could be asked; undefined until that is known. */
   #problem: string | null | undefined
@@ -34,7 +38,8 @@ export class HostSearch {
   #first: { resolve(): void; reject(reason: Error): void } | null = null
   #isLate = false
 
-  private constructor(options: FindOptions, engines: Container, context: Context) {
+  private constructor(options: FindOptions, start: Start, engines: Container, context: Context) {
+    this.#start = start
     this.#options = options
     this.#engines = engines
     this.#context = context
@@ -48,6 +53,7 @@ export class HostSearch {
    * @returns when the first ones have joined
    */
   static async start(options: FindOptions, engines: Container): Promise<HostSearch> {
+    const start = startOf(options)
     // Only programs that use other machines need the C library of ZeroMQ
     const { Context } = await import('@czmq/remote')
     const { nameserver, certificate, connectTimeout = CONNECT_TIMEOUT, patience = PATIENCE } = options
@@ -56,7 +62,7 @@ export class HostSearch {
       // Why a host was not reached must be known in time
       connectTimeout: connectTimeout / 2,
     })
-    const search = new HostSearch(options, engines, context)
+    const search = new HostSearch(options, start, engines, context)
     await search.#begin()
     return search
   }
@@ -96,7 +102,9 @@ export class HostSearch {
   async close(): Promise<void> {
     this.#ended.abort()
     for (const host of this.#known.values()) host.forget()
-    await Promise.all([...this.#hosts].map((host) => host.leave()))
+    await Promise.all(
+      [...this.#hosts].map(([host, engines]) => closeEngines(engines).then(() => host.leave())),
+    )
     await this.#context.close()
   }
 
@@ -139,7 +147,7 @@ export class HostSearch {
       await this.#attach(known, count, id)
       known.problem = null
     } catch (error) {
-      known.problem = problemOf(error)
+      this.#failed(known, error)
     }
     known.used -= count
     known.lost.push(id)
@@ -151,16 +159,32 @@ export class HostSearch {
     this.#fill()
   }
 
+  /** An error of `setup` ends the search, unless another host has provided engines. */
+  #failed(known: KnownHost, error: unknown): void {
+    const problem = problemOf(error)
+    if (
+      error instanceof TaskError ||
+      (error instanceof EngineDied && (error.signal ?? error.exitCode) !== null)
+    ) {
+      if (this.#first !== null) this.#first.reject(error)
+      else if (problem !== known.problem)
+        process.emitWarning(`${known.service} is not used, because setup failed there: ${problem}`)
+    }
+    known.problem = problem
+  }
+
   async #attach({ service }: KnownHost, count: number, id: string): Promise<void> {
     const { session } = this.#options
     const host = await RemoteHost.attach(this.#context, service, session ? { id, session } : { id })
-    this.#hosts.add(host)
+    this.#hosts.set(host, [])
     let engines: Engine[] = []
     try {
-      const engineQueues = await startEngines(this.#options, count, (receive) => host.connect(receive))
+      const engineQueues = await startEngines(this.#start, count, (receive) => host.connect(receive))
       engines = engineQueues.map((engineQueue) => Engine.of(engineQueue, this.#options.group))
       this.#engines.add(engines)
+      this.#hosts.set(host, engines)
       this.#first?.resolve()
+      this.#first = null
       await host.ending
       this.#engines.remove(engines)
       await Promise.race([host.ended, Promise.all(engines.map((engine) => engine.idle()))])
@@ -176,4 +200,15 @@ export class HostSearch {
     if (!this.#isLate || this.#problem === undefined || hosts.some(({ used }) => used > 0)) return
     this.#first?.reject(nothingFound(hosts, this.#problem, this.#options, this.#connectTimeout))
   }
+}
+
+/** Resolves when the engines have exited, so their files are complete and their output has arrived. */
+function closeEngines(engines: readonly Engine[]): Promise<void> {
+  return new Promise((resolve) => {
+    const deadline = setTimeout(resolve, LONGEST_EXIT)
+    void Promise.all(engines.map((engine) => engine.close())).then(() => {
+      clearTimeout(deadline)
+      resolve()
+    })
+  })
 }

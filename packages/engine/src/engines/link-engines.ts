@@ -1,17 +1,19 @@
 // The engines of one link: each gets what is for it, from its start to its end.
 
 import type { Link } from '../links/link.ts'
-import { type DeathBody, type EngineInfo, type Incoming, KIND } from '../message/message.ts'
-import { EngineQueue } from '../schedule/engine-queue.ts'
+import { ANSWERS, type DeathBody, type Incoming, KIND, PROTOCOL, type ReadyBody } from '../message/message.ts'
+import { EngineQueue, type QueueSettings } from '../schedule/engine-queue.ts'
+import { olderHost } from '../schedule/task-error.ts'
 import { type Output, Printing } from './printing.ts'
 
 interface Member {
   readonly name: string
-  readonly concurrency: number
+  readonly link: Link
+  readonly settings: QueueSettings
   /** Null until it is ready. */
   engineQueue: EngineQueue | null
   printing: Printing | null
-  ready(engineQueue: EngineQueue): void
+  ready(engineQueue: Promise<EngineQueue>): void
   failed(death: DeathBody): void
 }
 
@@ -30,23 +32,20 @@ export class LinkEngines {
    * Awaits an engine that was started.
    *
    * @param number by which the link knows it
-   * @returns rejects with what it has written to stderr if it ends before it is ready
+   * @returns rejects with what it has written to stderr if it ends before it is ready, and with the error of its setup
    */
-  join(link: Link, number: number, language: string, concurrency: number): Promise<EngineQueue> {
+  join(link: Link, number: number, language: string, settings: QueueSettings): Promise<EngineQueue> {
     const kind = link.host === undefined ? language : `${link.host}-${language}`
     numbers[kind] = (numbers[kind] ?? 0) + 1
     const name = `${kind}-${numbers[kind]}`
     return new Promise((resolve, reject) => {
       const member: Member = {
-        ...{ name, concurrency, engineQueue: null, printing: null, ready: resolve },
+        ...{ name, link, settings, engineQueue: null, printing: null, ready: resolve },
         failed: (death) => reject(startError(language, death)),
       }
       this.#members.set(number, member)
-      this.#links.set(member, link)
     })
   }
-
-  readonly #links = new WeakMap<Member, Link>()
 
   receive(message: Incoming): void {
     const member = this.#members.get(message.engine)
@@ -54,22 +53,21 @@ export class LinkEngines {
     if (member.engineQueue === null) this.#start(member, message)
     else if (message.kind === KIND.OUTPUT) print(member, message)
     else {
-      if (message.kind !== KIND.REPORT) member.printing?.ended(message.task)
+      if (ANSWERS.has(message.kind)) member.printing?.ended(message.task)
       member.engineQueue.receive(message)
       if (message.kind === KIND.DIED) this.#ended(member, message)
     }
   }
 
   #start(member: Member, message: Incoming): void {
-    const link = this.#links.get(member)
     if (message.kind === KIND.DIED) {
       this.#members.delete(message.engine)
       member.failed(JSON.parse(String(message.frames[0])) as DeathBody)
-    } else if (message.kind === KIND.READY && link !== undefined) {
-      const info = JSON.parse(String(message.frames[0])) as EngineInfo
-      member.engineQueue = new EngineQueue(link, message.engine, member.name, info, member.concurrency)
+    } else if (message.kind === KIND.READY) {
+      const info = JSON.parse(String(message.frames[0])) as ReadyBody
+      member.engineQueue = new EngineQueue(member.link, message.engine, member.name, info, member.settings)
       member.printing = new Printing(member.engineQueue, this.#output)
-      member.ready(member.engineQueue)
+      member.ready(prepared(member.engineQueue, member.settings))
     }
   }
 
@@ -77,6 +75,13 @@ export class LinkEngines {
     printing?.end()
     if (engineQueue?.isGone) this.#members.delete(engine)
   }
+}
+
+async function prepared(engineQueue: EngineQueue, settings: QueueSettings): Promise<EngineQueue> {
+  const feature = (['setup', 'maxTasks', 'maxMemory'] as const).find((name) => settings[name] !== undefined)
+  if (feature !== undefined && engineQueue.protocol < PROTOCOL) throw olderHost(engineQueue.name, feature)
+  await engineQueue.start()
+  return engineQueue
 }
 
 function print({ printing }: Member, { task, frames }: Incoming): void {

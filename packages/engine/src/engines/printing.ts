@@ -1,6 +1,7 @@
 import { Lines, type OutputLine } from '../host/output.ts'
 import { tell } from '../schedule/callbacks.ts'
 import type { EngineQueue } from '../schedule/engine-queue.ts'
+import { isBlocked, keepLine, whenDrained, writeLine } from './terminal.ts'
 
 /** The destination of the engines' output. */
 export type Output = 'inherit' | 'ignore' | ((line: OutputLine) => void)
@@ -13,6 +14,8 @@ export class Printing {
   readonly #output: Output
   /** What has been printed by tasks that run; 0 is for what belongs to no task. */
   readonly #tasks = new Map<number, Streams>()
+
+  #isPaused = false
 
   constructor(engineQueue: EngineQueue, output: Output) {
     this.#engineQueue = engineQueue
@@ -38,6 +41,7 @@ export class Printing {
   end(): void {
     for (const streams of this.#tasks.values()) this.#end(streams)
     this.#tasks.clear()
+    this.#isPaused = false
   }
 
   #end(streams: Streams | undefined): void {
@@ -46,13 +50,29 @@ export class Printing {
   }
 
   #streamsOf(task: string | undefined): Streams {
-    const lines = (stream: OutputLine['stream']) => new Lines((text) => this.#print({ stream, text }, task))
+    const { name: engine } = this.#engineQueue
+    const lines = (stream: OutputLine['stream']) =>
+      new Lines(
+        (text, isProgress) =>
+          this.#print({ engine, ...(task && { task }), stream, text, ...(isProgress && { progress: true }) }),
+        () => keepLine(engine),
+      )
     return { stdout: lines('stdout'), stderr: lines('stderr') }
   }
 
-  #print({ stream, text }: Pick<OutputLine, 'stream' | 'text'>, task: string | undefined): void {
-    const { name: engine } = this.#engineQueue
-    if (typeof this.#output !== 'function') process[stream].write(`${engine} | ${text}\n`)
-    else tell(this.#output, task === undefined ? { engine, stream, text } : { engine, task, stream, text })
+  #print(line: OutputLine): void {
+    if (typeof this.#output === 'function') {
+      tell(this.#output, line)
+      return
+    }
+    writeLine(line)
+    if (this.#isPaused || !isBlocked(line.stream)) return
+    this.#pause(true)
+    whenDrained(line.stream, () => this.#pause(false))
+  }
+
+  #pause(isPaused: boolean): void {
+    this.#isPaused = isPaused
+    this.#engineQueue.pause(isPaused)
   }
 }

@@ -1,8 +1,11 @@
-import { connect, SshLink } from '../links/ssh.ts'
+import { threadsFor } from '../host/environment.ts'
+import { SshLink } from '../links/ssh.ts'
 import { checkHost, type SshSettings } from '../links/ssh-command.ts'
+import { Logins } from '../links/ssh-logins.ts'
 import type { EngineQueue } from '../schedule/engine-queue.ts'
+import { TaskError } from '../schedule/errors.ts'
 import type { OptionNames } from '../schedule/option-names.ts'
-import { checkStart, START_OPTIONS, type StartOptions, startEngines } from './start.ts'
+import { checkStart, START_OPTIONS, type Start, type StartOptions, startEngines, startOf } from './start.ts'
 
 /** How engines are started on other machines. `count` is for each of them; `command` and `cwd` are paths there. */
 export interface SshOptions extends StartOptions {
@@ -26,18 +29,27 @@ export function checkSsh(hosts: readonly string[], options: SshOptions): void {
 
 /** Starts engines on all hosts. If one of these cannot, the others end theirs. */
 export async function startBySsh(hosts: readonly string[], options: SshOptions): Promise<EngineQueue[]> {
-  const starts = await Promise.allSettled(hosts.map((host) => startOn(host, options)))
+  const [start, logins] = [startOf(options), new Logins()]
+  const starts = await Promise.allSettled(
+    hosts.map((host) => startOn(host, { ...start, ssh: options.ssh }, logins)),
+  )
   const engineQueues = starts.flatMap((each) => (each.status === 'fulfilled' ? each.value : []))
   const errors = starts.flatMap((each) => (each.status === 'rejected' ? [each.reason as Error] : []))
   if (errors.length === 0) return engineQueues
   await Promise.all(engineQueues.map((engineQueue) => engineQueue.close()))
-  if (errors.length === 1) throw errors[0]
+  // The same setup fails on all hosts
+  if (errors.length === 1 || errors.every((error) => error instanceof TaskError)) throw errors[0]
   throw new AggregateError(errors, errors.map(({ message }) => message).join('\n'))
 }
 
-async function startOn(host: string, options: SshOptions): Promise<EngineQueue[]> {
-  const { language = 'node', command, count, ssh = {} } = options
-  const connection = await connect({ host, language, command, settings: ssh })
+async function startOn(
+  host: string,
+  options: Start & Pick<SshOptions, 'ssh'>,
+  logins: Logins,
+): Promise<EngineQueue[]> {
+  const { language = 'node', command, ssh = {} } = options
+  const connection = await logins.connect({ host, language, command, settings: ssh })
   const connectTo = (receive: ConstructorParameters<typeof SshLink>[1]) => new SshLink(connection, receive)
-  return startEngines(options, count ?? connection.processors, connectTo)
+  const { count = connection.processors } = options
+  return startEngines({ ...options, threads: threadsFor(connection.processors, count) }, count, connectTo)
 }

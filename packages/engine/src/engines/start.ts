@@ -1,8 +1,14 @@
+import { availableParallelism } from 'node:os'
+import { threadsFor } from '../host/environment.ts'
 import { Host } from '../host/host.ts'
 import type { EngineOptions } from '../host/options.ts'
 import type { Link, Receiver } from '../links/link.ts'
 import type { EngineQueue } from '../schedule/engine-queue.ts'
+import { originOf } from '../schedule/errors.ts'
 import { checkNames, type OptionNames } from '../schedule/option-names.ts'
+import type { Setup } from '../schedule/setup.ts'
+import { type AnyFunction, bound } from '../tasks/known.ts'
+import { knownFunction } from '../tasks/source.ts'
 import { checkRecord, checkText, checkTexts } from './checks.ts'
 import { LinkEngines } from './link-engines.ts'
 import type { Output } from './printing.ts'
@@ -30,6 +36,15 @@ export interface StartOptions {
    * name.
    */
   output?: Output | undefined
+  /**
+   * A task that runs in each engine before its first task, also in replacements; or a list of that task and its arguments. It has no
+   * timeout.
+   */
+  setup?: AnyFunction | readonly [AnyFunction, ...unknown[]] | undefined
+  /** The number of tasks after which an engine is replaced by a new one. Each item of a map counts. */
+  maxTasks?: number | undefined
+  /** Bytes of resident memory above which an engine is replaced after a task. Engines then get no work in advance. */
+  maxMemory?: number | undefined
 }
 
 /** More are refused: each is a process. */
@@ -37,7 +52,7 @@ const MOST_ENGINES = 1024
 
 export const START_OPTIONS: OptionNames<StartOptions> = {
   ...{ count: true, language: true, command: true, args: true, env: true, cwd: true },
-  ...{ group: true, concurrency: true, output: true },
+  ...{ group: true, concurrency: true, output: true, setup: true, maxTasks: true, maxMemory: true },
 }
 
 /**
@@ -59,6 +74,36 @@ export function checkStart(
   if (output !== undefined && output !== 'inherit' && output !== 'ignore' && typeof output !== 'function')
     throw new TypeError("output must be 'inherit', 'ignore' or a function")
   checkCommand(options)
+  checkLimits(options)
+}
+
+function checkLimits({ maxTasks = 1, maxMemory = 1 }: StartOptions): void {
+  if (!(maxTasks >= 1 && (Number.isInteger(maxTasks) || maxTasks === Number.POSITIVE_INFINITY)))
+    throw new RangeError(`maxTasks must be a whole number of at least 1, not ${maxTasks}`)
+  if (typeof maxMemory !== 'number' || !(maxMemory >= 1))
+    throw new RangeError(`maxMemory must be a number of bytes, not ${maxMemory}`)
+}
+
+/** The options of a start, with what is made of them once for all hosts. */
+export interface Start extends Omit<StartOptions, 'setup'> {
+  setup?: Setup | undefined
+  /** For the numeric libraries of each engine. */
+  threads?: number | undefined
+}
+
+/** @throws TypeError if `setup` cannot be sent, or is in another language */
+export function startOf({ setup, ...options }: StartOptions): Start {
+  if (setup === undefined) return options
+  const [task, ...args] = Array.isArray(setup) ? setup : [setup]
+  if (typeof task !== 'function')
+    throw new TypeError('setup must be a task, or a list of a task and its arguments')
+  const uses = bound(knownFunction(task), 'setup', args)
+  const { language = 'node' } = options
+  if (uses.language !== undefined && uses.language !== language)
+    throw new TypeError(
+      `setup is a task for the language '${uses.language}', but the engines run '${language}'`,
+    )
+  return { ...options, setup: { uses, origin: originOf(startOf) } }
 }
 
 function checkCommand({ command, args, env, cwd, group }: StartOptions): void {
@@ -81,16 +126,20 @@ export interface Starter extends Link {
  * @param connect makes the link, which gives what the engines say to the function
  */
 export async function startEngines(
-  options: StartOptions,
+  options: Start,
   count: number,
   connect: (receive: Receiver) => Starter,
 ): Promise<EngineQueue[]> {
-  const { language = 'node', command, args, env, cwd, concurrency = 1, output = 'inherit' } = options
-  const own: EngineOptions = { language, command, args, env, cwd, concurrency }
+  const { language = 'node', command, args, env, cwd, concurrency = 1, output = 'inherit', threads } = options
+  const { setup, maxTasks, maxMemory } = options
+  const watchesMemory = maxMemory === undefined ? undefined : true
+  const own: EngineOptions = { language, command, args, env, cwd, concurrency, threads, watchesMemory }
   const linkEngines = new LinkEngines(output)
   const link = connect((message) => linkEngines.receive(message))
   const engines = Array.from({ length: count }, () => link.start(own))
-  const ready = engines.map((engine) => linkEngines.join(link, engine, language, concurrency))
+  const ready = engines.map((engine) =>
+    linkEngines.join(link, engine, language, { concurrency, setup, maxTasks, maxMemory }),
+  )
   try {
     return await Promise.all(ready)
   } catch (error) {
@@ -101,5 +150,6 @@ export async function startEngines(
 
 /** Starts engines of this machine. */
 export function startLocal(options: StartOptions, count: number): Promise<EngineQueue[]> {
-  return startEngines(options, count, (receive) => new Host(receive))
+  const threads = threadsFor(availableParallelism(), count)
+  return startEngines({ ...startOf(options), threads }, count, (receive) => new Host(receive))
 }

@@ -1,13 +1,14 @@
 // An engine as its host sees it: messages to it and from it, its output, and how a task is stopped that is no longer wanted.
 
-import { type DeathBody, type Incoming, KIND, type Outgoing } from '../message/message.ts'
+import { ANSWERS, type DeathBody, type Incoming, KIND, type Outgoing, TASKS } from '../message/message.ts'
 import { MessageReader } from '../message/reader.ts'
 import { pack } from '../message/writer.ts'
+import { LONGEST_EXIT } from './at-exit.ts'
 import { commandFor, startProblem } from './command.ts'
 import { type End, EngineProcess } from './engine-process.ts'
 import { folderFor, removeFolder } from './keeper.ts'
 import type { EngineOptions } from './options.ts'
-import { LastLines, Lines } from './output.ts'
+import { LastLines } from './output.ts'
 import { PatientTimer } from './patient-timer.ts'
 import { Stopping } from './stopping.ts'
 
@@ -16,8 +17,8 @@ export type Death = Omit<DeathBody, 'final'>
 
 export interface ChildListener {
   message(message: Incoming): void
-  /** A line that came without a message: of native code, or of a program that a task has started. */
-  line(stream: 'stdout' | 'stderr', text: string): void
+  /** Text that came without a message: of native code, or of a program that a task has started. */
+  text(stream: 'stdout' | 'stderr', text: string): void
   /** It has ended, and all that it had written was read. */
   died(death: Death): void
 }
@@ -28,9 +29,6 @@ const MOST_TOGETHER = 64
 /** Milliseconds after which an interpreter that does not begin is taken for something else. */
 const UNTIL_READY = 60_000
 
-const ANSWERS: ReadonlySet<number> = new Set([KIND.VALUE, KIND.VALUES, KIND.ERROR, KIND.DROPPED])
-const TASKS: ReadonlySet<number> = new Set([KIND.RUN, KIND.LIST, KIND.CALL])
-
 export class Child {
   /** Resolves when the process has ended and its listener knows. */
   readonly ended: Promise<void>
@@ -40,13 +38,19 @@ export class Child {
   readonly #listener: ChildListener
   readonly #reader = new MessageReader()
   readonly #errors = new LastLines()
-  readonly #lines: Readonly<Record<'stdout' | 'stderr', Lines>>
+
   readonly #stopping: Stopping
   readonly #start: PatientTimer
   /** Tasks without an answer, in the order in which they were sent. */
   readonly #unanswered = new Set<number>()
   /** Those of Node engines that are no longer wanted. */
   readonly #cancelled = new Set<number>()
+  /** Tasks that had begun when it was told to end. Their answers may be incomplete, so they are discarded. */
+  readonly #cutShort = new Set<number>()
+  /** Kills it, if it was told to end. */
+  #deadline: PatientTimer | null = null
+  #isReady = false
+  #hasEnded = false
   #unwritten: Buffer[] = []
   /** Why it was killed, unless a user wanted that. */
   #problem: string | undefined
@@ -65,11 +69,11 @@ export class Child {
       interrupt: (task) => this.#interrupt(task),
       kill: () => this.kill(),
     })
-    this.#lines = { stdout: this.#linesOf('stdout'), stderr: this.#linesOf('stderr') }
+
     const command = commandFor(options, folderFor(name))
     this.#process = new EngineProcess(command, options, {
       answers: (piece) => this.#read(piece),
-      text: (stream, text) => this.#lines[stream].add(text),
+      text: (stream, text) => this.#printed(stream, text),
       failed: (error) => this.#failed(startProblem(error, command, options)),
       ended: (end) => this.#ended(end),
     })
@@ -80,7 +84,15 @@ export class Child {
     this.#process.hold(true)
   }
 
+  get isEnding(): boolean {
+    return this.#deadline !== null
+  }
+
   send(message: Outgoing): void {
+    if (!this.isEnding) this.#send(message)
+  }
+
+  #send(message: Outgoing): void {
     if (TASKS.has(message.kind)) {
       if (this.#unanswered.size === 0) this.#process.hold(true)
       this.#unanswered.add(message.task)
@@ -94,6 +106,7 @@ export class Child {
   /** Stops a task: if it has not begun it never will; else its signal is aborted, it is interrupted, and at last the process is killed. */
   cancel(task: number): void {
     if (!this.#unanswered.has(task)) return
+    this.pause(false)
     this.#control(KIND.CANCEL, task)
     if (this.#options.language === 'node') this.#cancelled.add(task)
     this.#stopping.stop(task)
@@ -102,6 +115,35 @@ export class Child {
   /** Interrupts what runs. */
   interrupt(): void {
     for (const task of this.#running()) this.#stopping.interrupt(task)
+  }
+
+  /** Stops reading from it, or goes on. It then blocks when it prints. */
+  pause(isPaused: boolean): void {
+    this.#process.pause(isPaused && !this.isEnding)
+  }
+
+  /** Stops its tasks, and then lets the process exit as programs do. */
+  end(): void {
+    if (this.isEnding || this.#hasEnded) return
+    this.#deadline = new PatientTimer(LONGEST_EXIT, () => {
+      this.#printed(
+        'stderr',
+        `The engine was killed, because it did not end within ${LONGEST_EXIT / 1000} s\n`,
+      )
+      this.kill()
+    })
+    this.pause(false)
+    this.#process.hold(true)
+    for (const task of this.#running()) this.#cutShort.add(task)
+    for (const task of this.#unanswered) this.cancel(task)
+    this.interrupt()
+    if (!this.#isReady) this.kill()
+    else if (this.#unanswered.size === 0) this.#endMessages()
+  }
+
+  #endMessages(): void {
+    this.#write()
+    this.#process.endMessages()
   }
 
   kill(): void {
@@ -114,12 +156,13 @@ export class Child {
 
   /** SIGINT ends JavaScript that does not return. Where a task waits for a promise, the message does, which comes after it. */
   #interrupt(task: number): void {
+    this.pause(false)
     if (this.#options.language === 'node') this.#process.interrupt()
     this.#control(KIND.INTERRUPT, task)
   }
 
   #control(kind: number, task: number): void {
-    if (this.#options.language === 'node') this.send({ kind, task, body: 'null' })
+    if (this.#options.language === 'node') this.#send({ kind, task, body: 'null' })
     else this.#process.control(new Uint8Array(new Float64Array([kind, task]).buffer))
   }
 
@@ -131,11 +174,9 @@ export class Child {
     this.#process.write(pieces.length === 1 || size > TOGETHER ? pieces : [Buffer.concat(pieces, size)])
   }
 
-  #linesOf(stream: 'stdout' | 'stderr'): Lines {
-    return new Lines((text) => {
-      if (stream === 'stderr') this.#errors.add(text)
-      this.#listener.line(stream, text)
-    })
+  #printed(stream: 'stdout' | 'stderr', text: string): void {
+    if (stream === 'stderr') this.#errors.write(text)
+    this.#listener.text(stream, text)
   }
 
   #read(piece: Buffer): void {
@@ -151,9 +192,19 @@ export class Child {
   }
 
   #heard(message: Incoming): void {
-    if (ANSWERS.has(message.kind)) this.#answered(message.task)
-    else if (message.kind === KIND.OUTPUT) this.#remember(message)
-    else if (message.kind === KIND.READY) {
+    const { kind, task } = message
+    if (kind === KIND.IMPORTING) {
+      if (!this.isEnding) this.#stopping.importing(task)
+      return
+    }
+    if (ANSWERS.has(kind)) {
+      this.#answered(task)
+      if (this.isEnding && kind !== KIND.DROPPED) this.#cutShort.add(task)
+      if (this.isEnding) return
+    } else if (kind === KIND.OUTPUT) this.#remember(message)
+    else if (kind === KIND.READY) {
+      if (this.isEnding) return
+      this.#isReady = true
       this.#start.clear()
       this.#process.hold(this.#unanswered.size > 0)
     }
@@ -165,12 +216,14 @@ export class Child {
     this.#stopping.ended(task)
     // The engine waits for this before it goes on: an interrupt that was on its way would have hit the next task
     if (this.#cancelled.delete(task)) this.#control(KIND.PROCEED, task)
-    if (this.#unanswered.size === 0) this.#process.hold(false)
+    if (this.#unanswered.size > 0) return
+    if (this.isEnding) this.#endMessages()
+    else this.#process.hold(false)
   }
 
   #remember({ frames }: Incoming): void {
     const [stream, text] = JSON.parse(String(frames[0])) as [string, string]
-    if (stream === 'stderr') this.#errors.add(text.replace(/\n$/, ''))
+    if (stream === 'stderr') this.#errors.write(text)
   }
 
   /** It cannot go on. */
@@ -184,12 +237,17 @@ export class Child {
   }
 
   #ended(end: End): void {
-    for (const lines of Object.values(this.#lines)) lines.end()
-    const death: Death = { ...end, output: String(this.#errors), begun: this.#running() }
+    const death: Death = {
+      ...end,
+      output: String(this.#errors),
+      begun: [...new Set([...this.#cutShort, ...this.#running()])],
+    }
     this.#end(this.#problem === undefined ? death : { ...death, problem: this.#problem })
   }
 
   #end(death: Death): void {
+    this.#hasEnded = true
+    this.#deadline?.clear()
     this.#start.clear()
     this.#stopping.end()
     removeFolder(this.#name)

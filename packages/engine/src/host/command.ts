@@ -1,12 +1,11 @@
 // The command that starts an engine.
 
 import { existsSync } from 'node:fs'
+import { homedir } from 'node:os'
+import { isAbsolute, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { inheritedFlags } from './node-flags.ts'
 import type { EngineOptions } from './options.ts'
-
-/** Options of Node.js for the program alone, some with a value after them. */
-const OWN = /^--?(?:inspect|watch|test|check$|c$|interactive$|i$|cpu-prof|heap-prof|build-snapshot)/
-const WITH_CODE = /^(?:-e|--eval|-p|--print|-pe)$/
 
 export interface Command {
   program: string
@@ -14,11 +13,21 @@ export interface Command {
 }
 
 /** @param files folder for source files that the program sends */
-export function commandFor({ language, command, args, concurrency }: EngineOptions, files: string): Command {
-  const own = ['--concurrency', String(concurrency), '--files', files]
+export function commandFor(options: EngineOptions, files: string): Command {
+  const { language, command, args, cwd, concurrency, watchesMemory } = options
+  const own = [
+    '--concurrency',
+    String(concurrency),
+    '--files',
+    files,
+    ...(watchesMemory ? ['--watch-memory'] : []),
+  ]
   if (language === 'python')
     return { program: command ?? 'python3', args: [...(args ?? []), runtime('engine.py'), ...own] }
-  return { program: command ?? process.execPath, args: [...(args ?? inherited()), nodeRuntime(), ...own] }
+  return {
+    program: command ?? process.execPath,
+    args: [...(args ?? inheritedFlags(process.execArgv, cwd)), nodeRuntime(), ...own],
+  }
 }
 
 /**
@@ -41,14 +50,11 @@ function nodeRuntime(): string {
   return runtime(import.meta.url?.endsWith('.ts') ? 'node.ts' : 'node.cjs')
 }
 
-/** What Node.js was given for this process, so a loader for TypeScript goes along. */
-function inherited(): string[] {
-  let isKept = true
-  return process.execArgv.filter((arg) => {
-    // A word without a dash is the value of the option before it, or code
-    if (arg.startsWith('-')) isKept = !OWN.test(arg) && !WITH_CODE.test(arg)
-    return isKept
-  })
+/** The options with `~` in their paths replaced by the home folder, as a shell would. */
+export function withHome(options: EngineOptions): EngineOptions {
+  const expanded = (path: string | undefined) =>
+    path !== undefined && /^~(?:\/|$)/.test(path) ? join(homedir(), path.slice(1)) : path
+  return { ...options, command: expanded(options.command), cwd: expanded(options.cwd) }
 }
 
 /** Why an interpreter did not start, and what helps. */
@@ -59,6 +65,16 @@ export function startProblem(
 ): Error {
   if (options.cwd !== undefined && !existsSync(options.cwd))
     return new Error(`The working folder of the engines, ${options.cwd}, does not exist`, { cause: error })
+  if (error.code === 'EMFILE' || error.code === 'ENFILE')
+    return new Error(
+      `${program} could not be started: ${error.message}. Each engine needs five file descriptors: raise their limit with ulimit -n, or lower count`,
+      { cause: error },
+    )
+  if (error.code === 'ENOENT' && options.cwd !== undefined && program.includes('/') && !isAbsolute(program))
+    return new Error(
+      `There is no interpreter ${resolve(options.cwd, program)}. A relative command begins in cwd, so give it relative to that folder, or as an absolute path`,
+      { cause: error },
+    )
   if (error.code !== 'ENOENT')
     return new Error(`${program} could not be started: ${error.message}`, { cause: error })
   const advice =

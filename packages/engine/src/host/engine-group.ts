@@ -1,6 +1,8 @@
 // Engines of this machine for programs elsewhere: those of one program, which end with it, or those that several programs share.
 
+import { availableParallelism } from 'node:os'
 import { type DeathBody, type Incoming, KIND, type Outgoing } from '../message/message.ts'
+import { threadsFor } from './environment.ts'
 import { Host } from './host.ts'
 import type { EngineOptions } from './options.ts'
 import { type EngineStatus, type EngineUser, SharedEngine } from './shared-engine.ts'
@@ -37,7 +39,7 @@ export class EngineGroup {
     const wanted = JSON.stringify(options)
     for (const engine of this.#engines.values())
       if (!engine.isUsedBy(program) && JSON.stringify(engine.options) === wanted) return engine
-    const number = this.#host.start(options)
+    const number = this.#host.start({ threads: threadsFor(availableParallelism(), this.most), ...options })
     const engine = new SharedEngine(number, options)
     this.#engines.set(number, engine)
     return engine
@@ -52,7 +54,8 @@ export class EngineGroup {
   }
 
   send(message: Outgoing): void {
-    this.#host.send(message)
+    // A program that is slow, or disappears, must not stop the engines of others
+    if (message.kind !== KIND.PAUSE || !this.#isShared) this.#host.send(message)
   }
 
   /** A program has closed an engine. If nobody else can use it, the engine ends, which its program is told. */

@@ -2,7 +2,10 @@
 
 import { type ChildProcess, spawn } from 'node:child_process'
 import type { Socket } from 'node:net'
+import { StringDecoder } from 'node:string_decoder'
+import { atExit } from './at-exit.ts'
 import type { Command } from './command.ts'
+import { environmentOf } from './environment.ts'
 import { keep, release } from './keeper.ts'
 import type { EngineOptions } from './options.ts'
 import { PatientTimer } from './patient-timer.ts'
@@ -40,6 +43,7 @@ export class EngineProcess {
   readonly #process: ChildProcess | null
   #wasKilled = false
   #isBusy = false
+  #isPaused = false
   /** Whether it keeps the program running, as every process does at first. */
   #isHeld = true
   #isReleasing = false
@@ -60,6 +64,19 @@ export class EngineProcess {
     pipe?.cork()
     for (const piece of pieces) pipe?.write(piece)
     pipe?.uncork()
+  }
+
+  /** The engine exits when it has read all messages. */
+  endMessages(): void {
+    const pipe = this.#pipe(MESSAGES)
+    pipe?.write('', () => pipe.destroy())
+  }
+
+  pause(isPaused: boolean): void {
+    if (isPaused === this.#isPaused || (isPaused && this.#alive() === undefined)) return
+    this.#isPaused = isPaused
+    for (const descriptor of [STDOUT, STDERR, ANSWERS])
+      this.#pipe(descriptor)?.[isPaused ? 'pause' : 'resume']()
   }
 
   /** Writes to the second pipe, which Python reads while a task runs. */
@@ -119,18 +136,23 @@ export class EngineProcess {
 
   #listen(child: ChildProcess, pid: number, listener: ProcessListener): void {
     for (const pipe of child.stdio) pipe?.on('error', () => {})
-    for (const [stream, descriptor] of [
-      ['stdout', STDOUT],
-      ['stderr', STDERR],
-    ] as const)
-      this.#pipe(descriptor)
-        ?.setEncoding('utf8')
-        .on('data', (text) => listener.text(stream, String(text)))
-    this.#pipe(ANSWERS)?.on('data', (piece) => listener.answers(piece))
+    const text = (stream: 'stdout' | 'stderr') => {
+      const decoder = new StringDecoder()
+      return (piece: Buffer) => listener.text(stream, decoder.write(piece))
+    }
+    const outputs = [
+      [this.#pipe(ANSWERS) as Pipe, (piece: Buffer) => listener.answers(piece)],
+      [this.#pipe(STDOUT) as Pipe, text('stdout')],
+      [this.#pipe(STDERR) as Pipe, text('stderr')],
+    ] as const
+    for (const [pipe, receive] of outputs) pipe.on('data', receive)
+    const forget = atExit({ input: this.#pipe(MESSAGES) as Pipe, outputs, isIdle: () => !this.#isBusy })
     // An error after the start is that of a signal, which nobody needs to know
     child.on('error', () => {})
     child.on('exit', () => {
       release(pid)
+      forget()
+      this.pause(false)
       if (!isWindows) killGroup(pid)
       const end = new PatientTimer(LONGEST_END, () => this.#destroyPipes())
       child.on('close', () => end.clear())
@@ -151,7 +173,7 @@ function start(command: Command, options: EngineOptions, listener: ProcessListen
       stdio: ['ignore', 'pipe', 'pipe', 'pipe', 'pipe', 'pipe'],
       // Ctrl-C in a terminal is for the program, which decides what becomes of its engines
       ...APART,
-      env: { ...process.env, ...options.env },
+      env: environmentOf(options),
       cwd: options.cwd,
     })
   } catch (error) {

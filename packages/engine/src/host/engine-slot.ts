@@ -37,7 +37,8 @@ export class EngineSlot {
     const child = this.#child
     if (message.kind === KIND.CANCEL) child?.cancel(message.task)
     else if (message.kind === KIND.INTERRUPT) child?.interrupt()
-    else if (message.kind === KIND.RESTART) child?.kill()
+    else if (message.kind === KIND.RESTART) child?.end()
+    else if (message.kind === KIND.PAUSE) child?.pause(String(message.body) === 'true')
     else child?.send(message)
   }
 
@@ -45,7 +46,7 @@ export class EngineSlot {
   async stop(): Promise<void> {
     this.#isStopped = true
     const child = this.#child
-    child?.kill()
+    child?.end()
     await child?.ended
     if (child !== null) return
     clearTimeout(this.#pause)
@@ -57,7 +58,7 @@ export class EngineSlot {
     this.#hasWorked = false
     this.#child = new Child(`${process.pid}-${++launched}`, this.#options, {
       message: (message) => this.#message(message),
-      line: (stream, text) => this.#say(KIND.OUTPUT, [stream, `${text}\n`]),
+      text: (stream, text) => this.#say(KIND.OUTPUT, [stream, text]),
       died: (death) => this.#died(death),
     })
   }
@@ -72,8 +73,9 @@ export class EngineSlot {
   }
 
   #died(death: Death): void {
+    const isWanted = this.#child?.isEnding === true
     this.#child = null
-    if (this.#wasOfUse(death)) this.#failures = 0
+    if (this.#wasOfUse(death) || isWanted) this.#failures = 0
     const pause = PAUSES[this.#failures++]
     const final = this.#isStopped || !this.#wasReady || pause === undefined
     const body: DeathBody = { ...death, final }

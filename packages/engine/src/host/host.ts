@@ -1,6 +1,7 @@
 // The engines of one machine: starts them, passes messages on, and ends them.
 
 import { type DeathBody, type Incoming, KIND, type Outgoing } from '../message/message.ts'
+import { withHome } from './command.ts'
 import { EngineSlot } from './engine-slot.ts'
 import type { EngineOptions } from './options.ts'
 
@@ -21,7 +22,7 @@ export class Host {
    */
   start(options: EngineOptions): number {
     const number = ++this.#started
-    this.#slots.set(number, new EngineSlot(number, options, (message) => this.#heard(message)))
+    this.#slots.set(number, new EngineSlot(number, withHome(options), (message) => this.#heard(message)))
     return number
   }
 

@@ -1,5 +1,6 @@
 // Ends what a killed program leaves behind. Engines end by themselves when their program has ended, but not while they compute; so a
-// shell holds a list of them, and kills those that are left when its standard input ends. Windows needs no shell: see platform.ts.
+// shell holds a list of them. When its standard input ends, it interrupts those that are left, and kills them after a second.
+// Windows needs no shell: see platform.ts.
 
 import { type ChildProcess, spawn } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -15,7 +16,12 @@ const SCRIPT = `while read -r sign pid; do
   if [ "$sign" = + ]; then all="$all -$pid"; continue; fi
   rest=; for each in $all; do [ "$each" = "-$pid" ] || rest="$rest $each"; done; all=$rest
 done
-[ -z "$all" ] || kill -9 $all 2> /dev/null
+for each in $all; do kill -INT "\${each#-}"; done
+for tenth in 1 2 3 4 5 6 7 8 9 10; do
+  rest=; for each in $all; do kill -0 "\${each#-}" && rest="$rest $each" || kill -9 "$each"; done; all=$rest
+  [ -n "$all" ] && sleep 0.1
+done
+[ -z "$all" ] || kill -9 $all
 rm -rf "$1"`
 
 interface Keeper {

@@ -10,4 +10,8 @@ export interface EngineOptions {
   cwd?: string | undefined
   /** So many tasks may overlap. */
   concurrency: number
+  /** For its numeric libraries. */
+  threads?: number | undefined
+  /** Whether it reports its memory before each answer. */
+  watchesMemory?: true | undefined
 }

@@ -1,13 +1,11 @@
 // A program elsewhere that uses engines of this machine, by a stream of bytes in each direction.
 
-import { type DeathBody, type Incoming, KIND, type Outgoing } from '../message/message.ts'
+import { type DeathBody, type Incoming, KIND, type Outgoing, TASKS } from '../message/message.ts'
 import { MessageReader } from '../message/reader.ts'
 import { pack } from '../message/writer.ts'
 import type { EngineGroup } from './engine-group.ts'
 import type { EngineOptions } from './options.ts'
 import type { SharedEngine } from './shared-engine.ts'
-
-const TASKS: ReadonlySet<number> = new Set([KIND.RUN, KIND.LIST, KIND.CALL])
 
 export class Program {
   readonly #group: EngineGroup

@@ -1,6 +1,6 @@
 // One engine of a host, as the programs see it that use it. Each has numbers of its own for engines, tasks and functions.
 
-import { type DeathBody, type Incoming, KIND, type Outgoing } from '../message/message.ts'
+import { ANSWERS, type DeathBody, type Incoming, KIND, type Outgoing } from '../message/message.ts'
 import type { EngineOptions } from './options.ts'
 
 /** What an engine needs of a program that uses it. */
@@ -26,8 +26,6 @@ export interface EngineStatus {
   /** Tasks that it has. */
   waiting: number
 }
-
-const ANSWERS: ReadonlySet<number> = new Set([KIND.VALUE, KIND.VALUES, KIND.ERROR, KIND.DROPPED])
 
 export class SharedEngine {
   readonly number: number

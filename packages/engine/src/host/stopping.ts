@@ -13,11 +13,16 @@ export interface StoppingListener {
 const UNTIL_INTERRUPT = 100
 /** Milliseconds in which an interrupted task must have ended. */
 const UNTIL_KILL = 1000
+/** Milliseconds for which an import may delay an interrupt. */
+const LONGEST_IMPORT = 30_000
 
 export class Stopping {
   readonly #listener: StoppingListener
   /** Unwanted tasks, with the timer of those that run. */
   readonly #tasks = new Map<number, PatientTimer | null>()
+
+  /** When tasks were interrupted. */
+  readonly #interrupted = new Map<number, number>()
 
   constructor(listener: StoppingListener) {
     this.#listener = listener
@@ -31,8 +36,19 @@ export class Stopping {
 
   /** Without the moment before. */
   interrupt(task: number): void {
-    this.#tasks.get(task)?.clear()
+    this.#interrupted.set(task, performance.now())
     this.#listener.interrupt(task)
+    this.#killLater(task)
+  }
+
+  /** The engine interrupts the task when its import has ended. If it were killed, its replacement would begin the same import. */
+  importing(task: number): void {
+    const since = this.#interrupted.get(task)
+    if (since !== undefined && performance.now() - since < LONGEST_IMPORT) this.#killLater(task)
+  }
+
+  #killLater(task: number): void {
+    this.#tasks.get(task)?.clear()
     this.#tasks.set(task, new PatientTimer(UNTIL_KILL, () => this.#listener.kill()))
   }
 
@@ -41,6 +57,7 @@ export class Stopping {
     if (this.#tasks.size === 0) return
     this.#tasks.get(task)?.clear()
     this.#tasks.delete(task)
+    this.#interrupted.delete(task)
     this.#watch()
   }
 

@@ -10,7 +10,7 @@ import { type Items, Source } from '../schedule/source.ts'
 import { abortReason } from '../schedule/stop-reasons.ts'
 import { errorOf } from './failure.ts'
 import { DEFAULTS, type FetchOptions } from './options.ts'
-import { type TaskRecord, unpackRecord } from './payload.ts'
+import { checkSameItem, type TaskRecord, unpackRecord } from './payload.ts'
 import { type ItemOutcome, Reading } from './reading.ts'
 import type { Store } from './store.ts'
 import { SUBMIT_AGAIN } from './submit.ts'
@@ -31,6 +31,8 @@ export interface BatchParts {
   prepare(signal: AbortSignal): Promise<void>
   /** The message for an item; absent if results are only fetched. */
   pack?(index: number, item: unknown): Uint8Array
+  /** Whether the batch is older than `keep`, so that some of its results may be, too. */
+  mayHaveExpired?(): boolean
   origin: Origin
 }
 
@@ -194,12 +196,21 @@ export class BatchRun implements ResultRun {
     for (;;) {
       const stored = this.#mayExist ? await store.record(batch, index, signal) : null
       if (stored !== null) this.#resolve(index, unpackRecord(stored.data))
+      else if (this.#parts.mayHaveExpired?.() && !(await store.isKnown(batch, index, signal)))
+        this.#expired(index)
       if (pending.payload === null || !this.#pending.has(index)) return
       const task = await store.submit(batch, index, pending.payload, signal)
       if (task !== null) return this.#submitted(index, pending, task)
       this.#mayExist = true
       await delay(SUBMIT_AGAIN, undefined, { signal })
     }
+  }
+
+  #expired(index: number): void {
+    const value = new Error(
+      `The queue has no result for item ${index}: it was older than keep, or its task was withdrawn`,
+    )
+    if (this.#pending.has(index)) this.#settle({ index, value, failed: true })
   }
 
   #submitted(index: number, pending: Pending, task: number): void {
@@ -218,7 +229,12 @@ export class BatchRun implements ResultRun {
     const pending = this.#pending.get(index)
     if (pending === undefined || record.state === 'begun') return
     if (record.state === 'value') {
-      this.#settle({ index, value: record.value(), failed: false })
+      try {
+        if (pending.payload !== null) checkSameItem(index, pending.payload, record.item)
+        this.#settle({ index, value: record.value(), failed: false })
+      } catch (error) {
+        this.#fail(error)
+      }
       return
     }
     // Items that failed in an earlier run have a new task

@@ -33,7 +33,7 @@ export class Connection {
   /** @throws Error if packages are missing, no server responds, or it has no JetStream */
   static async open(options: QueueOptions): Promise<Connection> {
     const { transport, jetstream } = await loadPackages()
-    const { name, creds, replicas: _, ackWait: __, ...rest } = options
+    const { name, creds, replicas: _, ackWait: __, maxBytes: ___, ...rest } = options
     const own: NodeConnectionOptions = {
       name: `@czmq/engine ${name}`,
       timeout: DEFAULTS.timeout,

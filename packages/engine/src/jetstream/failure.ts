@@ -23,11 +23,9 @@ export function failureOf(error: unknown, task: TaskBody): Failure | null {
   return null
 }
 
-function thrown({ type, message, stack = '', engine, code }: TaskError, { definition }: TaskBody): Failure {
-  // The rest is where the worker has called it, which is the same for all tasks
-  const end = stack.indexOf(`\n    in the engine ${engine}, called`)
-  const error: ErrorBody = { type, message, stack: end === -1 ? stack : stack.slice(0, end) }
-  if (code !== undefined) error.code = code
+function thrown(thrownThere: TaskError, { definition }: TaskBody): Failure {
+  const { engine } = thrownThere
+  const error = { ...TaskError.bodyOf(thrownThere) }
   if (definition.kind === 'module' && isMissing(error))
     error.message += `. Each machine that serves the queue needs ${definition.module}`
   return { kind: 'thrown', engine: `${engine} on ${hostname()}`, error }

@@ -7,6 +7,7 @@ const LONGEST_ID = 200
 export class Names {
   readonly tasks: string
   readonly results: string
+  readonly sizes: string
   /** The consumer that all workers share. */
   readonly consumer = 'engines'
   readonly #prefix: string
@@ -19,6 +20,7 @@ export class Names {
       )
     this.tasks = `czmq-${queue}-tasks`
     this.results = `czmq-${queue}-results`
+    this.sizes = `czmq-${queue}-sizes`
     this.#prefix = `czmq.${queue}`
   }
 
@@ -37,6 +39,10 @@ export class Names {
 
   result(batch: string, index: number | '*'): string {
     return `${this.#prefix}.result.${batch}.${index}`
+  }
+
+  size(batch: string): string {
+    return `${this.#prefix}.size.${batch}`
   }
 
   batch(batch: string): string {

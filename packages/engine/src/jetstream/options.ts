@@ -1,4 +1,5 @@
 import type { NodeConnectionOptions } from '@nats-io/transport-node'
+import { checkNames, type OptionNames } from '../schedule/option-names.ts'
 import type { MapOptions } from '../schedule/options.ts'
 
 /** Where a queue is kept. All options of the NATS client can be given too, such as `user`, `pass`, `token` and `tls`. */
@@ -14,6 +15,8 @@ export interface QueueOptions extends Omit<NodeConnectionOptions, 'name'> {
    * long a task runs. It applies when the queue is created.
    */
   ackWait?: number | undefined
+  /** The maximum bytes of the stream of tasks, and of that of results; by default no limit. It applies when the queue is created. */
+  maxBytes?: number | undefined
 }
 
 /** How the results of a batch are read. */
@@ -61,11 +64,36 @@ const LEAST: Readonly<Record<string, number>> = {
   window: 1,
   grace: 0,
   replicas: 1,
+  maxBytes: 1,
   timeout: 1,
 }
 
+export const QUEUE_OPTIONS: OptionNames<QueueOptions> = {
+  ...{ name: true, servers: true, creds: true, replicas: true, ackWait: true, maxBytes: true },
+  ...{ user: true, pass: true, token: true, tls: true, authenticator: true, port: true, timeout: true },
+  ...{ debug: true, verbose: true, pedantic: true, noEcho: true, noRandomize: true, noAsyncTraces: true },
+  ...{ pingInterval: true, maxPingOut: true, inboxPrefix: true, resolve: true, waitOnFirstConnect: true },
+  ...{ reconnect: true, maxReconnectAttempts: true, reconnectTimeWait: true, reconnectToServer: true },
+  ...{ reconnectJitter: true, reconnectJitterTLS: true, reconnectDelayHandler: true },
+  ...{ ignoreClusterUpdates: true, ignoreAuthErrorAbort: true },
+}
+export const FETCH_OPTIONS: OptionNames<FetchOptions> = {
+  ordered: true,
+  signal: true,
+  progress: true,
+  window: true,
+}
+export const BATCH_OPTIONS: OptionNames<BatchOptions> = {
+  id: true,
+  keep: true,
+  retries: true,
+  timeout: true,
+  ...FETCH_OPTIONS,
+}
+export const SERVE_OPTIONS: OptionNames<ServeOptions> = { signal: true, grace: true }
+
 /** @throws TypeError or RangeError that names the option */
-export function checkNumbers(options: object): void {
+function checkNumbers(options: object): void {
   for (const [name, value] of Object.entries(options)) {
     const least = LEAST[name]
     if (least === undefined || value === undefined) continue
@@ -76,10 +104,11 @@ export function checkNumbers(options: object): void {
 }
 
 /** @throws TypeError or RangeError that names the option */
-export function checkReading(options: FetchOptions): void {
+export function checkOptions(options: object, names: Readonly<Record<string, true>>): void {
   if (typeof options !== 'object' || options === null) throw new TypeError('The options must be an object')
+  checkNames(options, names)
   checkNumbers(options)
-  const { signal, progress } = options
+  const { signal, progress } = options as FetchOptions
   if (signal !== undefined && !(signal instanceof AbortSignal))
     throw new TypeError('signal must be an AbortSignal')
   if (progress !== undefined && typeof progress !== 'function')

@@ -1,9 +1,10 @@
 // What the messages of a queue contain: the same frames that engines get, in one piece.
 
-import { decodeBody } from '../message/decode.ts'
+import { createHash } from 'node:crypto'
+import { decode, decodeBody } from '../message/decode.ts'
 import type { Definition } from '../message/definition.ts'
 import { encode } from '../message/encode.ts'
-import { type DeathBody, type ErrorBody, type Incoming, KIND } from '../message/message.ts'
+import { type DeathBody, type ErrorBody, type Incoming, KIND, type Outgoing } from '../message/message.ts'
 import { MessageReader } from '../message/reader.ts'
 import { pack } from '../message/writer.ts'
 import type { KnownFunction } from '../tasks/known.ts'
@@ -37,7 +38,8 @@ export interface TaskBody {
 export type TaskRecord =
   /** A worker has begun the task. */
   | { state: 'begun'; task: number; begun: Begun }
-  | { state: 'value'; task: number; value: () => unknown }
+  /** `item` is the fingerprint of its item, or 0 if an older worker has stored it. */
+  | { state: 'value'; task: number; item: number; value: () => unknown }
   | { state: 'failed'; task: number; failure: Failure }
 
 export interface Begun {
@@ -56,44 +58,88 @@ export function packTask(
   { retries, timeout }: { retries: number; timeout: number | undefined },
 ): Buffer {
   const frames: Uint8Array[] = []
-  const body = {
-    ...{ name, language, definition, retries, timeout: timeout ?? null },
-    item: encode(item, frames, `item ${index}`),
-  }
-  return join(KIND.RUN, 0, body, frames)
+  const head = { name, language, definition, retries, timeout: timeout ?? null }
+  const encoded = encode(item, frames, `item ${index}`)
+  const text = JSON.stringify(encoded)
+  if (!text.includes('{"$":["table",'))
+    return join({ kind: KIND.RUN, task: 0, frames }, { ...head, item: encoded })
+  const body = { ...head, definition: FOR_OLDER_WORKERS, actual: definition, item: null, text }
+  return join({ kind: KIND.RUN, task: 0, frames }, body)
+}
+
+/** Older workers would end when they read a table. So it is hidden from them in `text`, and the task fails there with these words. */
+const FOR_OLDER_WORKERS: Definition = {
+  kind: 'module',
+  module: '(this worker has an older version of czmq-engine, which lacks tables)',
+  path: [],
 }
 
 export function unpackTask(data: Uint8Array): TaskBody {
-  return decodeBody(read(data).frames) as TaskBody
+  const { frames } = read(data)
+  const { actual, text, ...task } = decodeBody(frames) as TaskBody & { actual?: Definition; text?: string }
+  if (actual === undefined || text === undefined) return task
+  return { ...task, definition: actual, item: decode(JSON.parse(text), frames) }
+}
+
+/** A number that tells the item of a task from others, whatever its function. */
+export function fingerprintOf(task: Uint8Array): number {
+  const [body = Buffer.alloc(0), ...frames] = read(task).frames
+  const hash = createHash('sha256').update(body.subarray(body.indexOf(',"item":')))
+  for (const frame of frames) hash.update(frame)
+  return hash.digest().readUIntBE(0, 6) + 1
+}
+
+/** @throws Error if a stored result is that of another item */
+export function checkSameItem(index: number, task: Uint8Array, stored: number): void {
+  if (stored !== 0 && stored !== fingerprintOf(task))
+    throw new Error(
+      `A batch with this id exists, and has a result for another item ${index}. Use a new id for other items`,
+    )
 }
 
 /**
  * @param task the sequence number of the task's message
+ * @param item the fingerprint of its item. It is in the field `time`, which older programs ignore
  * @throws SerializationError if the value cannot travel
  */
-export function packValue(task: number, value: unknown): Buffer {
+export function packValue(task: number, item: number, value: unknown): Buffer {
   const frames: Uint8Array[] = []
-  return join(KIND.VALUE, task, encode(value, frames, 'result'), frames)
+  return join({ kind: KIND.VALUE, task, time: item, frames }, encode(value, frames, 'result'))
 }
 
-export function packFailure(task: number, failure: Failure): Buffer {
-  return join(KIND.ERROR, task, failure, [])
+/** @param largest bytes of a message. A failure that is larger is shortened */
+export function packFailure(task: number, failure: Failure, largest: number): Buffer {
+  let data = join({ kind: KIND.ERROR, task }, failure)
+  for (let longest = Math.floor(largest / 4); data.length > largest && longest > 0; longest >>= 1)
+    data = join({ kind: KIND.ERROR, task }, shortened(failure, longest))
+  return data
+}
+
+/** Without inner errors and fields, and with the middle of long strings left out. */
+function shortened(failure: Failure, longest: number): unknown {
+  const half = Math.ceil(longest / 2)
+  const cut = (key: string, value: unknown) => {
+    if (key === 'fields' || key === 'cause' || key === 'errors') return undefined
+    if (typeof value !== 'string' || value.length <= longest + 40) return value
+    return `${value.slice(0, half)}… (${value.length - 2 * half} characters left out) …${value.slice(-half)}`
+  }
+  return JSON.parse(JSON.stringify(failure, cut))
 }
 
 export function packBegun(task: number, begun: Begun): Buffer {
-  return join(KIND.STATUS, task, begun, [])
+  return join({ kind: KIND.STATUS, task }, begun)
 }
 
 export function unpackRecord(data: Uint8Array): TaskRecord {
-  const { kind, task, frames } = read(data)
-  if (kind === KIND.VALUE) return { state: 'value', task, value: () => decodeBody(frames) }
+  const { kind, task, time, frames } = read(data)
+  if (kind === KIND.VALUE) return { state: 'value', task, item: time, value: () => decodeBody(frames) }
   const body: unknown = JSON.parse(String(frames[0]))
   if (kind === KIND.ERROR) return { state: 'failed', task, failure: body as Failure }
   return { state: 'begun', task, begun: body as Begun }
 }
 
-function join(kind: number, task: number, body: unknown, frames: readonly Uint8Array[]): Buffer {
-  const pieces = pack({ kind, task, body: JSON.stringify(body), frames })
+function join(head: Omit<Outgoing, 'body'>, body: unknown): Buffer {
+  const pieces = pack({ ...head, body: JSON.stringify(body) })
   const [first] = pieces
   return pieces.length === 1 && first !== undefined ? first : Buffer.concat(pieces)
 }

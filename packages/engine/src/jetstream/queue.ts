@@ -9,12 +9,15 @@ import { type BatchParts, BatchRun } from './batch-run.ts'
 import { Connection } from './connection.ts'
 import { Names, tokenOf } from './names.ts'
 import {
+  BATCH_OPTIONS,
   type BatchOptions,
-  checkNumbers,
-  checkReading,
+  checkOptions,
   DEFAULTS,
+  FETCH_OPTIONS,
   type FetchOptions,
+  QUEUE_OPTIONS,
   type QueueOptions,
+  SERVE_OPTIONS,
   type ServeOptions,
 } from './options.ts'
 import { checkSize, packTask } from './payload.ts'
@@ -60,9 +63,9 @@ export class JetStreamQueue implements AsyncDisposable {
    */
   static async open(options: QueueOptions): Promise<JetStreamQueue> {
     const names = new Names(options?.name)
-    checkNumbers(options)
+    checkOptions(options, QUEUE_OPTIONS)
     const connection = await Connection.open(options)
-    const store = new Store(connection, names, options.replicas ?? DEFAULTS.replicas)
+    const store = new Store(connection, names, options)
     try {
       await store.prepare(options)
     } catch (error) {
@@ -76,6 +79,7 @@ export class JetStreamQueue implements AsyncDisposable {
    * Runs a function for each item on the engines that serve the queue. Items are taken as results are read.
    *
    * If a batch with this id exists, the map continues it: it gives the results that there are, and runs what is missing or has failed.
+   * The function may have changed, but the map fails if an item differs from the one that has a result.
    * If the loop is left, or an item fails, the tasks that no worker has begun are withdrawn.
    *
    * @throws TypeError if the function cannot be sent, or an option is invalid
@@ -111,11 +115,14 @@ export class JetStreamQueue implements AsyncDisposable {
    * @param id of the batch
    */
   results<T = unknown>(id: string, options: FetchOptions = {}): Results<T, SettledItem<T>> {
-    checkReading(options)
+    checkOptions(options, FETCH_OPTIONS)
     const batch = tokenOf(id)
+    let isLate = false
     let count: number | null | undefined
     const prepare = async (signal: AbortSignal) => {
       count = await this.#store.awaitCount(batch, signal)
+      isLate = count === undefined
+      count ??= await this.#store.lateCount(batch, signal)
       if (count === undefined)
         throw new Error(
           `The queue has no batch ${JSON.stringify(id)}: it was not submitted, or its results were older than keep`,
@@ -125,7 +132,14 @@ export class JetStreamQueue implements AsyncDisposable {
     const items = (function* () {
       for (let index = 0; index < (count ?? 0); index++) yield index
     })()
-    return this.#results({ batch, prepare, items, options, origin: originOf(this.results) })
+    return this.#results({
+      batch,
+      prepare,
+      items,
+      options,
+      mayHaveExpired: () => isLate,
+      origin: originOf(this.results),
+    })
   }
 
   /**
@@ -136,8 +150,7 @@ export class JetStreamQueue implements AsyncDisposable {
    */
   async serve(engines: Engines, options: ServeOptions = {}): Promise<void> {
     if (!(engines instanceof Engines)) throw new TypeError('serve takes engines: await Engines.start()')
-    checkReading(options)
-    checkNumbers(options)
+    checkOptions(options, SERVE_OPTIONS)
     const serving = new Worker(this.#store, engines, options).serve(this.#until(options.signal))
     this.#workers.add(serving)
     try {
@@ -148,7 +161,7 @@ export class JetStreamQueue implements AsyncDisposable {
   }
 
   #batchOf(task: AnyFunction, options: BatchOptions): Batch {
-    checkReading(options)
+    checkOptions(options, BATCH_OPTIONS)
     const { retries = DEFAULTS.retries, timeout, keep = DEFAULTS.keep } = options
     const uses = knownFunction(task)
     const batch = tokenOf(options.id)

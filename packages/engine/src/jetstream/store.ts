@@ -1,14 +1,18 @@
-// The two streams of a queue: tasks that wait or run, and what has become of them.
+// The streams of a queue: tasks that wait or run, and what has become of them.
 
 import { setTimeout as delay } from 'node:timers/promises'
-import type { Consumer } from '@nats-io/jetstream'
+import type { Consumer, StreamConfig } from '@nats-io/jetstream'
 import type { Connection } from './connection.ts'
 import { type Names, placeOf } from './names.ts'
 import { DEFAULTS, type QueueOptions } from './options.ts'
+import { Sizes } from './sizes.ts'
 
-const CODES = { consumerNotFound: 10014, streamNotFound: 10059, wrongLastSequence: 10071 }
-/** The default of NATS. A stream cannot remember duplicates for longer than it keeps messages. */
-const DUPLICATE_WINDOW = 120_000
+const CODES = {
+  consumerNotFound: 10014,
+  streamNotFound: 10059,
+  wrongLastSequence: 10071,
+  maxBytesRequired: 10113,
+}
 
 /** Milliseconds between two looks whether all items of a batch are submitted. */
 const COUNT_AGAIN = 500
@@ -22,12 +26,20 @@ export interface Stored {
 export class Store {
   readonly connection: Connection
   readonly names: Names
-  readonly #replicas: number
+  /** What both of the main streams are created with. */
+  readonly #limits: Partial<StreamConfig>
+  readonly #sizes: Sizes
 
-  constructor(connection: Connection, names: Names, replicas: number) {
+  constructor(
+    connection: Connection,
+    names: Names,
+    { replicas = DEFAULTS.replicas, maxBytes }: QueueOptions,
+  ) {
     this.connection = connection
     this.names = names
-    this.#replicas = replicas
+    // A full stream refuses new messages, and never drops tasks or results
+    this.#limits = { num_replicas: replicas, ...(maxBytes && { max_bytes: maxBytes, discard: 'new' }) }
+    this.#sizes = new Sizes(connection, names, replicas)
   }
 
   /** Creates what is missing. Existing streams and consumers stay as they are, whoever has configured them. */
@@ -41,7 +53,7 @@ export class Store {
           name: tasks,
           subjects: [taskSubjects],
           retention: 'workqueue',
-          num_replicas: this.#replicas,
+          ...this.#limits,
         }),
     )
     await findOrCreate(
@@ -71,8 +83,7 @@ export class Store {
           subjects: resultSubjects,
           max_age: nanoseconds(keep),
           max_msgs_per_subject: 1,
-          duplicate_window: nanoseconds(Math.min(keep, DUPLICATE_WINDOW)),
-          num_replicas: this.#replicas,
+          ...this.#limits,
         }),
     )
     if (config.max_age !== 0 && config.max_age < nanoseconds(keep))
@@ -135,12 +146,31 @@ export class Store {
   }
 
   /** Whether there is a record of any task of a batch. */
-  async hasRecords(batch: string, signal: AbortSignal): Promise<boolean> {
-    const { streams } = this.connection.manager
-    const query = { seq: 1, next_by_subj: this.names.result(batch, '*') }
+  hasRecords(batch: string, signal: AbortSignal): Promise<boolean> {
+    return this.#has(this.names.results, this.names.result(batch, '*'), signal)
+  }
+
+  /** Whether an item, or with `*` any item, still has a task or a record. */
+  async isKnown(batch: string, index: number | '*', signal: AbortSignal): Promise<boolean> {
+    const { tasks, results } = this.names
+    // In this order, because a task is removed after its result is stored
     return (
-      (await this.connection.persist(() => streams.getMessage(this.names.results, query), signal)) !== null
+      (await this.#has(tasks, this.names.task(batch, index), signal)) ||
+      this.#has(results, this.names.result(batch, index), signal)
     )
+  }
+
+  async #has(stream: string, subject: string, signal: AbortSignal): Promise<boolean> {
+    const { streams } = this.connection.manager
+    const query = { seq: 1, next_by_subj: subject }
+    return (await this.connection.persist(() => streams.getMessage(stream, query), signal)) !== null
+  }
+
+  /** The number of items of a batch whose record has expired, if any of its tasks or results is left. */
+  async lateCount(batch: string, signal: AbortSignal): Promise<number | undefined> {
+    const stored = await this.#last(this.names.sizes, this.names.size(batch), signal)
+    if (stored === null || !(await this.isKnown(batch, '*', signal))) return undefined
+    return (JSON.parse(String(Buffer.from(stored.data))) as number | null) ?? undefined
   }
 
   /** The number of items of a batch: null while they are being submitted, and undefined if there is no such batch. */
@@ -160,11 +190,13 @@ export class Store {
 
   /** Makes a batch known whose items are about to be submitted. */
   async announce(batch: string, signal: AbortSignal): Promise<void> {
-    await this.put(this.names.batch(batch), Buffer.from('null'), 0, signal)
+    const isNew = (await this.put(this.names.batch(batch), Buffer.from('null'), 0, signal)) !== null
+    if (isNew) await this.#sizes.set(batch, null, signal)
   }
 
   async setCount(batch: string, count: number, signal: AbortSignal): Promise<void> {
     await this.put(this.names.batch(batch), Buffer.from(JSON.stringify(count)), null, signal)
+    await this.#sizes.set(batch, count, signal)
   }
 
   /**
@@ -225,7 +257,10 @@ async function findOrCreate<T>(find: () => Promise<T>, create: () => Promise<T>)
   // Another program may create it at the same time, with other options
   return create().catch((error) =>
     find().catch(() => {
-      throw error
+      if (codeOf(error) !== CODES.maxBytesRequired) throw error
+      throw new Error('This NATS account requires a size for each stream. Set the option maxBytes', {
+        cause: error,
+      })
     }),
   )
 }

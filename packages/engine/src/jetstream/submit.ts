@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Items } from '../schedule/source.ts'
-import { unpackRecord } from './payload.ts'
+import { checkSameItem, unpackRecord } from './payload.ts'
 import type { Store } from './store.ts'
 
 /** Milliseconds between two looks whether a task has ended that was submitted with another function. */
@@ -29,7 +29,8 @@ export async function submitAll({ store, batch, items, pack, signal }: Submissio
   const submit = async (index: number, payload: Uint8Array) => {
     for (;;) {
       const stored = mayExist ? await store.record(batch, index, signal) : null
-      if (stored !== null && unpackRecord(stored.data).state === 'value') return
+      const record = stored && unpackRecord(stored.data)
+      if (record?.state === 'value') return checkSameItem(index, payload, record.item)
       if ((await store.submit(batch, index, payload, signal)) !== null) return
       await delay(SUBMIT_AGAIN, undefined, { signal })
     }

@@ -6,6 +6,7 @@ import type { JsMsg } from '@nats-io/jetstream'
 import { placeOf } from './names.ts'
 import {
   type Failure,
+  fingerprintOf,
   packBegun,
   packFailure,
   packValue,
@@ -23,8 +24,19 @@ import type { Store } from './store.ts'
  */
 export type Decision = 'run' | 'done' | 'taken' | 'spent'
 
+const UNREADABLE: TaskBody = {
+  name: 'a task',
+  language: undefined,
+  definition: { kind: 'source', code: '' },
+  retries: 0,
+  timeout: null,
+  item: null,
+}
+
 export class Turn {
   readonly task: TaskBody
+  /** Why its message could not be read, or null. */
+  readonly unreadable: string | null = null
   readonly index: number
   /** How often the task has begun, this time included. */
   attempts = 0
@@ -43,7 +55,12 @@ export class Turn {
     this.#message = message
     this.#worker = worker
     this.#subject = store.names.result(batch, index)
-    this.task = unpackTask(message.data)
+    try {
+      this.task = unpackTask(message.data)
+    } catch (error) {
+      this.task = UNREADABLE
+      this.unreadable = `The worker ${worker.place} cannot read this task: ${(error as Error).message}`
+    }
     this.index = index
   }
 
@@ -102,13 +119,13 @@ export class Turn {
    * @param check throws if the message is too large
    */
   async succeed(value: unknown, check: (data: Uint8Array) => void, signal: AbortSignal): Promise<void> {
-    const data = packValue(this.#message.seq, value)
+    const data = packValue(this.#message.seq, fingerprintOf(this.#message.data), value)
     check(data)
     await this.#finish(data, signal)
   }
 
   async fail(failure: Failure, signal: AbortSignal): Promise<void> {
-    await this.#finish(packFailure(this.#message.seq, failure), signal)
+    await this.#finish(packFailure(this.#message.seq, failure, this.#store.connection.largest), signal)
   }
 
   async #finish(data: Uint8Array, signal: AbortSignal): Promise<void> {

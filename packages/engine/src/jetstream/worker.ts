@@ -164,6 +164,7 @@ export class Worker {
     if (decision === 'taken') return
     if (decision === 'done') return turn.drop()
     if (decision === 'spent') return turn.fail(lossOf(turn), signal)
+    if (turn.unreadable !== null) return turn.fail({ kind: 'travel', message: turn.unreadable }, signal)
     const { task, known } = remoteFunction(turn.task)
     this.#checkLanguage(known)
     const { timeout, item } = turn.task

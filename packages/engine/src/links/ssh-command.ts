@@ -38,12 +38,12 @@ const FIND = `has() { command -v "$1" > /dev/null; };
   ask() { more=$("$SHELL" -lic env < /dev/null 2> /dev/null | sed -n s/^PATH=//p); PATH=$PATH\${more:+:$more}; };`
 const HOST = 'if has czmq-engine; then exec czmq-engine --stdio; fi;'
 const PYTHON = `for each in python3 "$python"; do if has "$each"; then
-    echo; echo "czmq-engine: python $(nproc 2> /dev/null || getconf _NPROCESSORS_ONLN)";
+    echo; echo "czmq-engine: python $(unset OMP_NUM_THREADS OMP_THREAD_LIMIT; nproc 2> /dev/null || getconf _NPROCESSORS_ONLN)";
     exec "$each" -c "import sys; exec(sys.stdin.buffer.read(int(sys.stdin.buffer.readline())))";
   fi; done;`
 const SCRIPTS = {
   node: `${FIND} has czmq-engine || ask; ${HOST} exit ${NOTHING_THERE}`,
-  python: `${FIND} read -r python; has czmq-engine || has python3 || has "$python" || ask; ${HOST} ${PYTHON} exit ${NOTHING_THERE}`,
+  python: `${FIND} read -r python; case $python in "~/"*) python=$HOME/\${python#??};; esac; has czmq-engine || has python3 || has "$python" || ask; ${HOST} ${PYTHON} exit ${NOTHING_THERE}`,
 }
 
 /** Arguments for ssh. */

@@ -19,6 +19,9 @@ interface Failure extends SshEnd {
 /** ssh's exit code for its own errors; all others are those of the command on the other machine. */
 const OWN_ERROR = 255
 
+/** What ssh says if a server closes the connection before the login. */
+export const DROPPED = /(?:kex|ssh)_exchange_identification|Connection (?:closed|reset) by \S+ port/
+
 const ADVICE: readonly (readonly [RegExp, string])[] = [
   [/could not resolve/i, 'Check the name, or add it to ~/.ssh/config'],
   [
@@ -30,6 +33,10 @@ const ADVICE: readonly (readonly [RegExp, string])[] = [
   [
     /refused|timed out|no route|unreachable/i,
     'Check that sshd runs there, and that no firewall is in between',
+  ],
+  [
+    DROPPED,
+    'The server, or a jump host, closed the connection before the login. If many log in at once, raise MaxStartups of its sshd',
   ],
 ]
 

@@ -3,6 +3,7 @@
 import { type ChildProcessByStdio, spawn } from 'node:child_process'
 import type { Socket } from 'node:net'
 import type { Readable, Writable } from 'node:stream'
+import { atExit } from '../host/at-exit.ts'
 import { keep, release } from '../host/keeper.ts'
 import { LastLines } from '../host/output.ts'
 import { APART } from '../host/platform.ts'
@@ -17,7 +18,7 @@ export interface SshEnd {
 }
 
 /** Milliseconds in which the other machine must have ended what runs there. */
-const LONGEST_GOODBYE = 5000
+const LONGEST_GOODBYE = 6000
 /** Programs that ssh has started may hold its pipes; they are not waited for. */
 const LONGEST_END = 500
 
@@ -26,6 +27,8 @@ export class SshProcess {
   receive: (piece: Buffer) => void = () => {}
   readonly ended: Promise<SshEnd>
   readonly #process: ChildProcessByStdio<Writable, Readable, Readable>
+
+  #isBusy = true
 
   constructor(command: string, args: readonly string[]) {
     // Ctrl-C in a terminal is for the program, which decides what becomes of its engines
@@ -43,6 +46,7 @@ export class SshProcess {
   /** Whether the program waits for something from there. Otherwise the connection does not keep it running. */
   hold(isBusy: boolean): void {
     const { stdin, stdout, stderr } = this.#process
+    this.#isBusy = isBusy
     const change = isBusy ? 'ref' : 'unref'
     this.#process[change]()
     for (const pipe of [stdin, stdout, stderr]) (pipe as unknown as Socket)[change]()
@@ -70,10 +74,16 @@ export class SshProcess {
     stdin.on('error', () => {})
     if (pid === undefined) return
     keep(pid)
+    const forget = atExit({
+      input: stdin,
+      outputs: [[stdout, (piece) => this.receive(piece)]],
+      isIdle: () => !this.#isBusy,
+    })
     stdout.on('data', (piece: Buffer) => this.receive(piece))
     stderr.on('data', (piece: Buffer) => words.add(String(piece).replaceAll('\r', '').trimEnd()))
     this.#process.on('exit', () => {
       release(pid)
+      forget()
       const end = setTimeout(() => {
         for (const pipe of [stdin, stdout, stderr]) pipe.destroy()
       }, LONGEST_END)

@@ -6,7 +6,15 @@ import { runtime } from '../host/command.ts'
 import type { EngineOptions } from '../host/options.ts'
 import { ownVersion } from '../host/version.ts'
 import { type Greeting, GreetingReader } from '../message/greeting.ts'
-import { type DeathBody, type EngineInfo, type Incoming, KIND, type Outgoing } from '../message/message.ts'
+import {
+  ANSWERS,
+  type DeathBody,
+  type EngineInfo,
+  type Incoming,
+  KIND,
+  type Outgoing,
+  TASKS,
+} from '../message/message.ts'
 import type { Link, Receiver } from './link.ts'
 import { nameOfHost, type SshSettings, sshArguments } from './ssh-command.ts'
 import { connectProblem, versionProblem } from './ssh-problem.ts'
@@ -85,9 +93,6 @@ function isCompatible(version: string): boolean {
   return minor(version) === minor(ownVersion())
 }
 
-const TASKS: ReadonlySet<number> = new Set([KIND.RUN, KIND.LIST, KIND.CALL])
-const ANSWERS: ReadonlySet<number> = new Set([KIND.VALUE, KIND.VALUES, KIND.ERROR, KIND.DROPPED])
-
 export class SshLink implements Link {
   readonly host: string
   readonly #process: SshProcess
@@ -119,6 +124,7 @@ export class SshLink implements Link {
 
   send(message: Outgoing): void {
     if (TASKS.has(message.kind)) this.#await(message.task, message.engine ?? 0)
+    else if (message.kind === KIND.RESTART) this.#await(-(message.engine ?? 0), message.engine ?? 0)
     this.#stream.send(message)
   }
 

@@ -1,4 +1,7 @@
+import { constants } from 'node:buffer'
+import { SerializationError, TOO_LONG } from './encode.ts'
 import { NdArray, type TypedArray } from './nd-array.ts'
+import { receivedTable, type SentColumn } from './table-codec.ts'
 
 type ArrayClass = {
   new (buffer: ArrayBufferLike, offset: number, length: number): TypedArray
@@ -16,10 +19,16 @@ const ARRAYS: Readonly<Record<string, ArrayClass>> = {
  * @param frames its body, then the bytes of arrays
  */
 export function decodeBody(frames: readonly Buffer[]): unknown {
-  const text = String(frames[0])
-  const value: unknown = JSON.parse(text)
-  // Only values that JSON does not have need a walk through all others
-  return text.includes('"$"') || text.includes('"__proto__"') ? decode(value, frames) : value
+  const [value, isSpecial] = parseBody(frames)
+  return isSpecial ? decode(value, frames) : value
+}
+
+/** @returns the JSON of a message, and whether it needs `decode`: only values that JSON does not have need a walk through all others */
+export function parseBody([body]: readonly Buffer[]): [value: unknown, isSpecial: boolean] {
+  if (body !== undefined && body.length > constants.MAX_STRING_LENGTH)
+    throw new SerializationError(`A value ${TOO_LONG}`)
+  const text = String(body)
+  return [JSON.parse(text), text.includes('"$"') || text.includes('"__proto__"')]
 }
 
 /** Replaces what stands for other values in a parsed body. */
@@ -38,7 +47,7 @@ export function decode(value: unknown, frames: readonly Buffer[]): unknown {
 
 function decodeFields(record: Record<string, unknown>, frames: readonly Buffer[]): Record<string, unknown> {
   if (Object.hasOwn(record, '__proto__'))
-    throw new TypeError('A value from an engine has a key __proto__, which is refused')
+    throw new SerializationError('A value from an engine has a key __proto__, which is refused')
   for (const key of Object.keys(record)) {
     const each = record[key]
     if (typeof each === 'object') record[key] = decode(each, frames)
@@ -65,6 +74,8 @@ function special(parts: unknown, frames: readonly Buffer[]): unknown {
       return ownBytes(frameOf(frames, content))
     case 'array':
       return arrayOf(frameOf(frames, content), type, shape)
+    case 'table':
+      return receivedTable(content as number, decode(type, frames) as SentColumn[])
     case 'object':
       return decodeFields(content as Record<string, unknown>, frames)
     case 'kwargs':

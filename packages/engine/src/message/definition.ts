@@ -1,4 +1,4 @@
-/** How an engine is told of a function. */
+/** Where an engine finds a function. */
 export type Definition =
   /** An expression in JavaScript that gives the function. */
   | { kind: 'source'; code: string }
@@ -6,3 +6,21 @@ export type Definition =
   | { kind: 'python'; code: string }
   /** A function of a module: its name or URL, and where in it the function is. */
   | { kind: 'module'; module: string; path: readonly string[] }
+
+/**
+ * How a function is called, if not with the arguments of its task alone:
+ *
+ * - `map`: with these, followed by `args`
+ * - `starmap`: with the elements of its only argument, followed by `args`
+ * - `setup`: with `args`. The result is discarded
+ * - `stream`: without the first argument, which is the key under which the engine keeps the resulting generator
+ */
+export type Use = 'map' | 'starmap' | 'setup' | 'stream'
+
+/** The body of DEFINE. */
+export type DefineBody = Definition & {
+  use?: Use
+  args?: unknown[]
+  /** Whether the engine sends LOADED when it has loaded the function. */
+  announce?: boolean
+}

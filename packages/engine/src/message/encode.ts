@@ -1,8 +1,11 @@
 // Values as JSON, with the bytes of arrays beside it. What JSON does not have is an object with the one key "$".
 
+import { constants } from 'node:buffer'
 import { types } from 'node:util'
 import { NdArray } from './nd-array.ts'
 import { alternative, describe, inside } from './places.ts'
+import { Table } from './table.ts'
+import { sentColumns } from './table-codec.ts'
 
 /** So deep may values be nested. It also ends the walk through circular ones. */
 export const DEEPEST = 500
@@ -33,8 +36,20 @@ export function encode(value: unknown, frames: Uint8Array[], place = 'value'): u
   return isPlain(value) ? value : new Encoder(frames).encode(value, place, 0)
 }
 
+/** The same as text. */
+export function encodeText(value: unknown, frames: Uint8Array[], place: string): string {
+  const encoded = encode(value, frames, place)
+  try {
+    return JSON.stringify(encoded)
+  } catch (cause) {
+    throw new SerializationError(`${place} ${TOO_LONG}`, { cause })
+  }
+}
+
+export const TOO_LONG: string = `is too long as JSON: a string of Node.js has at most ${constants.MAX_STRING_LENGTH} characters. Send it as a Buffer, or in pieces`
+
 /** Whether JSON has it as it is. Larger numbers would be integers in Python, and come back as bigint. */
-function isPlain(value: unknown): boolean {
+export function isPlain(value: unknown): boolean {
   const type = typeof value
   if (type === 'number')
     return (value as number) <= LARGEST && (value as number) >= -LARGEST && !Object.is(value, -0)
@@ -60,8 +75,7 @@ class Encoder {
   #object(value: object, place: string, depth: number): unknown {
     if (depth === DEEPEST) throw tooDeep(place)
     if (Array.isArray(value)) return this.#list(value, place, depth)
-    const prototype = Object.getPrototypeOf(value)
-    if (prototype === null || isPlainPrototype(prototype)) {
+    if (isPlainObject(value)) {
       const fields = this.#fields(value as Record<string, unknown>, place, depth)
       return Object.hasOwn(value, '$') ? { $: ['object', fields] } : fields
     }
@@ -97,11 +111,20 @@ class Encoder {
     if (Buffer.isBuffer(value)) return { $: ['bytes', this.#frames.push(value)] }
     if (ArrayBuffer.isView(value)) return this.#array(value, place)
     if (value instanceof NdArray) return this.#array(value.data, place, value.shape)
+    if (value instanceof Table) return this.#table(value, place, depth)
     if (types.isDate(value)) return { $: ['date', this.encode(value.getTime(), place, depth)] }
     if (types.isMap(value)) return { $: ['map', this.#list([...value], place, depth)] }
     if (types.isSet(value)) return { $: ['set', this.#list([...value], place, depth)] }
     if (value instanceof NamedArguments) return { $: ['kwargs', this.#fields(value.values, place, depth)] }
     throw refusal(value, place)
+  }
+
+  #table(table: Table, place: string, depth: number): unknown {
+    const columns = sentColumns(table).map(([name, kind, data]) => [
+      ...[name, kind],
+      this.encode(data, inside(`${place}.columns`, name), depth + 1),
+    ])
+    return { $: ['table', table.length, columns] }
   }
 
   #array(value: ArrayBufferView, place: string, shape?: readonly number[]): unknown {
@@ -117,9 +140,10 @@ const ARRAYS = new Set([
   ...['Uint32Array', 'BigInt64Array', 'BigUint64Array', 'Float32Array', 'Float64Array'],
 ])
 
-/** `Object.prototype`, of whichever realm: jest and `node:vm` have several. */
-function isPlainPrototype(prototype: object): boolean {
-  return prototype === Object.prototype || Object.getPrototypeOf(prototype) === null
+/** Whether its prototype is null or `Object.prototype`, of whichever realm: jest and `node:vm` have several. */
+export function isPlainObject(value: object): boolean {
+  const prototype = Object.getPrototypeOf(value)
+  return prototype === Object.prototype || prototype === null || Object.getPrototypeOf(prototype) === null
 }
 
 function refusal(value: unknown, place: string): SerializationError {

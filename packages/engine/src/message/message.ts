@@ -15,6 +15,7 @@ export const KIND = {
   START: 8,
   STOP: 9,
   SEEN: 10,
+  PAUSE: 12,
   // from an engine
   READY: 16,
   VALUE: 17,
@@ -24,11 +25,21 @@ export const KIND = {
   DROPPED: 21,
   OUTPUT: 22,
   STATUS: 24,
+  LOADED: 26,
+  IMPORTING: 27,
+  ITEM: 28,
   // from a host, about an engine
   DIED: 23,
   // from a host, about itself
   ENDING: 25,
 } as const
+
+/** The kinds that have exactly one answer, and the kinds of these answers. */
+export const TASKS: ReadonlySet<number> = new Set([KIND.RUN, KIND.LIST, KIND.CALL])
+export const ANSWERS: ReadonlySet<number> = new Set([KIND.VALUE, KIND.VALUES, KIND.ERROR, KIND.DROPPED])
+
+/** The version of these messages, which READY reports. An engine that reports none has version 1, and so has its host. */
+export const PROTOCOL = 2
 
 /** A message to be written. */
 export interface Outgoing {
@@ -66,6 +77,11 @@ export interface EngineInfo {
   pid: number
 }
 
+/** The body of READY. */
+export interface ReadyBody extends EngineInfo {
+  protocol?: number
+}
+
 /** What a host says of an engine that has ended. */
 export interface DeathBody {
   signal: string | null
@@ -90,6 +106,11 @@ export interface ErrorBody {
   interrupted?: boolean
   /** Its result could not travel. */
   travel?: boolean
+  /** Its other properties, shortened to plain JSON. */
+  fields?: Record<string, unknown>
+  cause?: ErrorBody
+  /** Those of an AggregateError or an ExceptionGroup. */
+  errors?: ErrorBody[]
 }
 
 /** Doubles before the sizes of the frames: their number, kind, task, time, engine. */

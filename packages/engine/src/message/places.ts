@@ -25,8 +25,8 @@ export function describe(value: unknown): string {
 
 const ADVICE: Readonly<Record<string, string>> = {
   Promise: 'Await it first',
-  Generator: 'Make an array of its values first',
-  AsyncGenerator: 'Make an array of its values first',
+  Generator: 'Make an array of its values first, or read those of a task with stream()',
+  AsyncGenerator: 'Make an array of its values first, or read those of a task with stream()',
   ArrayBuffer: 'Send a Uint8Array of it instead',
   SharedArrayBuffer: 'Send a Uint8Array of it instead',
   DataView: 'Send a Uint8Array of it instead',
@@ -37,7 +37,7 @@ const ADVICE: Readonly<Record<string, string>> = {
 export function alternative(value: unknown): string {
   return (
     ADVICE[tagOf(value)] ??
-    'You can send numbers, strings, booleans, null, undefined, bigint, dates, typed arrays, and plain objects, arrays, maps and sets of these'
+    'You can send numbers, strings, booleans, null, undefined, bigint, dates, typed arrays, tables, and plain objects, arrays, maps and sets of these'
   )
 }
 

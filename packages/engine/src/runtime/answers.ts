@@ -11,6 +11,8 @@ export const ATOMIC = 8192
 /** Whether a script runs that SIGINT ends at any place: between the two halves of a message, too. */
 let interruptible = false
 let deferred: Buffer[] = []
+/** Whether nothing reads the answers any more. */
+export let isAbandoned = false
 
 /** Runs code that SIGINT may end. Large messages that it sends are written after it. */
 export function whileInterruptible<T>(run: () => T): T {
@@ -25,12 +27,9 @@ export function whileInterruptible<T>(run: () => T): T {
 export function say(message: Outgoing): void {
   const pieces = pack(message)
   const [first] = pieces
-  if (interruptible && (pieces.length > 1 || (first?.length ?? 0) > ATOMIC)) {
-    deferred.push(...pieces)
-    return
-  }
-  if (interruptible && deferred.length > 0) {
-    deferred.push(...pieces)
+  if (interruptible && (pieces.length > 1 || (first?.length ?? 0) > ATOMIC || deferred.length > 0)) {
+    // The task may fill its arrays again
+    deferred.push(...pieces.map((piece) => Buffer.from(piece)))
     return
   }
   writeAll(takeDeferred())
@@ -45,7 +44,13 @@ function takeDeferred(): Buffer[] {
 }
 
 function writeAll(pieces: readonly Buffer[]): void {
-  for (const piece of pieces) {
-    for (let at = 0; at < piece.length; ) at += writeSync(DESCRIPTOR, piece, at)
+  try {
+    for (const piece of pieces) {
+      for (let at = 0; at < piece.length; ) at += writeSync(DESCRIPTOR, piece, at)
+    }
+  } catch (error) {
+    // The program has ended. This process follows when it reads the end of its messages
+    if ((error as NodeJS.ErrnoException).code !== 'EPIPE') throw error
+    isAbandoned = true
   }
 }

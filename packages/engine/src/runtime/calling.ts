@@ -1,7 +1,8 @@
 // Calls a function once, or with each item of a list. What has usually been short is called as it is; the rest so that SIGINT ends it.
 
-import { encode } from '../message/encode.ts'
+import { encodeText, isPlain } from '../message/encode.ts'
 import type { ErrorBody } from '../message/message.ts'
+import { copied } from '../message/snapshot.ts'
 import { interruptibly } from './code.ts'
 import { errorBody, interruption, isInterrupt } from './errors.ts'
 import type { AnyFunction, EngineFunction } from './functions.ts'
@@ -16,29 +17,34 @@ export function callOnce(known: EngineFunction, work: AnyFunction, args: readonl
 
 /** Results of a list of items, and what those have thrown that failed, by their index. */
 export class ListResults {
+  /** Plain values, and the JSON of the others in a list of one. */
   readonly values: unknown[] = []
   readonly errors: Record<number, ErrorBody> = {}
+  readonly frames: Uint8Array[] = []
+  #arePlain = true
 
-  /** What the answer to a list says. A result that cannot travel is the error of its item alone. */
-  body(frames: Uint8Array[]): string {
-    try {
-      return JSON.stringify([encode(this.values, frames, 'result'), this.errors])
-    } catch {
-      frames.length = 0
-      const values = this.values.map((value, index) => this.#encode(value, index, frames))
-      return JSON.stringify([values, this.errors])
-    }
+  /** What the answer to a list says. */
+  get body(): string {
+    if (this.#arePlain) return JSON.stringify([this.values, this.errors])
+    const texts = this.values.map((value) => (Array.isArray(value) ? value[0] : JSON.stringify(value)))
+    return `[[${texts.join()}],${JSON.stringify(this.errors)}]`
   }
 
-  #encode(value: unknown, index: number, frames: Uint8Array[]): unknown {
-    const before = frames.length
-    try {
-      return encode(value, frames, 'result')
-    } catch (error) {
-      frames.length = before
-      this.errors[index] = errorBody(error)
-      return null
+  /** Encodes a result at once and copies its arrays, because the next call may fill the same object again. */
+  add(value: unknown): void {
+    if (isPlain(value)) {
+      this.values.push(value)
+      return
     }
+    const before = this.frames.length
+    try {
+      this.values.push([encodeText(value, this.frames, 'result')])
+      this.#arePlain = false
+    } catch (error) {
+      this.frames.length = before
+      throw error
+    }
+    for (const frame of copied(this.frames.splice(before))) this.frames.push(frame)
   }
 
   fail(index: number, error: unknown): void {
@@ -65,7 +71,7 @@ export function callEach(
       const value = callOnce(known, work, [items[index]])
       if (isThenable(value))
         return settle(value, results).then(() => callEach(task, known, work, items, results))
-      results.values.push(value)
+      results.add(value)
     } catch (error) {
       if (isInterrupt(error)) throw error
       results.fail(index, error)
@@ -77,7 +83,7 @@ export function callEach(
 async function settle(value: PromiseLike<unknown>, results: ListResults): Promise<void> {
   const index = results.values.length
   try {
-    results.values[index] = await value
+    results.add(await value)
   } catch (error) {
     results.fail(index, error)
   }

@@ -1,7 +1,9 @@
-// What compilers leave outside of functions, so functions that travel by their source would miss it: helpers of esbuild and tsx, and those of
+// What compilers leave outside of functions, so functions that travel by their source would miss it: helpers of esbuild, tsx, Babel and vitest, and those of
 // TypeScript for older targets and CommonJS.
 
+import { existsSync } from 'node:fs'
 import { createRequire } from 'node:module'
+import { importModule } from './modules.ts'
 
 type Step = IteratorResult<unknown>
 type Values = Record<PropertyKey, unknown>
@@ -41,6 +43,12 @@ const importDefault = (value: unknown): unknown => (isModule(value) ? value : { 
 const importStar = (value: unknown): unknown =>
   isModule(value) ? value : { ...(value as Values), default: value }
 
+/** `import()` in vitest, which makes `/src/work.js` of a file in the project, and `/@fs/home/…` of others. */
+function viteImport(specifier: string): Promise<unknown> {
+  const name = specifier.replace(/^\/@fs(?=\/)|^\/@id\//, '').replace(/\?v=\w+$/, '')
+  return importModule(name.startsWith('/') && !existsSync(name) ? `.${name}` : name)
+}
+
 /**
  * Makes these globals, and what functions may import of this package.
  *
@@ -51,8 +59,10 @@ export function provideGlobals(file: string, own: Readonly<Record<string, unknow
   const globals = {
     ...{ __name: named, __awaiter: awaiter, __rest: rest, __importDefault: importDefault },
     ...{ __importStar: importStar, require: createRequire(file), ...own },
-    // So TypeScript and esbuild name the import of '@czmq/engine' in CommonJS modules
-    ...{ engine_1: own, import_engine: own },
+    ...{ _interopRequireDefault: importDefault, _interopRequireWildcard: importStar },
+    ...{ __vite_ssr_dynamic_import__: viteImport },
+    // So TypeScript, esbuild and Babel name the import of '@czmq/engine' in CommonJS modules
+    ...{ engine_1: own, import_engine: own, _engine: own },
   }
   for (const [name, value] of Object.entries(globals))
     Object.defineProperty(globalThis, name, { value, writable: true, configurable: true })

@@ -2,15 +2,16 @@
 // can have begun; with `concurrency` n, the first n.
 
 import { decodeBody } from '../message/decode.ts'
-import type { Definition } from '../message/definition.ts'
-import { encode } from '../message/encode.ts'
+import type { DefineBody } from '../message/definition.ts'
+import { encodeText } from '../message/encode.ts'
 import { type Incoming, KIND } from '../message/message.ts'
-import { say } from './answers.ts'
+import { isAbandoned, say } from './answers.ts'
 import { callEach, callOnce, isThenable, ListResults } from './calling.ts'
 import { interruptibly, takeLateInterrupt } from './code.ts'
 import { errorBody, interruption, isInterrupt } from './errors.ts'
 import { type AnyFunction, EngineFunction } from './functions.ts'
-import { tellMemory } from './memory.ts'
+import { tellMemory, tellWatchedMemory } from './memory.ts'
+import { Streams } from './streams.ts'
 import { CurrentTask, RunningTask } from './task.ts'
 
 type Calls = Readonly<Record<string, (...args: never[]) => unknown>>
@@ -28,6 +29,7 @@ export class Engine {
   readonly #running = new Map<number, RunningTask>()
   /** Unwanted tasks that have ended, though the host may not know it yet: its interrupt would hit the next one. */
   readonly #unsafe = new Set<number>()
+  readonly #streams = new Streams()
   #waiting: (Incoming | undefined)[] = []
   #next = 0
   /** The last task that SIGINT has ended. */
@@ -35,7 +37,12 @@ export class Engine {
   #paused = false
 
   constructor(calls: Calls, concurrency: number) {
-    this.#calls = calls
+    const streams = this.#streams
+    this.#calls = {
+      ...calls,
+      pull: (key: string) => streams.pull(key),
+      close: (key: string) => streams.close(key),
+    }
     this.#concurrency = concurrency
     this.#current = new CurrentTask(concurrency)
   }
@@ -57,7 +64,7 @@ export class Engine {
   }
 
   #define({ task, frames }: Incoming): void {
-    const definition = decodeBody(frames) as Definition | null
+    const definition = decodeBody(frames) as DefineBody | null
     if (definition === null) this.#functions.delete(task)
     else this.#functions.set(task, new EngineFunction(definition))
   }
@@ -95,7 +102,7 @@ export class Engine {
 
   #work(): void {
     const start = performance.now()
-    while (this.#running.size < this.#concurrency && !this.#isUnsafe()) {
+    while (this.#running.size < this.#concurrency && !this.#isUnsafe() && !isAbandoned) {
       const message = this.#waiting[this.#next]
       if (message === undefined) break
       // The event loop may have read meanwhile that the next one is no longer wanted
@@ -131,7 +138,7 @@ export class Engine {
 
   /** Tasks that give a value at once are answered here; the others stay among those that run. */
   #begin(message: Incoming): void {
-    const task = new RunningTask(message.task, report)
+    const task = this.#streamOf(message)?.resume(message.task) ?? new RunningTask(message.task, report)
     this.#running.set(task.number, task)
     try {
       const value = this.#current.run(task, () => this.#perform(message, task))
@@ -140,17 +147,24 @@ export class Engine {
         return
       }
       void Promise.resolve(value).then(
-        (settled) => this.#resume(task, () => this.#answer(message.kind, task, settled)),
-        (error: unknown) => this.#resume(task, () => this.#fail(task, error)),
+        (settled) => this.#resume(message.task, () => this.#answer(message.kind, task, settled)),
+        (error: unknown) => this.#resume(message.task, () => this.#fail(task, error)),
       )
     } catch (error) {
       this.#fail(task, error)
     }
   }
 
-  #resume(task: RunningTask, answer: () => void): void {
+  /** The task of the stream that a message asks for. */
+  #streamOf({ kind, frames: [body] }: Incoming): RunningTask | undefined {
+    if (kind !== KIND.CALL || body === undefined || body.length > 100) return undefined
+    const [name, key] = JSON.parse(String(body)) as [string, string]
+    return name === 'pull' || name === 'close' ? this.#streams.taskOf(key) : undefined
+  }
+
+  #resume(task: number, answer: () => void): void {
     // One that was interrupted has its answer
-    if (!this.#running.has(task.number)) return
+    if (!this.#running.has(task)) return
     answer()
     this.#work()
   }
@@ -163,8 +177,25 @@ export class Engine {
     const made = known.ready ?? known.make()
     const args = rest[0] as unknown[]
     const run = (work: AnyFunction) =>
-      kind === KIND.LIST ? callEach(task, known, work, args[0] as unknown[]) : callOnce(known, work, args)
-    return typeof made === 'function' ? run(made) : made.then(run)
+      kind === KIND.LIST
+        ? callEach(task, known, work, args[0] as unknown[])
+        : this.#callOnce(known, work, args, task)
+    if (typeof made === 'function') return run(made)
+    return made.then((work) => {
+      if (known.definition.announce) say({ kind: KIND.LOADED, task: task.number, body: 'null' })
+      // It was stopped while its module loaded
+      if (task.isAborted) throw interruption()
+      return run(work)
+    })
+  }
+
+  #callOnce(known: EngineFunction, work: AnyFunction, args: unknown[], task: RunningTask): unknown {
+    const value = callOnce(known, work, args)
+    const { use } = known.definition
+    if (use !== 'setup' && use !== 'stream') return value
+    return Promise.resolve(value).then((source) => {
+      if (use === 'stream') this.#streams.open(args[0] as string, source, task)
+    })
   }
 
   #call(name: string, args: unknown[]): unknown {
@@ -177,12 +208,11 @@ export class Engine {
   }
 
   #answer(kind: number, task: RunningTask, value: unknown): void {
-    const frames: Uint8Array[] = []
+    const frames = value instanceof ListResults ? value.frames : []
     const time = performance.now() - task.start
     let body: string
     try {
-      body =
-        value instanceof ListResults ? value.body(frames) : JSON.stringify(encode(value, frames, 'result'))
+      body = value instanceof ListResults ? value.body : encodeText(value, frames, 'result')
     } catch (error) {
       this.#fail(task, error)
       return
@@ -202,11 +232,12 @@ export class Engine {
   #end(task: number): void {
     this.#running.delete(task)
     this.#current.end()
+    tellWatchedMemory()
   }
 }
 
 function report(task: number, value: unknown): void {
   const frames: Uint8Array[] = []
-  const body = JSON.stringify(encode(value, frames, 'report'))
+  const body = encodeText(value, frames, 'report')
   say({ kind: KIND.REPORT, task, body, frames })
 }

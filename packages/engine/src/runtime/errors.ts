@@ -1,5 +1,7 @@
+import { inspect } from 'node:util'
 import { SerializationError } from '../message/encode.ts'
 import type { ErrorBody } from '../message/message.ts'
+import { fieldsOf, isError } from './error-fields.ts'
 
 const RUNTIME_FRAME =
   /[/\\](?:engine[/\\](?:src|dist)|@czmq[/\\]engine[/\\]dist)[/\\](?:runtime|message)[/\\]|^\s+at .*\(node:vm:|^\s+at node:vm:/
@@ -12,17 +14,40 @@ export function interruption(): Error {
 }
 
 const MOST_CAUSES = 5
+/** How many errors within an error are sent. */
+const [DEEPEST_INNER, MOST_INNER] = [3, 20]
 
 /** How an error is sent, whatever was thrown. */
 export function errorBody(error: unknown): ErrorBody {
   if (isInterrupt(error))
     return { type: 'Interrupted', message: 'The task was interrupted', interrupted: true }
-  if (!(error instanceof Error)) return { type: typeof error, message: textOf(error) }
-  const body: ErrorBody = { type: nameOf(error), message: textOf(error.message), stack: stackOf(error) }
-  const { code } = error as { code?: unknown }
+  return bodyOf(error, 0)
+}
+
+function bodyOf(error: unknown, depth: number): ErrorBody {
+  if (typeof error !== 'object' || error === null) return { type: typeof error, message: textOf(error) }
+  const body: ErrorBody = isError(error)
+    ? { type: nameOf(error), message: textOf(error.message), stack: stackOf(error) }
+    : { type: 'object', message: messageOf(error) }
+  const { code, cause, errors } = error as { code?: unknown; cause?: unknown; errors?: unknown }
   if (typeof code === 'string' || typeof code === 'number') body.code = code
   if (error instanceof SerializationError) body.travel = true
+  const fields = fieldsOf(error)
+  if (fields !== undefined) body.fields = fields
+  if (depth === DEEPEST_INNER) return body
+  if (isError(cause)) body.cause = bodyOf(cause, depth + 1)
+  if (Array.isArray(errors) && (error instanceof AggregateError || errors.some(isError)))
+    body.errors = errors.slice(0, MOST_INNER).map((each) => bodyOf(each, depth + 1))
   return body
+}
+
+/** The message for an object that was thrown, and is not an error. */
+function messageOf(thrown: { message?: unknown }): string {
+  if (typeof thrown.message === 'string') return thrown.message
+  const text = textOf(thrown)
+  return text.includes('[object ')
+    ? inspect(thrown, { breakLength: Number.POSITIVE_INFINITY, customInspect: false })
+    : text
 }
 
 /** What `vm` throws when SIGINT has ended a script. */
@@ -52,5 +77,5 @@ function stackOf(error: Error, depth = 0): string {
     .join('\n')
   const { cause } = error
   if (cause === undefined || depth === MOST_CAUSES) return stack
-  return `${stack}\n  [cause]: ${cause instanceof Error ? stackOf(cause, depth + 1) : textOf(cause)}`
+  return `${stack}\n  [cause]: ${isError(cause) ? stackOf(cause, depth + 1) : textOf(cause)}`
 }

@@ -1,6 +1,6 @@
 // The functions that an engine was told of. They are made when they are first called, so what is wrong with one is the error of that call.
 
-import type { Definition } from '../message/definition.ts'
+import type { DefineBody } from '../message/definition.ts'
 import { compile } from './code.ts'
 import { importModule, reworded, withAdvice } from './modules.ts'
 
@@ -12,13 +12,13 @@ const SHORT = 2
 type Exports = Record<string, unknown>
 
 export class EngineFunction {
-  readonly #definition: Definition
+  readonly definition: DefineBody
   /** Milliseconds that a call takes; what is not known yet counts as long. */
   #usual = 2 * SHORT
   ready: AnyFunction | null = null
 
-  constructor(definition: Definition) {
-    this.#definition = definition
+  constructor(definition: DefineBody) {
+    this.definition = definition
   }
 
   get isShort(): boolean {
@@ -27,7 +27,7 @@ export class EngineFunction {
 
   /** The next call looks for its module again. */
   reload(): void {
-    if (this.#definition.kind === 'module') this.ready = null
+    if (this.definition.kind === 'module') this.ready = null
   }
 
   /** Takes note of how long a call took. */
@@ -40,14 +40,26 @@ export class EngineFunction {
    * @throws whatever is wrong with the source
    */
   make(): AnyFunction | Promise<AnyFunction> {
-    if (this.#definition.kind === 'module') return this.#load(this.#definition.module, this.#definition.path)
-    this.ready = sourced(this.#definition.code)
+    const { definition } = this
+    if (definition.kind === 'module') return this.#load(definition.module, definition.path)
+    this.ready = adapted(sourced(definition.code), definition)
     return this.ready
   }
 
   async #load(specifier: string, path: readonly string[]): Promise<AnyFunction> {
-    this.ready = member(await importModule(specifier), specifier, path)
+    this.ready = adapted(member(await importModule(specifier), specifier, path), this.definition)
     return this.ready
+  }
+}
+
+/** Returns a function that makes the call that its `Use` describes. The engine deals with the result. */
+function adapted(work: AnyFunction, { use, args = [] }: DefineBody): AnyFunction {
+  if (use === undefined) return work
+  if (use === 'stream') return (_key, ...own) => work(...own)
+  if (use !== 'starmap') return (...own) => work(...own, ...args)
+  return (item) => {
+    if (!Array.isArray(item)) throw new TypeError('Each item of starmap must be an array of arguments')
+    return work(...item, ...args)
   }
 }
 
@@ -74,7 +86,7 @@ function explained(value: unknown): unknown {
 }
 
 /** Functions that travel by their source leave behind what they refer to, which surprises everybody once. */
-function explain(error: unknown): unknown {
+export function explain(error: unknown): unknown {
   const name = error instanceof ReferenceError && /^(\S+) is not defined$/.exec(error.message)?.[1]
   if (!name || !(error instanceof ReferenceError)) return withAdvice(error)
   return reworded(
@@ -86,7 +98,7 @@ function explain(error: unknown): unknown {
 
 /** Compilers make `work_js_1` or `import_work` of an import. */
 function remedy(name: string): string {
-  if (/_\d+$|^import_/.test(name)) return 'It is an import of the file around it: '
+  if (/_\d+(?:__)?$|^import_/.test(name)) return 'It is an import of the file around it: '
   return `Pass ${name} as an argument, set it before by set({ ${name} }), `
 }
 

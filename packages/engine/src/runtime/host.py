@@ -8,6 +8,7 @@ ended, so do the engines, whatever they are doing.
 from __future__ import annotations
 
 import asyncio
+import codecs
 import json
 import os
 import shutil
@@ -25,6 +26,7 @@ if TYPE_CHECKING:
 
 RUN, LIST, CALL, CANCEL, INTERRUPT, RESTART, START, STOP, SEEN = range(2, 11)
 READY, VALUE, VALUES, ERROR, REPORT, DROPPED, OUTPUT, DIED = range(16, 24)
+PAUSE, IMPORTING = 12, 27
 TASKS = {RUN, LIST, CALL}
 ANSWERS = {VALUE, VALUES, ERROR, DROPPED}
 
@@ -35,6 +37,12 @@ RECORD = struct.Struct('<2d')  # in the control pipe: kind, task
 UNTIL_READY = 60.0  # seconds after which an interpreter that does not begin is taken for something else
 TRIES = 3  # for an engine that ends before it is ready
 UNTIL_INTERRUPT, UNTIL_KILL = 0.1, 1.0  # seconds that an unwanted task has to end by itself, and after an interrupt
+LONGEST_EXIT = 5.0  # seconds in which an engine must have ended
+LONGEST_IMPORT = 30.0  # seconds for which an import delays an interrupt
+THREADS = [
+    *(f'{each}_NUM_THREADS' for each in ('OMP', 'OPENBLAS', 'MKL', 'BLIS', 'NUMBA', 'NUMEXPR')),
+    *('VECLIB_MAXIMUM_THREADS', 'POLARS_MAX_THREADS'),
+]
 LAST_CHARACTERS = 4000  # what is known of stderr when an engine dies
 PIECE = 1 << 18
 
@@ -104,8 +112,10 @@ class Outlet:
             loop.remove_writer(self.descriptor)
 
     def close(self) -> None:
-        loop.remove_writer(self.descriptor)
-        os.close(self.descriptor)
+        if self.descriptor >= 0:
+            loop.remove_writer(self.descriptor)
+            os.close(self.descriptor)
+        self.descriptor = -1
 
 
 class Inlet:
@@ -115,6 +125,12 @@ class Inlet:
         self.descriptor, self.receive = descriptor, receive
         os.set_blocking(descriptor, False)
         loop.add_reader(descriptor, self.read)
+
+    def pause(self, is_paused: bool) -> None:
+        if is_paused:
+            loop.remove_reader(self.descriptor)
+        else:
+            loop.add_reader(self.descriptor, self.read)
 
     def read(self) -> bool:
         """Returns whether there was anything."""
@@ -136,20 +152,11 @@ class Inlet:
         os.close(self.descriptor)
 
 
-class Lines:
-    """Makes lines of what is printed without a message: by native code, or by a program that a task has started."""
-
-    def __init__(self, line: Callable[[str], None]) -> None:
-        self.line, self.rest = line, b''
-
-    def add(self, piece: bytes) -> None:
-        *lines, self.rest = (self.rest + piece).split(b'\n')
-        for line in lines:
-            self.line(line.decode(errors='replace') + '\n')
-
-    def end(self) -> None:
-        if self.rest:
-            self.add(b'\n')
+def text_inlet(pipe: Any, receive: Callable[[str], None]) -> Inlet:
+    """Reads what is printed without a message: by native code, or by a program that a task has started."""
+    decode = codecs.getincrementaldecoder('utf-8')('replace').decode
+    with pipe:
+        return Inlet(os.dup(pipe.fileno()), lambda piece: receive(decode(piece)))
 
 
 def renumber(descriptors: tuple) -> None:
@@ -163,6 +170,8 @@ class Engine:
 
     def __init__(self, host: Host, number: float, options: dict[str, Any]) -> None:
         self.host, self.number, self.options = host, number, options
+        for name in ('command', 'cwd'):
+            options[name] = options.get(name) and os.path.expanduser(options[name])
         self.was_ready = self.stopped = False
         self.unseen = 0  # deaths that the program may not know of yet: what it sends is for an engine before
         self.failures = 0
@@ -172,6 +181,10 @@ class Engine:
         self.process: Any = None
         self.unanswered: dict[float, None] = {}
         self.unwanted: dict[float, Any] = {}  # with the timer of those that run
+        self.interrupted: dict[float, float] = {}  # when
+        self.deadline: Any = None  # set when it is ending
+        self.begun: list[float] = []  # tasks whose answers came when it was ending
+        self.is_ready = False
         self.last = ''
         self.broken: dict[str, str] = {}  # why it was killed, unless a user wanted that
         self.starting = loop.call_later(UNTIL_READY, self.give_up)
@@ -189,23 +202,26 @@ class Engine:
                 os.close(each)
         self.outlets = self.requests, self.control = Outlet(ours[0]), Outlet(ours[2])
         messages = Messages()
-        self.lines = [Lines(lambda text, name=name: self.printed(name, text)) for name in ('stdout', 'stderr')]
         self.inlets = [
             Inlet(ours[1], lambda piece: self.answer(messages.read(piece))),
-            *(Inlet(os.dup(pipe.fileno()), lines.add) for pipe, lines in zip((self.process.stdout, self.process.stderr), self.lines)),
+            text_inlet(self.process.stdout, lambda text: self.printed('stdout', text)),
+            text_inlet(self.process.stderr, lambda text: self.printed('stderr', text)),
         ]
-        self.process.stdout.close()
-        self.process.stderr.close()
 
     def spawn(self, descriptors: tuple) -> Any:
         command = [self.options.get('command') or sys.executable, *(self.options.get('args') or ()), self.host.source]
+        env = {**os.environ, **(self.options.get('env') or {})}
+        if self.options.get('threads') and not env.get('OMP_NUM_THREADS'):
+            env = {**dict.fromkeys(THREADS, str(self.options['threads'])), **env}
+        if self.options.get('watchesMemory'):
+            command.append('--watch-memory')
         return subprocess.Popen(
             [*command, '--concurrency', str(self.options['concurrency']), '--files', self.folder],
             stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE,
             stderr=subprocess.PIPE,
             cwd=self.options.get('cwd'),
-            env={**os.environ, **(self.options.get('env') or {})},
+            env=env,
             preexec_fn=lambda: renumber(descriptors),
             pass_fds=(3, 4, 5),
             start_new_session=True,
@@ -215,6 +231,8 @@ class Engine:
         cwd, command = self.options.get('cwd'), self.options.get('command') or sys.executable
         if cwd and not os.path.isdir(cwd):
             return f'The working folder of the engines, {cwd}, does not exist'
+        if isinstance(error, FileNotFoundError) and cwd and '/' in command and not os.path.isabs(command):
+            return f'There is no interpreter {os.path.join(cwd, command)}. A relative command begins in cwd'
         if isinstance(error, FileNotFoundError):
             return f'There is no interpreter {command}. Set command to the path of a Python there'
         return f'{command} could not be started: {error}'
@@ -225,26 +243,55 @@ class Engine:
     def do(self, kind: float, task: float, message: bytearray) -> None:
         """Does what the program wants."""
         if kind == STOP:
-            self.stopped = True
-            self.kill()
+            self.stop()
         elif kind == SEEN:
             self.unseen -= 1
-        elif self.unseen or not self.process:
+        elif self.unseen or not self.process or self.deadline:
             pass
+        elif kind == PAUSE:
+            self.pause(body_of(message))
         elif kind == CANCEL:
             self.cancel(task)
         elif kind == INTERRUPT:
             for each in self.running():
                 self.interrupt(each)
         elif kind == RESTART:
-            self.kill()
+            self.end()
         else:
             if kind in TASKS:
                 self.unanswered[task] = None
             self.requests.write(message)
 
+    def pause(self, is_paused: bool) -> None:
+        for inlet in self.inlets:
+            inlet.pause(is_paused)
+
+    def stop(self) -> None:
+        self.stopped = True
+        self.end()
+
+    def end(self) -> None:
+        """Stops its tasks, and then lets the process end as programs do."""
+        if not self.process or self.deadline:
+            return
+        self.deadline = loop.call_later(LONGEST_EXIT if self.is_ready else 0, self.kill_late)
+        self.pause(False)
+        self.begun = self.running()
+        for task in list(self.unanswered):
+            self.cancel(task)
+        for task in self.running():
+            self.interrupt(task)
+        if not self.unanswered:
+            self.requests.close()
+
+    def kill_late(self) -> None:
+        if self.is_ready:
+            self.printed('stderr', f'The engine was killed, because it did not end within {LONGEST_EXIT:.0f} s\n')
+        self.kill()
+
     def cancel(self, task: float) -> None:
         if task in self.unanswered and task not in self.unwanted:
+            self.pause(False)
             self.control.write(RECORD.pack(CANCEL, task))
             self.unwanted[task] = None
             self.watch()
@@ -256,11 +303,22 @@ class Engine:
                 self.unwanted[task] = loop.call_later(UNTIL_INTERRUPT, self.interrupt, task)
 
     def interrupt(self, task: float) -> None:
-        self.forget(task)
+        self.pause(False)
         self.control.write(RECORD.pack(INTERRUPT, task))
+        self.kill_later(task, loop.time())
+
+    def kill_later(self, task: float, since: float) -> None:
+        self.forget(task)
+        self.interrupted[task] = since
         self.unwanted[task] = loop.call_later(UNTIL_KILL, self.kill)
 
+    def importing(self, task: float) -> None:
+        since = self.interrupted.get(task)
+        if since is not None and not self.deadline and loop.time() - since < LONGEST_IMPORT:
+            self.kill_later(task, since)
+
     def forget(self, task: float) -> None:
+        self.interrupted.pop(task, None)
         timer = self.unwanted.pop(task, None)
         if timer:
             timer.cancel()
@@ -282,7 +340,16 @@ class Engine:
                 if self.unwanted:
                     self.forget(task)
                     self.watch()
+            if self.deadline:
+                    self.begun += [] if kind == DROPPED else [task]
+                    if not self.unanswered:
+                        self.requests.close()
+                    continue
+            elif kind == IMPORTING:
+                self.importing(task)
+                continue
             elif kind == READY:
+                self.is_ready = True
                 self.was_ready, self.failures = True, 0
                 self.starting.cancel()
             elif kind == OUTPUT:
@@ -299,13 +366,14 @@ class Engine:
 
     def ended(self) -> None:
         """The process has ended. All that it has written is read before the program is told."""
+        self.unwanted, timers = {}, self.unwanted
+        for timer in filter(None, timers.values()):
+            timer.cancel()
         for each in (*self.inlets, *self.outlets):
             each.close()
-        for lines in self.lines:
-            lines.end()
-        code, begun = self.process.returncode, self.running()
-        for task in list(self.unwanted):
-            self.forget(task)
+        if self.deadline:
+            self.deadline.cancel()
+        code, begun = self.process.returncode, sorted({*self.begun, *self.running()})
         name = signal.Signals(-code).name if code < 0 else None
         self.died({'signal': name, 'exitCode': None if name else code, 'begun': begun, **self.broken})
 
@@ -318,6 +386,7 @@ class Engine:
         self.host.output.write(pack(DIED, self.number, {'output': self.last.rstrip(), **death, 'final': final}))
         if final:
             del self.host.engines[self.number]
+            self.host.leave_if_done()
         else:
             self.unseen += 1
             self.launch()
@@ -329,6 +398,7 @@ class Host:
     def __init__(self, files: Iterator[tuple[str, bytes]], output: int) -> None:
         self.engines: dict[float, Engine] = {}
         self.output = Outlet(output)
+        self.is_ending = False
         self.messages = Messages()
         self.folder = tempfile.mkdtemp(prefix='czmq-engine-')
         self.source = os.path.join(self.folder, 'engine.py')
@@ -349,6 +419,20 @@ class Host:
         for engine in list(self.engines.values()):
             if engine.process and engine.process.poll() is not None:
                 engine.ended()
+
+    def end(self) -> None:
+        """The program has ended: so do its engines, and then this process."""
+        self.is_ending = True
+        loop.remove_reader(0)
+        for engine in self.engines.values():
+            engine.stop()
+        self.leave_if_done()
+
+    def leave_if_done(self) -> None:
+        if self.is_ending and not self.engines:
+            if self.output.waiting:
+                self.output.flush()
+            self.leave()
 
     def leave(self) -> NoReturn:
         for engine in self.engines.values():
@@ -375,9 +459,10 @@ def read_stdin() -> None:
         piece = os.read(0, PIECE)
     except BlockingIOError:
         return
-    if not piece:
-        host.leave()
-    host.read(piece)
+    if piece:
+        host.read(piece)
+    else:
+        host.end()
 
 
 # Engines have these numbers, so nothing else may
@@ -389,7 +474,7 @@ host = Host(read_files(), os.dup(1))
 os.dup2(2, 1)  # so nothing else gets among the messages
 loop.add_signal_handler(signal.SIGCHLD, host.reap)
 for each in (signal.SIGHUP, signal.SIGTERM):
-    loop.add_signal_handler(each, host.leave)
+    loop.add_signal_handler(each, host.end)
 os.set_blocking(0, False)
 host.read(sys.stdin.buffer.peek())
 loop.add_reader(0, read_stdin)

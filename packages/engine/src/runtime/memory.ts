@@ -3,6 +3,7 @@ import { say } from './answers.ts'
 
 /** Milliseconds between two messages. */
 const PAUSE = 1000
+const isWatched = process.argv.includes('--watch-memory')
 let last = Number.NEGATIVE_INFINITY
 
 /**
@@ -13,5 +14,14 @@ let last = Number.NEGATIVE_INFINITY
 export function tellMemory(now: number): void {
   if (now - last < PAUSE) return
   last = now
+  tell()
+}
+
+/** Tells it before each answer, if the program has set `maxMemory`. */
+export function tellWatchedMemory(): void {
+  if (isWatched) tell()
+}
+
+function tell(): void {
   say({ kind: KIND.STATUS, task: 0, body: String(process.memoryUsage.rss()) })
 }

@@ -5,21 +5,27 @@
 import { Socket } from 'node:net'
 import { arch, hostname, platform } from 'node:os'
 import { parseArgs } from 'node:util'
-import { type EngineInfo, KIND } from '../message/message.ts'
+import { KIND, PROTOCOL, type ReadyBody } from '../message/message.ts'
 import { NdArray } from '../message/nd-array.ts'
 import { MessageReader } from '../message/reader.ts'
+import { Table } from '../message/table.ts'
 import { say } from './answers.ts'
 import { callsOf } from './calls.ts'
 import { CODE_FILE, silenceLoaderWarning } from './code.ts'
 import { provideGlobals } from './compiled.ts'
 import { Engine } from './engine.ts'
+import { exitWhenDone } from './exit.ts'
 import { tellMemory } from './memory.ts'
 import { reserveGlobals } from './namespace.ts'
 import { redirectPrints } from './prints.ts'
 import { task } from './task.ts'
 
 const { values: options } = parseArgs({
-  options: { concurrency: { type: 'string', default: '1' }, files: { type: 'string', default: '' } },
+  options: {
+    concurrency: { type: 'string', default: '1' },
+    files: { type: 'string', default: '' },
+    'watch-memory': { type: 'boolean' },
+  },
 })
 
 const engine = new Engine(callsOf(options.files), Number(options.concurrency))
@@ -27,21 +33,23 @@ const messages = new MessageReader()
 const host = new Socket({ fd: 3, readable: true, writable: false })
 
 silenceLoaderWarning()
-provideGlobals(CODE_FILE, { task, NdArray })
+provideGlobals(CODE_FILE, { task, NdArray, Table })
 reserveGlobals()
 redirectPrints(() => engine.current)
 // An interrupt that comes when its task has just ended is for nobody
 process.on('SIGINT', () => {})
 host.on('data', (piece) => engine.receive(messages.read(piece)))
 // Without its program an engine has nothing to do
-host.on('close', () => process.exit())
+host.on('close', exitWhenDone)
+host.on('error', () => {})
 
-const info: EngineInfo = {
+const info: ReadyBody = {
   language: 'node',
   version: process.versions.node,
   host: hostname(),
   system: `${platform()} ${arch()}`,
   pid: process.pid,
+  protocol: PROTOCOL,
 }
 say({ kind: KIND.READY, task: 0, body: JSON.stringify(info) })
 tellMemory(performance.now())

@@ -34,8 +34,8 @@ export function task(): Task {
 
 /** A task in its engine. */
 export class RunningTask implements Task {
-  readonly number: number
-  readonly start: number = performance.now()
+  number: number
+  start: number = performance.now()
   readonly #report: (task: number, value: unknown) => void
   // Made when it is asked for: most tasks never do
   #controller: AbortController | null = null
@@ -44,6 +44,13 @@ export class RunningTask implements Task {
   constructor(number: number, report: (task: number, value: unknown) => void) {
     this.number = number
     this.#report = report
+  }
+
+  /** It goes on under another number. */
+  resume(number: number): this {
+    this.number = number
+    this.start = performance.now()
+    return this
   }
 
   get isAborted(): boolean {

@@ -1,57 +1,42 @@
 // What one engine does: which jobs it has, when it gets the next, and what becomes of them.
 
-import { PatientTimer } from '../host/patient-timer.ts'
 import type { Link } from '../links/link.ts'
-import { type DeathBody, type EngineInfo, type ErrorBody, type Incoming, KIND } from '../message/message.ts'
+import {
+  ANSWERS,
+  type DeathBody,
+  type EngineInfo,
+  type ErrorBody,
+  type Incoming,
+  KIND,
+  PROTOCOL,
+  type ReadyBody,
+} from '../message/message.ts'
 import type { KnownFunction } from '../tasks/known.ts'
 import { EngineDied } from './errors.ts'
 import { Introductions } from './introductions.ts'
+import type * as jobs from './job.ts'
+import { Lifetime, type Limits } from './lifetime.ts'
 import { onAbort } from './on-abort.ts'
+import { type Sent, SentJobs } from './sent-jobs.ts'
+import { type Setup, SetupJob } from './setup.ts'
 import { Statistics } from './statistics.ts'
-import { abortReason, timeoutError, withCause } from './stop-reasons.ts'
+import { abortReason, withCause } from './stop-reasons.ts'
 
-/** What is sent to an engine as one message, and has one answer: a task, or a list of items. */
-export interface Job {
-  readonly kind: number
-  /** How errors name it. */
-  readonly name: string
-  readonly body: string
-  readonly frames: readonly Uint8Array[]
-  /** The function that it calls. */
-  readonly uses: KnownFunction | null
-  /** Milliseconds that it will probably take; Infinity if nobody knows. */
-  readonly expected: number
-  /** Milliseconds that it may run. */
-  readonly timeout: number | undefined
-  /** An answer: VALUE, VALUES or ERROR. */
-  answered(message: Incoming, engineQueue: EngineQueue): void
-  report(message: Incoming): void
-  /** It was stopped, as was wanted. */
-  stopped(reason: unknown, engineQueue: EngineQueue): void
-  /** Its engine has died, and it may have begun. */
-  died(death: Omit<DeathBody, 'begun'>, engineQueue: EngineQueue): void
-  /** Its engine has died before it began, so another one can have it. */
-  returned(): void
+export type Job = jobs.Job<EngineQueue>
+export type Work = jobs.Work<EngineQueue>
+
+export interface QueueSettings extends Limits {
+  concurrency: number
+  setup?: Setup | undefined
 }
 
-/** Something that has jobs for engines. */
-export interface Work {
-  /** Milliseconds of work that an engine is given in advance. */
-  readonly ahead: number
-  /** The next job for an engine, or null if there is none at present. */
-  next(engineQueue: EngineQueue): Job | null
-  /** An engine takes no more jobs. What none of the others can do has failed. */
-  left(): void
-}
-
-/** A job that was sent. */
-interface Sent {
-  readonly job: Job
-  /** Why it is no longer wanted. */
-  reason: { error: unknown } | null
-  timer: PatientTimer | null
-  /** Somebody has asked for an interrupt of whatever runs, when it was here already. */
-  isExposed: boolean
+/** The end of one process of an engine. */
+export interface Replacement {
+  /** Completes "The engine was replaced". */
+  readonly reason: string
+  /** Whether the program had used calls such as `set` there. */
+  readonly hadCalls: boolean
+  readonly death: DeathBody
 }
 
 /** Jobs that an engine has at once, however short they are. */
@@ -60,8 +45,8 @@ const MOST = 512
 /** Why an engine has died that the program has ended. */
 const CLOSED = 'It was closed before the task finished: await results before close()'
 
-/** What a timer of Node.js can wait. */
-const LONGEST_TIMER = 2 ** 31 - 1
+/** How often in a row `setup` may fail in a replacement before the engine is given up. */
+const SETUP_TRIES = 3
 
 /** Tasks of all engines have different numbers. */
 let lastTask = 0
@@ -72,29 +57,60 @@ export class EngineQueue {
   readonly concurrency: number
   readonly language: 'node' | 'python'
   readonly statistics: Statistics = new Statistics()
+  readonly lifetime: Lifetime
+  readonly protocol: number
   info: EngineInfo
+  /** Why it is gone, unless it was closed. */
+  loss: Error | null = null
+  /** The end of its last process; null while it has its first one. */
+  replacement: Replacement | null = null
   readonly #link: Link
-  readonly #sent = new Map<number, Sent>()
+  readonly #setup: Setup | undefined
+  readonly #jobs: SentJobs<EngineQueue>
+  readonly #sent: ReadonlyMap<number, Sent<EngineQueue>>
   readonly #works = new Set<Work>()
   readonly #introductions = new Introductions()
-  /** Why it is gone, unless it was closed. */
-  loss: EngineDied | null = null
+  /** Why the program has asked for a new process. */
+  #restartReason: string | null = null
+  #hadCalls = false
+  #failedSetups = 0
   #isClosing = false
-  #load = 0
-  #isReady = true
+  #isReady = false
   #isGone = false
   /** Those who wait until it has nothing to do. */
   readonly #awaited: (() => void)[] = []
   /** Those who wait for its new process. */
   readonly #restarts: { resolve(): void; reject(reason: unknown): void }[] = []
 
-  constructor(link: Link, number: number, name: string, info: EngineInfo, concurrency: number) {
+  constructor(
+    link: Link,
+    number: number,
+    name: string,
+    { protocol = 1, ...info }: ReadyBody,
+    settings: QueueSettings,
+  ) {
     this.#link = link
     this.number = number
     this.name = name
     this.info = info
+    this.protocol = protocol
     this.language = info.language as 'node' | 'python'
-    this.concurrency = concurrency
+    this.concurrency = settings.concurrency
+    this.lifetime = new Lifetime(settings)
+    this.#setup = settings.setup
+    this.#jobs = new SentJobs(this.concurrency, {
+      mustLoad: ({ uses }) =>
+        protocol >= PROTOCOL && uses !== null && this.#introductions.loading.has(uses.id),
+      expired: (task, sent, error) => this.#stop(task, sent, error),
+    })
+    this.#sent = this.#jobs.all
+  }
+
+  /** Prepares its first process. Rejects with the error of `setup`. */
+  start(): Promise<void> {
+    const ready = this.#whenReady()
+    this.#prepare()
+    return ready
   }
 
   get isGone(): boolean {
@@ -103,7 +119,12 @@ export class EngineQueue {
 
   /** Milliseconds that its jobs will probably take. */
   get load(): number {
-    return this.#load
+    return this.#jobs.load
+  }
+
+  /** Its jobs, and the streams that will ask for more. */
+  get commitments(): number {
+    return this.#sent.size + this.lifetime.streams
   }
 
   get pending(): number {
@@ -121,7 +142,9 @@ export class EngineQueue {
 
   /** Asks for jobs as long as there is room. Called when there may be new ones. */
   offer(): void {
-    if (!this.#isReady || this.#isGone || this.#sent.size >= MOST) return
+    if (!this.#isReady || this.#isClosing || this.#sent.size >= MOST) return
+    const { exceeded } = this.lifetime
+    if (exceeded !== null && this.#sent.size === 0) this.#replace(`because of ${exceeded}`)
     let refused = 0
     while (refused < this.#works.size) {
       const [work] = this.#works
@@ -140,7 +163,9 @@ export class EngineQueue {
 
   #hasRoom(ahead: number): boolean {
     const { size } = this.#sent
-    return size < this.concurrency || (size < MOST && this.#load < ahead * this.concurrency)
+    if (this.lifetime.exceeded !== null) return false
+    if (size < this.concurrency) return true
+    return size < MOST && this.load < ahead * this.concurrency && !this.lifetime.watchesMemory
   }
 
   #send(job: Job): void {
@@ -148,21 +173,21 @@ export class EngineQueue {
     if (job.uses !== null)
       for (const message of this.#introductions.messagesFor(job.uses))
         this.#link.send({ ...message, engine: this.number })
-    this.#load += job.expected
-    this.#sent.set(task, { job, reason: null, timer: null, isExposed: false })
+    this.lifetime.count(job.calls)
+    this.#hadCalls ||= job.kind === KIND.CALL
+    this.#jobs.add(task, job)
     this.#link.send({ kind: job.kind, task, body: job.body, frames: job.frames, engine: this.number })
-    if (job.timeout !== undefined) this.#watch()
   }
 
-  /** Starts the clocks of jobs that run now: what they have waited does not count. */
-  #watch(): void {
-    let running = this.concurrency
-    for (const [task, sent] of this.#sent) {
-      if (running-- === 0) return
-      const { timeout } = sent.job
-      if (timeout === undefined || timeout > LONGEST_TIMER || sent.timer !== null) continue
-      sent.timer = new PatientTimer(timeout, () => this.#stop(task, sent, timeoutError(timeout)))
-    }
+  /** Lets the engine release a function that no task will use again. */
+  forget({ id }: KnownFunction): void {
+    for (const message of this.#introductions.forget(id)) this.#link.send({ ...message, engine: this.number })
+  }
+
+  /** Has its host stop reading what it prints, or go on. */
+  pause(isPaused: boolean): void {
+    if (this.protocol >= PROTOCOL && !this.#isGone)
+      this.#link.send({ kind: KIND.PAUSE, task: 0, body: String(isPaused), engine: this.number })
   }
 
   /** Stops a job that is no longer wanted. It is told when it has ended. */
@@ -170,7 +195,7 @@ export class EngineQueue {
     for (const [task, sent] of this.#sent) if (sent.job === job) this.#stop(task, sent, error)
   }
 
-  #stop(task: number, sent: Sent, error: unknown): void {
+  #stop(task: number, sent: Sent<EngineQueue>, error: unknown): void {
     if (sent.reason !== null) return
     sent.reason = { error }
     this.#link.send({ kind: KIND.CANCEL, task, body: 'null', engine: this.number })
@@ -178,7 +203,7 @@ export class EngineQueue {
 
   /** Interrupts what runs, whoever wants it. */
   interrupt(): void {
-    if (this.#sent.size === 0) return
+    if (this.#sent.size === 0 || !this.#isReady) return
     for (const sent of this.#sent.values()) sent.isExposed = true
     this.#link.send({ kind: KIND.INTERRUPT, task: 0, body: 'null', engine: this.number })
   }
@@ -213,7 +238,17 @@ export class EngineQueue {
 
   /** Resolves when the new process is ready. */
   restart(): Promise<void> {
+    this.#replace('by restart()')
+    return this.#whenReady()
+  }
+
+  #replace(reason: string): void {
+    this.#isReady = false
+    this.#restartReason = reason
     this.#link.send({ kind: KIND.RESTART, task: 0, body: 'null', engine: this.number })
+  }
+
+  #whenReady(): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#restarts.push({ resolve, reject })
     })
@@ -225,31 +260,65 @@ export class EngineQueue {
   }
 
   receive(message: Incoming): void {
-    if (message.kind === KIND.REPORT) this.#sent.get(message.task)?.job.report(message)
-    else if (message.kind === KIND.READY) this.#ready(JSON.parse(String(message.frames[0])))
-    else if (message.kind === KIND.STATUS) this.statistics.memory = Number(String(message.frames[0]))
-    else if (message.kind === KIND.DIED) this.#died(JSON.parse(String(message.frames[0])))
-    else this.#answered(message)
+    const { kind, task, frames } = message
+    if (ANSWERS.has(kind)) this.#answered(message)
+    else if (kind === KIND.REPORT || kind === KIND.ITEM) this.#sent.get(task)?.job.report(message)
+    else if (kind === KIND.LOADED) this.#loaded(this.#sent.get(task)?.job.uses)
+    else if (kind === KIND.READY) this.#started(JSON.parse(String(frames[0])))
+    else if (kind === KIND.STATUS) this.statistics.memory = Number(String(frames[0]))
+    else if (kind === KIND.DIED) this.#died(JSON.parse(String(frames[0])))
   }
 
-  #ready(info: EngineInfo): void {
+  #loaded(uses: KnownFunction | null | undefined): void {
+    if (uses) this.#introductions.loading.delete(uses.id)
+    this.#jobs.watch()
+  }
+
+  #started({ protocol: _, ...info }: ReadyBody): void {
     this.info = info
+    this.#prepare()
+  }
+
+  #prepare(): void {
+    if (this.#setup === undefined) this.#ready()
+    else
+      this.#send(
+        new SetupJob(this.#setup, (error) => (error === null ? this.#ready() : this.#setupFailed(error))),
+      )
+  }
+
+  #ready(): void {
     this.#isReady = true
+    this.#failedSetups = 0
     for (const { resolve } of this.#restarts.splice(0)) resolve()
     this.offer()
     this.#tellIdle()
   }
 
+  /** A process that is not prepared gets no tasks. */
+  #setupFailed(error: Error): void {
+    if (this.#isClosing || this.#restartReason !== null) return
+    if (this.replacement !== null && ++this.#failedSetups < SETUP_TRIES) {
+      if (!(error instanceof EngineDied)) this.#replace(this.replacement.reason)
+      return
+    }
+    this.loss = new Error(`The setup of ${this.name} failed: ${error.message}`, { cause: error })
+    for (const { reject } of this.#restarts.splice(0)) reject(error)
+    // Not while its host reports a death
+    queueMicrotask(() => void this.close())
+  }
+
   #answered(message: Incoming): void {
-    const sent = this.#take(message.task)
+    const sent = this.#jobs.take(message.task)
     if (sent === undefined) return
+    if (this.#isReady) this.lifetime.measure(this.statistics.memory)
     this.#settle(sent, message)
-    this.#watch()
+    this.#jobs.watch()
     this.offer()
     this.#tellIdle()
   }
 
-  #settle({ job, reason, isExposed }: Sent, message: Incoming): void {
+  #settle({ job, reason, isExposed }: Sent<EngineQueue>, message: Incoming): void {
     if (reason !== null) {
       job.stopped(reason.error, this)
       return
@@ -267,32 +336,26 @@ export class EngineQueue {
     return (JSON.parse(String(frames[0])) as ErrorBody).interrupted === true
   }
 
-  #take(task: number): Sent | undefined {
-    const sent = this.#sent.get(task)
-    if (sent === undefined) return undefined
-    this.#sent.delete(task)
-    sent.timer?.clear()
-    this.#load = this.#sent.size === 0 ? 0 : this.#load - sent.job.expected
-    // Infinity less Infinity
-    if (Number.isNaN(this.#load)) this.#load = this.#sumOfLoads()
-    return sent
-  }
-
-  #sumOfLoads(): number {
-    return [...this.#sent.values()].reduce((sum, { job }) => sum + job.expected, 0)
-  }
-
   #died(cause: DeathBody): void {
     const death = this.#isClosing ? { problem: CLOSED, ...cause } : cause
     this.#isReady = false
     this.#isGone = death.final
     if (death.final && !this.#isClosing)
-      this.loss = new EngineDied(death.begun === null ? 'its connection' : 'its start', this.name, death)
+      this.loss ??= new EngineDied(death.begun === null ? 'its connection' : 'its start', this.name, death)
     this.#introductions.clear()
-    if (!this.#isClosing && this.#restarts.length === 0) this.statistics.died++
+    this.lifetime.reset()
+    if (!this.#isClosing && this.#restartReason === null) this.statistics.died++
+    const how =
+      death.signal === null ? `ended with exit code ${death.exitCode}` : `was ended by ${death.signal}`
+    this.replacement = {
+      reason: this.#restartReason ?? `after its process ${how}`,
+      hadCalls: this.#hadCalls,
+      death,
+    }
     const begun = new Set(death.begun ?? this.#sent.keys())
-    const jobs = [...this.#sent.keys()].map((task) => [task, this.#take(task)] as const)
-    for (const [task, sent] of jobs.reverse()) if (sent) this.#bury(sent, begun.has(task), death)
+    const lost = [...this.#sent.keys()].map((task) => [task, this.#jobs.take(task)] as const)
+    for (const [task, sent] of lost.reverse()) if (sent) this.#bury(sent, begun.has(task), death)
+    this.#restartReason = null
     if (death.final) this.#leave(death)
     this.#tellIdle()
   }
@@ -302,7 +365,7 @@ export class EngineQueue {
     for (const { reject } of this.#restarts.splice(0)) reject(new EngineDied('its restart', this.name, death))
   }
 
-  #bury({ job, reason }: Sent, hasBegun: boolean, death: DeathBody): void {
+  #bury({ job, reason }: Sent<EngineQueue>, hasBegun: boolean, death: DeathBody): void {
     if (reason === null) {
       hasBegun ? job.died(death, this) : job.returned()
       return

@@ -1,6 +1,6 @@
 import type { DeathBody, ErrorBody } from '../message/message.ts'
 
-/** An error that a task threw in its engine. */
+/** An error that a task threw in its engine. It also has that error's own properties, such as `status` or `stderr`, and its `cause`. */
 export class TaskError extends Error {
   /** The class of the error there: `'ValueError'`. */
   readonly type: string
@@ -9,16 +9,42 @@ export class TaskError extends Error {
   /** The error's own `code`, such as `'ENOENT'`. */
   declare readonly code?: string | number
 
+  /** The errors of an `AggregateError` or an `ExceptionGroup`. */
+  declare readonly errors?: TaskError[]
+  readonly #body: ErrorBody
+
   /** @internal */
-  constructor({ type, message, stack, code }: ErrorBody, engine: string, origin: Origin, item?: number) {
-    super(message || type)
+  constructor(body: ErrorBody, engine: string, origin: Origin, item?: number) {
+    const { type, message, stack, code, fields = {}, cause, errors } = body
+    const inner = (each: ErrorBody) => new TaskError(each, engine, UNKNOWN, item)
+    super(message || type, cause && { cause: inner(cause) })
+    this.#body = body
     this.type = type
     this.engine = engine
     if (code !== undefined) this.code = code
+    if (errors !== undefined) this.errors = errors.map(inner)
+    for (const [name, value] of Object.entries(fields)) if (!(name in this)) Reflect.set(this, name, value)
     // Both sides: where it was thrown, and where the program called the task
     const thrown = stack?.trimEnd() ?? `${type}: ${message}`
     const where = item === undefined ? engine : `${engine} for item ${item}`
     this.stack = `${thrown}\n    in the engine ${where}, called${callersOf(origin)}`
+  }
+
+  /** All own properties of the error there, also those named like one of this class. Large values are shortened. */
+  get fields(): Readonly<Record<string, unknown>> {
+    // The copy that `withCause` makes has no private fields
+    return (#body in this && this.#body.fields) || {}
+  }
+
+  /** @internal */
+  static bodyOf(error: TaskError): ErrorBody {
+    return error.#body
+  }
+
+  /** Names the class of the error there, too: `TaskError: KeyError: 'x'`. */
+  override toString(): string {
+    const isPlain = this.type === 'Error' || this.type === this.message
+    return `${this.name}: ${isPlain ? '' : `${this.type}: `}${this.message}`
   }
 
   static {

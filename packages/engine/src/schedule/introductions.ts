@@ -9,25 +9,45 @@ const NONE: readonly Outgoing[] = []
 export class Introductions {
   /** Their numbers; the one that was used last is at the end. */
   readonly #known = new Set<number>()
+  /** Those that it has not loaded yet. */
+  readonly loading = new Set<number>()
   #latest = 0
 
   /** What the engine must be told before it gets a task that uses the function. */
-  messagesFor({ id, definition }: KnownFunction): readonly Outgoing[] {
+  messagesFor(uses: KnownFunction): readonly Outgoing[] {
+    const { id } = uses
     if (id === this.#latest) return NONE
     this.#latest = id
     const isKnown = this.#known.delete(id)
     this.#known.add(id)
     if (isKnown) return NONE
-    const messages = [{ kind: KIND.DEFINE, task: id, body: JSON.stringify(definition) }]
+    if (uses.definition.kind !== 'source') this.loading.add(id)
     const [oldest = id] = this.#known
-    if (this.#known.size <= MOST) return messages
-    this.#known.delete(oldest)
-    return [...messages, { kind: KIND.DEFINE, task: oldest, body: 'null' }]
+    return [definitionOf(uses), ...(this.#known.size > MOST ? this.forget(oldest) : NONE)]
+  }
+
+  /** What the engine must be told so that it releases a function and its arguments. */
+  forget(id: number): readonly Outgoing[] {
+    if (id === this.#latest) this.#latest = 0
+    this.loading.delete(id)
+    return this.#known.delete(id) ? [{ kind: KIND.DEFINE, task: id, body: 'null' }] : NONE
   }
 
   /** The engine's new process knows none. */
   clear(): void {
     this.#known.clear()
+    this.loading.clear()
     this.#latest = 0
+  }
+}
+
+function definitionOf({ id, definition, binding }: KnownFunction): Outgoing {
+  const body = JSON.stringify({ ...definition, announce: true, use: binding?.use })
+  if (binding === undefined) return { kind: KIND.DEFINE, task: id, body }
+  return {
+    kind: KIND.DEFINE,
+    task: id,
+    body: `${body.slice(0, -1)},"args":${binding.args}}`,
+    frames: binding.frames,
   }
 }

@@ -1,6 +1,6 @@
 // Items of a map that an engine gets in one message: one, or several if the function takes little time.
 
-import { decodeBody } from '../message/decode.ts'
+import { decode, decodeBody, parseBody } from '../message/decode.ts'
 import { encode } from '../message/encode.ts'
 import { type DeathBody, type ErrorBody, type Incoming, KIND } from '../message/message.ts'
 import type { KnownFunction } from '../tasks/known.ts'
@@ -52,6 +52,13 @@ export class ItemList implements Job {
     this.frames = frames
   }
 
+  /** The same items as two lists, of which the first has so many. */
+  split(count: number): [ItemList, ItemList] {
+    const part = (start: number, end?: number) =>
+      new ItemList(this.#map, this.uses, this.first + start, this.items.slice(start, end), this.deaths)
+    return [part(0, count), part(count)]
+  }
+
   get kind(): number {
     return this.items.length === 1 ? KIND.RUN : KIND.LIST
   }
@@ -60,6 +67,10 @@ export class ItemList implements Job {
     const last = this.first + this.items.length - 1
     const items = last === this.first ? `item ${last}` : `items ${this.first} to ${last}`
     return `${this.uses.name} of ${items}`
+  }
+
+  get calls(): number {
+    return this.items.length
   }
 
   get timeout(): number | undefined {
@@ -86,15 +97,14 @@ export class ItemList implements Job {
 
   #decode(message: Incoming, engineQueue: EngineQueue): void {
     this.#map.weigh(this.items.length, sizeOf(message.frames))
-    let answer: unknown
+    let parsed: [unknown, boolean]
     try {
-      answer = decodeBody(message.frames)
+      parsed = parseBody(message.frames)
     } catch (error) {
-      // JavaScript here has no such value
       this.#allFailed(error, engineQueue)
       return
     }
-    this.#decoded(answer, message, engineQueue)
+    this.#parsed(parsed, message, engineQueue)
   }
 
   /** The engine could not even begin with the list. */
@@ -105,7 +115,11 @@ export class ItemList implements Job {
     })
   }
 
-  #decoded(answer: unknown, { kind, time }: Incoming, engineQueue: EngineQueue): void {
+  #parsed(
+    [answer, isSpecial]: [unknown, boolean],
+    { kind, time, frames }: Incoming,
+    engineQueue: EngineQueue,
+  ): void {
     const [values, errors] = (kind === KIND.VALUE ? [[answer], {}] : answer) as [
       unknown[],
       Record<number, ErrorBody>,
@@ -114,9 +128,23 @@ export class ItemList implements Job {
     engineQueue.statistics.count(values.length - failed, failed, time)
     for (let offset = 0; offset < values.length; offset++) {
       const error = failed === 0 ? undefined : errors[offset]
-      if (error === undefined) this.#map.succeeded(this.first + offset, values[offset], engineQueue)
-      else this.#map.threw(this.first + offset, error, engineQueue)
+      if (error !== undefined) this.#map.threw(this.first + offset, error, engineQueue)
+      else if (isSpecial)
+        this.#decodeItem(this.first + offset, () => decode(values[offset], frames), engineQueue)
+      else this.#map.succeeded(this.first + offset, values[offset], engineQueue)
     }
+  }
+
+  /** A result that JavaScript does not have here is the error of its item alone. */
+  #decodeItem(index: number, read: () => unknown, engineQueue: EngineQueue): void {
+    let value: unknown
+    try {
+      value = read()
+    } catch (error) {
+      this.#map.failed(index, error, engineQueue)
+      return
+    }
+    this.#map.succeeded(index, value, engineQueue)
   }
 
   report(message: Incoming): void {

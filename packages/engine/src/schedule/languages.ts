@@ -1,5 +1,7 @@
+import { PROTOCOL } from '../message/message.ts'
 import type { KnownFunction } from '../tasks/known.ts'
 import type { EngineQueue } from './engine-queue.ts'
+import { olderHost } from './task-error.ts'
 
 const NAMES = { node: 'JavaScript', python: 'Python' } as const
 
@@ -8,9 +10,13 @@ export function speaks(uses: KnownFunction | null, { language }: EngineQueue): b
   return uses?.language === undefined || uses.language === language
 }
 
-/** Whether an engine is there, and has the language of a function. */
+/** Whether an engine is there, has the language of a function, and can call it in this way. */
 export function canRun(uses: KnownFunction | null, engineQueue: EngineQueue): boolean {
-  return !engineQueue.isGone && speaks(uses, engineQueue)
+  return (
+    !engineQueue.isGone &&
+    speaks(uses, engineQueue) &&
+    (uses?.binding === undefined || engineQueue.protocol >= PROTOCOL)
+  )
 }
 
 /**
@@ -20,6 +26,8 @@ export function canRun(uses: KnownFunction | null, engineQueue: EngineQueue): bo
  */
 export function noEngine(uses: KnownFunction | null, engineQueues: Iterable<EngineQueue>): Error {
   const all = [...engineQueues]
+  const older = all.find((each) => !each.isGone && speaks(uses, each))
+  if (older !== undefined && uses?.binding !== undefined) return olderHost(older.name, uses.binding.feature)
   if (all.every(({ isGone }) => isGone) || uses?.language === undefined) {
     const cause = all.map(({ loss }) => loss).find((loss) => loss !== null)
     const text = 'There are no engines: they were closed or removed, or have died and could not be replaced'

@@ -14,7 +14,7 @@ import { Pace } from './progress.ts'
 import { type Outcome, ResultBuffer } from './results.ts'
 import { type Items, Source } from './source.ts'
 import { abortReason } from './stop-reasons.ts'
-import { errorFrom } from './task.ts'
+import { errorFrom } from './task-error.ts'
 import { WaitingReaders } from './waiting-readers.ts'
 import { AHEAD, Window } from './window.ts'
 
@@ -31,6 +31,8 @@ export class MapRun implements Work, ItemListener {
   readonly #pace: Pace
   /** Those that engines have. */
   readonly #running = new Map<ItemList, EngineQueue>()
+  /** The engines that keep its `args`. */
+  readonly #used = new Set<EngineQueue>()
   /** Those that run again, or that an engine had not begun when it died. */
   #returned: ItemList[] = []
   readonly #readers = new WaitingReaders<Outcome>(() => this.take())
@@ -123,8 +125,15 @@ export class MapRun implements Work, ItemListener {
 
   next(engineQueue: EngineQueue): Job | null {
     if (this.#hasEnded || !canRun(this.#uses, engineQueue)) return null
-    const items = this.#returned.shift() ?? this.#takeItems(engineQueue)
-    if (items !== null) this.#running.set(items, engineQueue)
+    let items = this.#returned.shift() ?? this.#takeItems(engineQueue)
+    if (items === null) return null
+    if (items.calls > engineQueue.lifetime.longestList) {
+      const [first, rest] = items.split(engineQueue.lifetime.longestList)
+      this.#return([rest])
+      items = first
+    }
+    this.#running.set(items, engineQueue)
+    if (this.#uses.binding !== undefined) this.#used.add(engineQueue)
     return items
   }
 
@@ -132,7 +141,10 @@ export class MapRun implements Work, ItemListener {
   #takeItems(engineQueue: EngineQueue): ItemList | null {
     for (;;) {
       const room = this.#room()
-      const items = room === 0 ? [] : this.#source.take(Math.min(room, this.#window.listLength))
+      const items =
+        room === 0
+          ? []
+          : this.#source.take(Math.min(room, this.#window.listLength, engineQueue.lifetime.longestList))
       const first = this.#window.taken
       this.#window.take(items.length)
       if (this.#source.error !== null) {
@@ -197,7 +209,11 @@ export class MapRun implements Work, ItemListener {
   }
 
   threw(index: number, error: ErrorBody, engineQueue: EngineQueue): void {
-    this.failed(index, errorFrom(error, engineQueue, this.#origin, index), engineQueue)
+    this.failed(
+      index,
+      errorFrom(error, engineQueue, { origin: this.#origin, uses: this.#uses, item: index }),
+      engineQueue,
+    )
   }
 
   report(value: unknown): void {
@@ -282,6 +298,8 @@ export class MapRun implements Work, ItemListener {
   #end(): void {
     this.#hasEnded = true
     this.#pool.end(this)
+    for (const engineQueue of this.#used) engineQueue.forget(this.#uses)
+    this.#used.clear()
     this.#forget()
   }
 }

@@ -40,6 +40,8 @@ export interface MapOptions extends TaskOptions {
    * than 1 ms.
    */
   window?: number | undefined
+  /** Further arguments for each call, after the item. Each engine gets them once, so its calls share them. */
+  args?: readonly unknown[] | undefined
   /** Milliseconds of work that an engine is given in advance; 10 by default. */
   ahead?: number | undefined
   /** Called ten times a second at most, and at the end. */
@@ -49,7 +51,7 @@ export interface MapOptions extends TaskOptions {
 const TASK_OPTIONS: OptionNames<TaskOptions> = { signal: true, timeout: true, retries: true, report: true }
 const MAP_OPTIONS: OptionNames<MapOptions> = {
   ...TASK_OPTIONS,
-  ...{ ordered: true, window: true, ahead: true, progress: true },
+  ...{ ordered: true, window: true, ahead: true, progress: true, args: true },
 }
 
 /** @throws TypeError or RangeError that names the option */
@@ -61,6 +63,8 @@ export function checkTaskOptions(options: TaskOptions): void {
 /** @throws TypeError or RangeError that names the option */
 export function checkMapOptions(options: MapOptions): void {
   checkNames(options, MAP_OPTIONS)
+  if (options.args !== undefined && !Array.isArray(options.args))
+    throw new TypeError('args must be an array of further arguments, such as [factor]')
   checkValues(options)
 }
 

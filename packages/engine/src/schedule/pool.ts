@@ -48,7 +48,7 @@ export class Pool {
       if (
         least === undefined ||
         engineQueue.load < least.load ||
-        (engineQueue.load === least.load && engineQueue.pending < least.pending)
+        (engineQueue.load === least.load && engineQueue.commitments < least.commitments)
       )
         least = engineQueue
     }

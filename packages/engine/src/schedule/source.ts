@@ -1,5 +1,7 @@
 // The items of a map, from whatever can be iterated. An asynchronous source is read ahead by as many as engines can take.
 
+import { snapshot } from '../message/snapshot.ts'
+
 export type Items = Iterable<unknown> | AsyncIterable<unknown>
 
 type Steps = Iterator<unknown> | AsyncIterator<unknown>
@@ -11,6 +13,8 @@ export class Source {
   isEmpty = false
   readonly #steps: Steps
   readonly #isAsync: boolean
+  /** A generator may fill the same object again for its next item, so its items are copied. */
+  readonly #keep: (item: unknown) => unknown
   readonly #arrived: () => void
   #buffer: unknown[] = []
   #wanted = 0
@@ -29,6 +33,7 @@ export class Source {
     this.#arrived = arrived
     this.#isAsync = Symbol.asyncIterator in Object(items)
     this.#steps = stepsOf(items)
+    this.#keep = Array.isArray(items) ? (item) => item : snapshot
   }
 
   /** What the source has thrown, once the items before that were taken. */
@@ -62,7 +67,7 @@ export class Source {
       while (this.#buffer.length < count && !this.#hasEnded) {
         const { done, value } = (this.#steps as Iterator<unknown>).next()
         if (done) this.#hasEnded = true
-        else this.#buffer.push(value)
+        else this.#buffer.push(this.#keep(value))
       }
     } catch (error) {
       this.#fail(error)
@@ -82,7 +87,7 @@ export class Source {
         const { done, value } = await this.#steps.next()
         if (this.#hasEnded) return
         if (done) this.#hasEnded = true
-        else this.#buffer.push(value)
+        else this.#buffer.push(this.#keep(value))
         this.#arrived()
       }
     } catch (error) {

@@ -5,6 +5,11 @@ export function timeoutError(milliseconds: number): DOMException {
   return new DOMException(`The task ran longer than its timeout of ${milliseconds} ms`, 'TimeoutError')
 }
 
+export function loadTimeoutError(task: string, milliseconds: number): DOMException {
+  const advice = 'Load it with the option setup, which has no time limit'
+  return new DOMException(`Loading ${task} took longer than ${milliseconds} ms. ${advice}`, 'TimeoutError')
+}
+
 /** What an aborted signal rejects with. */
 export function abortReason(signal: AbortSignal): unknown {
   return signal.reason ?? new DOMException('The task was aborted', 'AbortError')

@@ -1,13 +1,13 @@
 // One call of a function, or one request to an engine, whose caller waits for a promise.
 
 import { decodeBody } from '../message/decode.ts'
-import { SerializationError } from '../message/encode.ts'
 import { type DeathBody, type ErrorBody, type Incoming, KIND } from '../message/message.ts'
 import type { KnownFunction } from '../tasks/known.ts'
 import { tell } from './callbacks.ts'
 import type { EngineQueue, Job } from './engine-queue.ts'
-import { calledFrom, countOpen, EngineDied, type Origin, TaskError } from './errors.ts'
+import { calledFrom, countOpen, EngineDied, type Origin } from './errors.ts'
 import type { TaskOptions } from './options.ts'
+import { errorFrom } from './task-error.ts'
 
 /** What a task is made of. */
 export interface TaskParts {
@@ -18,17 +18,6 @@ export interface TaskParts {
   uses: KnownFunction | null
   origin: Origin
   options: TaskOptions
-}
-
-/** The error for what an engine has answered. */
-export function errorOf({ frames }: Incoming, engineQueue: EngineQueue, origin: Origin): Error {
-  return errorFrom(JSON.parse(String(frames[0])) as ErrorBody, engineQueue, origin)
-}
-
-/** @param item its index, if it is that of a map */
-export function errorFrom(body: ErrorBody, engineQueue: EngineQueue, origin: Origin, item?: number): Error {
-  if (body.travel === true) return calledFrom(new SerializationError(body.message), origin)
-  return new TaskError(body, engineQueue.name, origin, item)
 }
 
 /** One for all tasks, of which there may be many. */
@@ -70,6 +59,10 @@ export class Task implements Job {
     return this.options.timeout
   }
 
+  get calls(): number {
+    return this.uses === null ? 0 : 1
+  }
+
   get expected(): number {
     return this.uses === null ? 0 : (this.uses.usual ?? Number.POSITIVE_INFINITY)
   }
@@ -78,7 +71,12 @@ export class Task implements Job {
     const failed = message.kind === KIND.ERROR
     engineQueue.statistics.count(failed ? 0 : 1, failed ? 1 : 0, message.time)
     if (failed) {
-      this.#fail(errorOf(message, engineQueue, this.#origin))
+      this.#fail(
+        errorFrom(JSON.parse(String(message.frames[0])) as ErrorBody, engineQueue, {
+          origin: this.#origin,
+          uses: this.uses,
+        }),
+      )
       return
     }
     if (this.uses !== null) learn(this.uses, message.time)

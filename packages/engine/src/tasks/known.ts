@@ -1,4 +1,6 @@
-import type { Definition } from '../message/definition.ts'
+import type { Definition, Use } from '../message/definition.ts'
+import { encode, NamedArguments } from '../message/encode.ts'
+import { copied } from '../message/snapshot.ts'
 
 /** Any function, whatever its arguments. */
 export type AnyFunction = (...args: never[]) => unknown
@@ -14,6 +16,18 @@ export interface KnownFunction {
   readonly language?: 'node' | 'python' | undefined
   /** Milliseconds that a call has usually taken; null before the first one. */
   usual: number | null
+  /** How it is called, if not with the arguments of its task alone. */
+  readonly binding?: Binding
+}
+
+/** A use of a function, with arguments that each engine gets once. */
+export interface Binding {
+  readonly use: Use
+  /** How errors name the feature. */
+  readonly feature: string
+  /** The arguments in JSON. */
+  readonly args: string
+  readonly frames: readonly Uint8Array[]
 }
 
 /** Functions that are remembered, so that one made anew in each pass of a loop is the same one for engines. */
@@ -46,4 +60,31 @@ export function register(task: object, { name, language, source, define }: Regis
   const [oldest = ''] = bySource.keys()
   if (bySource.size > MOST) bySource.delete(oldest)
   return entry
+}
+
+const FEATURES: Readonly<Record<Use, string>> = {
+  map: 'the option args',
+  starmap: 'starmap',
+  setup: 'setup',
+  stream: 'stream',
+}
+
+/**
+ * The same function under a new number, for one use.
+ *
+ * @throws SerializationError if an argument cannot be sent
+ */
+export function bound(known: KnownFunction, use: Use, args: readonly unknown[] = []): KnownFunction {
+  checkNamedLast(args)
+  const frames: Uint8Array[] = []
+  const encoded = args.map((arg, index) => encode(arg, frames, `args[${index}]`))
+  // Lists and arrays may change before an engine gets them
+  const binding = { use, feature: FEATURES[use], args: JSON.stringify(encoded), frames: copied(frames) }
+  return { ...known, id: ++last, usual: null, binding }
+}
+
+/** @throws TypeError if named arguments are followed by others */
+export function checkNamedLast(args: readonly unknown[]): void {
+  for (let index = 0; index < args.length - 1; index++)
+    if (args[index] instanceof NamedArguments) throw new TypeError('kwargs() must be the last argument')
 }

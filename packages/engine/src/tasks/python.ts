@@ -24,8 +24,12 @@ export function python<F extends AnyFunction>(source: string): F {
   return task as F
 }
 
+/** The last def or class at the top of the source, which may be indented as a whole. */
 function nameOf(source: string): string {
-  return /^\s*(?:async\s+)?(?:def|class)\s+(\w+)/m.exec(source)?.[1] ?? 'the function'
+  const code = source.replace(/"""[\s\S]*?"""|'''[\s\S]*?'''|"[^"\n]*"|'[^'\n]*'|#.*/g, '')
+  const [, top] = /^([ \t]*)\S/m.exec(code) ?? []
+  const found = [...code.matchAll(/^([ \t]*)(?:async[ \t]+)?(?:def|class)[ \t]+(\p{ID_Continue}+)/gmu)]
+  return found.findLast(([, indent]) => indent === top)?.[2] ?? 'the function'
 }
 
 /**

@@ -168,7 +168,10 @@ describeWith('numpy', HAS_NUMPY, 'arrays of a Python engine with numpy', () => {
   it('that JavaScript does not have are refused', async () => {
     await engine.call('import', 'numpy', 'np')
     for (const [code, message] of [
-      ['np.array(["a"])', /^result\.a is a numpy array of <U1, which JavaScript does not have. Convert it/],
+      [
+        'np.array([1], "m8[s]")',
+        /^result\.a is a numpy array of timedelta64\[s\], which JavaScript does not have. Divide it/,
+      ],
       ['np.array([1j])', /numpy array of complex128/],
       ['np.ma.array([1], mask=[1])', /masked array/],
     ] as const)

@@ -4,14 +4,18 @@ from __future__ import annotations
 
 import os
 import signal
+import sys
 import threading
 from threading import get_ident
 from time import perf_counter
 
+from .decoding import call, decode
 from .errors import describe
-from .interrupts import Interrupts, Numbers, ThreadInterrupts
-from .namespace import Namespace, call, make_function
-from .output import Output
+from .functions import Functions
+from .interrupts import Interrupts, Numbers
+from .lists import call_each
+from .namespace import Namespace
+from .output import Output, flush_wrappers
 from .protocol import (
     CALL,
     CANCEL,
@@ -27,13 +31,13 @@ from .protocol import (
     parse,
     write_json,
 )
-from .tasks import Signal
-from .values import SCALARS, decode, encode, is_plain, to_json_value
-from .wire import ForkedWriter, new_queue
+from .streams import Streams
+from .tasks import Signal, Task
+from .values import SCALARS, encode
+from .wire import ForkedWriter
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from queue import SimpleQueue
     from typing import Any, Callable
 
     from .protocol import Message
@@ -46,11 +50,13 @@ class Engine:
         self.writer = writer
         self.namespace = space = namespace
         self.interrupts: Any = Interrupts()
-        self.functions: dict[float, Any] = {}
-        self.of_modules: dict[float, Any] = {}
+        self.functions = Functions(namespace)
+        self.streams = Streams()
         self.measured = 0.0
+        self.watches_memory = False  # whether each answer follows a STATUS
+        self.is_abandoned = False  # by its program
         self.cancelled = Numbers()
-        self.signals: dict[float, Signal] = {}
+        self.tasks: dict[float, Task] = {}  # those that have asked for task()
         self.current = 0.0
         self.loop: Any = None
         self.outputs: tuple[Output, ...] = ()
@@ -66,6 +72,8 @@ class Engine:
             'install': self.install,
             'look': space.look,
             'apply': space.apply,
+            'pull': self.streams.pull,
+            'close': self.streams.close,
             'ping': space.ping,
             'benchmark': space.benchmark,
         }
@@ -75,19 +83,17 @@ class Engine:
         return self.current
 
     def serve(self, receive: Callable[[], Message]) -> None:
-        while True:
+        while not self.is_abandoned:
             self.handle(*receive())
+
+    def send(self, kind: int, number: float, text: str, frames: Any = ()) -> None:
+        """Sends a message while a task runs, whose interrupt must not cut it."""
+        with self.interrupts:
+            self.writer.send(kind, number, text, frames)
 
     def handle(self, kind: float, number: float, body: str, frames: list) -> None:
         if kind == DEFINE:
-            definition = parse(body)[0]
-            if definition is None:
-                self.functions.pop(number, None)
-                self.of_modules.pop(number, None)
-                return
-            self.functions[number] = definition
-            if definition['kind'] == 'module':
-                self.of_modules[number] = definition
+            self.functions.define(number, body, frames)
         elif self.cancelled and number in self.cancelled:
             del self.cancelled[number]
             self.writer.send(DROPPED, number, 'null')
@@ -116,18 +122,20 @@ class Engine:
             failure = None
         time = (perf_counter() - begin) * 1000
         self.end(number)
+        if self.watches_memory:
+            self.tell_memory(begin)
         self.writer.send(answer, number, text, found, time)
         if begin - self.measured > 1:
             self.tell_memory(begin)
 
     def tell_memory(self, now: float) -> None:
-        """Tells the program how much memory this process has. It is called once a second at most."""
+        """Tells the program how much memory this process has."""
         self.measured = now
         self.writer.send(STATUS, 0, str(memory()))
 
     def install(self, files: list[list[str]]) -> None:
         self.namespace.install(files)
-        self.functions.update(self.of_modules)  # these may be other functions now
+        self.functions.ready.clear()  # those of modules may be other functions now
 
     def failed(self, error: BaseException, interrupted: bool) -> str:
         about = describe(error)
@@ -137,12 +145,14 @@ class Engine:
 
     def end(self, number: float) -> None:
         """Sends what a task has printed, and forgets it."""
+        if (sys.stdout, sys.stderr) != self.outputs:
+            flush_wrappers()
         for output in self.outputs:
             if output.unsent:
                 output.flush()
         self.current = 0.0
-        if self.signals:
-            self.signals.pop(number, None)
+        if self.tasks:
+            self.tasks.pop(number, None)
         if self.cancelled:
             self.cancelled.pop(number, None)
 
@@ -150,7 +160,7 @@ class Engine:
         """Does what a message asks for, and returns the result as JSON, with the bytes of its arrays in `found`."""
         request, _ = parse(body)
         special = '"$"' in body
-        if special:
+        if special and kind != LIST:
             request = decode(request, frames)
         if kind == CALL:
             name, *arguments = request
@@ -158,41 +168,13 @@ class Engine:
                 raise ValueError(f'{name!r} is not a call of this engine')
             return encode(self.settled(self.calls[name](*arguments)), found)
         name, arguments = request
-        function = self.functions[name]
-        if (
-            type(function) is dict
-        ):  # made when it is first used, so what is wrong with it is the error of a task
-            function = self.functions[name] = make_function(function, self.namespace)
+        function = self.functions.ready.get(name)
+        if function is None:
+            function = self.functions.make(name)
         if kind == LIST:
-            # An item may be kwargs
-            each = (lambda item: call(function, [item])) if special else function
-            return self.each(each, arguments[0], found)
+            return call_each(function, arguments[0], frames if special else None, found)
         value = call(function, arguments) if special else function(*arguments)
         return encode(value if type(value) in SCALARS else self.settled(value), found)
-
-    def each(self, function: Callable[..., Any], items: list, found: list) -> str:
-        """Calls a function with each item, and returns the values and the errors by index."""
-        values: list = []
-        errors: dict[str, Any] = {}
-        for item in items:
-            try:
-                value = function(item)
-                values.append(value if type(value) in SCALARS else self.settled(value))
-            except (Exception, SystemExit) as error:
-                errors[str(len(values))] = describe(error)
-                values.append(None)
-        if is_plain(values):
-            return write_json([values, errors])
-        return write_json([self.each_to_json(values, errors, found), errors])
-
-    def each_to_json(self, values: list, errors: dict[str, Any], found: list) -> list:
-        for index, value in enumerate(values):
-            try:
-                values[index] = to_json_value(value, found, 1)
-            except Exception as error:
-                errors[str(index)] = describe(error)
-                values[index] = None
-        return values
 
     def settled(self, value: Any) -> Any:
         """Returns the value, or what it gives when it is awaited."""
@@ -218,11 +200,17 @@ class Engine:
             raise error
         return value
 
-    def signal_of(self, number: float) -> Signal:
-        found = self.signals.setdefault(number, Signal())
+    def task_of(self, number: float) -> Task:
+        found = self.tasks.setdefault(number, Task(number, Signal()))
         if number in self.cancelled:
-            found.event.set()
+            found.signal.event.set()
         return found
+
+    def resume(self, task: Task) -> None:
+        """Makes what runs now a part of an earlier task."""
+        task.number = self.running()
+        self.tasks[task.number] = task
+        self.task_of(task.number)
 
     def control(self, kind: float, number: float) -> None:
         """Does what the program wants at once. It is called by another thread than that of the tasks."""
@@ -230,79 +218,21 @@ class Engine:
             self.interrupts.interrupt(number)
         elif kind == CANCEL:
             self.cancelled.add(number)
-            if number in self.signals:
-                self.signals[number].event.set()
+            found = self.tasks.get(number)
+            if found:
+                found.signal.event.set()
 
     def forked(self) -> None:
         """In a child that a task has forked: nothing of the program belongs to it."""
+        for output in self.outputs:
+            output.unsent.clear()
+        if isinstance(self.writer, ForkedWriter):  # in a grandchild, descriptors and signals are the user's
+            return
         self.writer = ForkedWriter()
         for descriptor in PRIVATE:
             os.close(descriptor)
         if get_ident() == threading.main_thread().ident:
             signal.signal(signal.SIGINT, signal.default_int_handler)
-        for output in self.outputs:
-            output.unsent.clear()
-
-
-class ThreadedEngine(Engine):
-    """Runs several tasks at the same time, in threads. That is for tasks that wait."""
-
-    def __init__(self, writer: Any, namespace: Namespace, threads: int) -> None:
-        from contextvars import ContextVar
-
-        super().__init__(writer, namespace)
-        self.interrupts = ThreadInterrupts()
-        self.number: Any = ContextVar('task', default=0.0)  # coroutines and asyncio.to_thread take it along
-        self.threads = threads
-        self.looping = threading.Event()
-
-    def running(self) -> float:
-        return self.number.get()
-
-    def serve(self, receive: Callable[[], Message]) -> None:
-        messages: SimpleQueue[Message] = new_queue()
-        threading.Thread(target=self.run_loop, daemon=True).start()
-        for _ in range(self.threads):
-            threading.Thread(target=super().serve, args=(messages.get,), daemon=True).start()
-        while True:
-            message = receive()
-            if message[0] == DEFINE:  # before any thread needs it
-                self.handle(*message)
-            else:
-                messages.put(message)
-
-    def work(self, kind: float, number: float, body: str, frames: list) -> None:
-        self.number.set(number)
-        super().work(kind, number, body, frames)
-
-    def run_loop(self) -> None:
-        """Runs the event loop that all tasks share. If a task began it, an interrupt of that task could leave it half begun."""
-        import asyncio
-
-        self.loop = asyncio.new_event_loop()
-        asyncio.set_event_loop(self.loop)
-        self.looping.set()
-        self.loop.run_forever()
-
-    def settle(self, awaitable: Any) -> Any:
-        """Awaits something in the event loop."""
-        self.looping.wait()
-        import asyncio
-        from concurrent.futures import CancelledError
-
-        number = self.running()
-        future = self.interrupts.awaited[number] = asyncio.run_coroutine_threadsafe(
-            outcome(awaitable), self.loop
-        )
-        try:
-            value, error = future.result()
-        except CancelledError:
-            raise KeyboardInterrupt('The task was interrupted') from None
-        finally:
-            self.interrupts.awaited.pop(number, None)
-        if error is not None:
-            raise error
-        return value
 
 
 async def outcome(awaitable: Any) -> tuple[Any, BaseException | None]:

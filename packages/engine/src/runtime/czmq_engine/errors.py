@@ -5,25 +5,37 @@ from __future__ import annotations
 import importlib
 import os
 import sys
+from itertools import islice
 
+from .protocol import SAFE, SerializationError
 from .state import how_to_install
-from .values import SerializationError
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any
 
 
-def describe(error: BaseException) -> dict[str, Any]:
+DEEPEST_CAUSE, MOST_INNER = 3, 20
+MOST_VALUES, LONGEST_FIELD = 100, 65_536
+# Packages whose name is not that of their module
+PACKAGES = {
+    'bs4': 'beautifulsoup4',
+    'cv2': 'opencv-python',
+    'PIL': 'pillow',
+    'skimage': 'scikit-image',
+    'sklearn': 'scikit-learn',
+    'yaml': 'pyyaml',
+    'dateutil': 'python-dateutil',
+}
+
+
+def describe(error: BaseException, depth: int = 0) -> dict[str, Any]:
     """Returns what the program is told of an error."""
     try:
         message = str(error)
     except BaseException:
         message = '(the text of this error could not be made)'
-    missing = error.name.partition('.')[0] if isinstance(error, ModuleNotFoundError) and error.name else ''
-    advice = (
-        f' in {sys.executable}. {how_to_install(missing)}' if missing and missing not in sys.modules else ''
-    )
+    advice = import_advice(error.name) if isinstance(error, ModuleNotFoundError) and error.name else ''
     message += advice
     name = 'TypeError' if isinstance(error, SerializationError) else type(error).__name__
     result: dict[str, Any] = {'type': name, 'message': message}
@@ -31,11 +43,59 @@ def describe(error: BaseException) -> dict[str, Any]:
         f'{name}: {message}' if isinstance(error, SerializationError) else stack_of(error) + advice
     )
     code = code_of(error)
-    if type(code) in (str, int, float):
+    if type(code) is str or (type(code) in (int, float) and abs(code) <= SAFE):
         result['code'] = code
     if isinstance(error, SerializationError):
         result['travel'] = True
-    return result
+        return result
+    try:
+        return {**result, **details_of(error, depth)}
+    except Exception:  # of a property or a __repr__
+        return result
+
+
+def details_of(error: Any, depth: int) -> dict[str, Any]:
+    """Returns the attributes of an error, its cause, and the errors of a group."""
+    own = {name: value for name, value in vars(error).items() if not name.startswith('_')}
+    for name in ('stdout', 'filename', 'filename2', 'errno'):  # these are not in its dict
+        if getattr(error, name, None) is not None:
+            own[name] = getattr(error, name)
+    details: dict[str, Any] = {'fields': summary(own, 3)} if own else {}
+    if depth < DEEPEST_CAUSE and error.__cause__ is not None:
+        details['cause'] = describe(error.__cause__, depth + 1)
+    if depth < DEEPEST_CAUSE and any(each.__name__ == 'BaseExceptionGroup' for each in type(error).__mro__):
+        details['errors'] = [describe(each, depth + 1) for each in error.exceptions[:MOST_INNER]]
+    return details
+
+
+def summary(value: Any, depth: int) -> Any:
+    """Returns a value as plain JSON of a limited size."""
+    if value is None or type(value) is bool or (type(value) in (int, float) and abs(value) <= SAFE):
+        return value
+    if depth and isinstance(value, dict):
+        return {str(key): summary(each, depth - 1) for key, each in islice(value.items(), MOST_VALUES)}
+    if depth and isinstance(value, (list, tuple)):
+        return [summary(each, depth - 1) for each in value[:MOST_VALUES]]
+    text = value.decode(errors='backslashreplace') if isinstance(value, bytes) else str(value)
+    half = LONGEST_FIELD // 2
+    return text if len(text) <= LONGEST_FIELD else f'{text[:half]}…{text[-half:]}'
+
+
+def import_advice(module: str) -> str:
+    """Returns what helps if a module is missing."""
+    from glob import escape, glob
+
+    name = module.partition('.')[0]
+    if name in sys.modules:
+        return ''
+    by_url = 'give module() the URL of its file'
+    nearby = [path for folder in ('*', '..', '../*') for path in glob(f'{folder}/{escape(name)}.py')]
+    if nearby:
+        return f' in {os.path.abspath("")}, but there is {nearby[0]}. Set cwd to its folder, or {by_url}'
+    own = f'If it is your own module, put it in {os.path.abspath("")}, or {by_url}'
+    if not name.isidentifier() or module.endswith('.py'):
+        return f'. {own}'
+    return f' in {sys.executable}. {how_to_install(PACKAGES.get(name, name))}\n{own}'
 
 
 def code_of(error: BaseException) -> Any:

@@ -10,6 +10,9 @@ from collections import OrderedDict
 from threading import get_ident
 from time import sleep
 
+from . import state
+from .protocol import IMPORTING
+
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any
@@ -46,14 +49,14 @@ class Interrupts:
         if not self.task or self.task not in self.wanted or self.held:
             return
         if is_importing(sys._getframe()):
-            start_new_thread(self.repeat, ())
+            start_new_thread(self.repeat, (self.task,))
             return
         del self.wanted[self.task]
         self.hit, self.task = self.task, 0.0
         raise KeyboardInterrupt('The task was interrupted')
 
-    def repeat(self) -> None:
-        sleep(0.02)
+    def repeat(self, task: float) -> None:
+        wait_for_import(task)
         signal.pthread_kill(self.thread, signal.SIGINT)
 
     def has_hit(self, task: float) -> bool:
@@ -68,6 +71,12 @@ class Interrupts:
             self.held -= 1
             if self.wanted:
                 self.check()
+
+
+def wait_for_import(task: float) -> None:
+    """Asks the host not to kill the engine yet: its replacement would begin the same import again."""
+    state.engine.writer.send(IMPORTING, task, 'null')
+    sleep(0.02)
 
 
 def is_importing(frame: Any) -> bool:
@@ -128,7 +137,7 @@ class ThreadInterrupts:
                 self.throw(thread, KeyboardInterrupt)
 
     def repeat(self, task: float) -> None:
-        sleep(0.02)
+        wait_for_import(task)
         if task in self.threads:
             self.interrupt(task)
 

@@ -2,20 +2,22 @@
 
 from __future__ import annotations
 
+import atexit
 import io
 import os
 import signal
 import sys
 import threading
-from time import perf_counter
+from time import perf_counter, sleep
 from types import ModuleType
 
 from . import state
-from .engine import Engine, ThreadedEngine
+from .engine import Engine
 from .namespace import Namespace
 from .output import Output
 from .protocol import (
     PRIVATE,
+    PROTOCOL,
     READY,
     RECORD,
     write_json,
@@ -25,7 +27,23 @@ from .wire import QueuedWriter, Reader, Writer
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from typing import Any
+    from typing import Any, NoReturn
+
+
+# Seconds after the end of the program in which a task must have ended, and then the process
+UNTIL_KILL, UNTIL_EXIT = 1, 4
+
+
+def abandon() -> NoReturn:
+    """Ends the running task when the program has ended, so that the main thread can exit normally."""
+    engine = state.engine
+    engine.is_abandoned = True
+    if engine.current:
+        engine.interrupts.interrupt(engine.current)
+    sleep(UNTIL_KILL)
+    if not engine.current:
+        sleep(UNTIL_EXIT)
+    leave()
 
 
 def watch(descriptor: int) -> None:
@@ -34,7 +52,7 @@ def watch(descriptor: int) -> None:
     while True:
         more = os.read(descriptor, 1 << 16)
         if not more:
-            leave()
+            abandon()
         data += more
         whole = len(data) - len(data) % RECORD.size
         for kind, number in RECORD.iter_unpack(data[:whole]):
@@ -52,6 +70,7 @@ def about() -> dict[str, Any]:
         'host': machine.nodename,
         'system': f'{sys.platform} {processor}',
         'pid': os.getpid(),
+        'protocol': PROTOCOL,
     }
 
 
@@ -65,19 +84,26 @@ def separate() -> dict[str, Any]:
     return main.__dict__
 
 
-def start(concurrency: int, folder: str) -> None:
+def start(options: dict[str, str]) -> None:
     """Serves the program until it closes the connection."""
     source: Any = os.fdopen(3, 'rb', 0, closefd=False)
     for descriptor in PRIVATE:
         os.set_inheritable(descriptor, False)
         os.set_blocking(descriptor, True)
-    namespace = Namespace(separate(), folder)
+    namespace = Namespace(separate(), options.get('--files', ''))
+    atexit.register(namespace.remove_folder)
+    concurrency = int(options.get('--concurrency', 1))
     if concurrency > 1:
+        from .threaded import ThreadedEngine
+
         state.engine = ThreadedEngine(QueuedWriter(4), namespace, concurrency)
         signal.signal(signal.SIGINT, lambda *_: None)
     else:
         state.engine = Engine(Writer(4), namespace)
         signal.signal(signal.SIGINT, state.engine.interrupts.check)
+    state.engine.watches_memory = '--watch-memory' in options
+    stdout: Any = sys.stdout
+    stdout.reconfigure(line_buffering=True)  # it stays sys.__stdout__
     state.engine.outputs = sys.stdout, sys.stderr = Output('stdout', 1), Output('stderr', 2)
     os.register_at_fork(after_in_child=state.engine.forked)
     state.engine.writer.send(READY, 0, write_json(about()))
@@ -87,14 +113,19 @@ def start(concurrency: int, folder: str) -> None:
     try:
         state.engine.serve(receive)
     except EOFError:
-        namespace.remove_folder()  # and the process ends as every program does, with what atexit knows
+        pass
+    # The process ends as every program does. A late interrupt must not cut that short
+    signal.signal(signal.SIGINT, signal.SIG_IGN)
+    # Daemon threads keep the engine alive, and with it the variables. Python empties only those modules that are
+    # still alive at its end, which closes the files among their variables
+    state.engine.modules = list(sys.modules.values())
 
 
 def main(arguments: list[str]) -> None:
-    """Starts an engine as the arguments say: --concurrency NUMBER, --files FOLDER."""
-    options = dict(zip(arguments, arguments[1:]))
+    """Starts an engine as the arguments say: --concurrency NUMBER, --files FOLDER, --watch-memory."""
+    options = dict(zip(arguments, [*arguments[1:], '']))
     try:
-        start(int(options.get('--concurrency', 1)), options.get('--files', ''))
+        start(options)
     except OSError:
         if state.engine:
             raise

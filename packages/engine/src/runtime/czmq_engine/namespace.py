@@ -3,92 +3,18 @@
 from __future__ import annotations
 
 import importlib
-import keyword
 import os
 import sys
 from time import perf_counter
-from types import ModuleType
 
 from . import state
+from .decoding import call
+from .modules import follow, is_file, load
 from .sources import COROUTINE, Sources
-from .values import Kwargs
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from typing import Any, Callable
-
-
-def make_function(about: dict[str, Any], namespace: Namespace) -> Any:
-    """Returns the function that a program has defined."""
-    if about['kind'] == 'python':
-        return namespace.function(about['code'])
-    if about['kind'] == 'module':
-        return follow(load(about['module']), about.get('path', []))
-    raise TypeError('A JavaScript function cannot run in a Python engine. Use python() or module()')
-
-
-def follow(value: Any, path: list[str]) -> Any:
-    """Returns the attribute, key or index of a value, of that the next one, and so on."""
-    for name in path:
-        if isinstance(value, dict) and name in value:
-            value = value[name]
-        elif isinstance(value, (list, tuple)) and name.isdigit():
-            value = value[int(name)]
-        elif isinstance(value, ModuleType) and not hasattr(value, name):
-            value = submodule(value, name)
-        else:
-            value = getattr(value, name)
-    return value
-
-
-def submodule(parent: ModuleType, name: str) -> Any:
-    """Returns `os.path` for instance, which may not be imported yet."""
-    full = f'{parent.__name__}.{name}'
-    try:
-        return importlib.import_module(full)
-    except ModuleNotFoundError as error:
-        if error.name not in (full, parent.__name__):
-            raise
-        raise AttributeError(f'module {parent.__name__!r} has no attribute {name!r}') from None
-
-
-def load(module: str) -> ModuleType:
-    """Imports a module by its name, or by the file: URL of its source."""
-    if not module.startswith('file:'):
-        return importlib.import_module(module)
-    from urllib.parse import unquote, urlparse
-
-    folder, file = os.path.split(os.path.realpath(unquote(urlparse(module).path)))
-    path, name = os.path.join(folder, file), os.path.splitext(file)[0]
-    while os.path.exists(
-        os.path.join(folder, '__init__.py')
-    ):  # a module of a package can import its siblings
-        folder, package = os.path.split(folder)
-        name = f'{package}.{name}'
-    if folder not in sys.path:
-        sys.path.insert(0, folder)
-    return load_file(name, path)
-
-
-def load_file(name: str, path: str) -> ModuleType:
-    from importlib.util import find_spec, module_from_spec, spec_from_file_location
-
-    spec = find_spec(name)
-    if spec and spec.origin and os.path.realpath(spec.origin) == path:
-        return importlib.import_module(name)
-    if not os.path.exists(path):
-        raise FileNotFoundError(2, 'There is no such module on the machine of the engine', path)
-    if path not in sys.modules:  # another module has this name already
-        spec = spec_from_file_location(path, path)
-        if not spec or not spec.loader:
-            raise ImportError(f'{path} is not a Python module')
-        sys.modules[path] = module_from_spec(spec)
-        try:
-            spec.loader.exec_module(sys.modules[path])
-        except BaseException:
-            del sys.modules[path]
-            raise
-    return sys.modules[path]
+    from typing import Any
 
 
 class Namespace:
@@ -99,28 +25,6 @@ class Namespace:
         self.sources = Sources()
         self.folder = folder  # for source files. The host removes it
         self.own_folder = ''  # or one that this process has made, and removes
-
-    def function(self, source: str) -> Any:
-        """Returns the function that an expression gives, or the last one that is defined in the source."""
-        path = source.strip().split('.')
-        if all(map(str.isidentifier, path)) and not keyword.iskeyword(
-            path[0]
-        ):  # a variable may be another one at the next call
-            return lambda *args, **kwargs: self.look(path)(*args, **kwargs)
-        try:
-            code = self.sources.compile(source, 'eval')
-        except SyntaxError:
-            code = None
-        if code is None:
-            made: dict[str, Any] = {}
-            exec(self.sources.compile(source, 'def'), self.variables, made)
-            return made['define']()
-        value = eval(code, self.variables)
-        if not callable(value):
-            raise TypeError(
-                f'python() needs a function, but its source gives a value of type {type(value).__name__}'
-            )
-        return value
 
     def run(self, code: Any) -> Any:
         value = eval(code, self.variables)
@@ -180,20 +84,29 @@ class Namespace:
 
     def import_module(self, module: str, name: str | None = None) -> None:
         loaded = load(module)
-        if not name and not module.startswith('file:'):
+        if not name and not is_file(module):
             name = module.partition('.')[0]  # `import os.path` makes the variable os
             loaded = sys.modules[name]
-        self.variables[name or loaded.__name__.rpartition('.')[2]] = loaded
+        own = os.path.basename(loaded.__name__)  # the name is a path if another module has the usual one
+        self.variables[
+            name or (own.partition('.')[0] if '/' in loaded.__name__ else own.rpartition('.')[2])
+        ] = loaded
 
-    def install(self, files: list[list[str]]) -> None:
-        """Writes source files to a folder in which modules are found. Modules that they replace are forgotten."""
+    def source_folder(self) -> str:
+        """Returns the folder for source files, in which modules are found."""
         if not self.folder:
             from tempfile import mkdtemp
 
             self.folder = self.own_folder = mkdtemp(prefix='czmq-engine-')
         folder = os.path.realpath(self.folder)
         if folder not in sys.path:
+            os.makedirs(folder, exist_ok=True)
             sys.path.insert(0, folder)
+        return folder
+
+    def install(self, files: list[list[str]]) -> None:
+        """Writes source files. Modules that they replace are forgotten."""
+        folder = self.source_folder()
         for name, text in files:
             path = os.path.realpath(os.path.join(folder, name))
             if not path.startswith(folder + os.sep):
@@ -239,9 +152,3 @@ class Namespace:
         for number in range(300_000):
             total += number * number % 7
         return (perf_counter() - begin) * 1000
-
-
-def call(function: Callable[..., Any], arguments: list) -> Any:
-    if arguments and type(arguments[-1]) is Kwargs:
-        return function(*arguments[:-1], **arguments[-1])
-    return function(*arguments)

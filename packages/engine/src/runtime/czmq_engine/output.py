@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import codecs
 import io
+import sys
 from threading import get_ident
 
 from . import state
@@ -19,7 +20,7 @@ if TYPE_CHECKING:
 
 
 class Output(io.TextIOBase):
-    """sys.stdout or sys.stderr of tasks: it sends whole lines, as messages that know their task."""
+    """sys.stdout or sys.stderr of tasks: it sends whole lines and redrawn ones, as messages that know their task."""
 
     encoding = 'utf-8'
     errors = 'backslashreplace'
@@ -35,15 +36,14 @@ class Output(io.TextIOBase):
         if not isinstance(text, str):
             raise TypeError(f'write() argument must be str, not {type(text).__name__}')
         task, start = self.unsent.pop(get_ident(), (state.engine.running(), ''))
-        if text.endswith('\n') or len(start) + len(text) >= LARGE:
+        if text.endswith('\n') or '\r' in text or len(start) + len(text) >= LARGE:
             self.send(task, start + text)
         elif start or text:
             self.unsent[get_ident()] = task, start + text
         return len(text)
 
     def send(self, task: float, text: str) -> None:
-        with state.engine.interrupts:
-            state.engine.writer.send(OUTPUT, task, write_json([self.name, text]))
+        state.engine.send(OUTPUT, task, write_json([self.name, text]))
 
     def flush(self) -> None:
         """Sends the lines of all threads, as far as they are."""
@@ -60,6 +60,11 @@ class Output(io.TextIOBase):
 
     def fileno(self) -> int:
         return self.descriptor
+
+    def detach(self) -> Any:
+        """Returns the buffer, for a wrapper that takes the place of this stream."""
+        self.flush()
+        return self.buffer
 
     def reconfigure(self, **_: Any) -> None:
         """Does nothing: lines are always sent at once, as UTF-8."""
@@ -79,8 +84,21 @@ class OutputBytes(io.BufferedIOBase):
     def flush(self) -> None:
         self.text.flush()
 
+    def close(self) -> None:
+        """Stays open: each wrapper of it would close it when it is garbage-collected."""
+        self.flush()
+
     def writable(self) -> bool:
         return True
 
     def fileno(self) -> int:
         return self.text.descriptor
+
+
+def flush_wrappers() -> None:
+    """Flushes what a task has put in the place of sys.stdout and sys.stderr."""
+    for stream in (sys.stdout, sys.stderr):
+        try:
+            stream.flush()
+        except Exception:  # it is closed, or not a stream at all
+            pass

@@ -20,31 +20,34 @@ class Sources:
 
     def __init__(self) -> None:
         self.codes: OrderedDict = OrderedDict()
+        self.sizes: OrderedDict[str, int] = OrderedDict()  # by file name
         self.count = self.size = 0
 
     def compile(self, source: str, mode: str) -> Any:
-        """Returns the code of an expression (`eval`), of statements (`exec`), or of a function (`def`)."""
+        """Returns the code of an expression (`eval`), or of statements (`exec`)."""
         code = self.codes.get((source, mode))
         if code:
             return code
-        self.count += 1
-        name, text = f'<code {self.count}>', source.strip() if mode == 'eval' else dedented(source)
-        self.remember(name, text)
-        code = compile(
-            enclose(text, name) if mode == 'def' else text, name, mode.replace('def', 'exec'), AWAIT, True
-        )
-        self.codes[source, mode] = code
+        text = source.strip() if mode == 'eval' else dedented(source)
+        code = self.codes[source, mode] = compile(text, self.name(text), mode, AWAIT, True)
         return code
 
-    def remember(self, name: str, text: str) -> None:
+    def name(self, text: str) -> str:
+        """Returns a new file name for the text."""
         import linecache
 
+        self.count += 1
+        name = f'<code {self.count}>'
         linecache.cache[name] = (len(text), None, text.splitlines(True), name)
-        self.size += len(text) + 1000
-        while self.size > self.LIMIT and self.codes:
-            (source, _), code = self.codes.popitem(last=False)
-            linecache.cache.pop(code.co_filename, None)
-            self.size -= len(source) + 1000
+        self.sizes[name] = len(text) + 1000
+        self.size += self.sizes[name]
+        while self.size > self.LIMIT and len(self.sizes) > 1:
+            oldest, size = self.sizes.popitem(last=False)
+            linecache.cache.pop(oldest, None)
+            self.size -= size
+            if self.codes and next(iter(self.codes.values())).co_filename == oldest:
+                self.codes.popitem(last=False)
+        return name
 
 
 def dedented(source: str) -> str:
@@ -54,22 +57,3 @@ def dedented(source: str) -> str:
     from textwrap import dedent
 
     return dedent(source)
-
-
-def enclose(text: str, name: str) -> Any:
-    """Returns the syntax tree of a function that runs the source, and returns the last function or class in it.
-
-    So functions of the source see each other and the variables of the engine, and leave no names behind."""
-    import ast
-
-    tree: Any = ast.parse(text, name)
-    found = [
-        each for each in tree.body if isinstance(each, (ast.FunctionDef, ast.AsyncFunctionDef, ast.ClassDef))
-    ]
-    if not found:
-        raise TypeError('python() needs an expression that is a function, or source with a def or class')
-    outer: Any = ast.parse('def define(): pass').body[0]
-    result = ast.Return(ast.Name(found[-1].name, ast.Load()))
-    outer.body = [*tree.body, ast.fix_missing_locations(ast.copy_location(result, found[-1]))]
-    tree.body = [outer]
-    return tree

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import importlib
 import os
 import sys
 
@@ -21,3 +22,11 @@ def leave() -> NoReturn:
 
 def how_to_install(name: str) -> str:
     return f'Install it with: {sys.executable} -m pip install {name}'
+
+
+def optional_module(name: str) -> Any:
+    """Imports numpy or pandas at its first use. Returns None if this interpreter does not have it."""
+    try:
+        return importlib.import_module(name)
+    except ImportError:
+        return None

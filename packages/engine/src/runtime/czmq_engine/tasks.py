@@ -7,8 +7,9 @@ import threading
 from . import state
 from .protocol import (
     REPORT,
+    SerializationError,
 )
-from .values import SerializationError, encode
+from .values import encode
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -44,13 +45,12 @@ class Task:
         except SerializationError as error:
             error.value = 'report'
             raise
-        with state.engine.interrupts:
-            state.engine.writer.send(REPORT, self.number, text, frames)
+        state.engine.send(REPORT, self.number, text, frames)
 
 
 def task() -> Task:
     """Returns the task that runs now."""
-    number = state.engine.running()
+    number = state.engine and state.engine.running()
     if not number:
         raise RuntimeError('task() can only be called while a task runs')
-    return Task(number, state.engine.signal_of(number))
+    return state.engine.task_of(number)

@@ -16,10 +16,10 @@ from .protocol import (
     HEAD_OF_ONE,
     LARGE,
     OUTPUT,
-    REPORT,
     SIZE,
+    VALUE,
+    VALUES,
 )
-from .state import leave
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -103,8 +103,8 @@ class Writer:
                 while count < len(piece):
                     piece = memoryview(piece)[count:]
                     count = os.write(self.descriptor, piece)
-        except OSError:  # nobody reads the answers any more
-            leave()
+        except OSError:  # the program has ended, which the control pipe shows, too
+            pass
 
 
 def new_queue() -> Any:
@@ -119,10 +119,16 @@ class QueuedWriter(Writer):
     def __init__(self, descriptor: int) -> None:
         super().__init__(descriptor)
         self.queue: SimpleQueue[Any] = new_queue()
-        threading.Thread(target=self.run, daemon=True).start()
+        self.thread = threading.Thread(target=self.run, daemon=True)
+        self.thread.start()
 
     def send(self, kind: int, task: float, text: str, frames: Any = (), time: float = 0.0) -> None:
-        written = None if kind in (OUTPUT, REPORT) else threading.Lock()
+        """Returns when it is written, so its arrays may change, and a slow reader slows the task down."""
+        if sys.is_finalizing():  # other threads no longer run
+            self.write(pack(kind, task, text, frames, time))
+            return
+        # The garbage collector may run a destructor that prints in the writing thread
+        written = None if get_ident() == self.thread.ident else threading.Lock()
         if written:
             written.acquire()
         self.queue.put((pack(kind, task, text, frames, time), written))
@@ -144,7 +150,7 @@ class ForkedWriter:
         if kind == OUTPUT:
             name, text = json.loads(text)
             os.write(1 if name == 'stdout' else 2, text.encode(errors='backslashreplace'))
-        elif kind != REPORT:
+        elif kind in (VALUE, VALUES, ERROR):
             if kind == ERROR:
                 os.write(2, json.loads(text)['stack'].encode(errors='backslashreplace'))
             os._exit(1 if kind == ERROR else 0)

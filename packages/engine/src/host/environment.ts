@@ -1,0 +1,25 @@
+// The environment variables of an engine.
+
+import { inheritedOptions } from './node-flags.ts'
+import type { EngineOptions } from './options.ts'
+
+/** Numeric libraries start a thread for each core unless these limit them. */
+const THREADS = [
+  ...['OMP', 'OPENBLAS', 'MKL', 'BLIS', 'NUMBA', 'NUMEXPR'].map((library) => `${library}_NUM_THREADS`),
+  ...['VECLIB_MAXIMUM_THREADS', 'POLARS_MAX_THREADS'],
+]
+
+/** The number of threads for each of so many engines; undefined if one has all cores. */
+export function threadsFor(processors: number, count: number): number | undefined {
+  return count > 1 && Number.isFinite(count) ? Math.max(1, Math.floor(processors / count)) : undefined
+}
+
+export function environmentOf({ language, env, cwd, threads }: EngineOptions): NodeJS.ProcessEnv {
+  const { NODE_OPTIONS } = process.env
+  const flags =
+    language === 'node' && NODE_OPTIONS ? { NODE_OPTIONS: inheritedOptions(NODE_OPTIONS, cwd) } : {}
+  const own: NodeJS.ProcessEnv = { ...process.env, ...flags, ...env }
+  // Most libraries fall back on OMP_NUM_THREADS, so their own variables would override the user's choice
+  if (threads === undefined || own.OMP_NUM_THREADS) return own
+  return { ...Object.fromEntries(THREADS.map((name) => [name, String(threads)])), ...own }
+}

@@ -1,0 +1,44 @@
+// Logins to many hosts. By default, sshd drops connections while ten others are logging in (MaxStartups), and all hosts may be behind
+// one jump host.
+
+import { setTimeout as delay } from 'node:timers/promises'
+import { connect, type SshConnection, type SshTarget } from './ssh.ts'
+import { DROPPED } from './ssh-problem.ts'
+
+const AT_ONCE = 8
+/** Milliseconds before each new try, on average. Other users may be logging in, too. */
+const PAUSES = [300, 1000, 3000]
+
+export class Logins {
+  #active = 0
+  readonly #waiting: (() => void)[] = []
+
+  /** @throws Error with what ssh says, and what helps */
+  async connect(target: SshTarget): Promise<SshConnection> {
+    if (this.#active === AT_ONCE) await new Promise<void>((resolve) => this.#waiting.push(resolve))
+    else this.#active++
+    try {
+      return await withRetries(target)
+    } finally {
+      const next = this.#waiting.shift()
+      if (next === undefined) this.#active--
+      else next()
+    }
+  }
+}
+
+async function withRetries(target: SshTarget): Promise<SshConnection> {
+  for (const pause of PAUSES) {
+    try {
+      return await connect(target)
+    } catch (error) {
+      if (
+        !DROPPED.test((error as Error).message) ||
+        /open failed|permission denied|host key/i.test((error as Error).message)
+      )
+        throw error
+      await delay(pause * (0.5 + Math.random()))
+    }
+  }
+  return connect(target)
+}

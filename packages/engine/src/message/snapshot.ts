@@ -1,0 +1,44 @@
+// Copies of values that are sent later, and that their owner may change before.
+
+import { types } from 'node:util'
+import { type Column, isMarked, markIntegers } from './columns.ts'
+import { DEEPEST, isPlainObject, NamedArguments } from './encode.ts'
+import { NdArray } from './nd-array.ts'
+import { Table } from './table.ts'
+
+/** A deep copy. What cannot be sent stays as it is, so encoding reports it with its place. */
+export function snapshot(value: unknown): unknown {
+  try {
+    return copyOf(value, 0)
+  } catch {
+    return value
+  }
+}
+
+function copyOf(value: unknown, depth: number): unknown {
+  if (typeof value !== 'object' || value === null) return value
+  if (depth > DEEPEST) throw new RangeError('too deep')
+  const copy = <T>(each: T) => copyOf(each, depth + 1) as T
+  if (Array.isArray(value)) return value.map(copy)
+  if (isPlainObject(value))
+    return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, copy(each)]))
+  if (Buffer.isBuffer(value)) return Buffer.from(value)
+  if (types.isTypedArray(value))
+    return isMarked(value as Column) ? markIntegers((value as Float64Array).slice()) : value.slice()
+  if (types.isDate(value)) return new Date(value.getTime())
+  if (types.isMap(value)) return new Map([...value].map(copy))
+  if (types.isSet(value)) return new Set([...value].map(copy))
+  if (value instanceof NdArray) return new NdArray(copy(value.data), value.shape)
+  if (value instanceof NamedArguments) return new NamedArguments(copy(value.values))
+  if (value instanceof Table)
+    return new Table(
+      new Map(value.names.map((name) => [name, copy(value.columns[name] ?? [])])),
+      value.length,
+    )
+  return value
+}
+
+/** Copies frames, which `encode` only borrows. */
+export function copied(frames: readonly Uint8Array[]): Uint8Array[] {
+  return frames.map((frame) => new Uint8Array(frame))
+}

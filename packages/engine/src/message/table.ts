@@ -1,0 +1,140 @@
+import { type InspectOptions, inspect } from 'node:util'
+import { type Column, cellOf, compacted } from './columns.ts'
+import type { TypedArray } from './nd-array.ts'
+
+/** Identifies tables of another copy of this class: an engine has its own, beside that of the package. */
+const MARK = Symbol.for('czmq.engine.Table')
+
+/** The columns of a table whose rows have this type. */
+export type Columns<Row> = {
+  readonly [Name in keyof Row]: [Row[Name]] extends [number]
+    ? Exclude<TypedArray, BigInt64Array | BigUint64Array> | readonly number[]
+    : [Extract<Row[Name], number | bigint>] extends [never]
+      ? unknown extends Row[Name]
+        ? Column
+        : readonly Row[Name][]
+      : TypedArray | readonly Row[Name][]
+}
+
+/**
+ * Named columns of the same length. In Python it is a pandas `DataFrame`. Iterating and `JSON.stringify` give its rows.
+ *
+ * @example
+ * ```ts
+ * const table = Table.from([{ city: 'Oslo', price: 3.5 }, { city: 'Rome', price: 2 }])
+ * console.log(table.columns.price, [...table])
+ * ```
+ */
+export class Table<Row extends object = Record<string, unknown>> implements Iterable<Row> {
+  /** The values by column name. Numbers are in typed arrays, unless some are missing. */
+  readonly columns: Columns<Row>
+  /** The names of the columns, in their order. */
+  readonly names: readonly string[]
+  /** The number of rows. */
+  readonly length: number
+
+  /**
+   * @param columns by name. Unlike an object, a `Map` keeps the order of names such as `'2024'`
+   * @param length the number of rows, for a table without columns
+   */
+  constructor(columns: ReadonlyMap<string, Column>, length?: number)
+  /**
+   * @param columns arrays or typed arrays by name, which are not copied
+   * @throws TypeError if a column is not an array; RangeError if the columns differ in length
+   */
+  constructor(columns: Columns<Row>)
+  constructor(columns: Columns<Row> | ReadonlyMap<string, Column>, length?: number) {
+    const entries = entriesOf(columns)
+    this.length = length ?? entries[0]?.[1]?.length ?? 0
+    for (const [name, column] of entries) checkColumn(name, column, this.length)
+    this.columns = Object.freeze(Object.fromEntries(entries)) as Columns<Row>
+    this.names = Object.freeze(entries.map(([name]) => name))
+  }
+
+  /**
+   * Makes a table of rows. It has a column for each name that any row has; a row without the name has `null` there.
+   *
+   * @throws TypeError if a row is not an object
+   */
+  static from<Row extends object>(rows: Iterable<Row>): Table<Row> {
+    if (typeof rows !== 'object' || typeof rows?.[Symbol.iterator] !== 'function')
+      throw new TypeError(
+        'Table.from() takes rows, such as [{ x: 1 }, { x: 2 }]. For columns, use new Table()',
+      )
+    const columns = new Map<string, unknown[]>()
+    let length = 0
+    for (const row of rows) addRow(columns, row, length++)
+    const filled = [...columns].map(([name, values]) => [name, compacted(padded(values, length))] as const)
+    return new Table<Row>(new Map(filled), length)
+  }
+
+  /** The rows, as new objects. */
+  *[Symbol.iterator](): IterableIterator<Row> {
+    const columns = Object.entries(this.columns) as [string, Column][]
+    for (let index = 0; index < this.length; index++) {
+      const row: Record<string, unknown> = {}
+      for (const [name, column] of columns) row[name] = cellOf(column[index])
+      yield row as Row
+    }
+  }
+
+  /** The rows, for `JSON.stringify`. Integers that are too large for a number become strings. */
+  toJSON(): Record<string, unknown>[] {
+    const rows = [...this] as Record<string, unknown>[]
+    for (const row of rows)
+      for (const name of this.names) if (typeof row[name] === 'bigint') row[name] = String(row[name])
+    return rows
+  }
+
+  /** What `console.log` shows. */
+  [inspect.custom](_depth: number, options: InspectOptions): string {
+    return `Table(${this.length}) ${inspect(this.columns, { ...options, maxArrayLength: 10 })}`
+  }
+
+  /** @internal */
+  get [MARK](): true {
+    return true
+  }
+
+  /** @internal */
+  static [Symbol.hasInstance](value: unknown): value is Table {
+    // biome-ignore lint/complexity/noThisInStatic: classes that extend this one know their own tables alone
+    const { prototype } = this
+    if (typeof value !== 'object' || value === null) return false
+    return prototype === Table.prototype
+      ? MARK in value
+      : Object.prototype.isPrototypeOf.call(prototype, value)
+  }
+}
+
+function entriesOf(columns: object): [string, Column][] {
+  if (typeof columns !== 'object' || columns === null || Array.isArray(columns))
+    throw new TypeError(
+      'new Table() takes columns by name, such as { x: [1, 2] }. For rows, use Table.from()',
+    )
+  return Symbol.iterator in columns ? [...(columns as Map<string, Column>)] : Object.entries(columns)
+}
+
+function checkColumn(name: string, column: Column, length: number): void {
+  if (typeof name !== 'string' || name === '__proto__')
+    throw new TypeError(`The name of a column must be a string other than __proto__, not ${String(name)}`)
+  if (!Array.isArray(column) && !(ArrayBuffer.isView(column) && 'length' in column))
+    throw new TypeError(`The column ${name} must be an array or a typed array`)
+  if (column.length !== length)
+    throw new RangeError(`The column ${name} has ${column.length} values, but the first one has ${length}`)
+}
+
+function addRow(columns: Map<string, unknown[]>, row: object, index: number): void {
+  if (typeof row !== 'object' || row === null || Symbol.iterator in row)
+    throw new TypeError(`Row ${index} must be an object with a value for each column, such as { x: 1 }`)
+  for (const name of Object.keys(row)) {
+    const values = columns.get(name) ?? []
+    if (values.length === 0) columns.set(name, values)
+    padded(values, index).push((row as Record<string, unknown>)[name])
+  }
+}
+
+function padded(values: unknown[], length: number): unknown[] {
+  while (values.length < length) values.push(null)
+  return values
+}

@@ -1,0 +1,83 @@
+"""Typed arrays, which are numpy arrays or `array.array` here."""
+
+from __future__ import annotations
+
+from .protocol import SerializationError
+from .state import how_to_install, optional_module
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import Any
+
+
+ARRAYS = {
+    'Float64Array': 'f8',
+    'Float32Array': 'f4',
+    'Float16Array': 'f2',
+    'Int8Array': 'i1',
+    'Int16Array': 'i2',
+    'Int32Array': 'i4',
+    'BigInt64Array': 'i8',
+    'Uint8Array': 'u1',
+    'Uint8ClampedArray': 'u1',
+    'Uint16Array': 'u2',
+    'Uint32Array': 'u4',
+    'BigUint64Array': 'u8',
+}
+NAMES = {code: name for name, code in ARRAYS.items() if name not in ('Uint8ClampedArray', 'Float16Array')}
+NAMES['b1'] = 'Uint8Array'
+# The letters of the module array, by numpy's. Its 'l' has 4 or 8 bytes, so it is found by its size.
+LETTERS = {
+    'f8': 'd',
+    'f4': 'f',
+    'i1': 'b',
+    'i2': 'h',
+    'i4': 'i',
+    'i8': 'q',
+    'u1': 'B',
+    'u2': 'H',
+    'u4': 'I',
+    'u8': 'Q',
+}
+
+
+def numpy_to_json(value: Any, np: Any, frames: list) -> dict:
+    dtype = value.dtype
+    if dtype.str[1:] == 'f2':  # older versions of Node.js have no array for these
+        dtype = np.dtype('f4')
+    if dtype.str[1:] not in NAMES or isinstance(value, np.ma.MaskedArray):
+        what = 'masked array' if isinstance(value, np.ma.MaskedArray) else f'numpy array of {dtype}'
+        advice = {'m': "Divide it by np.timedelta64(1, 'ms')", 'f': 'Convert it by its astype(float)'}
+        raise SerializationError(
+            f'is a {what}, which JavaScript does not have. '
+            + advice.get(
+                '' if what == 'masked array' else dtype.kind, 'Convert it, for instance by its tolist()'
+            )
+        )
+    whole = np.ascontiguousarray(value, dtype.newbyteorder('<'))
+    frames.append(flat(memoryview(whole.reshape(-1).view('u1'))))
+    shape = [] if value.ndim == 1 else [list(value.shape)]
+    return {'$': ['array', len(frames), NAMES[dtype.str[1:]], *shape]}
+
+
+def flat(view: memoryview) -> memoryview:
+    """Returns the bytes of a view, which are copied only if they are not in one piece."""
+    if not view.c_contiguous:
+        view = memoryview(view.tobytes())
+    return view.cast('B') if view.nbytes else memoryview(b'')
+
+
+def decode_array(frames: list, frame: float, name: str, shape: list[int] | None = None) -> Any:
+    """Returns a numpy array on the memory of the frame, or an array.array if there is no numpy."""
+    data, code = frames[int(frame)], ARRAYS[name]
+    np = optional_module('numpy')
+    if np:
+        return np.ndarray(shape if shape is not None else len(data) // int(code[1]), '<' + code, data)
+    if shape is not None or code not in LETTERS:
+        what = 'an array with a shape' if shape is not None else f'a {name}'
+        raise TypeError(f'{what} needs numpy. {how_to_install("numpy")}')
+    from array import array
+
+    result = array(LETTERS[code])
+    result.frombytes(data)
+    return result

@@ -1,0 +1,88 @@
+"""Values of Python, made from JSON and frames."""
+
+from __future__ import annotations
+
+from .arrays import decode_array
+from .integers import parse_integer
+from .tables import pandas, to_data_frame
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import Any, Callable
+
+
+class Kwargs(dict):
+    """Named arguments. They are the last argument of a task."""
+
+
+def call(function: Callable[..., Any], arguments: list) -> Any:
+    if arguments and type(arguments[-1]) is Kwargs:
+        return function(*arguments[:-1], **arguments[-1])
+    return function(*arguments)
+
+
+def decode(value: Any, frames: list) -> Any:
+    """Returns a value with everything that `{"$": …}` stands for. Lists and dicts are changed in place."""
+    if type(value) is list:
+        for index, each in enumerate(value):
+            if type(each) is list or type(each) is dict:
+                value[index] = decode(each, frames)
+    elif type(value) is dict:
+        if '$' in value:
+            name, *rest = value['$']
+            return DECODERS[name](frames, *rest)
+        for key, each in value.items():
+            if type(each) is list or type(each) is dict:
+                value[key] = decode(each, frames)
+    return value
+
+
+def decode_members(frames: list, value: dict) -> dict:
+    """Returns a dict whose key '$' means nothing."""
+    return {key: decode(each, frames) for key, each in value.items()}
+
+
+def decode_date(frames: list, ms: Any) -> Any:
+    """Returns a datetime in UTC, or None for an invalid Date, whose time is NaN."""
+    from datetime import datetime, timedelta, timezone
+
+    if type(ms) is dict:
+        return None
+    try:
+        return datetime(1970, 1, 1, tzinfo=timezone.utc) + timedelta(milliseconds=ms)
+    except OverflowError:
+        raise ValueError('Python has no dates before the year 1 and after the year 9999') from None
+
+
+def decode_table(frames: list, length: int, columns: list) -> Any:
+    pandas()  # says what is missing, before an array does
+    return to_data_frame(length, decode(columns, frames))
+
+
+DECODERS: dict[str, Callable[..., Any]] = {
+    'undefined': lambda _: None,
+    'number': lambda _, text: float(text),
+    'int': lambda _, text: parse_integer(text),
+    'table': decode_table,
+    'date': decode_date,
+    'map': lambda frames, pairs: {hashable(key): value for key, value in decode(pairs, frames)},
+    'set': lambda frames, values: set(map(hashable, decode(values, frames))),
+    'bytes': lambda frames, frame: bytes(frames[int(frame)]),
+    'array': decode_array,
+    'object': decode_members,
+    'kwargs': lambda frames, values: Kwargs(decode_members(frames, values)),
+}
+
+
+def hashable(value: Any) -> Any:
+    """Returns a value that can be in a set, or be a key: a list becomes a tuple."""
+    if type(value) is list:
+        return tuple(map(hashable, value))
+    try:
+        hash(value)
+    except TypeError:
+        name = type(value).__name__
+        raise TypeError(
+            f'a {name} can be neither a key of a dict nor in a set, as Map and Set of JavaScript allow'
+        ) from None
+    return value

@@ -1,0 +1,131 @@
+"""The functions that a program has defined."""
+
+from __future__ import annotations
+
+import keyword
+import threading
+from collections import OrderedDict
+
+from . import state
+from .decoding import Kwargs, decode
+from .modules import follow, load
+from .protocol import LOADED, parse
+from .sources import dedented
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import Any, Callable
+
+    from .namespace import Namespace
+
+MOST_SOURCES = 10_000  # as many as the functions that a program lets an engine keep
+
+
+class Functions:
+    """A function is made when it is first used, so what is wrong with it is the error of a task."""
+
+    def __init__(self, namespace: Namespace) -> None:
+        self.namespace = namespace
+        self.definitions: dict[float, tuple[str, list]] = {}
+        self.ready: dict[float, Callable[..., Any]] = {}
+        # A source runs once, however it is used. With the name of its module
+        self.by_source: OrderedDict[str, tuple[Any, str]] = OrderedDict()
+        self.count = 0
+        self.lock = threading.RLock()
+
+    def define(self, number: float, body: str, frames: list) -> None:
+        self.ready.pop(number, None)
+        if body == 'null':
+            self.definitions.pop(number, None)
+        else:
+            self.definitions[number] = body, frames
+
+    def make(self, number: float) -> Callable[..., Any]:
+        engine = state.engine
+        body, frames = self.definitions[number]
+        about = decode(parse(body)[0], frames)
+        function = self.find(about)
+        if 'use' in about:
+            function = adapted(function, about['use'], about['args'])
+        if number in self.definitions:
+            self.ready[number] = function
+        if about.get('announce'):
+            engine.send(LOADED, engine.running(), 'null')
+        return function
+
+    def find(self, about: dict[str, Any]) -> Any:
+        if about['kind'] == 'module':
+            return follow(load(about['module']), about.get('path', []))
+        if about['kind'] != 'python':
+            raise TypeError('A JavaScript function cannot run in a Python engine. Use python() or module()')
+        source = about['code']
+        with self.lock:
+            if source not in self.by_source:
+                self.by_source[source] = self.compile(source)
+            self.by_source.move_to_end(source)
+            if len(self.by_source) > MOST_SOURCES:
+                from .source_module import remove_module
+
+                remove_module(self.by_source.popitem(last=False)[1][1])
+            return self.by_source[source][0]
+
+    def compile(self, source: str) -> tuple[Any, str]:
+        """Returns the function that an expression gives, or the last one of the source, with its module."""
+        space = self.namespace
+        path = source.strip().split('.')
+        # A variable may be another one at the next call
+        if all(map(str.isidentifier, path)) and not keyword.iskeyword(path[0]):
+            return lambda *args, **kwargs: space.look(path)(*args, **kwargs), ''
+        try:
+            code = space.sources.compile(source, 'eval')
+        except SyntaxError:
+            code = None
+        if code is None:
+            return self.run_as_module(dedented(source))
+        value = eval(code, space.variables)
+        if not callable(value):
+            raise TypeError(
+                f'python() needs a function, but its source gives a value of type {type(value).__name__}'
+            )
+        return value, ''
+
+    def run_as_module(self, text: str) -> tuple[Any, str]:
+        from .source_module import new_module, remove_module, run_source
+
+        space = self.namespace
+        self.count += 1
+        module = new_module(f'czmq_source_{self.count}', text, space.source_folder())
+        try:
+            return run_source(text, space.sources.name(text), module, space.variables), module.__name__
+        except BaseException:
+            remove_module(module.__name__)
+            raise
+
+
+def adapted(function: Callable[..., Any], use: str, args: list) -> Callable[..., Any]:
+    """Returns a function that makes the call that message/definition.ts describes for this use."""
+    engine = state.engine
+    named = args.pop() if args and type(args[-1]) is Kwargs else {}
+
+    def with_arguments(*own: Any, **own_named: Any) -> Any:
+        return function(*own, *args, **own_named, **named)
+
+    def spread(item: Any = None, **_: Any) -> Any:
+        if type(item) is not list:
+            raise TypeError('Each item of starmap must be an array of arguments')
+        own_named = item.pop() if item and type(item[-1]) is Kwargs else {}
+        return function(*item, *args, **own_named, **named)
+
+    def setup() -> None:
+        engine.settled(with_arguments())
+
+    def stream(key: str, /, *own: Any, **own_named: Any) -> None:
+        engine.streams.open(key, engine.settled(function(*own, **own_named)))
+
+    uses: dict[str, Callable[..., Any]] = {
+        'map': with_arguments,
+        'starmap': spread,
+        'setup': setup,
+        'stream': stream,
+    }
+    return uses[use]

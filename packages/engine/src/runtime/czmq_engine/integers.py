@@ -1,0 +1,36 @@
+"""Integers of any length as decimal text. Python's own conversions take quadratic time, and refuse long ones."""
+
+from __future__ import annotations
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from decimal import Decimal
+
+SHORT = 600  # digits, below the lowest limit that Python can be given
+
+
+def parse_integer(text: str) -> int:
+    if len(text) <= SHORT:
+        return int(text)
+    if text[0] == '-':
+        return -parse_integer(text[1:])
+    half = len(text) // 2
+    return parse_integer(text[:-half]) * 10**half + parse_integer(text[-half:])
+
+
+def format_integer(value: int) -> str:
+    if value.bit_length() <= 3 * SHORT:
+        return str(value)
+    import decimal
+
+    with decimal.localcontext(decimal.Context(prec=decimal.MAX_PREC, Emax=decimal.MAX_EMAX)):
+        return ('-' if value < 0 else '') + str(to_decimal(abs(value)))
+
+
+def to_decimal(value: int) -> Decimal:
+    from decimal import Decimal
+
+    half = value.bit_length() // 2
+    if half <= SHORT:
+        return Decimal(value)
+    return to_decimal(value >> half) * Decimal(2) ** half + to_decimal(value & ((1 << half) - 1))

@@ -1,0 +1,52 @@
+"""Calls a function with each item of a list. Each item has the result or the error that it would have alone."""
+
+from __future__ import annotations
+
+from . import state
+from .decoding import call, decode
+from .errors import describe
+from .protocol import write_json
+from .values import SCALARS, encode, is_plain
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import Any, Callable
+
+
+class Encoded(str):
+    """The JSON of a result."""
+
+
+def call_each(function: Callable[..., Any], items: list, frames: list | None, found: list) -> str:
+    """Returns the values and the errors by index, with the bytes of arrays in `found`.
+
+    `frames` is None if the items are plain JSON."""
+    engine = state.engine
+    values: list = []
+    errors: dict[str, Any] = {}
+    for item in items:
+        try:
+            value = function(item) if frames is None else call(function, [decode(item, frames)])
+            values.append(value if type(value) in SCALARS else snapshot(engine.settled(value), found))
+        except BaseException as error:
+            if engine.interrupts.has_hit(engine.running()):
+                raise
+            errors[str(len(values))] = describe(error)
+            values.append(None)
+    if is_plain(values):
+        return write_json([values, errors])
+    texts = [value if type(value) is Encoded else encode(value, found) for value in values]
+    return f'[[{",".join(texts)}],{write_json(errors)}]'
+
+
+def snapshot(value: Any, found: list) -> Encoded:
+    """Encodes a result at once and copies its arrays, because the next call may fill the same object again."""
+    before = len(found)
+    try:
+        text = encode(value, found)
+    except BaseException:
+        del found[before:]
+        raise
+    if len(found) > before:
+        found[before:] = map(bytes, found[before:])
+    return Encoded(text)

@@ -1,0 +1,64 @@
+"""Objects that JavaScript gets as something simpler. Their modules are never imported for this."""
+
+from __future__ import annotations
+
+import sys
+
+from .protocol import SerializationError
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import Any, Callable
+
+
+def is_instance(value: Any, module: str, name: str) -> bool:
+    found = getattr(sys.modules.get(module), name, None)
+    return isinstance(found, type) and isinstance(value, found)
+
+
+def model_fields(model: Any) -> Any:
+    return model.model_dump() if hasattr(model, 'model_dump') else model.dict()
+
+
+SIMPLER: tuple[tuple[str, str, Callable[[Any], Any]], ...] = (
+    ('enum', 'Enum', lambda member: member.value),
+    ('datetime', 'date', lambda date: date.isoformat()),
+    ('datetime', 'time', lambda time: time.isoformat()),
+    ('decimal', 'Decimal', str),
+    ('uuid', 'UUID', str),
+    ('pathlib', 'PurePath', str),
+    ('pydantic.main', 'BaseModel', model_fields),
+    ('pydantic.v1', 'BaseModel', model_fields),
+    ('pandas', 'Period', str),
+    ('pandas', 'Interval', str),
+    ('pandas', 'Index', list),
+    ('pandas.api.extensions', 'ExtensionArray', list),
+)
+
+ADVICE = {
+    'timedelta': 'Convert it with total_seconds()',
+    'Timedelta': 'Convert it with total_seconds(), or a column with dt.total_seconds()',
+    'longdouble': 'Convert it with float(), which rounds',
+    'float128': 'Convert it with float(), which rounds',
+    'generator': 'Read it with stream(), or make a list of it',
+    'async_generator': 'Read it with stream()',
+    'LazyFrame': 'Call its collect()',
+}
+
+
+def simpler(value: Any) -> Any:
+    """Returns what is sent in the place of an object."""
+    for module, name, convert in SIMPLER:
+        if is_instance(value, module, name):
+            return convert(value)
+    if hasattr(type(value), '__dataclass_fields__'):
+        from dataclasses import fields
+
+        return {field.name: getattr(value, field.name) for field in fields(value)}
+    if value is getattr(sys.modules.get('pandas'), 'NA', None):
+        return None
+    name = type(value).__qualname__
+    raise SerializationError(
+        f'is {"an" if name[:1] in "AEIOUaeio" else "a"} {name}, which cannot leave the engine. '
+        + ADVICE.get(name, 'Keep it under a name, and send what you need of it')
+    )

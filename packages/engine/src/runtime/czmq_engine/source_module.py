@@ -1,0 +1,128 @@
+"""Source of `python()` with a def or class, as a module of its own.
+
+A source that is complete in itself runs exactly as an imported file does. A source that uses variables of the
+engine needs these as its globals. It runs as the body of a function instead, whose locals are the names at its
+top: so two sources never share these names, either.
+"""
+
+from __future__ import annotations
+
+import ast
+import builtins
+import os
+import symtable
+import sys
+from contextlib import suppress
+from types import ModuleType
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import Any, Iterator
+
+DEFINITIONS = (ast.FunctionDef, ast.AsyncFunctionDef, ast.ClassDef)
+
+
+def run_source(text: str, file: str, module: ModuleType, variables: dict[str, Any]) -> Any:
+    """Fills the module, and returns the last function or class of the source."""
+    tree = ast.parse(text, file)
+    defined = [each.name for each in tree.body if isinstance(each, DEFINITIONS)]
+    if not defined:
+        raise TypeError('python() needs an expression that is a function, or source with a def or class')
+    compile(tree, file, 'exec', dont_inherit=True)  # raises what is wrong with it as a file
+    stars = StarImports()
+    table = symtable.symtable(text, file, 'exec')
+    expanded = stars.visit(ast.parse(text, file))
+    own = stars.names | {each.get_name() for each in table.get_symbols() if is_bound(each)}
+    own -= {name for each in tree.body if isinstance(each, ast.Global) for name in each.names}
+    if uses_variables(tree, set(global_names(table)) - own, variables):
+        run_enclosed(expanded, file, module, own, variables)
+    else:
+        exec(compile(tree, file, 'exec', dont_inherit=True), vars(module))
+    return getattr(module, defined[-1])
+
+
+def is_bound(symbol: symtable.Symbol) -> bool:
+    return symbol.is_assigned() or symbol.is_imported()
+
+
+def global_names(table: symtable.SymbolTable) -> Iterator[str]:
+    yield from (each.get_name() for each in table.get_symbols() if each.is_global())
+    for child in table.get_children():
+        yield from global_names(child)
+
+
+def uses_variables(tree: ast.Module, free: set[str], variables: dict[str, Any]) -> bool:
+    """Returns whether the source needs the engine's variables. `free` are the globals that it does not bind."""
+    body = [each for each in tree.body if not isinstance(each, (ast.Import, ast.ImportFrom))]
+    # A lone function has no globals of its own to look for
+    if len(body) == 1 and free & {'globals', 'eval', 'exec'}:
+        return True
+    return any(name in variables or not hasattr(builtins, name) for name in free if not name.startswith('__'))
+
+
+def run_enclosed(tree: Any, file: str, module: ModuleType, own: set[str], variables: dict[str, Any]) -> None:
+    futures = [each for each in tree.body if getattr(each, 'module', None) == '__future__']
+    body = [
+        each if isinstance(each, ast.Global) else Nonlocals(own).visit(each)
+        for each in tree.body
+        if each not in futures
+    ]
+    outer: Any = ast.parse('def define(__name__, __file__, __locals__): return __locals__()').body[0]
+    outer.body[:0] = body
+    tree.body = [*futures, outer]
+    made: dict[str, Any] = {}
+    exec(compile(ast.fix_missing_locations(tree), file, 'exec', dont_inherit=True), variables, made)
+    vars(module).update(made['define'](module.__name__, module.__file__, locals))
+    for value in vars(module).values():
+        name = getattr(value, '__qualname__', '') if callable(value) else ''
+        if isinstance(name, str) and name.startswith('define.<locals>.'):  # so pickle finds it
+            with suppress(AttributeError):
+                value.__qualname__, value.__module__ = name[len('define.<locals>.') :], module.__name__
+
+
+class StarImports(ast.NodeTransformer):
+    """Spells out `import *`."""
+
+    def __init__(self) -> None:
+        self.names: set[str] = set()
+
+    def visit_ImportFrom(self, node: ast.ImportFrom) -> Any:
+        if node.names[0].name != '*' or node.level:
+            return node
+        found: dict[str, Any] = {}
+        with suppress(ImportError):  # the source may catch it, or extend sys.path first
+            exec(f'from {node.module} import *', {}, found)
+        self.names.update(found)
+        node.names = [ast.alias(name, None) for name in found or ['__name__']]
+        if not found:
+            node.names[0].asname = '__unused__'
+        return node
+
+
+class Nonlocals(ast.NodeTransformer):
+    """Makes `global` refer to the names at the top of the source, if they are there."""
+
+    def __init__(self, own: set[str]) -> None:
+        self.own = own
+
+    def visit_Global(self, node: ast.Global) -> Any:
+        return [
+            ast.copy_location((ast.Nonlocal if name in self.own else ast.Global)([name]), node)
+            for name in node.names
+        ]
+
+
+def new_module(name: str, text: str, folder: str) -> ModuleType:
+    """Makes a module whose file the children of multiprocessing can import, also those that are not forked."""
+    module = sys.modules[name] = ModuleType(name)
+    module.__file__ = os.path.join(folder, f'{name}.py')
+    with open(module.__file__, 'w', encoding='utf-8', errors='backslashreplace') as file:
+        file.write(text)
+    with suppress(OSError):  # it exists, unless this is the first source
+        os.symlink(os.path.dirname(__file__), os.path.join(folder, __package__ or ''))
+    return module
+
+
+def remove_module(name: str) -> None:
+    with suppress(KeyError, OSError):
+        os.remove(sys.modules.pop(name).__file__ or '')

@@ -1,0 +1,79 @@
+"""An engine with `concurrency`."""
+
+from __future__ import annotations
+
+import threading
+
+from .engine import Engine, outcome
+from .interrupts import ThreadInterrupts
+from .namespace import Namespace
+from .protocol import DEFINE
+from .wire import new_queue
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from queue import SimpleQueue
+    from typing import Any, Callable
+
+    from .protocol import Message
+
+
+class ThreadedEngine(Engine):
+    """Runs several tasks at the same time, in threads. That is for tasks that wait."""
+
+    def __init__(self, writer: Any, namespace: Namespace, threads: int) -> None:
+        from contextvars import ContextVar
+
+        super().__init__(writer, namespace)
+        self.interrupts = ThreadInterrupts()
+        self.number: Any = ContextVar('task', default=0.0)  # coroutines and asyncio.to_thread take it along
+        self.threads = threads
+        self.looping = threading.Event()
+
+    def running(self) -> float:
+        return self.number.get()
+
+    def serve(self, receive: Callable[[], Message]) -> None:
+        messages: SimpleQueue[Message] = new_queue()
+        threading.Thread(target=self.run_loop, daemon=True).start()
+        for _ in range(self.threads):
+            threading.Thread(target=super().serve, args=(messages.get,), daemon=True).start()
+        while True:
+            message = receive()
+            if message[0] == DEFINE:  # before any thread needs it
+                self.handle(*message)
+            else:
+                messages.put(message)
+
+    def work(self, kind: float, number: float, body: str, frames: list) -> None:
+        self.number.set(number)
+        super().work(kind, number, body, frames)
+
+    def run_loop(self) -> None:
+        """Runs the event loop that all tasks share. If a task began it, an interrupt of that task could leave it half begun."""
+        import asyncio
+
+        self.loop = asyncio.new_event_loop()
+        asyncio.set_event_loop(self.loop)
+        self.looping.set()
+        self.loop.run_forever()
+
+    def settle(self, awaitable: Any) -> Any:
+        """Awaits something in the event loop."""
+        self.looping.wait()
+        import asyncio
+        from concurrent.futures import CancelledError
+
+        number = self.running()
+        future = self.interrupts.awaited[number] = asyncio.run_coroutine_threadsafe(
+            outcome(awaitable), self.loop
+        )
+        try:
+            value, error = future.result()
+        except CancelledError:
+            raise KeyboardInterrupt('The task was interrupted') from None
+        finally:
+            self.interrupts.awaited.pop(number, None)
+        if error is not None:
+            raise error
+        return value

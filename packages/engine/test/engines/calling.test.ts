@@ -1,0 +1,261 @@
+import { deepEqual, equal, match, ok, rejects, throws } from 'node:assert/strict'
+import { runInThisContext } from 'node:vm'
+import {
+  type AnyFunction,
+  type Engine,
+  EngineDied,
+  kwargs,
+  python,
+  type TaskError,
+  task,
+} from '../../src/index.ts'
+import { all, numbers } from '../items.ts'
+import { describeEngines } from '../started.ts'
+
+type Loose = (...args: unknown[]) => unknown
+declare const log: unknown[]
+declare const scratch: { bytes: Uint8Array; list: number[] }
+
+/** The same functions in both languages. */
+const TASKS = {
+  node: {
+    same: (value: unknown) => value,
+    join: (...parts: unknown[]) => parts.join('-'),
+    refill: (n: number) => {
+      scratch.bytes[0] = n % 256
+      scratch.list[0] = n
+      return scratch
+    },
+    count: function* (end: number) {
+      const running = task()
+      try {
+        for (let n = 0; n < end; n++) {
+          log[0] = n
+          if (n === 40) running.report('forty')
+          yield n
+        }
+      } finally {
+        log.push('closed')
+      }
+    },
+    failing: async function* () {
+      yield await Promise.resolve(1)
+      throw new Error('no more')
+    },
+    stuck: function* () {
+      yield 1
+      for (;;);
+    },
+  },
+  python: {
+    same: python('lambda value: value'),
+    join: python('lambda *parts: "-".join(map(str, parts))'),
+    refill: python(
+      'def refill(n):\n  scratch["bytes"][0] = n % 256\n  scratch["list"][0] = n\n  return scratch',
+    ),
+    count: python(`
+      from czmq_engine import task
+      def count(end):
+          report = task().report
+          try:
+              for n in range(end):
+                  log[0] = n
+                  if n == 40: report('forty')
+                  yield n
+          finally:
+              log.append('closed')`),
+    failing: python('async def failing():\n  yield 1\n  raise Exception("no more")'),
+    stuck: python('def stuck():\n  yield 1\n  while True: pass'),
+  },
+} satisfies Record<string, Record<string, AnyFunction>>
+
+for (const language of ['node', 'python'] as const)
+  describeEngines(`ways to call a function: ${language}`, { language, count: 1 }, (engines) => {
+    const { same, join, refill, count, failing, stuck } = TASKS[language] as Record<
+      keyof typeof TASKS.node,
+      Loose
+    >
+    const engine = () => engines().at(0) as Engine
+    beforeEach(() => engine().set({ log: [-1] }))
+
+    it('map gives each result as it was returned, if the function fills the same object again', async () => {
+      await engine().execute(
+        language === 'node'
+          ? 'scratch = { bytes: Buffer.alloc(1), list: [0] }'
+          : 'scratch = {"bytes": bytearray(1), "list": [0]}',
+      )
+      const expected = numbers(1000).map((n) => ({ bytes: Buffer.of(n % 256), list: [n] }))
+      deepEqual(await engines().map(refill, numbers(1000)).toArray(), expected)
+    })
+
+    it('map takes each item as it was yielded, if the source fills the same object again', async () => {
+      function* source() {
+        const item = { bytes: Buffer.alloc(1) }
+        for (const n of numbers(250)) yield Object.assign(item, { bytes: item.bytes.fill(n) })
+      }
+      deepEqual(
+        await engines().map(same, source()).toArray(),
+        numbers(250).map((n) => ({ bytes: Buffer.of(n) })),
+      )
+    })
+
+    it('map passes args after the item, as they were at the call', async () => {
+      const args = ['a', 1]
+      const results = engines().map(join, numbers(500), { args })
+      args[0] = 'changed'
+      deepEqual(
+        await results.toArray(),
+        numbers(500).map((n) => `${n}-a-1`),
+      )
+      deepEqual(await engines().map(join, [1]).toArray(), ['1'])
+      throws(() => engines().map(join, [1], { args: 5 as never }), /args must be an array/)
+      throws(() => engines().map(join, [1], { args: [1, Symbol()] }), /args\[1\] is a symbol/)
+    })
+
+    it('starmap spreads each item, and fails one that is not a list', async () => {
+      const results = await all(
+        engines()
+          .starmap(join, [[1, 2], 3 as never, []], { args: ['z'] })
+          .settled(),
+      )
+      const shown = results.map((each) =>
+        each.status === 'fulfilled' ? each.value : (each.reason as Error).message,
+      )
+      deepEqual(shown, ['1-2-z', 'Each item of starmap must be an array of arguments', 'z'])
+    })
+
+    it('stream gives the items of a generator, and its reports', async () => {
+      const reports: unknown[] = []
+      deepEqual(
+        await all(
+          engines()
+            .with({ report: (value) => reports.push(value) })
+            .stream(count, 100),
+        ),
+        numbers(100),
+      )
+      deepEqual(reports, ['forty'])
+    })
+
+    it('stream waits for its reader, leaves the engine free, and closes the generator when the loop is left', async () => {
+      for await (const n of engines().stream(count, 1e9)) {
+        const [made] = await engine().get<[number]>('log')
+        ok(made <= Number(n) + 64, `${made} were made when ${n} was read`)
+        if (n === 50) break
+      }
+      equal((await engine().get<unknown[]>('log'))[1], 'closed')
+    })
+
+    it('stream gives the items before an error, and refuses what is not a generator', async () => {
+      const items = engine().stream(failing)
+      deepEqual(await items.next(), { done: false, value: 1 })
+      await rejects(items.next(), { name: 'TaskError', message: 'no more' })
+      equal((await items.next()).done, true)
+      await rejects(all(engines().stream(same, 5)), /stream\(\) needs a generator/)
+    })
+
+    it('stream ends with its timeout or its signal, and the engine goes on', async () => {
+      await rejects(all(engines().with({ timeout: 100 }).stream(stuck)), { name: 'TimeoutError' })
+      const stop = new AbortController()
+      const items = engines().with({ signal: stop.signal }).stream(count, 1e9)
+      await items.next()
+      stop.abort()
+      await rejects(items.next(), { name: 'AbortError' })
+      equal((await engine().get<unknown[]>('log'))[1], 'closed')
+    })
+
+    if (language === 'python') {
+      it('map and starmap pass named arguments', async () => {
+        const named = python<Loose>('lambda a, b=0, c=0: [a, b, c]')
+        const options = { args: [kwargs({ c: 3 })] }
+        deepEqual(await engines().map(named, [1], options).toArray(), [[1, 0, 3]])
+        deepEqual(
+          await engines()
+            .starmap(named, [[1, kwargs({ b: 2 })]], options)
+            .toArray(),
+          [[1, 2, 3]],
+        )
+      })
+
+      it('an item fails alone, if Python cannot take it or if its error is not an Exception', async () => {
+        const picky = python<Loose>(
+          'def picky(n):\n  if n == 700: raise GeneratorExit\n  if n == 800: raise KeyboardInterrupt\n  return {"__proto__": 1} if n == 900 else n',
+        )
+        const items = numbers(1000).map((n) => (n === 600 ? new Date(8e15) : n))
+        const results = await all(engines().map(picky, items).settled())
+        deepEqual(
+          results.filter(({ status }) => status === 'rejected').map(({ index }) => index),
+          [600, 700, 800, 900],
+        )
+      })
+
+      it('an error has the attributes, the cause and the type of the exception', async () => {
+        const failure = (code: string) =>
+          engine()
+            .execute(code)
+            .catch((error) => error) as Promise<TaskError>
+        const called = await failure(
+          'import subprocess\nsubprocess.run("echo no >&2; exit 3", shell=True, check=True, capture_output=True)',
+        )
+        deepEqual([called.fields.stderr, Reflect.get(called, 'returncode')], ['no\n', 3])
+        const missing = await failure('raise KeyError("x") from ValueError("why")')
+        deepEqual(
+          [String(missing), String(missing.cause)],
+          ["TaskError: KeyError: 'x'", 'TaskError: ValueError: why'],
+        )
+      })
+    } else {
+      it('an error has the fields, inner errors and type of what was thrown', async () => {
+        const failure = (code: string) =>
+          engine()
+            .evaluate(code)
+            .catch((error) => error) as Promise<TaskError>
+        const plain = await failure('Promise.reject({ status: 404, type: "gone" })')
+        deepEqual(
+          [plain.message, Reflect.get(plain, 'status'), plain.fields.type],
+          ["{ status: 404, type: 'gone' }", 404, 'gone'],
+        )
+        const circular = await failure(
+          '(() => { const e = new Error("a", { cause: new RangeError("b") }); e.it = { e, n: 1n }; throw e })()',
+        )
+        deepEqual(
+          [circular.fields.it, String(circular.cause)],
+          [{ e: 'Error: a', n: '1' }, 'TaskError: RangeError: b'],
+        )
+        deepEqual((await failure('Promise.any([Promise.reject(new Error("inner"))])')).errors?.map(String), [
+          'TaskError: inner',
+        ])
+        equal((await failure('require("node:vm").runInNewContext("null.x")')).type, 'TypeError')
+      })
+
+      it('a function runs as test tools have rewritten it, and import.meta is refused by name', async () => {
+        const written = (code: string) => runInThisContext(`(${code})`) as Loose
+        equal(
+          await engines().run(
+            written('(n) => { cov_a1().f[0]++; return n ? (cov_a1().b[0][1]++, 2 * n) : 0 }'),
+            2,
+          ),
+          4,
+        )
+        equal(
+          await engines().run(
+            written('async () => (await __vite_ssr_dynamic_import__("node:path")).posix.sep'),
+          ),
+          '/',
+        )
+        equal(await engines().run(written('() => (0,__vite_ssr_import_1__.task)().signal.aborted')), false)
+        await rejects(engines().run(written('() => __vite_ssr_import_meta__.url')), /it uses import\.meta/)
+      })
+    }
+
+    it('a replaced engine ends its streams, and errors say why variables are missing', async () => {
+      const items = engines().stream(count, 1e9)
+      await items.next()
+      await engine().restart()
+      await rejects(all(items), EngineDied)
+      await rejects(engine().get('log'), (error: Error) => {
+        match(error.message, /The engine was replaced by restart\(\), and has lost its variables/)
+        return true
+      })
+    })
+  })

@@ -1,0 +1,243 @@
+import { deepEqual, equal, match, notEqual, ok, rejects } from 'node:assert/strict'
+import { execFile } from 'node:child_process'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { availableParallelism } from 'node:os'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import { describeWith } from '../../../../test/helpers/describe-with.ts'
+import { type AnyFunction, type Engine, Engines, module, python, type StartOptions } from '../../src/index.ts'
+import { machines } from '../hosts/machines.ts'
+import { all, numbers } from '../items.ts'
+import { HAS_PYTHON } from '../started.ts'
+
+type Loose = (...args: unknown[]) => unknown
+declare const factor: number
+declare const kept: Buffer[]
+
+const TASKS = {
+  node: {
+    setup: async (value: number) => {
+      if (value < 0) throw new RangeError('no model')
+      await new Promise((resolve) => setTimeout(resolve, 20))
+      return Object.assign(globalThis, { factor: value, kept: [] })
+    },
+    scaled: (n: number) => [n * factor, process.pid],
+    grow: (bytes: number) => kept.push(Buffer.alloc(bytes, 1)) && process.pid,
+    pids: function* () {
+      for (let n = 0; n < 100; n++) yield process.pid
+    },
+  },
+  python: {
+    setup: python(
+      'def setup(value):\n  global factor, kept\n  if value < 0: raise ValueError("no model")\n  factor, kept = value, []\n  return object()',
+    ),
+    scaled: python('lambda n: [n * factor, __import__("os").getpid()]'),
+    grow: python('lambda size: kept.append(b"x" * size) or __import__("os").getpid()'),
+    pids: python('lambda: (__import__("os").getpid() for _ in range(100))'),
+  },
+} satisfies Record<string, Record<string, AnyFunction>>
+
+/** Opens the file `path`, writes to it without flushing, and prints when the process exits. */
+const WRITING = {
+  node: `file = require('node:fs').createWriteStream(path); setTimeout(() => file.write('row'), 100); process.on('exit', () => console.log('bye'))`,
+  python: `import atexit, ctypes\nfile = open(path, 'w'); file.write('row'); atexit.register(ctypes.CDLL(None).puts, b'bye')`,
+}
+
+/** Runs the command for the other machine on this one, where PATH has Python alone. */
+const HERE = 'for command; do :; done; PATH=/usr/bin:/bin:/usr/local/bin SHELL=/bin/false; eval "$command"'
+const ssh = (before = '') => ({ command: '/bin/sh', args: ['-c', before + HERE] })
+
+describeWith('python3', HAS_PYTHON, 'the life of engines', () => {
+  const { also, folder, nameserver, host, find } = machines()
+  const local = async (options: StartOptions) => also(await Engines.start({ count: 1, ...options }))
+  const bySsh = async (options: StartOptions) =>
+    also(await Engines.ssh(['n1'], { count: 1, ssh: ssh(), ...options }))
+  const onHost = async (options: StartOptions) => {
+    const { address } = await nameserver()
+    await host({ nameserver: address })
+    return find({ nameserver: address, ...options })
+  }
+  const places = [
+    ['node', 'here', local],
+    ['python', 'here', local],
+    ['python', 'over ssh', bySsh],
+    ['python', 'on a host', onHost],
+  ] as const
+
+  for (const [language, place, start] of places)
+    describe(`${language} ${place}`, () => {
+      const { setup, scaled, grow, pids } = TASKS[language] as Record<keyof typeof TASKS.node, Loose>
+
+      it('runs setup in each process, and replaces it after exactly maxTasks items', async () => {
+        const engines = await start({ language, setup: [setup, 3], maxTasks: 200 })
+        const results = (await engines.map(scaled, numbers(450)).toArray()) as [number, number][]
+        deepEqual(
+          results.map(([value]) => value),
+          numbers(450).map((n) => 3 * n),
+        )
+        const counts = [...new Set(results.map(([, pid]) => pid))].map(
+          (pid) => results.filter((each) => each[1] === pid).length,
+        )
+        deepEqual([counts, engines.at(0)?.statistics.died], [[200, 200, 50], 0])
+      })
+
+      it('replaces it above maxMemory, but not during a stream', async () => {
+        const engines = await start({ language, setup: [setup, 1], maxMemory: 250e6 })
+        const [first, second, third] = await engines.map(grow, [1, 260e6, 1]).toArray()
+        deepEqual([second, third === first], [first, false])
+        const items = engines.stream(pids)
+        await items.next()
+        equal(await engines.run(grow, 260e6), third)
+        deepEqual(new Set(await all(items)), new Set([third]))
+        notEqual(await engines.run(grow, 1), third)
+      })
+
+      it('rejects with the error of setup', async () => {
+        await rejects(start({ language, setup: [setup, -1] }), { name: 'TaskError', message: 'no model' })
+      })
+
+      it('lets it exit normally at close, also if a task runs', async () => {
+        const [path, lines] = [join(folder(), 'rows'), [] as string[]]
+        const engines = await start({ language, output: ({ text }) => lines.push(text) })
+        const engine = engines.at(0) as Engine
+        await engine.execute(WRITING[language], { path })
+        const endless =
+          language === 'node'
+            ? 'task().report(1); for (;;);'
+            : 'import czmq_engine\nczmq_engine.task().report(1)\nwhile True: pass'
+        let running: Promise<void> = Promise.resolve()
+        await new Promise((report) => {
+          running = rejects(engine.with({ report }).execute(endless), /closed before the task finished/)
+        })
+        await engines.close()
+        deepEqual([readFileSync(path, 'utf8'), lines], ['row', ['bye']])
+        await running
+      })
+    })
+
+  const program = (code: string) =>
+    promisify(execFile)(
+      process.execPath,
+      ['--input-type=module', `--eval=import { Engines } from '@czmq/engine'\n${code}`],
+      {
+        cwd: import.meta.dirname,
+        env: { ...process.env, PYTHONUNBUFFERED: '' },
+        maxBuffer: 100e6,
+      },
+    )
+
+  it('ends before a program that does not close them', async () => {
+    const starts = [
+      "start({ language: 'node', count: 1 })",
+      "start({ language: 'python', count: 1 })",
+      `ssh(['n1'], ${JSON.stringify({ language: 'python', count: 1, ssh: ssh() })})`,
+    ]
+    const paths = starts.map((_, index) => join(folder(), String(index)))
+    const steps = starts.map(
+      (start, index) =>
+        `await (await Engines.${start}).at(0).execute(${JSON.stringify(WRITING[index ? 'python' : 'node'])}, { path: '${paths[index]}' })`,
+    )
+    const { stdout } = await program(steps.join('\n'))
+    deepEqual(
+      paths.map((path) => readFileSync(path, 'utf8')),
+      ['row', 'row', 'row'],
+    )
+    equal(stdout.match(/\| bye\n/g)?.length, 3, stdout)
+  })
+
+  it('waits while the output of the program is blocked', async () => {
+    const { stdout, stderr } = await program(`
+      const engines = await Engines.start({ language: 'python', count: 1 })
+      process.stdout.cork()
+      const printing = engines.at(0).execute('for _ in range(2000): print("x" * 10000)')
+      await Promise.race([printing, new Promise((resolve) => setTimeout(resolve, 1000))])
+      console.error(process.stdout.writableLength)
+      process.stdout.uncork()
+      await printing`)
+    ok(Number(stderr) < 5e6, stderr)
+    equal(stdout.split('\n').length, 2001)
+  })
+
+  it('passes on what a wrapper of stdout has buffered with the result', async () => {
+    const lines: string[] = []
+    const engines = await local({ language: 'python', output: ({ text }) => lines.push(text) })
+    const code =
+      'import io, sys\nsys.stdout = io.TextIOWrapper(sys.stdout.detach(), "utf-8")\nprint("wrapped")'
+    for (const _ of [1, 2]) await engines.at(0)?.execute(code)
+    deepEqual(lines, ['wrapped', 'wrapped'])
+  })
+
+  it('gives up an engine whose setup fails in its replacements', async () => {
+    const once = python<Loose>('lambda path: open(path, "x").close()')
+    const engines = await local({ language: 'python', setup: [once, join(folder(), 'once')], maxTasks: 1 })
+    await rejects(
+      engines.map(python<Loose>('str'), [1, 2]).toArray(),
+      /The setup of python-\d+ failed: .*File exists/,
+    )
+  })
+
+  it('does not count the import of a module towards timeout, and lets one in a task finish', async () => {
+    writeFileSync(
+      join(folder(), 'slow.mjs'),
+      'await new Promise((resolve) => setTimeout(resolve, 1500))\nexport const f = () => 1',
+    )
+    for (const name of ['slow', 'inner'])
+      writeFileSync(join(folder(), `${name}.py`), 'import time\ntime.sleep(2)\ndef f(_): return 1')
+    const outcomes = async (language: 'node' | 'python', task: Loose) => {
+      const engines = await local({ language, cwd: folder() })
+      return (await all(engines.map(task, [1, 2], { timeout: 500 }).settled())).map(
+        ({ status }) => status === 'fulfilled',
+      )
+    }
+    const found = await Promise.all([
+      outcomes('node', module<{ f: Loose }>('./slow.mjs').f),
+      outcomes('python', module<{ f: Loose }>('slow').f),
+      outcomes('python', python('lambda n: __import__("inner").f(n)')),
+    ])
+    deepEqual(found, [
+      [true, true],
+      [true, true],
+      [false, true],
+    ])
+  })
+
+  it('refuses options that cannot work', async () => {
+    await rejects(local({ maxTasks: 0 }), /maxTasks must be a whole number/)
+    await rejects(local({ maxMemory: '1 GB' as never }), /maxMemory must be a number of bytes/)
+    await rejects(local({ setup: 'import x' as never }), /setup must be a task/)
+    await rejects(local({ setup: python('print') }), /setup is a task for the language 'python'/)
+    await rejects(
+      find({ nameserver: 'ipc://none', session: 's', maxTasks: 1 }),
+      /session cannot have maxTasks/,
+    )
+  })
+
+  it('over ssh, counts cores whatever OMP_NUM_THREADS says, and expands ~', async () => {
+    const options = {
+      language: 'python',
+      cwd: '~',
+      ssh: ssh(`export OMP_NUM_THREADS=1 HOME=${folder()}; `),
+    } as const
+    const engines = also(await Engines.ssh(['n1'], options))
+    equal(engines.length, availableParallelism())
+    match(String(await engines.run(module<{ getcwd: Loose }>('os').getcwd)), /czmq-hosts-/)
+  })
+
+  it('over ssh, logs in to eight hosts at most at once, and tries again if a connection is dropped', async () => {
+    const log = join(folder(), 'log')
+    const login = `echo + >> ${log}; sleep 0.2; echo - >> ${log}; mkdir ${log}.first 2> /dev/null && echo kex_exchange_identification >&2 || echo refused >&2; exit 255; `
+    await rejects(
+      Engines.ssh(
+        numbers(12).map((n) => `n${n}`),
+        { ssh: ssh(login) },
+      ),
+      (error: Error) => !error.message.includes('kex_'),
+    )
+    let active = 0
+    const levels = readFileSync(log, 'utf8')
+      .split(/\s/, 99)
+      .filter(Boolean)
+      .map((sign) => (sign === '+' ? ++active : --active))
+    deepEqual([levels.length, Math.max(...levels) <= 8], [26, true])
+  })
+})

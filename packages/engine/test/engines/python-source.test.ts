@@ -1,0 +1,132 @@
+import { deepEqual, equal, rejects } from 'node:assert/strict'
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import fc from 'fast-check'
+import { type Engine, module, python, type StartOptions } from '../../src/index.ts'
+import { knownFunction } from '../../src/tasks/source.ts'
+import { describeEngines } from '../started.ts'
+
+type Loose = (...args: unknown[]) => unknown
+
+const options: StartOptions = { language: 'python', count: 1, env: { TZ: 'America/New_York' } }
+
+describeEngines('source in Python', options, (engines) => {
+  const engine = () => engines().at(0) as Engine
+  const run = (source: string, ...args: unknown[]) => engines().run(python<Loose>(source), ...args)
+  before(() => engine().set({ ten: 10 }))
+
+  // Each runs once complete in itself, and once with a variable of the engine
+  const sources: Record<string, string> = {
+    'global names at its top':
+      'level = 1\ndef raise_it():\n  global level\n  level = TEN\ndef f():\n  raise_it()\n  return level',
+    'import *': 'from operator import *\ndef f(): return mul(TEN, 1)',
+    'import from __future__':
+      '"""Doc."""\nfrom __future__ import annotations\ndef f(x: Unknown = TEN): return x',
+    'a guard for __main__': 'def f(): return TEN\nif __name__ == "__main__": raise SystemExit',
+    'classes that pickle finds':
+      'import pickle\nclass Box:\n  size = TEN\ndef f(): return pickle.loads(pickle.dumps(Box())).size',
+    'functions that a Pool finds':
+      'import multiprocessing\ndef inner(n): return n * TEN\ndef f():\n  with multiprocessing.get_context("fork").Pool(1) as pool: return pool.apply(inner, (1,))',
+  }
+  for (const [what, source] of Object.entries(sources))
+    it(`may have ${what}`, async () => {
+      for (const ten of ['10', 'ten']) equal(await run(source.replace('TEN', ten)), 10, ten)
+    })
+
+  it('has its own globals, which all its uses share, and no other source', async () => {
+    const counter = (start: number) =>
+      `n = ${start}\ndef f(*_):\n  global n\n  n += 1\n  return globals()["n"]`
+    deepEqual([await run(counter(0)), await run(counter(100)), await run(counter(0))], [1, 101, 2])
+    deepEqual(
+      await engines()
+        .map(python<Loose>(counter(0)), [0], { args: [1] })
+        .toArray(),
+      [3],
+    )
+    deepEqual(await engine().names(), ['ten'])
+  })
+
+  it('sets variables of the engine with other global names', async () => {
+    await run('def f():\n  global maths, ten\n  import math as maths\n  ten = 10')
+    await run('def f(): globals()["made"] = 2')
+    equal(await run('lambda: maths.sqrt(made * 8)'), 4)
+  })
+
+  it('is found by children that are spawned', async () => {
+    const source =
+      'from czmq_engine import task\nimport multiprocessing as m\ndef inner(): return 7\ndef f():\n  with m.get_context("spawn").Pool(1) as pool: return pool.apply(inner)'
+    equal(await run(source), 7)
+  })
+
+  it('may fork twice, and the grandchild keeps its files', async () => {
+    const source = `
+      import os
+      def f():
+          if child := os.fork():
+              return os.waitpid(child, 0)[1]
+          files = [os.open(os.devnull, os.O_WRONLY) for _ in range(3)]
+          if grandchild := os.fork():
+              os._exit(os.waitpid(grandchild, 0)[1] != 0)
+          for each in files: os.write(each, b'x')
+          os._exit(0)`
+    equal(await run(source), 0)
+  })
+
+  it('is named after its last def', () => {
+    const source = '\n  def first(): pass\n  async def läst():\n    def inner(): """\n  def text(): """'
+    equal(knownFunction(python(source)).name, 'läst')
+  })
+
+  it('is found in files by relative paths and with dots in their names, or the error says where to put it', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'czmq-source-'))
+    try {
+      mkdirSync(join(folder, 'lib'))
+      for (const name of ['job.py', 'daily-job.v2.py', 'lib/tools.py'])
+        writeFileSync(join(folder, name), 'def f(): return 1')
+      await engine().evaluate('__import__("os").chdir(folder)', { folder })
+      const from = (name: string) => engines().run(module<{ f: Loose }>(name).f)
+      deepEqual([await from('./job.py'), await from(join(folder, 'daily-job.v2.py'))], [1, 1])
+      await rejects(from('./none.py'), /use new URL\('\.\/none\.py', import\.meta\.url\)/)
+      await rejects(from('tools'), /but there is lib\/tools\.py\. Set cwd/)
+    } finally {
+      await engine().evaluate('__import__("os").chdir("/")')
+      rmSync(folder, { recursive: true })
+    }
+  })
+
+  it('returns dates and integers of any length unchanged', async () => {
+    const dates = fc.date({ min: new Date('0001-01-02'), max: new Date('9999-12-30'), noInvalidDate: true })
+    const limit = 10n ** 9000n
+    const values = [
+      ...fc.sample(dates, { seed: 1, numRuns: 2000 }),
+      ...fc.sample(fc.bigInt({ min: 2n ** 53n, max: limit }), { seed: 1, numRuns: 10 }),
+      -limit,
+    ]
+    deepEqual(await run('lambda values: values', values), values)
+  })
+
+  it('returns simpler values for those that JavaScript lacks', async () => {
+    const source = `
+      from __future__ import annotations
+      import dataclasses, datetime, decimal, enum, pathlib, uuid
+      class Colour(enum.Enum): RED = (1, 2)
+      @dataclasses.dataclass
+      class Order:
+          day: datetime.date
+          price: decimal.Decimal
+      def f():
+          return [Order(datetime.date(2024, 2, 29), decimal.Decimal('1.10')), Colour.RED, datetime.time(9, 30),
+                  uuid.UUID(int=1), pathlib.Path('a/b'), datetime.datetime(2024, 1, 1)]`
+    deepEqual(await run(source), [
+      ...[
+        { day: '2024-02-29', price: '1.10' },
+        [1, 2],
+        '09:30:00',
+        '00000000-0000-0000-0000-000000000001',
+        'a/b',
+      ],
+      new Date('2024-01-01T05:00:00Z'),
+    ])
+  })
+})

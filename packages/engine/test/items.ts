@@ -1,0 +1,7 @@
+export const numbers = (length: number): number[] => Array.from({ length }, (_, index) => index)
+
+export async function all<T>(source: AsyncIterable<T>): Promise<T[]> {
+  const found: T[] = []
+  for await (const each of source) found.push(each)
+  return found
+}

@@ -1,0 +1,101 @@
+import { deepEqual, equal, match, rejects, throws } from 'node:assert/strict'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { jetstreamManager } from '@nats-io/jetstream'
+import { connect } from '@nats-io/transport-node'
+import { Engines, Table } from '../../src/index.ts'
+import { JetStreamQueue } from '../../src/jetstream.ts'
+import { all } from '../items.ts'
+import { describeNats, Nats } from './nats.ts'
+
+const twice = (n: number) => 2 * n
+
+describeNats('the limits of a JetStreamQueue', (nats) => {
+  let engines: Engines
+  before(async () => {
+    engines = await Engines.start({ count: 1 })
+  })
+  after(() => engines.close())
+
+  /** It is served until it is closed. */
+  function served(queue: JetStreamQueue): JetStreamQueue {
+    void queue.serve(engines)
+    return queue
+  }
+
+  it('shortens an error that is too large for a message, and goes on', async () => {
+    await using queue = served(await nats().open())
+    const check = (size: number) =>
+      size > 0 ? Promise.reject(Object.assign(new Error('\0'.repeat(size)), { status: 4 })) : 0
+    const [large, small, none] = await all(queue.map(check, [2_000_000, 1, 0], { id: 'a' }).settled())
+    match(String(large?.status === 'rejected' && large.reason), /characters left out/)
+    deepEqual(
+      [small?.status === 'rejected' && Reflect.get(Object(small.reason), 'status'), none?.status],
+      [4, 'fulfilled'],
+    )
+  })
+
+  it('fails a message that it cannot read, and carries tables', async () => {
+    const options = nats().fresh()
+    await using queue = await JetStreamQueue.open(options)
+    await queue.submit(twice, [], { id: 'none' })
+    const client = await connect({ servers: nats().address })
+    await client.request(`czmq.${options.name}.task.other.0`, 'not a task').finally(() => client.close())
+    const table = Table.from([{ n: 1, name: 'a' }])
+    deepEqual(
+      await served(queue)
+        .map((each: typeof table) => each, [table], { id: 'a' })
+        .toArray(),
+      [table],
+    )
+  })
+
+  it('finds results for as long as they are kept, and says which are not', async () => {
+    const options = nats().fresh()
+    await using queue = served(await JetStreamQueue.open(options))
+    await queue.map(twice, [1, 2], { id: 'a' }).toArray()
+    const client = await connect({ servers: nats().address })
+    const { streams } = await jetstreamManager(client)
+    const expire = (subject: string) =>
+      streams.purge(`czmq-${options.name}-results`, { filter: `czmq.${options.name}.${subject}` })
+    try {
+      await expire('batch.a')
+      deepEqual(await queue.results('a').toArray(), [2, 4])
+      await expire('result.a.1')
+      await rejects(queue.results('a').toArray(), /no result for item 1: it was older than keep/)
+    } finally {
+      await client.close()
+    }
+  })
+
+  it('refuses other items under the same id, and unknown options', async () => {
+    await using queue = served(await nats().open())
+    await queue.map(twice, [1, 2], { id: 'a' }).toArray()
+    await rejects(
+      queue.map(twice, [1, 5], { id: 'a' }).toArray(),
+      /has a result for another item 1\. Use a new id/,
+    )
+    await rejects(queue.submit(twice, [5], { id: 'a' }), /has a result for another item 0/)
+    throws(() => queue.map(twice, [1], { id: 'b', retry: 0 } as never), /no option retry/)
+    throws(() => queue.results('a', { order: false } as never), /no option order/)
+    await rejects(queue.serve(engines, { grase: 1 } as never), /no option grase/)
+    await rejects(nats().open({ server: 'x' } as never), /no option server/)
+  })
+
+  it('works in an account that requires sizes, on a server with a short duplicate window', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'czmq-limits-'))
+    const account =
+      'accounts { A { jetstream { max_bytes_required: true }, users: [{ user: a, password: b }] } }'
+    writeFileSync(join(folder, 'nats.conf'), `jetstream { limits { duplicate_window: "1s" } }\n${account}`)
+    const strict = await Nats.make('-c', join(folder, 'nats.conf'))
+    try {
+      await rejects(strict.open({ user: 'a', pass: 'b' }), /Set the option maxBytes/)
+      await using queue = served(await strict.open({ user: 'a', pass: 'b', maxBytes: 1_000_000 }))
+      equal(String(await queue.map(twice, [1], { id: 'a' }).toArray()), '2')
+    } finally {
+      await strict.close()
+      rmSync(folder, { recursive: true })
+    }
+  })
+})

@@ -1,0 +1,39 @@
+import { deepEqual, rejects, throws } from 'node:assert/strict'
+import { describeWith } from '../../../../test/helpers/describe-with.ts'
+import { Engine } from '../../src/engines/engine.ts'
+import { type Start, startEngines } from '../../src/engines/start.ts'
+import { Host } from '../../src/host/host.ts'
+import { Engines, python } from '../../src/index.ts'
+import { type Incoming, KIND } from '../../src/message/message.ts'
+import { all } from '../items.ts'
+import { HAS_PYTHON } from '../started.ts'
+
+/** Engines that report no protocol, as those of the first version do. */
+async function older(options: Start): Promise<Engine[]> {
+  const withoutProtocol = (message: Incoming): Incoming =>
+    message.kind === KIND.READY
+      ? { ...message, frames: [Buffer.from(String(message.frames[0]).replace(/,"protocol":\d+/, ''))] }
+      : message
+  const queues = await startEngines(
+    { language: 'python', ...options },
+    1,
+    (receive) => new Host((message) => receive(withoutProtocol(message))),
+  )
+  return queues.map((queue) => Engine.of(queue))
+}
+
+describeWith('python3', HAS_PYTHON, 'an older host', () => {
+  it('runs what it knows, and errors name what it lacks', async () => {
+    await using engines = new Engines()
+    engines.adopt(await older({}))
+    const text = python<(...args: unknown[]) => string>('str')
+    deepEqual(await engines.map(text, [1]).toArray(), ['1'])
+    throws(
+      () => engines.map(text, [1], { args: [2] }),
+      /older version of @czmq\/engine, which lacks the option args/,
+    )
+    throws(() => engines.starmap(text, [[1]]), /which lacks starmap/)
+    await rejects(all(engines.stream(text)), /which lacks stream/)
+    await rejects(older({ maxTasks: 5 }), /which lacks maxTasks/)
+  })
+})

@@ -3,7 +3,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
-import { Engines, module, python } from '@czmq/engine'
+import { Engines, module, python, Table } from '@czmq/engine'
 
 export type Measurement = () => Promise<number>
 
@@ -12,8 +12,7 @@ interface Mathematics {
 }
 
 const MEGABYTES_32 = new Float64Array(4_000_000).fill(1.5)
-/** What an interrupt may take. */
-const LIMIT = 50
+const ROWS = 1_000_000
 
 async function rate(count: number, work: () => Promise<unknown>): Promise<number> {
   const start = performance.now()
@@ -105,7 +104,7 @@ export async function contestants(): Promise<{
     ['array', () => time(() => one.run(sum, MEGABYTES_32))],
     ['json', () => time(() => JSON.parse(JSON.stringify(Array.from(MEGABYTES_32))))],
     ['interrupt', () => interrupted(node)],
-    ['limit', async () => LIMIT],
+    ...tableMeasurements(one),
   ])
   if (peers.executor) measurements.set('executor', () => executor.run(4000))
   if (peers.joblib) measurements.set('joblib', () => joblib.run(20_000))
@@ -114,6 +113,26 @@ export async function contestants(): Promise<{
     await Promise.all([node.close(), pythons.close(), pool.destroy(), executor.end(), joblib.end()])
   }
   return { measurements, end }
+}
+
+/** Five numeric columns to pandas and back. JSON has them as columns, too, which is its quickest form. */
+function tableMeasurements(engines: Engines): [string, Measurement][] {
+  const column = (divisor: number) => numbers(ROWS).map((row) => ((row * 7919) % 100_003) / divisor)
+  const columns = { id: numbers(ROWS), count: column(1), price: column(100), x: column(7), y: column(13) }
+  const table = Table.from(
+    numbers(ROWS).map((row) =>
+      Object.fromEntries(Object.entries(columns).map(([name, values]) => [name, values[row]])),
+    ),
+  )
+  const same = python<(table: Table) => Table>('lambda table: table')
+  const byJson = python<(text: string) => string>(`
+import json, pandas
+def by_json(text):
+    return json.dumps(pandas.DataFrame(json.loads(text)).to_dict('list'))`)
+  return [
+    ['table', () => time(() => engines.run(same, table))],
+    ['table json', () => time(async () => JSON.parse(await engines.run(byJson, JSON.stringify(columns))))],
+  ]
 }
 
 /** Packages that are installed for this alone have no types in the repository. */

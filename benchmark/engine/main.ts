@@ -6,9 +6,9 @@ import { availableParallelism, loadavg } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { median, table, whole } from '../measure.ts'
-import { ROWS, type Row } from './goals.ts'
+import { ROWS, type Row } from './rows.ts'
 
-const HEAD = ['what, beside whom', 'engines', 'other', 'times as fast', 'goal']
+const HEAD = ['what, beside whom', 'engines', 'other', 'times as fast']
 
 /** Other packages are for this alone, so they are installed here. */
 function install(): void {
@@ -17,13 +17,13 @@ function install(): void {
   execFileSync('npm', args, { cwd: import.meta.dirname, stdio: 'inherit' })
 }
 
-function lineOf({ title, unit, ours, other, goal }: Row, samples: ReadonlyMap<string, number[]>): string[] {
+function lineOf({ title, unit, ours, other }: Row, samples: ReadonlyMap<string, number[]>): string[] {
   const [own, others] = [ours, other].map((name) => samples.get(name) ?? [])
-  if (!own?.length || !others?.length) return [title, '—', '—', '—', String(goal)]
+  if (!own?.length) return [title, '—', '—', '—']
+  if (!others?.length) return [title, `${whole(median(own))} ${unit}`, '—', '—']
   const [mine, theirs] = [median(own), median(others)]
   const ratio = unit === 'ms' ? theirs / mine : mine / theirs
-  const verdict = `${ratio.toFixed(1)} ${ratio >= goal ? '✔' : '✖'}`
-  return [title, `${whole(mine)} ${unit}`, `${whole(theirs)} ${unit}`, verdict, String(goal)]
+  return [title, `${whole(mine)} ${unit}`, `${whole(theirs)} ${unit}`, ratio.toFixed(1)]
 }
 
 async function main(): Promise<void> {

@@ -1,11 +1,13 @@
-import { Engines } from '@czmq/engine'
+import { Engines, python } from '@czmq/engine'
 
-await using pythons = await Engines.start({ language: 'python', count: 2 })
-await pythons.each.import('math')
+const setup = python('def setup():\n  global math\n  import math')
+await using pythons = await Engines.start({ language: 'python', count: 2, setup })
 for (const [index, engine] of [...pythons].entries()) await engine.set({ a: 3 * (index + 1), b: 4 })
 
-for (const result of await pythons.each.evaluate<number>('math.hypot(a, b)'))
-  if (result.status === 'fulfilled') console.log(result.value)
+for (const result of await pythons.each.evaluate<number>('math.hypot(a, b)')) {
+  if (result.status === 'rejected') throw result.reason
+  console.log(result.value)
+}
 
 const [first] = pythons
 if (first) console.log(await first.ns.math.sqrt(16), await first.names())

@@ -22,7 +22,7 @@ describe('the manual of @czmq/remote', () => {
     also(typescript(join(ROOT, `examples/${name}.ts`), args))
 
   it('shows all examples as they are, and nothing else', () => {
-    const files = readdirSync(join(ROOT, 'examples')).map((each) => each.replace(/\.ts$/, ''))
+    const files = readdirSync(join(ROOT, 'examples')).flatMap((each) => /^.*(?=\.ts$)/.exec(each) ?? [])
     assert.deepEqual(shown.map(({ name }) => name).sort(), files.sort())
     assert.equal(manual.split('```ts').length - 1, shown.length)
     for (const { name, text } of shown)

@@ -9,11 +9,13 @@ import { isStream, jsonOf } from '../http/plain-json.ts'
 import type { Arguments } from '../interface/invoke.ts'
 import { itemsOf } from '../interface/json-schema.ts'
 import { isAmbiguous, textValue, textValues } from '../interface/text-value.ts'
+import type { PyroClient } from '../pyro/client.ts'
 import { DAEMON, type DaemonApi } from '../services/about.ts'
+import { isPyroUri } from '../transport/uri.ts'
 import { withClient } from './client.ts'
 import { printInterface } from './describe.ts'
 import { UsageError } from './problems.ts'
-import type { Settings } from './settings.ts'
+import { pick, type Settings } from './settings.ts'
 import { isTerminal, print, printable, printLine, type Streams } from './streams.ts'
 
 /** What `call` can be told besides settings. */
@@ -35,12 +37,13 @@ export async function callMethod(
   streams: Streams,
 ): Promise<void> {
   const { signal } = streams
+  const pyro = name !== undefined && isPyroUri(name) ? await pyroClientOf(settings, flags) : null
   await withClient(settings, signal, async (context) => {
     if (name === undefined) {
       await printInterfaces(context, flags, streams)
       return
     }
-    const proxy = await proxyOf(context, name, flags)
+    const proxy = pyro?.proxy(name) ?? (await proxyOf(context, name, flags))
     if (method === undefined) {
       await printInterface(await introspect(proxy), streams)
       return
@@ -57,7 +60,7 @@ export async function callMethod(
       if (flags.verbose) tellStack(error, streams)
       throw error
     }
-  })
+  }).finally(() => pyro?.close())
 }
 
 /** Where an error was thrown, and with which variables, if the service tells. */
@@ -71,6 +74,15 @@ async function printInterfaces(context: Context, { at }: CallFlags, streams: Str
   if (at === undefined) throw new UsageError('call needs an interface, or --at and an address')
   const { interfaces } = await context.connect<DaemonApi>(at, DAEMON).about()
   for (const each of interfaces) await printLine(streams, printable(each))
+}
+
+async function pyroClientOf(settings: Settings, { at, legacy, wants }: CallFlags): Promise<PyroClient> {
+  if (at !== undefined || legacy || wants !== undefined)
+    throw new UsageError('--at, --legacy and --wants cannot be used with a Pyro URI')
+  const { pyroKey: key, token } = settings
+  const handshake = key === undefined ? {} : { data: { key, token } }
+  const { PyroClient } = await import('../pyro/client.ts')
+  return new PyroClient({ ...pick(settings, 'timeout', 'connectTimeout'), handshake })
 }
 
 function proxyOf(context: Context, name: string, { at, legacy }: CallFlags): Promise<object> | object {

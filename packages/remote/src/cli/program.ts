@@ -3,7 +3,7 @@ import { Command, InvalidArgumentError } from 'commander'
 import { callMethod } from './call.ts'
 import { keygen } from './keys.ts'
 import * as names from './names.ts'
-import { echo, http, ns, run } from './serving.ts'
+import { echo, http, ns, pyro, run } from './serving.ts'
 import {
   type Effective,
   effective,
@@ -34,6 +34,7 @@ const SERVER: SettingName[] = [
   'stacks',
 ]
 const GATEWAY: SettingName[] = ['httpHost', 'httpPort', 'httpKey', 'httpNames', 'httpCors', 'grace']
+const PYRO: SettingName[] = ['pyroHost', 'pyroPort', 'pyroKey', 'pyroNames', 'pyroAdvertise', 'grace']
 const SHORT: { [Name in SettingName]?: string } = {
   nameserver: 'n',
   address: 'a',
@@ -220,6 +221,14 @@ function services(streams: Streams): Command[] {
       [...CLIENT, ...GATEWAY],
       (_, all) => http(all, streams),
     ),
+    command(
+      streams,
+      'pyro',
+      'Run the gateway through which Python programs call services with Pyro5.',
+      'czmq-remote pyro --pyro-port 9090',
+      [...CLIENT, ...PYRO],
+      (_, all) => pyro(all, streams),
+    ),
   ]
 }
 
@@ -228,9 +237,9 @@ function clients(streams: Streams): Command[] {
     command(
       streams,
       'call [interface] [method] [arguments...]',
-      'Call a method of an interface or a URI. Arguments are JSON or text; @file is the content of a file. A stream prints a line for each item. Without a method, print the methods; with --at alone, the interfaces.',
+      'Call a method of an interface or a URI, also one of Pyro5. Arguments are JSON or text; @file is the content of a file. A stream prints a line for each item. Without a method, print the methods; with --at alone, the interfaces.',
       'czmq-remote call com.foo.stock price ZMQ',
-      CLIENT,
+      [...CLIENT, 'pyroKey'],
       (args, settings, flags) => callMethod(args, settings, flags, streams),
     )
       .option('--at <address>', 'the address of the service; no nameserver is asked then')

@@ -215,7 +215,7 @@ function log(daemon: Daemon, { stderr }: Streams): void {
 /** `http`: the gateway. */
 export async function http(settings: Settings, streams: Streams): Promise<void> {
   const { httpHost: host, httpPort: port, httpKey: key, httpCors: cors, timeout, grace } = settings
-  const names = patternOf(settings.httpNames)
+  const names = patternOf('--http-names', settings.httpNames)
   const context = clientOf(settings)
   try {
     const gateway = await HttpGateway.start({
@@ -239,10 +239,37 @@ export async function http(settings: Settings, streams: Streams): Promise<void> 
   }
 }
 
-function patternOf(source: string | undefined): RegExp | undefined {
+/** `pyro`: the gateway for Pyro5. */
+export async function pyro(settings: Settings, streams: Streams): Promise<void> {
+  const { pyroHost: host, pyroPort: port = 9090, pyroKey: key, pyroAdvertise: advertise } = settings
+  const names = patternOf('--pyro-names', settings.pyroNames)
+  const { PyroGateway } = await import('../pyro/gateway.ts')
+  const context = clientOf(settings)
+  try {
+    const gateway = await PyroGateway.start({
+      context,
+      port,
+      ...pick(settings, 'timeout', 'grace'),
+      ...(host !== undefined && { host }),
+      ...(key !== undefined && { key }),
+      ...(advertise !== undefined && { advertise }),
+      ...(names && { names }),
+    })
+    if (key === undefined)
+      note(
+        streams,
+        'all programs on this machine can call all services of the nameserver; use --pyro-key to require a key',
+      )
+    await serve(streams, gateway, `the gateway is at ${gateway.uri('Pyro.NameServer')}`)
+  } finally {
+    await context.close()
+  }
+}
+
+function patternOf(flag: string, source: string | undefined): RegExp | undefined {
   try {
     return source === undefined ? undefined : new RegExp(`^(?:${source})$`)
   } catch (error) {
-    throw new UsageError(`--http-names: ${(error as Error).message}`)
+    throw new UsageError(`${flag}: ${(error as Error).message}`)
   }
 }

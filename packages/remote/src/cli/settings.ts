@@ -62,6 +62,11 @@ export const SETTINGS = {
   httpKey: { kind: 'text', what: 'the key that requests must have', secret: true },
   httpNames: { kind: 'text', what: 'a regular expression for the interfaces that are shown' },
   httpCors: { kind: 'list', what: 'an origin whose web pages may send requests' },
+  pyroHost: { kind: 'text', what: 'the address that the Pyro gateway listens at' },
+  pyroPort: { kind: 'number', what: 'the port of the Pyro gateway; 9090 by default' },
+  pyroKey: { kind: 'text', what: 'the key that Pyro clients must send', secret: true },
+  pyroNames: { kind: 'text', what: 'a regular expression for the interfaces that Pyro clients can use' },
+  pyroAdvertise: { kind: 'text', what: 'the host:port in the URIs that the Pyro gateway hands out' },
 } as const satisfies Record<string, Setting>
 
 /** The name of a setting. */

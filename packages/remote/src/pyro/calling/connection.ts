@@ -1,0 +1,165 @@
+import type { Socket } from 'node:net'
+import { ConnectionLost } from '../../common/errors.ts'
+import type { Members } from '../../interface/members.ts'
+import { errorFromJson } from '../../protocol/error-codec.ts'
+import { failureOf, refusalOf, SECURITY_ERROR } from '../errors.ts'
+import { DAEMON, dataOf, FLAG, type Header, type Message, MessageReader, pack, TYPE } from '../message.ts'
+import { membersOfMetadata } from '../metadata.ts'
+import { Builder, type Importer, malformed } from '../values/builder.ts'
+import { dict, isRecord, type Python, Tuple } from '../values/python.ts'
+import { MARSHAL, type Serializer } from '../values/serializers.ts'
+
+/** A call as Pyro has it. `kwargs` is null for attributes and batches. */
+export interface Request extends Pick<Header, 'annotations' | 'correlationId'> {
+  /** Default: the object of the connection. */
+  readonly object?: string
+  readonly method: string
+  readonly args: Python[]
+  readonly kwargs: Python
+  readonly flags: number
+}
+
+export interface ConnectionOptions {
+  readonly object: string
+  readonly serializer: Serializer
+  readonly maxMessageSize: number
+}
+
+interface Awaited {
+  readonly resolve: (message: Message) => void
+  readonly reject: (error: unknown) => void
+}
+
+/** After it has sent one of these, a daemon closes the connection. A call that we sent meanwhile would be lost. */
+const FATAL: readonly unknown[] = [SECURITY_ERROR, 'Pyro5.errors.SerializeError']
+
+/** A connection to one object of a daemon. It carries one call at a time. */
+export class Connection {
+  readonly socket: Socket
+  members: Members = new Map()
+  importer: Importer | undefined
+  readonly #options: ConnectionOptions
+  readonly #reader: MessageReader
+  #sequence = 0
+  #awaited: Awaited | null = null
+
+  constructor(socket: Socket, options: ConnectionOptions) {
+    this.socket = socket
+    this.#options = options
+    this.#reader = new MessageReader(options.maxMessageSize)
+    const lost = (cause?: unknown): void => this.close(lostError(cause))
+    socket.on('data', (chunk: Buffer) => this.#receive(chunk))
+    socket.on('error', lost).on('end', lost)
+  }
+
+  get isOpen(): boolean {
+    return !this.socket.destroyed
+  }
+
+  /** Ends the connection. A call that waits for its reply rejects with `error`. */
+  close(error?: unknown): void {
+    this.#awaited?.reject(error ?? lostError(undefined))
+    this.#awaited = null
+    this.socket.destroy()
+  }
+
+  #receive(chunk: Buffer): void {
+    try {
+      this.#reader.push(chunk)
+      for (let message = this.#reader.next(); message && this.isOpen; message = this.#reader.next()) {
+        const awaited = this.#awaited
+        // A daemon that refuses may not have read the sequence number
+        if (!awaited || (message.sequence !== this.#sequence && message.type !== TYPE.REFUSED))
+          throw malformed('it is not the reply to our call')
+        this.#awaited = null
+        if (message.data === null) this.close()
+        awaited.resolve(message)
+      }
+    } catch (error) {
+      this.close(lostError(error))
+    }
+  }
+
+  #pack(type: number, data: string | Buffer, request?: Request): Buffer {
+    this.#sequence = (this.#sequence + 1) & 0xffff
+    const { flags = 0, annotations, correlationId } = request ?? {}
+    const serializer = this.#options.serializer.id
+    return pack({ type, serializer, flags, sequence: this.#sequence, annotations, correlationId }, data)
+  }
+
+  #packCall(request: Request): Buffer {
+    const { serializer } = this.#options
+    const { object = this.#options.object, method, args, kwargs } = request
+    const call =
+      serializer.name === 'json'
+        ? dict({ object, method, params: args, kwargs })
+        : new Tuple([object, method, new Tuple(args), kwargs])
+    return this.#pack(TYPE.CALL, serializer.write(call), request)
+  }
+
+  #exchange(bytes: Buffer): Promise<Message> {
+    return new Promise((resolve, reject) => {
+      this.#awaited = { resolve, reject }
+      if (this.isOpen) this.socket.write(bytes)
+      else this.close()
+    })
+  }
+
+  #read(message: Message): unknown {
+    const { serializer, maxMessageSize } = this.#options
+    return serializer.read(dataOf(message, maxMessageSize), new Builder(this.importer))
+  }
+
+  /** Sends the handshake, and returns the daemon's answer. */
+  async greet(handshake: Python, uri: string): Promise<unknown> {
+    const { object, serializer, maxMessageSize } = this.#options
+    const reply = await this.#exchange(
+      this.#pack(TYPE.CONNECT, serializer.write(dict({ handshake, object }))),
+    )
+    if (reply.type === TYPE.REFUSED)
+      throw refusalOf(
+        reply.serializer === MARSHAL ? marshalText(dataOf(reply, maxMessageSize)) : this.#read(reply),
+        uri,
+      )
+    const accepted = this.#read(reply)
+    if (reply.type !== TYPE.ACCEPTED || !isRecord(accepted))
+      throw malformed('it is not the reply to a handshake')
+    const request = { object: DAEMON, method: 'get_metadata', args: [object], kwargs: dict({}), flags: 0 }
+    this.members = membersOfMetadata(accepted.meta ?? this.resultOf(await this.call(request)))
+    return accepted.handshake
+  }
+
+  call(request: Request): Promise<Message> {
+    return this.#exchange(this.#packCall(request))
+  }
+
+  /** Makes a one-way call. Resolves when the system has taken it. */
+  send(request: Request): Promise<undefined> {
+    const bytes = this.#packCall({ ...request, flags: request.flags | FLAG.ONEWAY })
+    return new Promise((resolve, reject) => {
+      this.socket.write(bytes, (error) => (error ? reject(lostError(error)) : resolve(undefined)))
+    })
+  }
+
+  ping(): Promise<Message> {
+    return this.#exchange(this.#pack(TYPE.PING, 'ping'))
+  }
+
+  /** The value of a reply. Throws the error that it has instead. */
+  resultOf(reply: Message): unknown {
+    const value = this.#read(reply)
+    if ((reply.flags & FLAG.EXCEPTION) === 0) return value
+    if (isRecord(value) && FATAL.includes(value.__class__)) this.close()
+    throw errorFromJson(failureOf(value), (each) => each)
+  }
+}
+
+function lostError(cause: unknown): ConnectionLost {
+  if (!(cause instanceof Error)) return new ConnectionLost('The connection to the Pyro daemon has ended')
+  return new ConnectionLost(`The connection to the Pyro daemon has failed: ${cause.message}`, { cause })
+}
+
+/** A daemon without free threads refuses in marshal, whatever was asked. Short strings have a length of one byte. */
+function marshalText(data: Buffer): string {
+  return data.toString('utf8', 'zZ'.includes(String.fromCharCode((data[0] ?? 0) & 0x7f)) ? 2 : 5)
+}

@@ -1,0 +1,52 @@
+import type { LookupAddress } from 'node:dns'
+import { lookup } from 'node:dns/promises'
+import { once } from 'node:events'
+import { connect, type LookupFunction, type Socket } from 'node:net'
+import { type ConnectionOptions, connect as connectTls } from 'node:tls'
+import { AccessDenied } from '../../common/errors.ts'
+import { isLoopback } from '../../transport/network-scope.ts'
+import { type Location, locationText } from '../uri.ts'
+
+/** Whether the peer of a socket may be on another machine. */
+export function isRemote({ remoteAddress }: Socket): boolean {
+  return remoteAddress !== undefined && !isLoopback(remoteAddress)
+}
+
+/** Refuses a location of this machine that a peer on another one has named. `addresses` are those of its host. */
+export function checkReach(location: Location, addresses: readonly LookupAddress[] = []): void {
+  const hosts = 'path' in location ? null : [location.host, ...addresses.map((each) => each.address)]
+  if (hosts?.every((each) => each !== 'localhost' && !isLoopback(each.replace(/%.*/, '')))) return
+  throw new AccessDenied(
+    `Refused to connect to ${locationText(location)}: a peer on another machine has named an address of this one. Pyro daemons call themselves localhost unless they are given a host: Daemon(host=…)`,
+  )
+}
+
+export interface DialOptions {
+  readonly tls: ConnectionOptions | undefined
+  /** Whether a peer on another machine has named the location. */
+  readonly isNamedRemotely: boolean
+  /** Destroys the socket, also later. */
+  readonly signal: AbortSignal
+}
+
+/** Opens a socket. */
+export async function dial(
+  location: Location,
+  { tls, isNamedRemotely, signal }: DialOptions,
+): Promise<Socket> {
+  const checked = isNamedRemotely ? { lookup: await checkedLookup(location), autoSelectFamily: true } : {}
+  signal.throwIfAborted()
+  const options = { ...location, ...checked }
+  const socket = tls ? connectTls({ ...tls, ...options }) : connect(options)
+  signal.addEventListener('abort', () => socket.destroy(signal.reason as Error), { once: true })
+  await once(socket, tls ? 'secureConnect' : 'connect')
+  return socket.setNoDelay().setKeepAlive(true, 30_000)
+}
+
+/** A name could lead elsewhere after it was checked, so the socket gets the addresses that were checked. */
+async function checkedLookup(location: Location): Promise<LookupFunction> {
+  checkReach(location)
+  const addresses = 'host' in location ? await lookup(location.host, { all: true }) : []
+  checkReach(location, addresses)
+  return (_host, _options, done) => process.nextTick(done, null, addresses)
+}

@@ -1,0 +1,114 @@
+// Exceptions of Python as our errors, and our errors as exceptions.
+
+import { inspect } from 'node:util'
+import {
+  AccessDenied,
+  BadRequest,
+  Busy,
+  CODES,
+  ConnectionLost,
+  MethodNotFound,
+  RemoteError,
+  ServiceNotAvailable,
+  ServiceNotFound,
+  Timeout,
+  TooLarge,
+} from '../common/errors.ts'
+import { type ErrorJson, errorToJson } from '../protocol/error-codec.ts'
+import { isForbidden } from '../protocol/type-codecs.ts'
+import { Converter } from './values/converter.ts'
+import { dict, isRecord, type Python } from './values/python.ts'
+import type { SerializerName } from './values/serializers.ts'
+
+export const SECURITY_ERROR = 'Pyro5.errors.SecurityError'
+export const NAMING_ERROR = 'Pyro5.errors.NamingError'
+/** The class that holds the exception in the results of a batch. */
+export const WRAPPER = 'Pyro5.core._ExceptionWrapper'
+/** How daemons begin their reasons for refusing a connection. */
+export const UNKNOWN_OBJECT = 'unknown object'
+export const NO_WORKERS = 'no free workers'
+
+const textOf = (value: unknown): string =>
+  typeof value === 'string' ? value : inspect(value, { breakLength: Number.POSITIVE_INFINITY })
+
+/** An exception in the form from which `errorFromJson` makes an error. */
+export function failureOf(exception: unknown): ErrorJson {
+  const { __class__: name = 'Exception', args, attributes } = isRecord(exception) ? exception : {}
+  const data: unknown[] = Array.isArray(args) ? args : [exception]
+  const named =
+    attributes instanceof Map ? [...attributes] : Object.entries(isRecord(attributes) ? attributes : {})
+  const { _pyroTraceback: lines, ...fields } = Object.fromEntries<unknown>(
+    named.filter(([key, each]) => typeof key === 'string' && !isForbidden(key, each)),
+  )
+  return {
+    code: name === SECURITY_ERROR ? CODES.ACCESS_DENIED : CODES.UNKNOWN,
+    type: textOf(name).replace(/^builtins\./, ''),
+    error: data.map(textOf).join(', '),
+    data,
+    fields,
+    ...(Array.isArray(lines) && { stack: lines.map(textOf).join('') }),
+  }
+}
+
+/** The error for a daemon's reason to refuse a connection. */
+export function refusalOf(reason: unknown, uri: string): RemoteError {
+  const text = textOf(reason)
+  const message = `The daemon refused the connection to ${uri}: ${text}`
+  if (text.startsWith(UNKNOWN_OBJECT)) return new ServiceNotFound(message)
+  return text.startsWith(NO_WORKERS) ? new Busy(message) : new AccessDenied(message)
+}
+
+/**
+ * Python accepts only built-in classes and Pyro's own. It closes its connection, and so loses its session, after any
+ * `CommunicationError`. Pyro's `TimeoutError` is one, so `Timeout` becomes the built-in class.
+ */
+const CLASSES: readonly (readonly [typeof RemoteError, string])[] = [
+  [MethodNotFound, 'builtins.AttributeError'],
+  [BadRequest, 'builtins.TypeError'],
+  [Timeout, 'builtins.TimeoutError'],
+  [AccessDenied, SECURITY_ERROR],
+  [ServiceNotFound, NAMING_ERROR],
+  [TooLarge, 'Pyro5.errors.MessageTooLargeError'],
+  [ServiceNotAvailable, 'Pyro5.errors.CommunicationError'],
+  [ConnectionLost, 'Pyro5.errors.CommunicationError'],
+]
+/** Not `StopIteration` or `SystemExit`, with which a service would end a loop or a program without a message. */
+const BUILT_IN =
+  /^(?:Type|Value|Key|Index|Lookup|Attribute|NotImplemented|ZeroDivision|OS|Permission|FileNotFound|Timeout)Error$/
+
+function classOf(error: unknown, type: string): string {
+  const known = CLASSES.find(([each]) => error instanceof each)
+  if (known) return known[1]
+  if (error instanceof RemoteError && error.constructor !== RemoteError) return 'Pyro5.errors.DaemonError'
+  if (BUILT_IN.test(type)) return `builtins.${type}`
+  return type === 'RangeError' ? 'builtins.ValueError' : 'builtins.RuntimeError'
+}
+
+export function exception(name: string, args: Python[], attributes: Python = dict({})): Python {
+  return dict({ __class__: name, __exception__: true, args, attributes })
+}
+
+/** The exception that Python raises for an error. Data that cannot be sent become text. Never throws. */
+export function exceptionOf(
+  error: unknown,
+  serializer: SerializerName,
+  options: { stacks: boolean },
+): Python {
+  const json = errorToJson(error, options.stacks, (each) => each, 0)
+  const { code, type = 'Error', data, fields = {} } = json
+  const stack = error instanceof RemoteError ? options.stacks && error.remoteStack : json.stack
+  const sent = (value: unknown): Python => {
+    try {
+      return new Converter(serializer).convert(value)
+    } catch {
+      return textOf(value)
+    }
+  }
+  const attributes = dict({ type, code, data: sent(data), fields: sent(fields) })
+  if (stack)
+    attributes.set(
+      '_pyroTraceback',
+      stack.split('\n').map((line) => `${line}\n`),
+    )
+  return exception(classOf(error, type), [json.error], attributes)
+}

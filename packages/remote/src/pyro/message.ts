@@ -1,0 +1,188 @@
+// Pyro5's framing: a header of 40 bytes, annotations, and data. The layout is in docs/internals/pyro.md.
+import { constants } from 'node:buffer'
+import { inflateSync } from 'node:zlib'
+import { BadRequest, TooLarge } from '../common/errors.ts'
+import { isBytes } from '../common/realms.ts'
+
+export const TYPE = { CONNECT: 1, ACCEPTED: 2, REFUSED: 3, CALL: 4, RESULT: 5, PING: 6 } as const
+export const FLAG = { EXCEPTION: 1, ZLIB: 2, ONEWAY: 4, BATCH: 8, STREAM: 16, BLOB: 32, UUID: 64 } as const
+
+/** The ids of the objects that Pyro itself defines. */
+export const DAEMON = 'Pyro.Daemon'
+export const NAMESERVER = 'Pyro.NameServer'
+
+const HEADER = 40
+const TAG = 0x5059524f
+const VERSION = 502
+const MAGIC = 0x4dc5
+const MOST_ANNOTATIONS = 1000
+const EMPTY = Buffer.alloc(0)
+const UUID = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i
+
+export interface Header {
+  readonly type: number
+  readonly serializer: number
+  readonly flags: number
+  readonly sequence: number
+  readonly correlationId?: string | undefined
+  readonly annotations?: Readonly<Record<string, unknown>> | undefined
+}
+
+/** A message that was received. */
+export interface Message extends Header {
+  readonly annotations?: Readonly<Record<string, Buffer>> | undefined
+  /** The bytes of annotations and data. */
+  readonly size: number
+  /** Null if the message is too large. The reader then discards it. */
+  readonly data: Buffer | null
+}
+
+/** The error for a peer that speaks Pyro4. */
+export class Pyro4Peer extends BadRequest {}
+
+/** Frames data. Annotations that Pyro cannot carry are left out, and so is a correlation id that is not a UUID. */
+export function pack(header: Header, data: string | Uint8Array): Buffer {
+  const annotations = header.annotations ? packAnnotations(header.annotations) : EMPTY
+  const { correlationId = '' } = header
+  const hasId = correlationId !== '' && UUID.test(correlationId)
+  const length = Buffer.byteLength(data)
+  const start = HEADER + annotations.length
+  const bytes = Buffer.allocUnsafe(start + length).fill(0, 0, HEADER)
+  bytes.writeUInt32BE(TAG, 0)
+  bytes.writeUInt16BE(VERSION, 4)
+  bytes[6] = header.type
+  bytes[7] = header.serializer
+  bytes.writeUInt16BE(header.flags | (hasId ? FLAG.UUID : 0), 8)
+  bytes.writeUInt16BE(header.sequence, 10)
+  bytes.writeUInt32BE(length, 12)
+  bytes.writeUInt32BE(annotations.length, 16)
+  if (hasId) bytes.write(correlationId.replaceAll('-', ''), 20, 'hex')
+  bytes.writeUInt16BE(MAGIC, 38)
+  if (annotations.length > 0) bytes.set(annotations, HEADER)
+  if (typeof data === 'string') bytes.write(data, start)
+  else bytes.set(data, start)
+  return bytes
+}
+
+function packAnnotations(annotations: Readonly<Record<string, unknown>>): Buffer {
+  const parts = Object.entries(annotations).flatMap(([name, given]) => {
+    const value = typeof given === 'string' ? Buffer.from(given) : given
+    if (!/^[ -~]{4}$/.test(name) || !isBytes(value)) return []
+    const head = Buffer.alloc(8, name)
+    head.writeUInt32BE(value.length, 4)
+    return [head, value]
+  })
+  return Buffer.concat(parts)
+}
+
+/** A refusal that Pyro4 can read: ten numbers of 16 bits after the tag, the last of them a checksum. */
+export function packPyro4Refusal(literal: string): Buffer {
+  const data = Buffer.from(literal)
+  const fields = [48, TYPE.REFUSED, 0, 0, 0, data.length, 1, 0, 0]
+  const header = Buffer.alloc(24, 'PYRO')
+  for (const [index, each] of [...fields, fields.reduce((sum, one) => sum + one, 0x34e9)].entries())
+    header.writeUInt16BE(each, 4 + 2 * index)
+  return Buffer.concat([header, data])
+}
+
+/** The data of a message, decompressed. Throws {@link TooLarge} beyond `limit` bytes. */
+export function dataOf({ data, flags, size }: Message, limit: number): Buffer {
+  if (data === null) throw tooLarge(`has ${size} bytes`, limit)
+  if ((flags & FLAG.ZLIB) === 0) return data
+  try {
+    return inflateSync(data, { maxOutputLength: Math.min(Math.ceil(limit), constants.MAX_LENGTH) })
+  } catch (cause) {
+    if (cause instanceof RangeError) throw tooLarge('is too large after decompression', limit)
+    throw new BadRequest('The Pyro message cannot be decompressed', { cause })
+  }
+}
+
+function tooLarge(what: string, limit: number): TooLarge {
+  return new TooLarge(`The Pyro message ${what}: the limit is ${limit} bytes (maxMessageSize)`)
+}
+
+/** Cuts the bytes of a connection into messages. Its memory grows with what arrives, not with what a header announces. */
+export class MessageReader {
+  /** The maximum size of the next message. */
+  limit: number
+  #buffer: Buffer = EMPTY
+  #start = 0
+  #end = 0
+  #toDiscard = 0
+
+  constructor(limit: number) {
+    this.limit = limit
+  }
+
+  /** The number of bytes that wait. */
+  get held(): number {
+    return this.#end - this.#start
+  }
+
+  /** Keeps the chunk. */
+  push(given: Buffer): void {
+    const chunk = this.#toDiscard === 0 ? given : given.subarray(this.#toDiscard)
+    this.#toDiscard -= given.length - chunk.length
+    const { held } = this
+    if (held > 0 && this.#end + chunk.length <= this.#buffer.length) {
+      this.#end += chunk.copy(this.#buffer, this.#end)
+      return
+    }
+    const parts = held === 0 ? null : [this.#buffer.subarray(this.#start, this.#end), chunk]
+    this.#buffer = parts ? Buffer.concat(parts, 2 * held + chunk.length) : chunk
+    this.#start = 0
+    this.#end = held + chunk.length
+  }
+
+  /** The next message; null until it is complete. Throws {@link BadRequest} for anything that is not Pyro5. */
+  next(): Message | null {
+    const bytes = this.#buffer
+    const at = this.#start
+    const held = this.#end - at
+    if (held < 6) return null
+    const version = bytes.readUInt32BE(at) === TAG ? bytes.readUInt16BE(at + 4) : 0
+    if (version >= 44 && version <= 48) throw new Pyro4Peer('The peer speaks Pyro4. Only Pyro5 is supported')
+    if (version !== VERSION || (held >= HEADER && bytes.readUInt16BE(at + 38) !== MAGIC))
+      throw new BadRequest(`The peer does not speak Pyro5 (protocol ${VERSION})`)
+    if (held < HEADER) return null
+    const size = bytes.readUInt32BE(at + 12) + bytes.readUInt32BE(at + 16)
+    const fits = size <= this.limit
+    if (fits && held < HEADER + size) return null
+    this.#toDiscard = Math.max(0, HEADER + size - held)
+    this.#start = Math.min(this.#end, at + HEADER + size)
+    if (this.#start === this.#end) this.#buffer = EMPTY
+    return messageAt(bytes, at, fits)
+  }
+}
+
+function messageAt(bytes: Buffer, at: number, hasBody: boolean): Message {
+  const flags = bytes.readUInt16BE(at + 8)
+  const start = at + HEADER + bytes.readUInt32BE(at + 16)
+  const end = start + bytes.readUInt32BE(at + 12)
+  const id = flags & FLAG.UUID ? bytes.toString('hex', at + 20, at + 36) : undefined
+  return {
+    type: bytes.readUInt8(at + 6),
+    serializer: bytes.readUInt8(at + 7),
+    flags,
+    sequence: bytes.readUInt16BE(at + 10),
+    correlationId: id?.replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-'),
+    annotations:
+      hasBody && start > at + HEADER ? annotationsIn(bytes.subarray(at + HEADER, start)) : undefined,
+    size: end - at - HEADER,
+    data: hasBody ? bytes.subarray(start, end) : null,
+  }
+}
+
+function annotationsIn(bytes: Buffer): Record<string, Buffer> {
+  const annotations: Record<string, Buffer> = {}
+  for (let at = 0, count = 0; at < bytes.length; count++) {
+    const end = at + 8 + (at + 8 <= bytes.length ? bytes.readUInt32BE(at + 4) : 0)
+    if (end > bytes.length || count === MOST_ANNOTATIONS)
+      throw new BadRequest(
+        `The annotations of the Pyro message are cut off, or more than ${MOST_ANNOTATIONS}`,
+      )
+    annotations[bytes.toString('latin1', at, at + 4)] = Buffer.from(bytes.subarray(at + 8, end))
+    at = end
+  }
+  return annotations
+}

@@ -1,0 +1,57 @@
+// Pyro's metadata, and our introspection, as the members that `findMember` checks names against.
+import type { Introspection } from '../interface/introspection.ts'
+import { attribute, callable, type Member, type Members } from '../interface/members.ts'
+import { malformed, namesIn } from './values/builder.ts'
+import { dict, isRecord, PyroObject, type Python, Tuple } from './values/python.ts'
+
+/** The one method of the object that stands for a function. */
+export const CALL = 'call'
+
+const method = (name: string, oneway: boolean, args: readonly string[] = []): Member =>
+  callable(name, () => undefined, { oneway, args })
+
+/** The peer decides whether an attribute can be set. */
+function membersWith(methods: readonly Member[], attributes: readonly string[]): Members {
+  const all = [...methods, ...attributes.map((each) => attribute(each, {}, true))]
+  return new Map(all.map((each) => [each.name, each]))
+}
+
+export function functionMembers(): Members {
+  return membersWith([method(CALL, false)], [])
+}
+
+export function membersOfMetadata(metadata: unknown): Members {
+  if (!isRecord(metadata)) throw malformed('it has no metadata')
+  const oneway = new Set(namesIn(metadata.oneway))
+  const methods = namesIn(metadata.methods).map((each) => method(each, oneway.has(each)))
+  return membersWith(methods, namesIn(metadata.attrs))
+}
+
+export function membersOfIntrospection({ methods, attributes }: Introspection): Members {
+  const all = Object.entries(methods).map(([name, each]) =>
+    method(name, each.oneway, each.order ?? [...each.required_arguments, ...each.optional_arguments]),
+  )
+  return membersWith(all, attributes)
+}
+
+function namesOf(members: Members | null): { oneway: string[]; methods: string[]; attrs: string[] } {
+  const names = (test: (member: Member) => boolean): string[] =>
+    [...(members?.values() ?? [])].filter(test).map((each) => each.name)
+  return {
+    oneway: names((each) => each.oneway),
+    methods: names((each) => each.kind === 'method'),
+    attrs: names((each) => each.kind === 'attribute'),
+  }
+}
+
+export function metadataOf(members: Members): Python {
+  return dict(namesOf(members))
+}
+
+/** A proxy for Python. Without members, it asks for them when it connects. */
+export function proxyObject(uri: string, members: Members | null): PyroObject {
+  const { oneway, methods, attrs } = namesOf(members)
+  return new PyroObject('Pyro5.client.Proxy', {
+    state: new Tuple([uri, oneway, methods, attrs, 'hello', null]),
+  })
+}

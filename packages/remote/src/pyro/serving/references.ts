@@ -1,0 +1,53 @@
+import { randomBytes } from 'node:crypto'
+import { functionMembers, proxyObject } from '../metadata.ts'
+import { type Location, uriAt } from '../uri.ts'
+import type { PyroObject } from '../values/python.ts'
+
+/** An id that cannot be guessed. To know it is the permission to use what it stands for. */
+export function randomId(prefix: string): string {
+  return prefix + randomBytes(16).toString('hex')
+}
+
+/** All references of one listener, by their ids. */
+export type ReferenceIndex<Owner> = Map<string, { readonly value: object; readonly owner: Owner }>
+
+const MOST = 10_000
+
+/** The objects and functions that one owner has handed to Python. */
+export class References<Owner> {
+  readonly #index: ReferenceIndex<Owner>
+  readonly #owner: Owner
+  readonly #evicted: ((value: object) => void) | undefined
+  /** In the order in which they were last sent. */
+  readonly #ids = new Map<object, string>()
+
+  constructor(index: ReferenceIndex<Owner>, owner: Owner, evicted?: (value: object) => void) {
+    this.#index = index
+    this.#owner = owner
+    this.#evicted = evicted
+  }
+
+  get size(): number {
+    return this.#ids.size
+  }
+
+  /** The proxy for Python, which reaches us at `location`. */
+  export(value: object, location: Location): PyroObject {
+    const id = this.#ids.get(value) ?? randomId('obj_')
+    this.#ids.delete(value)
+    this.#ids.set(value, id)
+    this.#index.set(id, { value, owner: this.#owner })
+    for (const [oldest, itsId] of this.#ids) {
+      if (this.#ids.size <= MOST) break
+      this.#ids.delete(oldest)
+      this.#index.delete(itsId)
+      this.#evicted?.(oldest)
+    }
+    return proxyObject(uriAt(id, location), typeof value === 'function' ? functionMembers() : null)
+  }
+
+  clear(): void {
+    for (const id of this.#ids.values()) this.#index.delete(id)
+    this.#ids.clear()
+  }
+}

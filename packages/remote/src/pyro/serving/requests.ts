@@ -1,0 +1,75 @@
+// The data of Pyro's calls, as calls of a target.
+import { BadRequest } from '../../common/errors.ts'
+import { type Arguments, findMember } from '../../interface/invoke.ts'
+import type { Member } from '../../interface/members.ts'
+import type { BatchOptions } from '../../session/route.ts'
+import { malformed } from '../values/builder.ts'
+import { isRecord } from '../values/python.ts'
+import type { BatchResults, Target, TargetCall } from './target.ts'
+
+export interface Request {
+  readonly object: unknown
+  readonly method: string
+  readonly args: readonly unknown[]
+  readonly kwargs: unknown
+}
+
+/** json has a dict where the other serializers have a tuple. */
+export function requestOf(data: unknown): Request {
+  const parts: unknown = isRecord(data) ? [data.object, data.method, data.params, data.kwargs] : data
+  const [object, method, args, kwargs]: unknown[] = Array.isArray(parts) ? parts : []
+  if (typeof method !== 'string' || !Array.isArray(args)) throw malformed('it is not a call')
+  return { object, method, args, kwargs }
+}
+
+/** @throws MethodNotFound, BadRequest */
+export function callOf({ name, members }: Target, { method, args, kwargs }: Request): TargetCall {
+  if (method !== '__getattr__' && method !== '__setattr__') {
+    const member = findMember(members, method, name)
+    return { member, method, args: argumentsOf(member, args, kwargs ?? {}) }
+  }
+  if (typeof args[0] !== 'string') throw malformed('an attribute has no name')
+  const marked = `${method === '__getattr__' ? '.' : '='}${args[0]}`
+  return { member: findMember(members, marked, name), method: marked, args: args.slice(1) }
+}
+
+/** Our calls have their arguments by position or by name, so a mixture becomes all names. */
+function argumentsOf({ name, args: declared }: Member, args: readonly unknown[], kwargs: unknown): Arguments {
+  if (!isRecord(kwargs))
+    throw new BadRequest(`A keyword argument of '${name}' has a name that cannot be sent`)
+  if (Object.keys(kwargs).length === 0) return args
+  const named = args.map((value, index): [string, unknown] => {
+    const key = declared?.[index]?.name
+    if (key === undefined)
+      throw new BadRequest(
+        `Argument ${index + 1} of '${name}' has no known name, so it cannot be mixed with keywords`,
+      )
+    if (Object.hasOwn(kwargs, key)) throw new BadRequest(`Method '${name}' got the argument '${key}' twice`)
+    return [key, value]
+  })
+  return { ...Object.fromEntries(named), ...kwargs }
+}
+
+/** Makes the calls of a batch until one fails, as a Pyro daemon does. */
+export async function runBatch(
+  target: Target,
+  list: readonly unknown[],
+  options: BatchOptions,
+): Promise<BatchResults> {
+  const calls: TargetCall[] = []
+  const values: unknown[] = []
+  let failure: BatchResults['failure']
+  try {
+    for (const each of list)
+      calls.push(callOf(target, requestOf(Array.isArray(each) ? [null, ...each] : null)))
+  } catch (error) {
+    failure = { error }
+  }
+  if (target.batch && calls.length > 0) return { failure, ...(await target.batch(calls, options)) }
+  try {
+    for (const each of calls) values.push(await target.call(each, options))
+  } catch (error) {
+    failure = { error }
+  }
+  return { values, failure }
+}

@@ -1,0 +1,85 @@
+// What a Pyro connection calls: an object of this process, or one of our proxies.
+import { introspect } from '../../client/proxy.ts'
+import { BadRequest, MethodNotFound } from '../../common/errors.ts'
+import { membersOf } from '../../interface/expose.ts'
+import type { Introspection } from '../../interface/introspection.ts'
+import { type Arguments, invokeMember } from '../../interface/invoke.ts'
+import { callable, type Member, type Members } from '../../interface/members.ts'
+import { thrownFromJson } from '../../protocol/error-codec.ts'
+import { type Bound, boundIfAny } from '../../session/forwarding.ts'
+import type { BatchOptions } from '../../session/route.ts'
+import { CALL, functionMembers, membersOfIntrospection } from '../metadata.ts'
+
+export interface TargetCall {
+  readonly member: Member
+  /** `name`, `.name` or `=name`. */
+  readonly method: string
+  readonly args: Arguments
+}
+
+/** The results of a batch, up to the first failure. */
+export interface BatchResults {
+  readonly values: unknown[]
+  readonly failure?: { readonly error: unknown } | undefined
+}
+
+export interface Target {
+  readonly name: string
+  readonly members: Members
+  call(call: TargetCall, options: BatchOptions): unknown
+  /** Without it, the calls are made one by one. */
+  batch?(calls: readonly TargetCall[], options: BatchOptions): Promise<BatchResults>
+}
+
+export function localTarget(name: string, object: object, members: Members): Target {
+  return { name, members, call: ({ member, method, args }) => invokeMember(object, member, method, args) }
+}
+
+/** The target for a proxy of an interface, or of an object by reference. */
+export function proxyTarget(proxy: object, about: Introspection, name: string): Target {
+  const { route, options: own } = boundIfAny(proxy) as Bound
+  return {
+    name,
+    members: membersOfIntrospection(about),
+    call({ member, method, args }, options) {
+      const all = { ...own, ...options }
+      // A daemon confirms a one-way call of an interface at once, so none is lost when the session ends
+      if (!member.oneway || route.uri !== undefined) return route.call(method, args, all).result
+      return route.cast(method, args, all)
+    },
+    async batch(calls, options) {
+      const entries = (await route.batch(calls, { ...own, ...options }, true)) ?? []
+      const values: unknown[] = []
+      for (const { value, failure } of entries as { value?: unknown; failure?: object }[]) {
+        if (failure) return { values, failure: { error: thrownFromJson(failure, (each) => each) } }
+        values.push(value)
+      }
+      return { values }
+    },
+  }
+}
+
+/** The target for anything that is sent by reference. A function becomes an object with the method `call`. */
+export async function referenceTarget(value: object): Promise<Target> {
+  const bound = boundIfAny(value)
+  if (typeof value !== 'function') {
+    if (!bound) return localTarget('the object', value, membersOf(value) ?? new Map())
+    return proxyTarget(value, await introspect(value).catch(explainOld), 'the object')
+  }
+  const name = 'the function'
+  if (!bound)
+    return localTarget(name, { [CALL]: value }, new Map([[CALL, callable(CALL, value as () => void, {})]]))
+  return {
+    name,
+    members: functionMembers(),
+    call({ args }, options) {
+      if (!Array.isArray(args)) throw new BadRequest('A function by reference takes no keyword arguments')
+      return bound.route.call('', args, { ...bound.options, ...options }).result
+    },
+  }
+}
+
+function explainOld(error: unknown): never {
+  if (!(error instanceof MethodNotFound)) throw error
+  throw new MethodNotFound('The service cannot describe its objects by reference. Update its @czmq/remote')
+}

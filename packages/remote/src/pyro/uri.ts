@@ -1,0 +1,78 @@
+import { ConfigurationError } from '../common/errors.ts'
+
+/** Where a daemon listens. */
+export type Location = TcpLocation | { readonly path: string }
+
+export interface TcpLocation {
+  readonly host: string
+  readonly port: number
+}
+
+/** A parsed URI. For names and tags, `location` is that of the nameserver, if the URI has one. */
+export type Uri =
+  | { readonly protocol: 'PYRO'; readonly object: string; readonly location: Location }
+  | {
+      readonly protocol: 'PYRONAME' | 'PYROMETA'
+      readonly object: string
+      readonly location: Location | null
+    }
+
+export const NAMESERVER_PORT = 9090
+const LONGEST = 4096
+
+/** @throws {@link ConfigurationError} */
+export function parseUri(text: string): Uri {
+  const isText = typeof text === 'string' && text.length <= LONGEST
+  const [, given, object, place] = (isText && /^(PYRO(?:NAME|META)?):([^\s@]+)(?:@(.+))?$/i.exec(text)) || []
+  const protocol = given?.toUpperCase()
+  if (object !== undefined && (protocol === 'PYRONAME' || protocol === 'PYROMETA'))
+    return { protocol, object, location: place === undefined ? null : parseLocation(place, NAMESERVER_PORT) }
+  if (object !== undefined && place !== undefined)
+    return { protocol: 'PYRO', object, location: parseLocation(place) }
+  throw new ConfigurationError(
+    `${JSON.stringify(String(text).slice(0, 200))} is not a Pyro URI: use PYRO:id@host:port, PYRONAME:name or PYROMETA:tag,tag`,
+  )
+}
+
+/** Parses `host:port`, `[::1]:port` or `./u:path`. Throws {@link ConfigurationError}. */
+export function parseLocation(text: string, defaultPort?: number): Location {
+  if (/^\.\/u:./.test(text)) return { path: text.slice(4) }
+  const [, six, four, digits] = /^(?:\[([\w:.%]+)\]|([^\s:/@[\]]+))(?::(\d+))?$/.exec(text) ?? []
+  const [host, port] = [six ?? four, Number(digits ?? defaultPort)]
+  if (host !== undefined && port >= 1 && port <= 65_535) return { host, port }
+  throw new ConfigurationError(
+    `${JSON.stringify(text)} is not a Pyro address: use host:port, [IPv6 address]:port or ./u:path`,
+  )
+}
+
+export function locationText(location: Location): string {
+  if ('path' in location) return `./u:${location.path}`
+  const host = location.host.replace(/^::ffff:(?=\d+\.)/, '')
+  return `${host.includes(':') ? `[${host}]` : host}:${location.port}`
+}
+
+export function uriAt(object: string, location: Location): string {
+  return `PYRO:${object}@${locationText(location)}`
+}
+
+/**
+ * The address for the URIs that we hand out: `advertise`, as `host` or `host:port`, or else `own`.
+ *
+ * @throws {@link ConfigurationError}
+ */
+export function advertised(advertise: string | undefined, own: TcpLocation): TcpLocation {
+  if (advertise === undefined) return { host: own.host.replace(/^::ffff:(?=\d+\.)/, ''), port: own.port }
+  const location = parseLocation(advertise, own.port)
+  if ('host' in location) return location
+  throw new ConfigurationError('advertise must be host or host:port')
+}
+
+/** A host to listen on, without the brackets of an IPv6 address. */
+export function bareHost(host: string | undefined): string | undefined {
+  return host?.replace(/^\[(.*)\]$/, '$1')
+}
+
+/** Whether a host stands for all addresses of the machine. */
+export function isWildcard(host: string): boolean {
+  return /^(?:0\.0\.0\.0|[0:]*)$/.test(host)
+}

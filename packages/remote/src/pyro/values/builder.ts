@@ -1,0 +1,135 @@
+import { BadRequest, TooLarge } from '../../common/errors.ts'
+import { codecNamed, DEEPEST, isForbidden } from '../../protocol/type-codecs.ts'
+import { locationText } from '../uri.ts'
+import { MOST_DIGITS } from './python.ts'
+
+/** What a peer has sent for a proxy. */
+export interface ProxyState {
+  readonly uri: string
+  readonly methods: readonly string[]
+  readonly attributes: readonly string[]
+  readonly handshake: unknown
+}
+
+/** Makes the value for a proxy that a peer has sent. */
+export type Importer = (state: ProxyState) => unknown
+
+/** The levels around users' values: those of a call in a batch, and the dict that stands for bytes. */
+const ENVELOPE = 5
+/** One byte of msgpack can be a dict, which takes V8 about as much memory as 8 numbers. */
+const [MOST_VALUES, CONTAINER] = [32_000_000, 8]
+const MOST_COLLISIONS = 1000
+
+export function malformed(what: string): BadRequest {
+  return new BadRequest(`The Pyro message is malformed: ${what}`)
+}
+
+/** The strings in a list or set. */
+export function namesIn(value: unknown): string[] {
+  const all: unknown[] = Array.isArray(value) || value instanceof Set ? [...value] : [null]
+  if (all.every((each) => typeof each === 'string')) return all
+  throw malformed('expected a list of strings')
+}
+
+/** Makes the values of one message for a reader, within the limits. */
+export class Builder {
+  readonly #importer: Importer | undefined
+  #left = MOST_VALUES
+
+  constructor(importer?: Importer) {
+    this.#importer = importer
+  }
+
+  /** Counts any value. */
+  count(cost: number = 1): void {
+    this.#left -= cost
+    if (this.#left < 0)
+      throw new TooLarge(
+        `The Pyro message has more than ${MOST_VALUES} values; a collection or bytes count as ${CONTAINER}`,
+      )
+  }
+
+  /** Counts a value that becomes an object, inside `depth` others. */
+  enter(depth: number): void {
+    if (depth >= DEEPEST + ENVELOPE) throw new BadRequest(`A value has more than ${DEEPEST} levels`)
+    this.count(CONTAINER - 1)
+  }
+
+  integer(text: string): number | bigint {
+    if (text.length - (text[0] === '-' ? 1 : 0) > MOST_DIGITS)
+      throw new BadRequest(`An integer has more than ${MOST_DIGITS} digits`)
+    const value = Number(text)
+    // Adding 0 turns -0 into 0
+    return Number.isSafeInteger(value) ? value + 0 : BigInt(text)
+  }
+
+  set(items: readonly unknown[]): Set<unknown> {
+    this.#checkKeys(items)
+    return new Set(items)
+  }
+
+  /** A plain object, a `Map`, or the instance that the key `__class__` names. */
+  dict(keys: readonly unknown[], values: readonly unknown[]): unknown {
+    const fields: Record<string, unknown> = {}
+    for (let index = 0; index < keys.length; index++) {
+      const key = keys[index]
+      if (typeof key !== 'string' || isForbidden(key, values[index])) return this.#map(keys, values)
+      fields[key] = values[index]
+    }
+    return typeof fields.__class__ === 'string' ? this.#instance(fields.__class__, fields) : fields
+  }
+
+  #map(keys: readonly unknown[], values: readonly unknown[]): Map<unknown, unknown> {
+    this.#checkKeys(keys)
+    const map = new Map<unknown, unknown>()
+    for (let index = 0; index < keys.length; index++) map.set(keys[index], values[index])
+    return map
+  }
+
+  /** V8 hashes only the lowest 64 bits of a bigint, so keys that share them take quadratic time. */
+  #checkKeys(keys: readonly unknown[]): void {
+    this.count(keys.length)
+    const counts = new Map<string, number>()
+    for (const key of keys) {
+      if (typeof key !== 'bigint') continue
+      const low = String(BigInt.asUintN(64, key))
+      const count = (counts.get(low) ?? 0) + 1
+      if (count > MOST_COLLISIONS)
+        throw new BadRequest(`More than ${MOST_COLLISIONS} keys are integers with the same lowest 64 bits`)
+      counts.set(low, count)
+    }
+  }
+
+  #instance(name: string, fields: Record<string, unknown>): unknown {
+    if (name === 'float' && fields.value === 'nan') return Number.NaN
+    if (name === 'Pyro5.core.URI') return uriOf(fields.state)
+    if (name === 'Pyro5.client.Proxy') return this.#proxy(fields.state)
+    if (name === 'collections.OrderedDict' && Array.isArray(fields.items)) return this.#ordered(fields.items)
+    const codec = fields.__exception__ === true ? undefined : codecNamed(name)
+    if (!codec) return fields
+    const { __class__: _, ...others } = fields
+    return codec.decode(others)
+  }
+
+  #ordered(items: readonly unknown[]): unknown {
+    if (!items.every((each) => Array.isArray(each))) throw malformed('an OrderedDict has no pairs')
+    const column = (index: number): unknown[] => items.map((each): unknown => each[index])
+    return this.dict(column(0), column(1))
+  }
+
+  #proxy(state: unknown): unknown {
+    const [uri, , methods, attributes, handshake]: unknown[] = Array.isArray(state) ? state : []
+    if (typeof uri !== 'string') throw malformed('a proxy has no URI')
+    if (!this.#importer) throw new BadRequest('A handshake cannot contain proxies')
+    this.count(100 * CONTAINER)
+    return this.#importer({ uri, methods: namesIn(methods), attributes: namesIn(attributes), handshake })
+  }
+}
+
+function uriOf(state: unknown): string {
+  const [protocol, object, path, host, port]: unknown[] = Array.isArray(state) ? state : []
+  if (typeof protocol !== 'string') throw malformed('a URI has no protocol')
+  const start = `${protocol}:${typeof object === 'string' ? object : namesIn(object).join(',')}`
+  if (typeof host === 'string' && typeof port === 'number') return `${start}@${locationText({ host, port })}`
+  return typeof path === 'string' ? `${start}@${locationText({ path })}` : start
+}

@@ -1,0 +1,143 @@
+import { types } from 'node:util'
+import { isBytes, isUrl } from '../../common/realms.ts'
+import { codecFor, DEEPEST } from '../../protocol/type-codecs.ts'
+import { isReference } from '../../session/reference-table.ts'
+import { isStream } from '../../session/stream-sources.ts'
+import { Complex, Float, isRecord, Keywords, MOST_DIGITS, PyroObject, type Python, Tuple } from './python.ts'
+import type { SerializerName } from './serializers.ts'
+
+/** Makes the proxy that Python gets for an object or function by reference. */
+export type Exporter = (value: object) => PyroObject
+
+/** Converts values for a serializer. Everything that it cannot write is refused here, before anything is queued. */
+export class Converter {
+  readonly #serializer: SerializerName
+  readonly #exporter: Exporter | undefined
+
+  constructor(serializer: SerializerName, exporter?: Exporter) {
+    this.#serializer = serializer
+    this.#exporter = exporter
+  }
+
+  /** @throws TypeError for a value that cannot be sent. */
+  convert(value: unknown, depth: number = 0): Python {
+    switch (typeof value) {
+      case 'number':
+      case 'boolean':
+        return value
+      case 'string':
+        if (this.#serializer === 'msgpack' && /\p{Surrogate}/u.test(value))
+          throw this.#lacks('lone surrogates')
+        return value
+      case 'bigint':
+        if (String(value).replace('-', '').length <= MOST_DIGITS) return value
+        throw new TypeError(`An integer with more than ${MOST_DIGITS} digits cannot be sent to Python`)
+      case 'undefined':
+        return null
+      case 'symbol':
+        throw new TypeError('A symbol cannot be sent')
+      case 'object':
+      case 'function':
+        return value === null ? null : this.#object(value, depth + 1)
+    }
+  }
+
+  #lacks(what: string): TypeError {
+    return new TypeError(`The serializer ${this.#serializer} cannot send ${what}. Use serpent`)
+  }
+
+  #object(value: object, depth: number): Python {
+    if (value instanceof Float) return value
+    if (depth > DEEPEST)
+      throw new TypeError(`A value that is circular, or has more than ${DEEPEST} levels, cannot be sent`)
+    if (Array.isArray(value)) return this.#list(value, depth)
+    if (value instanceof Tuple) return new Tuple(this.#list(value.items, depth))
+    if (value instanceof PyroObject) return value.fields
+    const codec = codecFor(Object.getPrototypeOf(value) as object)
+    if (codec) return this.#registered(codec.name, codec.encode(value), depth)
+    if (isRecord(value)) return isReference(value) ? this.#reference(value) : this.#record(value, depth)
+    return this.#builtIn(value, depth) ?? this.#reference(value)
+  }
+
+  #list(values: ArrayLike<unknown>, depth: number): Python[] {
+    const items: Python[] = []
+    for (let index = 0; index < values.length; index++) items.push(this.convert(values[index], depth))
+    return items
+  }
+
+  #registered(name: string, fields: unknown, depth: number): Python {
+    if (isRecord(fields)) return this.#dict(Object.entries({ ...fields, __class__: name }), depth)
+    throw new TypeError(`For Python, encode of the type "${name}" must return a plain object`)
+  }
+
+  #record(value: Readonly<Record<string, unknown>>, depth: number): Python {
+    const { __class__: name, real, imag } = value
+    const isComplex = name === 'complex' && typeof real === 'number' && typeof imag === 'number'
+    // The other serializers have no form for it that Python reads
+    if (isComplex && this.#serializer === 'serpent' && !Number.isNaN(real) && !Number.isNaN(imag))
+      return new Complex(real, imag)
+    return isComplex && this.#serializer === 'msgpack'
+      ? new Complex(real, imag)
+      : this.#dict(Object.entries(value), depth)
+  }
+
+  #dict(entries: Iterable<readonly [unknown, unknown]>, depth: number): Python {
+    const dict = new Map<Python, Python>()
+    for (const [given, each] of entries) {
+      const key = this.#hashable(this.convert(given, depth))
+      if (typeof key !== 'string' && this.#serializer !== 'serpent')
+        throw this.#lacks('keys that are not strings')
+      dict.set(key, this.convert(each, depth))
+    }
+    const name = dict.get('__class__')
+    // Python would turn such data into a proxy, which connects to any address. It also accepts the name as bytes
+    if (name !== undefined && (typeof name !== 'string' || name.startsWith('Pyro5.')))
+      throw new TypeError('The key __class__ must be a string that does not begin with "Pyro5."')
+    return dict
+  }
+
+  /** A key of a dict, or an item of a set. */
+  #hashable(value: Python): Python {
+    if (this.#serializer !== 'serpent') return value
+    if (Array.isArray(value) || value instanceof Tuple)
+      return new Tuple((Array.isArray(value) ? value : value.items).map((each) => this.#hashable(each)))
+    if (
+      value instanceof Map ||
+      value instanceof Set ||
+      Number.isNaN(value instanceof Float ? value.value : value)
+    )
+      throw new TypeError('An object, a Map, a Set or NaN cannot be a key or an item of a set in Python')
+    return value
+  }
+
+  #builtIn(value: object, depth: number): Python | undefined {
+    if (isBytes(value) || types.isArrayBuffer(value)) {
+      if (this.#serializer === 'json') throw this.#lacks('bytes')
+      return isBytes(value) ? value : new Uint8Array(value)
+    }
+    if (types.isTypedArray(value)) {
+      const isFloat = types.isFloat32Array(value) || types.isFloat64Array(value)
+      return isFloat ? Array.from(value, (each) => new Float(each)) : this.#list(value, depth)
+    }
+    if (types.isMap(value)) return this.#dict(value, depth)
+    if (types.isSet(value)) {
+      const items = this.#list([...value], depth)
+      return new Set(items.map((each) => this.#hashable(each)))
+    }
+    if (!types.isDate(value)) return isUrl(value) ? value.href : undefined
+    if (Number.isNaN(value.getTime())) throw new TypeError('An invalid Date cannot be sent to Python')
+    return value.toISOString().replace('Z', '+00:00')
+  }
+
+  #reference(value: object): Python {
+    if (value instanceof Keywords) throw new TypeError('kwargs() must be the last argument of a call')
+    if (isStream(value)) throw new TypeError('Pyro has streams only as the whole result of a single call')
+    if (isReference(value) && this.#exporter) return this.#exporter(value).fields
+    if (isReference(value))
+      throw new TypeError('A handshake cannot contain objects or functions by reference')
+    const name = (value.constructor as { name?: string } | undefined)?.name ?? 'an unknown class'
+    throw new TypeError(
+      `An instance of ${name} cannot be sent to Python: registerType() sends it by value, expose() by reference`,
+    )
+  }
+}

@@ -1,0 +1,254 @@
+import assert from 'node:assert/strict'
+import {
+  assign,
+  batch,
+  batchSettled,
+  call,
+  current,
+  expose,
+  introspect,
+  invoke,
+  oneway,
+  ping,
+  type Remote,
+  type RemoteError,
+  registerType,
+  release,
+  unregisterType,
+  uriOf,
+} from '../../src/index.ts'
+import { float, kwargs, PyroClient, type PyroClientOptions, tuple } from '../../src/pyro.ts'
+import { opened } from '../helpers/opened.ts'
+import { all, type Lab, nested } from './lab.ts'
+import { describeWithPyro, SERIALIZERS, sharedPython } from './python.ts'
+
+describeWithPyro('a PyroClient that calls Pyro5', () => {
+  const { also, daemon, context } = opened()
+  const python = sharedPython()
+  const client = (options: PyroClientOptions = {}): PyroClient =>
+    also(new PyroClient({ timeout: 60_000, connectTimeout: 60_000, ...options }))
+  const happened = (name: string): Promise<void> => python().expect(`events['${name}'].wait(60)`, 'True')
+  let uri = ''
+  before(async () => {
+    uri = await python().run('serve()')
+  })
+
+  for (const serializer of SERIALIZERS)
+    describe(`with ${serializer}`, () => {
+      let lab: Remote<Lab>
+      beforeEach(async () => {
+        lab = client({ serializer }).proxy<Lab>(uri)
+        await python().run('events.clear(); notes.clear(); api.config.COMPRESSION = False')
+      })
+
+      it('makes calls with keywords, attributes and one-way calls', async () => {
+        assert.deepEqual(await Promise.all([lab.add(1), lab.add(1, kwargs({ b: 2 })), lab.count()]), [11, 3, 1])
+        assert.equal(await invoke(lab, 'add', { b: 1, a: 4 }), 5)
+        await assign(lab, 'power', 7)
+        assert.equal(await lab.power, 7)
+        assert.equal(await lab.note('noted'), undefined)
+        oneway(lab).run("events['cast'].set()")
+        await happened('noted')
+        await happened('cast')
+        assert((await ping(lab)) >= 0)
+        const { methods, attributes } = await introspect(lab)
+        assert.deepEqual([methods.note?.oneway, methods.add?.oneway, attributes], [true, false, ['power']])
+        assert.equal(uriOf(lab), uri)
+      })
+
+      it('makes batches', async () => {
+        assert.deepEqual(await batch(lab, (each) => [each.add(1, 2), each.add(1, kwargs({ b: 5 }))]), [3, 6])
+        await assert.rejects(batch(lab, (each) => [each.run('1/0'), each.count()]), { type: 'ZeroDivisionError' })
+        await assert.rejects(batch(lab, (each) => [each.count(), each.ad()]), { name: 'MethodNotFound' })
+        const settled = await batchSettled(lab, (each) => [each.run('1/0'), each.count(), each.ad(), each.run('x'), each.count()])
+        assert.deepEqual(
+          settled.map((each) => (each.status === 'fulfilled' ? each.value : (each.reason as RemoteError).type)),
+          ['ZeroDivisionError', 1, 'MethodNotFound', 'NameError', 2],
+        )
+        await batch(oneway(lab), (each) => [each.count(), each.count()])
+        assert.equal(await lab.count(), 5)
+      })
+
+      it('sends and receives values, also compressed', async () => {
+        const numbers = [0, -0, -33, 2 ** 40, 0.1, 1e21, 2 ** 53, Number.NaN, -1 / 0, 2n ** 63n, -(2n ** 70n)]
+        const texts = ['', '\ufeff\'"\\\n\0\x7f\u2028é😀'.repeat(50)]
+        const values = [null, true, numbers, texts, { a: [{}] }, new Map([['__proto__', 1]]), nested(100)]
+        await python().run('api.config.COMPRESSION = True')
+        for (const each of values) assert.deepEqual(await lab.echo(each), each)
+        const shown = await lab.show(float(3), 3, undefined, new Date(0), new Float32Array([1]), new URL('a:b'))
+        assert.equal(shown, "(3.0, 3, None, '1970-01-01T00:00:00.000+00:00', [1.0], 'a:b')")
+        assert.deepEqual(await lab.run("[decimal.Decimal('1.10'), datetime.date(2020, 2, 29), Point(1, 2)]"), [
+          '1.10',
+          '2020-02-29',
+          { __class__: '__main__.Point', x: 1, y: 2 },
+        ])
+        assert.deepEqual(await lab.run("collections.OrderedDict(b=1, a=2), api.URI('PYRO:a@[::1]:1')"), [{ b: 1, a: 2 }, 'PYRO:a@[::1]:1'])
+        const refused = [nested(101), Symbol('s'), /a/, { __class__: 'Pyro5.client.Proxy' }, [kwargs({})], 10n ** 4300n]
+        for (const each of refused) await assert.rejects(lab.echo(each), TypeError)
+      })
+
+      it('has the values that only some serializers have', async () => {
+        const bytes = Buffer.from(Array.from({ length: 256 }, (_, index) => index))
+        const shown = await lab.show(tuple(1), new Set([[2]]))
+        assert.equal(shown, serializer === 'serpent' ? '((1,), {(2,)})' : '([1], [[2]])')
+        if (serializer === 'serpent') assert.deepEqual(await lab.echo(new Map([[[1], 2]])), new Map([[[1], 2]]))
+        else await assert.rejects(lab.echo(new Map([[1, 2]])), /keys that are not strings/)
+        if (serializer === 'json') return assert.rejects(lab.echo(bytes), /cannot send bytes/)
+        assert.deepEqual(await lab.run('type(value).__name__, value', bytes), ['bytes', bytes])
+        assert.deepEqual(await lab.run('{1: 2}'), new Map([[1, 2]]))
+        assert.deepEqual(await lab.run('complex(1, -0.0)'), { __class__: 'complex', real: 1, imag: -0 })
+        const time = await lab.run('datetime.datetime.fromtimestamp(1e9)')
+        assert.deepEqual(new Date(time as string), new Date(1e12))
+      })
+
+      it('reports exceptions', async () => {
+        const error = (await lab.run("e = ValueError('bad', 2); e.unit = 'mm'; raise e").catch((each: unknown) => each)) as RemoteError
+        assert.deepEqual([error.type, error.message, error.data, error.fields], ['ValueError', 'bad, 2', ['bad', 2], { unit: 'mm' }])
+        assert.match(error.remoteStack ?? '', /^Traceback.*peer\.py/s)
+        await assert.rejects(lab.ad(), { name: 'MethodNotFound', message: /did you mean 'add'/ })
+        await assert.rejects(lab.run("raise errors.SecurityError('no')"), { name: 'AccessDenied' })
+        await assert.rejects(lab.echo({ __class__: 'no.Such' }), { type: 'Pyro5.errors.SerializeError' })
+        await assert.rejects(lab.run("raise errors.TimeoutError('inner')"), { name: 'ConnectionLost' })
+        assert.equal(await lab.add(1), 11)
+      })
+
+      it('reads streams, and closes those that it leaves', async () => {
+        assert.deepEqual(await all(lab.items(3)), [0, 1, 2])
+        for await (const each of lab.items(1000)) if (each === 1) break
+        await happened('items 1000')
+        const failing = (await lab.run('(1 // n for n in (1, 0))')) as AsyncIterable<number>
+        await assert.rejects(all(failing), { type: 'ZeroDivisionError' })
+      })
+
+      it('receives proxies, and passes proxies and callbacks', async () => {
+        const other = (await lab.run('served(Lab())')) as Remote<Lab>
+        assert.equal(await other.add(2), 12)
+        assert.equal(await lab.run('value.count()', other), 1)
+        assert.equal(await lab.run('value.call(20)', (n: number) => n + 1), 21)
+        const own = expose({
+          minus: (a: number, b: number) => a - b,
+          fail: () => assert.fail(new RangeError('too far')),
+          *tags() {
+            yield typeof current().correlationId
+          },
+        })
+        assert.deepEqual(await lab.run('value.minus(5, b=2), list(value.tags())', own), [3, ['string']])
+        await assert.rejects(lab.run('value.fail()', own), { type: 'ValueError', message: 'too far' })
+        assert.equal(await lab.echo(own), own)
+      })
+    })
+
+  it('sends annotations and a correlation id', async () => {
+    const correlationId = '01234567-89ab-cdef-0123-456789abcdef'
+    let annotations: unknown
+    const lab = call(client().proxy<Lab>(uri), {
+      correlationId,
+      annotations: { USER: 'ada', long_name: 'x', NUMB: 1 },
+      annotated: (each) => {
+        annotations = each
+      },
+    })
+    const code = "c = api.current_context; c.response_annotations['BACK'] = b'1'; str(c.correlation_id), dict(c.annotations)"
+    assert.deepEqual(await lab.run(code), [correlationId, { USER: Buffer.from('ada') }])
+    assert.deepEqual(annotations, { BACK: Buffer.from('1') })
+  })
+
+  it('converts registered types', async () => {
+    class Point {
+      x = 1
+    }
+    const decode = ({ x }: { x: number }): Point => Object.assign(new Point(), { x })
+    registerType({ name: '__main__.Point', class: Point, encode: ({ x }) => ({ x }), decode })
+    also({ close: () => unregisterType('__main__.Point') })
+    await python().run("api.register_dict_to_class('__main__.Point', lambda _, d: Point(d['x'] + 1, 0))")
+    assert.deepEqual(await client().proxy<Lab>(uri).echo(new Point()), decode({ x: 2 }))
+  })
+
+  it('has a session for each proxy, which a release, a timeout or a cancellation ends', async () => {
+    const pyro = client()
+    const [lab, other] = [pyro.proxy<Lab>(uri), pyro.proxy<Lab>(uri)]
+    assert.deepEqual([await lab.count(), await call(lab, {}).count(), await other.count()], [1, 2, 1])
+    release(lab)
+    assert.equal(await lab.count(), 1)
+    await assert.rejects(call(lab, { timeout: 20 }).wait('late'), { name: 'Timeout' })
+    assert.equal(await lab.count(), 1)
+    const controller = new AbortController()
+    const cancelled = call(lab, { signal: controller.signal }).wait('cancel')
+    await happened('cancel begun')
+    await assert.rejects(call(lab, { timeout: 5 }).count(), { name: 'Timeout' })
+    const next = lab.count()
+    controller.abort()
+    await assert.rejects(cancelled, { name: 'Cancelled' })
+    assert.equal(await next, 1)
+  })
+
+  it('sends waiting one-way calls when it is closed, and fails the others', async () => {
+    const pyro = client()
+    const [lab, busy] = [pyro.proxy<Lab>(uri), pyro.proxy<Lab>(uri)]
+    await ping(lab)
+    const failed = [
+      assert.rejects(busy.wait('closed'), { name: 'ConnectionLost' }),
+      assert.rejects(busy.count(), { name: 'ServiceNotAvailable' }),
+    ]
+    await happened('closed begun')
+    for (const each of ['first', 'last']) oneway(lab).note(each)
+    await Promise.all([pyro.close(), ...failed])
+    await happened('last')
+    await assert.rejects(lab.count(), { name: 'ServiceNotAvailable' })
+    assert.throws(() => pyro.proxy(uri), { name: 'ConfigurationError' })
+  })
+
+  it('gives its handshake only to the daemon that it was told to call', async () => {
+    const guarded = await python().run('notes.clear(); serve(Lab, Guarded)')
+    await assert.rejects(client().proxy<Lab>(guarded).count(), { name: 'AccessDenied', message: /wrong password/ })
+    const check = (answer: unknown): void => assert.equal(answer, 'welcome')
+    const lab = client({ handshake: { data: 'secret', check } }).proxy<Lab>(guarded)
+    assert.equal(await ((await lab.run('proxy(value)', guarded)) as Remote<Lab>).count(), 1)
+    const foreign = (await lab.run('proxy(serve(Lab, Guarded))')) as Remote<Lab>
+    await assert.rejects(foreign.count(), { name: 'AccessDenied' })
+    await python().expect('notes', "['hello', 'secret', 'secret', 'hello']")
+    await assert.rejects(client({ handshake: { check } }).proxy<Lab>(uri).count(), assert.AssertionError)
+  })
+
+  it('refuses unknown objects, and replies that are too large', async () => {
+    await assert.rejects(client().proxy<Lab>(uri.replace('obj_', 'no')).count(), { name: 'ServiceNotFound' })
+    const lab = client({ maxMessageSize: 5000 }).proxy<Lab>(uri)
+    for (const compression of ['True', 'False']) {
+      await python().run(`api.config.COMPRESSION = ${compression}`)
+      await assert.rejects(lab.run("'x' * 200_000"), { name: 'TooLarge' })
+      assert.equal(await lab.add(1), 11)
+    }
+  })
+
+  it("uses Pyro's nameserver", async () => {
+    const nameserver = await python().run('nameserver()')
+    const pyro = client({ nameserver })
+    const names = pyro.nameserver()
+    await names.register('lab.one', uri, true, ['fast', 'red'])
+    assert.deepEqual([await names.lookup('lab.one'), await names.list('lab')], [uri, { 'lab.one': uri }])
+    for (const each of ['PYRONAME:lab.one', 'PYROMETA:red,fast', `pyroname:lab.one@${nameserver}`])
+      assert.equal(await pyro.proxy<Lab>(each).add(1), 11)
+    for (const each of ['PYRONAME:lab.two', 'PYROMETA:red,slow'])
+      await assert.rejects(pyro.proxy<Lab>(each).add(1), { name: 'ServiceNotFound' })
+    const lab = pyro.proxy<Lab>('PYRONAME:lab.one')
+    await lab.count()
+    await names.remove('lab.one')
+    release(lab)
+    await assert.rejects(lab.count(), { name: 'ServiceNotFound' })
+  })
+
+  it('makes proxies that a daemon can provide and return', async () => {
+    const python = client().proxy<Lab>(uri)
+    const front = await daemon()
+    front.provide('com.lab', python)
+    front.provide('com.finder', { find: () => python })
+    const com = context()
+    const lab = com.connect<Lab>(front.address, 'com.lab')
+    assert.deepEqual([await lab.add(1), await invoke(lab, 'add', { a: 1, b: 1 }), await lab.power], [11, 2, 1])
+    assert.deepEqual(await all(lab.items(2)), [0, 1])
+    assert.equal(await lab.run('value.call(2)', (n: number) => n * 2), 4)
+    await assert.rejects(lab.run('1/0'), { type: 'ZeroDivisionError' })
+    assert.deepEqual((await introspect(lab)).attributes, ['power'])
+    assert.equal(await com.connect<{ find(): Lab }>(front.address, 'com.finder').find().add(2), 12)
+  })
+})

@@ -1,0 +1,234 @@
+import assert from 'node:assert/strict'
+import {
+  behavior,
+  type Context,
+  current,
+  type DaemonOptions,
+  expose,
+  method,
+  Nameserver,
+  oneway,
+  provides,
+  RemoteError,
+} from '../../src/index.ts'
+import { PyroGateway, type PyroGatewayOptions } from '../../src/pyro.ts'
+import { opened, until } from '../helpers/opened.ts'
+import { describeWithPyro, SERIALIZERS, sharedPython } from './python.ts'
+
+const events: unknown[] = []
+
+@provides('com.foo.shop')
+@behavior({ instance: 'session' })
+class Shop {
+  #count = 0
+  @method accessor price = 1
+
+  @method minus(a: number, b: number = 10): number {
+    return a - b
+  }
+
+  @method echo(value: unknown): unknown {
+    return value
+  }
+
+  @method count(): number {
+    return ++this.#count
+  }
+
+  @method fail(name: string): never {
+    throw Object.assign(new Error('out of stock'), { name, data: [1], status: 404 })
+  }
+
+  @method async wait(): Promise<void> {
+    events.push('waiting')
+    await new Promise((resolve) => current().signal.addEventListener('abort', resolve))
+    events.push('aborted')
+  }
+
+  @method *items(to: number): Generator<number> {
+    try {
+      for (let each = 0; each < to; each++) yield each
+    } finally {
+      events.push(`items ${to}`)
+    }
+  }
+
+  @method order(): object {
+    return { order: expose({ total: (tax: number) => 40 + tax, count: () => this.count() }), twice: (n: number) => 2 * n }
+  }
+
+  @method same(one: unknown, other: unknown): boolean {
+    return one === other
+  }
+
+  @method async tell(listener: ((n: number) => unknown) | { count(): unknown }): Promise<unknown> {
+    return typeof listener === 'function' ? listener(5) : listener.count()
+  }
+
+  @method who(): unknown {
+    const { user, annotations, reply } = current()
+    reply.annotations.BACK = 'yes'
+    return [user?.name, String(annotations.USER)]
+  }
+
+  @oneway note(text: unknown): void {
+    events.push(text)
+  }
+
+  [Symbol.dispose](): void {
+    events.push(`disposed at ${this.#count}`)
+  }
+}
+
+describeWithPyro('a PyroGateway that Pyro5 calls', () => {
+  const { also, daemon, context } = opened()
+  const python = sharedPython()
+  const expect = (code: string, expected: string | RegExp): Promise<void> => python().expect(code, expected)
+  const happened = (event: unknown): Promise<void> => until(() => events.includes(event))
+  let com: Context
+
+  /** Python then has the names `uri`, `port`, and `shop` for a proxy. */
+  async function start(options: Partial<PyroGatewayOptions> = {}, own: Partial<DaemonOptions> = {}): Promise<PyroGateway> {
+    const { address: nameserver } = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
+    const service = await daemon({ nameserver, metadata: ['fast', 'red'], ...own })
+    service.provide(Shop)
+    service.provide('com.foo.secret', { list: (a: number = 1, b: number, c: number) => [a, b, c] })
+    await service.registered
+    com = context({ nameserver })
+    const gateway = also(await PyroGateway.start({ context: com, grace: 0, ...options }))
+    events.length = 0
+    await python().run(`uri, port = '${gateway.uri('com.foo.shop')}', ${gateway.port}; shop = proxy(uri)`)
+    return gateway
+  }
+
+  afterEach(() => python().run('api.config.reset(); api.current_context.annotations = {}; notes.clear()'))
+
+  for (const serializer of SERIALIZERS)
+    describe(`with ${serializer}`, () => {
+      beforeEach(async () => {
+        await start()
+        await python().run(`api.config.SERIALIZER = '${serializer}'; api.config.COMPRESSION = True`)
+      })
+
+      it('serves calls, values, batches and errors', async () => {
+        await expect('shop.minus(1), shop.minus(5, b=2), shop.minus(b=1, a=9)', '(-9, 3, 8)')
+        await expect('shop.price = 7; shop.price', '7')
+        await expect("v = [None, True, 2**70, -0.0, 0.5, math.inf, 'é😀\\0' * 99, {'a': []}]; repr(shop.echo(v)) == repr(v)", 'True')
+        if (serializer !== 'json') await expect("shop.echo([b'\\0\\xff', 1-2j])", "[b'\\x00\\xff', (1-2j)]")
+        await expect('b = api.BatchProxy(shop); b.count(); b.minus(3, b=1); list(b())', '[1, 2]')
+        for (const failing of ["b.fail('TypeError')", 'b.minus(1, a=1)']) {
+          await expect(`b.count(); ${failing}; b.count(); r = b(); next(r) > 1`, 'True')
+          await expect('next(r)', /^TypeError/)
+        }
+        await expect('b.count(); b(oneway=True); shop.count()', '5')
+        await expect('shop.minus(1, a=2)', "TypeError: Method 'minus' got the argument 'a' twice")
+        await expect("shop._pyroInvoke('minos', [], {})", /^AttributeError.*did you mean 'minus'/)
+        const classes = { RangeError: 'ValueError', OSError: 'OSError', StopIteration: 'RuntimeError' }
+        for (const [ours, theirs] of Object.entries(classes)) await expect(`shop.fail('${ours}')`, `${theirs}: out of stock`)
+        await expect("e = caught(lambda: shop.fail('Mine')); e.type, e.code, e.data, e.fields", "('Mine', 1, [1], {'status': 404})")
+        await expect("'out of stock' in ''.join(e._pyroTraceback)", 'True')
+        await expect("api.current_context.annotations = {'USER': b'ada'}; shop.who()", "[None, 'ada']")
+        await expect("bytes(api.current_context.response_annotations['BACK'])", "b'yes'")
+      })
+
+      it('serves streams, references and callbacks', async () => {
+        await expect('list(shop.items(3))', '[0, 1, 2]')
+        await expect('s = shop.items(10**6); next(s); shop.count(); s.close()', 'None')
+        await happened('items 1000000')
+        await expect('listener = served(Listener()); shop.tell(listener), notes, shop.same(listener, listener)', '(5, [5], True)')
+        await expect('shop.tell(served(Lab())), shop.echo(listener).call(6), shop.tell(proxy(uri))', '(1, 6, 1)')
+        await expect("r = shop.order(); shop.echo(r['order']) == r['order'], shop.tell(r['twice'])", '(True, 10)')
+        await expect("shop._pyroRelease(); r['order'].total(tax=2), r['twice'].call(4), r['order'].count()", '(42, 8, 2)')
+      })
+    })
+
+  it('has a session for each proxy, and ends it after the one-way calls', async () => {
+    await start()
+    await expect('other = proxy(uri); shop.count(), shop.count(), other.count()', '(1, 2, 1)')
+    await python().run('s = shop.items(10**6)\nfor n in range(50): shop.note(n)\nshop._pyroRelease()')
+    await happened('disposed at 2')
+    await happened('items 1000000')
+    assert.equal(events.filter((each) => typeof each === 'number').length, 50)
+    await expect('other._pyroTimeout = 0.1; other.wait()', /^TimeoutError/)
+    await happened('aborted')
+    await happened('disposed at 1')
+  })
+
+  it('mixes arguments in their order, also if an optional one comes first', async () => {
+    await start()
+    await expect("proxy(uri.replace('shop', 'secret')).list(7, 8, c=9)", '[7, 8, 9]')
+  })
+
+  it('is a nameserver for the interfaces that it shows', async () => {
+    const gateway = await start({ names: /shop/ })
+    await python().run("api.config.NS_HOST, api.config.NS_PORT = '127.0.0.1', port")
+    await expect('ns = api.locate_ns(broadcast=False); sorted(ns.list()), ns.count()', "(['Pyro.NameServer', 'com.foo.shop'], 2)")
+    await expect("ns.lookup('com.foo.shop')", gateway.uri('com.foo.shop'))
+    await expect("sorted(ns.lookup('com.foo.shop', return_metadata=True)[1])", "['fast', 'red']")
+    await expect("[len(ns.list(regex=r)) for r in ('com.*p', 'shop')], len(ns.list(prefix='Py'))", '([1, 0], 1)')
+    await expect("len(ns.yplookup(meta_any={'red', 'x'})), len(ns.yplookup(meta_all=['red', 'x']))", '(1, 0)')
+    await expect("[proxy(f'{u}@127.0.0.1:{port}').count() for u in ('PYRONAME:com.foo.shop', 'PYROMETA:red,fast')]", '[1, 1]')
+    for (const each of ["lookup('com.foo.secret')", "lookup('no such')", "register('a', uri)", "remove('a')", "list(regex='(')"])
+      await expect(`ns.${each}`, /^NamingError/)
+    for (const each of ['com.foo.secret', 'org.pycom.nameserver', 'com.foo.shops', 'shop!'])
+      await expect(`proxy(uri.replace('com.foo.shop', '${each}'))._pyroBind()`, /unknown object: no service provides \S+ here$/)
+    await expect("shop.tell(proxy(uri.replace('shop', 'secret')))", /^NamingError/)
+    await expect("shop._pyroInvoke('list', [], {}, objectId='com.foo.secret')", /^SecurityError/)
+  })
+
+  it('lets nobody past its key', async () => {
+    const key = 'a key of some length'
+    await start({ key })
+    for (const each of ["'hello'", "{'key': 'wrong'}"]) await expect(`proxy(uri, ${each}).count()`, /rejected: The key is missing or wrong/)
+    await expect(`shop = proxy(f'PYRONAME:com.foo.shop@127.0.0.1:{port}', {'key': '${key}'}); shop.count()`, '1')
+    await expect("ns = api.locate_ns('127.0.0.1', port); ns.lookup('any').object, ns.lookup('com.foo.shop', True)[1]", "('any', ())")
+    for (const each of ['list()', 'count()', "yplookup(['red'])", "_pyroInvoke('count', [], {}, objectId='com.foo.shop')"])
+      await expect(`ns.${each}`, /^SecurityError/)
+    await expect(`proxy(ns._pyroUri, {'key': '${key}'}).count()`, '3')
+    await expect("order = shop.order()['order']; order.total(1), order._pyroHandshake", "(41, 'hello')")
+    await expect('order.total(proxy(uri))', /Remote \{ PYRO:|object/)
+  })
+
+  it('lets nobody past the tokens and rules of a service', async () => {
+    const validate = (token: string): { name: string; roles: string[] } | null => (token === 'forged' ? null : { name: token, roles: [] })
+    const rules = [{ deny: 'call', users: ['bob'], names: ['*.count', '*.introspect'] }, { allow: 'call' }] as const
+    await start({}, { authentication: { policy: 'required', validate }, rules })
+    await expect('shop.count()', /^SecurityError: The call needs a token/)
+    await expect("proxy(uri, {'token': 'forged'}).count()", /^SecurityError: The token is invalid/)
+    await expect("ada = proxy(uri, {'token': 'ada'}); ada.who()[0], ada.order()['order'].total(1)", "('ada', 41)")
+    com.token = 'gateway'
+    await expect("bob = proxy(uri, {'token': 'bob'}); bob.who()[0], proxy(uri).who()[0]", "('bob', 'gateway')")
+    for (const each of ['bob.count()', 'b = api.BatchProxy(bob); b.count(); list(b())']) await expect(each, /^SecurityError/)
+  })
+
+  it('enforces its limits, and refuses marshal and blobs', async () => {
+    await start({ maxMessageSize: 10_000, maxConnections: 1 })
+    await expect("shop._pyroSerializer = 'marshal'; shop.count()", /marshal is not supported. Use serpent, json or msgpack/)
+    await expect("shop._pyroSerializer = None; shop.echo('x' * 8_000_000)", /^MessageTooLargeError.*10000 bytes/)
+    await until(async () => (await python().run('shop.count()')) === '1')
+    await expect('proxy(uri).count()', /rejected: no free workers/)
+    await expect("shop.echo(Pyro5.client.SerializedBlob('info', [1]))", /^TypeError: SerializedBlob/)
+    await expect("shop.echo(eval('[' * 120 + ']' * 120))", /^TypeError.*100 levels/)
+    await expect('streams = [shop.items(1) for _ in range(100)]; shop.items(1)', /^DaemonError.*100 open streams/)
+    await expect("api.config.COMPRESSION = True; shop.echo('x' * 100_000)", /^MessageTooLargeError.*decompression/)
+  })
+
+  it('times calls out without ending the session', async () => {
+    await start({ timeout: 500 })
+    await expect('shop.count(); type(caught(shop.wait)) is TimeoutError, shop.count()', '(True, 2)')
+  })
+
+  it('lets a running call finish when it is closed', async () => {
+    const gateway = await start({ grace: 60_000 })
+    let closed: Promise<void> | undefined
+    com.use(async (call, next) => {
+      if (call.method === 'count') closed = gateway.close()
+      if (call.method === 'minus') throw new RemoteError('by a hook')
+      return next()
+    })
+    await expect('shop.minus(1)', 'RuntimeError: by a hook')
+    await expect('shop.count()', '1')
+    await closed
+    await expect('shop.count()', /^ConnectionClosedError/)
+  })
+})

@@ -1,0 +1,25 @@
+/** The class `Lab` of `peer.py`. */
+export interface Lab {
+  add(a: number, b?: number | { b: number }): number
+  echo(value: unknown): unknown
+  show(...args: unknown[]): string
+  /** Runs Python code, which has the names `value` and `self`. */
+  run(code: string, value?: unknown): unknown
+  count(): number
+  wait(name: string): null
+  items(to: number): AsyncIterable<number>
+  note(text: string): void
+  power: number
+  /** Python has no such method. */
+  ad(): void
+}
+
+export function nested(levels: number): unknown {
+  return levels === 0 ? 1 : [nested(levels - 1)]
+}
+
+export async function all<Item>(stream: AsyncIterable<Item>): Promise<Item[]> {
+  const items: Item[] = []
+  for await (const each of stream) items.push(each)
+  return items
+}

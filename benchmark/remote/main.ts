@@ -1,6 +1,6 @@
 // The table of @czmq/remote: `npm run benchmark:remote -- [MEASUREMENT…] [--runs N] [--only CONTESTANT,…]`.
 import { execFileSync } from 'node:child_process'
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { loadavg, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
@@ -9,6 +9,8 @@ import { median, type Program, start, table, whole } from '../measure.ts'
 import { preferNativePackage } from '../native-package.ts'
 import { judged, type Rates } from './goals.ts'
 import { type Measurement, measurements, warmUp } from './measurements.ts'
+import { processorTime } from './processor-time.ts'
+import { comparePyro } from './pyro.ts'
 
 /** By the names of their files. `remote-libzmq` runs only if `--only` names it. */
 const CONTESTANTS: Record<string, string> = {
@@ -24,15 +26,6 @@ const SHARES: Record<string, number> = { grpc: 0.25, capnweb: 0.25 }
 
 /** The load is up to 4 while only this runs. */
 const BUSY = 6
-
-/** What Pyro5 with JSON did in two runs on such a machine. */
-const PYRO: Record<string, string> = {
-  sequential: '12,400–22,700',
-  batch: '294,000–388,000',
-  oneway: '147,000–165,000',
-  stream: '15,000–18,000',
-  connect: '2,900–3,300',
-}
 
 interface Sample {
   /** Units a second; null where a contestant has no such thing. */
@@ -54,14 +47,6 @@ function peer(...args: string[]): Program {
     command: process.execPath,
     args: ['--import', import.meta.resolve('tsx'), join(import.meta.dirname, 'peer.ts'), ...args],
   }
-}
-
-/** Of a process that runs, in ticks of 10 ms. */
-function processorTime(pid: string): number {
-  const fields = readFileSync(`/proc/${pid}/stat`, 'utf8')
-    .replace(/^.*\) /s, '')
-    .split(' ')
-  return (Number(fields[11]) + Number(fields[12])) * 10_000
 }
 
 const folder = mkdtempSync(join(tmpdir(), 'czmq-benchmark-'))
@@ -103,18 +88,24 @@ async function main(): Promise<void> {
     allowPositionals: true,
     options: { runs: { type: 'string', default: '5' }, only: { type: 'string' } },
   })
-  install()
   preferNativePackage()
+  const names = positionals.length > 0 ? positionals : [...Object.keys(measurements), 'pyro']
+  const others = names.filter((each) => each !== 'pyro')
+  if (others.length > 0) await compare(others, values)
+  if (names.includes('pyro')) await comparePyro(Number(values.runs))
+}
+
+async function compare(names: string[], values: { runs: string; only?: string }): Promise<void> {
+  install()
   const contestants = Object.keys(CONTESTANTS).filter(
     (each) => values.only?.split(',').includes(each) ?? each !== 'remote-libzmq',
   )
-  const names = positionals.length > 0 ? positionals : Object.keys(measurements)
   const samples = new Map<string, Sample[]>()
   for (let run = 0; run < Number(values.runs); run++) {
     for (const name of names) {
       const measurement = measurements[name]
       if (!measurement)
-        throw new Error(`there is no ${name}; there are ${Object.keys(measurements).join(', ')}`)
+        throw new Error(`there is no ${name}; there are ${Object.keys(measurements).join(', ')}, pyro`)
       for (const each of contestants) {
         const key = `${name} ${each}`
         const rest = measurement.sleeps ? keepAwake() : () => {}
@@ -142,14 +133,13 @@ function print(names: string[], contestants: string[], samples: Map<string, Samp
   const lines = names.map((name) => [
     `${measurements[name]?.title}, ${measurements[name]?.unit}`,
     ...contestants.map((each) => shown(rate(name, each), rate(name, 'czmq-remote'))),
-    PYRO[name] ?? '—',
   ])
   console.log(
     `load ${loadavg()
       .map((each) => each.toFixed(1))
       .join(' ')}, Node ${process.version}\n`,
   )
-  console.log(table(['in brackets: ÷ @czmq/remote', ...titles, 'Pyro5'], lines))
+  console.log(table(['in brackets: ÷ @czmq/remote', ...titles], lines))
   const times = names.map((name) => [
     measurements[name]?.title ?? '',
     ...contestants.map((each) => {

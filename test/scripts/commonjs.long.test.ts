@@ -13,6 +13,7 @@ const ENTRIES = [
   'czmq/text',
   '@czmq/remote',
   '@czmq/remote/http',
+  '@czmq/remote/pyro',
   '@czmq/remote/testing',
   '@czmq/engine',
   '@czmq/device',

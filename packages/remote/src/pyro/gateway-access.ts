@@ -14,8 +14,7 @@ import { namesTarget } from './serving/names.ts'
 import type { Greeting } from './serving/peer.ts'
 import type { ReferenceIndex } from './serving/references.ts'
 import { proxyTarget, referenceTarget, type Target } from './serving/target.ts'
-import { advertised, locationText } from './uri.ts'
-import type { ProxyState } from './values/builder.ts'
+import { advertised } from './uri.ts'
 import { isRecord } from './values/python.ts'
 
 export interface AccessOptions {
@@ -50,7 +49,7 @@ export class GatewayAccess {
     const reference = this.#index.get(greeting.object)
     const location = advertised(advertise, caller.used)
     const use = (session: GatewaySession, target: () => Promise<Target>): Promise<Access> =>
-      this.#use(session, target, { ...caller, used: location, hasKey })
+      this.#use(session, target, { ...caller, used: location })
     if (reference) return { open: () => use(reference.owner, () => referenceTarget(reference.value)) }
     if (greeting.object === NAMESERVER && (hasKey || given === null)) {
       const target = namesTarget({ context, services, location, isAnonymous: !hasKey })
@@ -109,11 +108,7 @@ export class GatewayAccess {
     return proxyTarget(proxy, about, `interface ${name}`)
   }
 
-  async #use(
-    session: GatewaySession,
-    open: () => Promise<Target>,
-    caller: Caller & { hasKey: boolean },
-  ): Promise<Access> {
+  async #use(session: GatewaySession, open: () => Promise<Target>, caller: Caller): Promise<Access> {
     session.retain()
     this.#lingering.delete(session)
     const target = await open().catch((error: unknown) => {
@@ -124,24 +119,9 @@ export class GatewayAccess {
     return {
       target,
       exporter: (value) => session.export(value, caller.used),
-      importer: (state) =>
-        (caller.hasKey && this.#ownInterface(state, session, caller)) || session.import(state, caller),
+      importer: (state) => session.import(state, caller),
       release: () => session.release(),
     }
-  }
-
-  /** The proxy of the interface, if a Pyro proxy leads to one through this gateway. */
-  #ownInterface(
-    { uri }: ProxyState,
-    { context }: GatewaySession,
-    { used, isRemote }: Caller,
-  ): object | undefined {
-    const [, name = '', place] = /^PYRO(?:NAME)?:([\w-]+(?:\.[\w-]+)*)@(.+)$/.exec(uri.slice(0, 4096)) ?? []
-    const hosts = isRemote ? [used.host] : [used.host, 'localhost', '127.0.0.1', '::1']
-    const isOwn = hosts.some((host) => locationText({ host, port: used.port }) === place)
-    if (!isOwn || name === NAMESERVER || name.startsWith('obj_')) return undefined
-    if (!this.#options.services.shows(name)) throw unknown(name)
-    return context.proxy(`name:${name}`)
   }
 
   async close(): Promise<void> {

@@ -42,7 +42,10 @@ describeWithPyro('a PyroClient that calls Pyro5', () => {
       })
 
       it('makes calls with keywords, attributes and one-way calls', async () => {
-        assert.deepEqual(await Promise.all([lab.add(1), lab.add(1, kwargs({ b: 2 })), lab.count()]), [11, 3, 1])
+        assert.deepEqual(
+          await Promise.all([lab.add(1), lab.add(1, kwargs({ b: 2 })), lab.count()]),
+          [11, 3, 1],
+        )
         assert.equal(await invoke(lab, 'add', { b: 1, a: 4 }), 5)
         await assign(lab, 'power', 7)
         assert.equal(await lab.power, 7)
@@ -58,11 +61,25 @@ describeWithPyro('a PyroClient that calls Pyro5', () => {
 
       it('makes batches', async () => {
         assert.deepEqual(await batch(lab, (each) => [each.add(1, 2), each.add(1, kwargs({ b: 5 }))]), [3, 6])
-        await assert.rejects(batch(lab, (each) => [each.run('1/0'), each.count()]), { type: 'ZeroDivisionError' })
-        await assert.rejects(batch(lab, (each) => [each.count(), each.ad()]), { name: 'MethodNotFound' })
-        const settled = await batchSettled(lab, (each) => [each.run('1/0'), each.count(), each.ad(), each.run('x'), each.count()])
+        await assert.rejects(
+          batch(lab, (each) => [each.run('1/0'), each.count()]),
+          { type: 'ZeroDivisionError' },
+        )
+        await assert.rejects(
+          batch(lab, (each) => [each.count(), each.ad()]),
+          { name: 'MethodNotFound' },
+        )
+        const settled = await batchSettled(lab, (each) => [
+          each.run('1/0'),
+          each.count(),
+          each.ad(),
+          each.run('x'),
+          each.count(),
+        ])
         assert.deepEqual(
-          settled.map((each) => (each.status === 'fulfilled' ? each.value : (each.reason as RemoteError).type)),
+          settled.map((each) =>
+            each.status === 'fulfilled' ? each.value : (each.reason as RemoteError).type,
+          ),
           ['ZeroDivisionError', 1, 'MethodNotFound', 'NameError', 2],
         )
         await batch(oneway(lab), (each) => [each.count(), each.count()])
@@ -75,15 +92,31 @@ describeWithPyro('a PyroClient that calls Pyro5', () => {
         const values = [null, true, numbers, texts, { a: [{}] }, new Map([['__proto__', 1]]), nested(100)]
         await python().run('api.config.COMPRESSION = True')
         for (const each of values) assert.deepEqual(await lab.echo(each), each)
-        const shown = await lab.show(float(3), 3, undefined, new Date(0), new Float32Array([1]), new URL('a:b'))
+        const shown = await lab.show(
+          float(3),
+          3,
+          undefined,
+          new Date(0),
+          new Float32Array([1]),
+          new URL('a:b'),
+        )
         assert.equal(shown, "(3.0, 3, None, '1970-01-01T00:00:00.000+00:00', [1.0], 'a:b')")
-        assert.deepEqual(await lab.run("[decimal.Decimal('1.10'), datetime.date(2020, 2, 29), Point(1, 2)]"), [
-          '1.10',
-          '2020-02-29',
-          { __class__: '__main__.Point', x: 1, y: 2 },
+        assert.deepEqual(
+          await lab.run("[decimal.Decimal('1.10'), datetime.date(2020, 2, 29), Point(1, 2)]"),
+          ['1.10', '2020-02-29', { __class__: '__main__.Point', x: 1, y: 2 }],
+        )
+        assert.deepEqual(await lab.run("collections.OrderedDict(b=1, a=2), api.URI('PYRO:a@[::1]:1')"), [
+          { b: 1, a: 2 },
+          'PYRO:a@[::1]:1',
         ])
-        assert.deepEqual(await lab.run("collections.OrderedDict(b=1, a=2), api.URI('PYRO:a@[::1]:1')"), [{ b: 1, a: 2 }, 'PYRO:a@[::1]:1'])
-        const refused = [nested(101), Symbol('s'), /a/, { __class__: 'Pyro5.client.Proxy' }, [kwargs({})], 10n ** 4300n]
+        const refused = [
+          nested(101),
+          Symbol('s'),
+          /a/,
+          { __class__: 'Pyro5.client.Proxy' },
+          [kwargs({})],
+          10n ** 4300n,
+        ]
         for (const each of refused) await assert.rejects(lab.echo(each), TypeError)
       })
 
@@ -91,7 +124,8 @@ describeWithPyro('a PyroClient that calls Pyro5', () => {
         const bytes = Buffer.from(Array.from({ length: 256 }, (_, index) => index))
         const shown = await lab.show(tuple(1), new Set([[2]]))
         assert.equal(shown, serializer === 'serpent' ? '((1,), {(2,)})' : '([1], [[2]])')
-        if (serializer === 'serpent') assert.deepEqual(await lab.echo(new Map([[[1], 2]])), new Map([[[1], 2]]))
+        if (serializer === 'serpent')
+          assert.deepEqual(await lab.echo(new Map([[[1], 2]])), new Map([[[1], 2]]))
         else await assert.rejects(lab.echo(new Map([[1, 2]])), /keys that are not strings/)
         if (serializer === 'json') return assert.rejects(lab.echo(bytes), /cannot send bytes/)
         assert.deepEqual(await lab.run('type(value).__name__, value', bytes), ['bytes', bytes])
@@ -102,8 +136,13 @@ describeWithPyro('a PyroClient that calls Pyro5', () => {
       })
 
       it('reports exceptions', async () => {
-        const error = (await lab.run("e = ValueError('bad', 2); e.unit = 'mm'; raise e").catch((each: unknown) => each)) as RemoteError
-        assert.deepEqual([error.type, error.message, error.data, error.fields], ['ValueError', 'bad, 2', ['bad', 2], { unit: 'mm' }])
+        const error = (await lab
+          .run("e = ValueError('bad', 2); e.unit = 'mm'; raise e")
+          .catch((each: unknown) => each)) as RemoteError
+        assert.deepEqual(
+          [error.type, error.message, error.data, error.fields],
+          ['ValueError', 'bad, 2', ['bad', 2], { unit: 'mm' }],
+        )
         assert.match(error.remoteStack ?? '', /^Traceback.*peer\.py/s)
         await assert.rejects(lab.ad(), { name: 'MethodNotFound', message: /did you mean 'add'/ })
         await assert.rejects(lab.run("raise errors.SecurityError('no')"), { name: 'AccessDenied' })
@@ -148,7 +187,8 @@ describeWithPyro('a PyroClient that calls Pyro5', () => {
         annotations = each
       },
     })
-    const code = "c = api.current_context; c.response_annotations['BACK'] = b'1'; str(c.correlation_id), dict(c.annotations)"
+    const code =
+      "c = api.current_context; c.response_annotations['BACK'] = b'1'; str(c.correlation_id), dict(c.annotations)"
     assert.deepEqual(await lab.run(code), [correlationId, { USER: Buffer.from('ada') }])
     assert.deepEqual(annotations, { BACK: Buffer.from('1') })
   })
@@ -200,7 +240,10 @@ describeWithPyro('a PyroClient that calls Pyro5', () => {
 
   it('gives its handshake only to the daemon that it was told to call', async () => {
     const guarded = await python().run('notes.clear(); serve(Lab, Guarded)')
-    await assert.rejects(client().proxy<Lab>(guarded).count(), { name: 'AccessDenied', message: /wrong password/ })
+    await assert.rejects(client().proxy<Lab>(guarded).count(), {
+      name: 'AccessDenied',
+      message: /wrong password/,
+    })
     const check = (answer: unknown): void => assert.equal(answer, 'welcome')
     const lab = client({ handshake: { data: 'secret', check } }).proxy<Lab>(guarded)
     assert.equal(await ((await lab.run('proxy(value)', guarded)) as Remote<Lab>).count(), 1)
@@ -244,7 +287,10 @@ describeWithPyro('a PyroClient that calls Pyro5', () => {
     front.provide('com.finder', { find: () => python })
     const com = context()
     const lab = com.connect<Lab>(front.address, 'com.lab')
-    assert.deepEqual([await lab.add(1), await invoke(lab, 'add', { a: 1, b: 1 }), await lab.power], [11, 2, 1])
+    assert.deepEqual(
+      [await lab.add(1), await invoke(lab, 'add', { a: 1, b: 1 }), await lab.power],
+      [11, 2, 1],
+    )
     assert.deepEqual(await all(lab.items(2)), [0, 1])
     assert.equal(await lab.run('value.call(2)', (n: number) => n * 2), 4)
     await assert.rejects(lab.run('1/0'), { type: 'ZeroDivisionError' })

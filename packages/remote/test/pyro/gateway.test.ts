@@ -54,7 +54,10 @@ class Shop {
   }
 
   @method order(): object {
-    return { order: expose({ total: (tax: number) => 40 + tax, count: () => this.count() }), twice: (n: number) => 2 * n }
+    return {
+      order: expose({ total: (tax: number) => 40 + tax, count: () => this.count() }),
+      twice: (n: number) => 2 * n,
+    }
   }
 
   @method same(one: unknown, other: unknown): boolean {
@@ -88,7 +91,10 @@ describeWithPyro('a PyroGateway that Pyro5 calls', () => {
   let com: Context
 
   /** Python then has the names `uri`, `port`, and `shop` for a proxy. */
-  async function start(options: Partial<PyroGatewayOptions> = {}, own: Partial<DaemonOptions> = {}): Promise<PyroGateway> {
+  async function start(
+    options: Partial<PyroGatewayOptions> = {},
+    own: Partial<DaemonOptions> = {},
+  ): Promise<PyroGateway> {
     const { address: nameserver } = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
     const service = await daemon({ nameserver, metadata: ['fast', 'red'], ...own })
     service.provide(Shop)
@@ -113,7 +119,10 @@ describeWithPyro('a PyroGateway that Pyro5 calls', () => {
       it('serves calls, values, batches and errors', async () => {
         await expect('shop.minus(1), shop.minus(5, b=2), shop.minus(b=1, a=9)', '(-9, 3, 8)')
         await expect('shop.price = 7; shop.price', '7')
-        await expect("v = [None, True, 2**70, -0.0, 0.5, math.inf, 'é😀\\0' * 99, {'a': []}]; repr(shop.echo(v)) == repr(v)", 'True')
+        await expect(
+          "v = [None, True, 2**70, -0.0, 0.5, math.inf, 'é😀\\0' * 99, {'a': []}]; repr(shop.echo(v)) == repr(v)",
+          'True',
+        )
         if (serializer !== 'json') await expect("shop.echo([b'\\0\\xff', 1-2j])", "[b'\\x00\\xff', (1-2j)]")
         await expect('b = api.BatchProxy(shop); b.count(); b.minus(3, b=1); list(b())', '[1, 2]')
         for (const failing of ["b.fail('TypeError')", 'b.minus(1, a=1)']) {
@@ -124,8 +133,12 @@ describeWithPyro('a PyroGateway that Pyro5 calls', () => {
         await expect('shop.minus(1, a=2)', "TypeError: Method 'minus' got the argument 'a' twice")
         await expect("shop._pyroInvoke('minos', [], {})", /^AttributeError.*did you mean 'minus'/)
         const classes = { RangeError: 'ValueError', OSError: 'OSError', StopIteration: 'RuntimeError' }
-        for (const [ours, theirs] of Object.entries(classes)) await expect(`shop.fail('${ours}')`, `${theirs}: out of stock`)
-        await expect("e = caught(lambda: shop.fail('Mine')); e.type, e.code, e.data, e.fields", "('Mine', 1, [1], {'status': 404})")
+        for (const [ours, theirs] of Object.entries(classes))
+          await expect(`shop.fail('${ours}')`, `${theirs}: out of stock`)
+        await expect(
+          "e = caught(lambda: shop.fail('Mine')); e.type, e.code, e.data, e.fields",
+          "('Mine', 1, [1], {'status': 404})",
+        )
         await expect("'out of stock' in ''.join(e._pyroTraceback)", 'True')
         await expect("api.current_context.annotations = {'USER': b'ada'}; shop.who()", "[None, 'ada']")
         await expect("bytes(api.current_context.response_annotations['BACK'])", "b'yes'")
@@ -135,17 +148,31 @@ describeWithPyro('a PyroGateway that Pyro5 calls', () => {
         await expect('list(shop.items(3))', '[0, 1, 2]')
         await expect('s = shop.items(10**6); next(s); shop.count(); s.close()', 'None')
         await happened('items 1000000')
-        await expect('listener = served(Listener()); shop.tell(listener), notes, shop.same(listener, listener)', '(5, [5], True)')
-        await expect('shop.tell(served(Lab())), shop.echo(listener).call(6), shop.tell(proxy(uri))', '(1, 6, 1)')
-        await expect("r = shop.order(); shop.echo(r['order']) == r['order'], shop.tell(r['twice'])", '(True, 10)')
-        await expect("shop._pyroRelease(); r['order'].total(tax=2), r['twice'].call(4), r['order'].count()", '(42, 8, 2)')
+        await expect(
+          'listener = served(Listener()); shop.tell(listener), notes, shop.same(listener, listener)',
+          '(5, [5], True)',
+        )
+        await expect(
+          'shop.tell(served(Lab())), shop.echo(listener).call(6), shop.tell(proxy(uri))',
+          '(1, 6, 1)',
+        )
+        await expect(
+          "r = shop.order(); shop.echo(r['order']) == r['order'], shop.tell(r['twice'])",
+          '(True, 10)',
+        )
+        await expect(
+          "shop._pyroRelease(); r['order'].total(tax=2), r['twice'].call(4), r['order'].count()",
+          '(42, 8, 2)',
+        )
       })
     })
 
   it('has a session for each proxy, and ends it after the one-way calls', async () => {
     await start()
     await expect('other = proxy(uri); shop.count(), shop.count(), other.count()', '(1, 2, 1)')
-    await python().run('s = shop.items(10**6)\nfor n in range(50): shop.note(n)\nshop._pyroRelease()')
+    await python().run(
+      's = shop.items(10**6); next(s)\nfor n in range(50): shop.note(n)\nshop._pyroRelease()',
+    )
     await happened('disposed at 2')
     await happened('items 1000000')
     assert.equal(events.filter((each) => typeof each === 'number').length, 50)
@@ -162,16 +189,34 @@ describeWithPyro('a PyroGateway that Pyro5 calls', () => {
   it('is a nameserver for the interfaces that it shows', async () => {
     const gateway = await start({ names: /shop/ })
     await python().run("api.config.NS_HOST, api.config.NS_PORT = '127.0.0.1', port")
-    await expect('ns = api.locate_ns(broadcast=False); sorted(ns.list()), ns.count()', "(['Pyro.NameServer', 'com.foo.shop'], 2)")
+    await expect(
+      'ns = api.locate_ns(broadcast=False); sorted(ns.list()), ns.count()',
+      "(['Pyro.NameServer', 'com.foo.shop'], 2)",
+    )
     await expect("ns.lookup('com.foo.shop')", gateway.uri('com.foo.shop'))
     await expect("sorted(ns.lookup('com.foo.shop', return_metadata=True)[1])", "['fast', 'red']")
-    await expect("[len(ns.list(regex=r)) for r in ('com.*p', 'shop')], len(ns.list(prefix='Py'))", '([1, 0], 1)')
+    await expect(
+      "[len(ns.list(regex=r)) for r in ('com.*p', 'shop')], len(ns.list(prefix='Py'))",
+      '([1, 0], 1)',
+    )
     await expect("len(ns.yplookup(meta_any={'red', 'x'})), len(ns.yplookup(meta_all=['red', 'x']))", '(1, 0)')
-    await expect("[proxy(f'{u}@127.0.0.1:{port}').count() for u in ('PYRONAME:com.foo.shop', 'PYROMETA:red,fast')]", '[1, 1]')
-    for (const each of ["lookup('com.foo.secret')", "lookup('no such')", "register('a', uri)", "remove('a')", "list(regex='(')"])
+    await expect(
+      "[proxy(f'{u}@127.0.0.1:{port}').count() for u in ('PYRONAME:com.foo.shop', 'PYROMETA:red,fast')]",
+      '[1, 1]',
+    )
+    for (const each of [
+      "lookup('com.foo.secret')",
+      "lookup('no such')",
+      "register('a', uri)",
+      "remove('a')",
+      "list(regex='(')",
+    ])
       await expect(`ns.${each}`, /^NamingError/)
     for (const each of ['com.foo.secret', 'org.pycom.nameserver', 'com.foo.shops', 'shop!'])
-      await expect(`proxy(uri.replace('com.foo.shop', '${each}'))._pyroBind()`, /unknown object: no service provides \S+ here$/)
+      await expect(
+        `proxy(uri.replace('com.foo.shop', '${each}'))._pyroBind()`,
+        /unknown object: no service provides \S+ here$/,
+      )
     await expect("shop.tell(proxy(uri.replace('shop', 'secret')))", /^NamingError/)
     await expect("shop._pyroInvoke('list', [], {}, objectId='com.foo.secret')", /^SecurityError/)
   })
@@ -179,38 +224,73 @@ describeWithPyro('a PyroGateway that Pyro5 calls', () => {
   it('lets nobody past its key', async () => {
     const key = 'a key of some length'
     await start({ key })
-    for (const each of ["'hello'", "{'key': 'wrong'}"]) await expect(`proxy(uri, ${each}).count()`, /rejected: The key is missing or wrong/)
-    await expect(`shop = proxy(f'PYRONAME:com.foo.shop@127.0.0.1:{port}', {'key': '${key}'}); shop.count()`, '1')
-    await expect("ns = api.locate_ns('127.0.0.1', port); ns.lookup('any').object, ns.lookup('com.foo.shop', True)[1]", "('any', ())")
-    for (const each of ['list()', 'count()', "yplookup(['red'])", "_pyroInvoke('count', [], {}, objectId='com.foo.shop')"])
+    for (const each of ["'hello'", "{'key': 'wrong'}"])
+      await expect(`proxy(uri, ${each}).count()`, /rejected: The key is missing or wrong/)
+    await expect(
+      `shop = proxy(f'PYRONAME:com.foo.shop@127.0.0.1:{port}', {'key': '${key}'}); shop.count()`,
+      '1',
+    )
+    await expect(
+      "ns = api.locate_ns('127.0.0.1', port); ns.lookup('any').object, ns.lookup('com.foo.shop', True)[1]",
+      "('any', ())",
+    )
+    for (const each of [
+      'list()',
+      'count()',
+      "yplookup(['red'])",
+      "_pyroInvoke('count', [], {}, objectId='com.foo.shop')",
+    ])
       await expect(`ns.${each}`, /^SecurityError/)
     await expect(`proxy(ns._pyroUri, {'key': '${key}'}).count()`, '3')
     await expect("order = shop.order()['order']; order.total(1), order._pyroHandshake", "(41, 'hello')")
-    await expect('order.total(proxy(uri))', /Remote \{ PYRO:|object/)
+    await expect('shop.tell(proxy(uri))', /^SecurityError.*key is missing/)
   })
 
   it('lets nobody past the tokens and rules of a service', async () => {
-    const validate = (token: string): { name: string; roles: string[] } | null => (token === 'forged' ? null : { name: token, roles: [] })
-    const rules = [{ deny: 'call', users: ['bob'], names: ['*.count', '*.introspect'] }, { allow: 'call' }] as const
+    const validate = (token: string): { name: string; roles: string[] } | null =>
+      token === 'forged' ? null : { name: token, roles: [] }
+    const rules = [
+      { deny: 'call', users: ['bob'], names: ['*.count', '*.introspect'] },
+      { allow: 'call' },
+    ] as const
     await start({}, { authentication: { policy: 'required', validate }, rules })
     await expect('shop.count()', /^SecurityError: The call needs a token/)
     await expect("proxy(uri, {'token': 'forged'}).count()", /^SecurityError: The token is invalid/)
-    await expect("ada = proxy(uri, {'token': 'ada'}); ada.who()[0], ada.order()['order'].total(1)", "('ada', 41)")
+    await expect(
+      "ada = proxy(uri, {'token': 'ada'}); ada.who()[0], ada.order()['order'].total(1)",
+      "('ada', 41)",
+    )
     com.token = 'gateway'
-    await expect("bob = proxy(uri, {'token': 'bob'}); bob.who()[0], proxy(uri).who()[0]", "('bob', 'gateway')")
-    for (const each of ['bob.count()', 'b = api.BatchProxy(bob); b.count(); list(b())']) await expect(each, /^SecurityError/)
+    await expect(
+      "bob = proxy(uri, {'token': 'bob'}); bob.who()[0], proxy(uri).who()[0]",
+      "('bob', 'gateway')",
+    )
+    for (const each of ['bob.count()', 'b = api.BatchProxy(bob); b.count(); list(b())'])
+      await expect(each, /^SecurityError/)
   })
 
   it('enforces its limits, and refuses marshal and blobs', async () => {
     await start({ maxMessageSize: 10_000, maxConnections: 1 })
-    await expect("shop._pyroSerializer = 'marshal'; shop.count()", /marshal is not supported. Use serpent, json or msgpack/)
-    await expect("shop._pyroSerializer = None; shop.echo('x' * 8_000_000)", /^MessageTooLargeError.*10000 bytes/)
+    await expect(
+      "shop._pyroSerializer = 'marshal'; shop.count()",
+      /marshal is not supported. Use serpent, json or msgpack/,
+    )
+    await expect(
+      "shop._pyroSerializer = None; shop.echo('x' * 8_000_000)",
+      /^MessageTooLargeError.*10000 bytes/,
+    )
     await until(async () => (await python().run('shop.count()')) === '1')
     await expect('proxy(uri).count()', /rejected: no free workers/)
     await expect("shop.echo(Pyro5.client.SerializedBlob('info', [1]))", /^TypeError: SerializedBlob/)
     await expect("shop.echo(eval('[' * 120 + ']' * 120))", /^TypeError.*100 levels/)
-    await expect('streams = [shop.items(1) for _ in range(100)]; shop.items(1)', /^DaemonError.*100 open streams/)
-    await expect("api.config.COMPRESSION = True; shop.echo('x' * 100_000)", /^MessageTooLargeError.*decompression/)
+    await expect(
+      'streams = [shop.items(1) for _ in range(100)]; shop.items(1)',
+      /^DaemonError.*100 open streams/,
+    )
+    await expect(
+      "api.config.COMPRESSION = True; shop.echo('x' * 100_000)",
+      /^MessageTooLargeError.*decompression/,
+    )
   })
 
   it('times calls out without ending the session', async () => {

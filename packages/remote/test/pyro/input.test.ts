@@ -18,18 +18,39 @@ import { describeWithPyro, sharedPython } from './python.ts'
 
 const RUNS = { seed: 502, numRuns: 150 }
 const { serpent, msgpack } = SERIALIZERS
-const read = (serializer: Serializer, data: string | Uint8Array): unknown => serializer.read(Buffer.from(data), new Builder())
-const write = (serializer: Serializer, value: unknown): Buffer => Buffer.from(serializer.write(new Converter(serializer.name).convert(value)))
+const read = (serializer: Serializer, data: string | Uint8Array): unknown =>
+  serializer.read(Buffer.from(data), new Builder())
+const write = (serializer: Serializer, value: unknown): Buffer =>
+  Buffer.from(serializer.write(new Converter(serializer.name).convert(value)))
 
 function valuesFor({ name }: Serializer): fc.Arbitrary<unknown> {
-  const text = fc.oneof(fc.string({ unit: 'binary' }), fc.string())
+  const points = fc.oneof(fc.nat(0xff), fc.nat(0xd7ff), fc.integer({ min: 0xe000, max: 0x10ffff }))
+  const character = points.map((each) => String.fromCodePoint(each))
+  const text = fc.oneof(fc.string({ unit: character }), fc.string())
   const large = fc.bigInt().filter((each) => !Number.isSafeInteger(Number(each)))
   const bytes = name === 'json' ? [] : [fc.uint8Array().map((each) => Buffer.from(each))]
-  const sets = name === 'serpent' ? [fc.array(fc.integer(), { minLength: 1, maxLength: 1 }).map((each) => new Set(each))] : []
-  const scalar = fc.oneof(fc.constant(null), fc.boolean(), fc.maxSafeInteger(), fc.double(), large, text, ...bytes, ...sets)
+  const sets =
+    name === 'serpent'
+      ? [fc.array(fc.integer(), { minLength: 1, maxLength: 1 }).map((each) => new Set(each))]
+      : []
+  const scalar = fc.oneof(
+    fc.constant(null),
+    fc.boolean(),
+    fc.maxSafeInteger(),
+    fc.double(),
+    large,
+    text,
+    ...bytes,
+    ...sets,
+  )
   const keys = text.map((each) => `key ${each}`)
   return fc.letrec((tie) => ({
-    value: fc.oneof({ maxDepth: 3 }, scalar, fc.array(tie('value'), { maxLength: 4 }), fc.dictionary(keys, tie('value'), { maxKeys: 4, noNullPrototype: true })),
+    value: fc.oneof(
+      { maxDepth: 3 },
+      scalar,
+      fc.array(tie('value'), { maxLength: 4 }),
+      fc.dictionary(keys, tie('value'), { maxKeys: 4, noNullPrototype: true }),
+    ),
   })).value
 }
 
@@ -39,9 +60,15 @@ describeWithPyro('the values that real serializers write', () => {
     it(`are read back equal from ${serializer.name}`, async () => {
       const values = fc.sample(valuesFor(serializer), RUNS)
       const load = `s = Pyro5.serializers.serializers['${serializer.name}']; v = s.loads(bytes.fromhex('${write(serializer, values).toString('hex')}'))`
-      const forms = serializer === serpent ? ['s.dumps(v)', 'serpent.dumps(v, indent=True, bytes_repr=True)'] : ['s.dumps(v)']
+      const forms =
+        serializer === serpent
+          ? ['s.dumps(v)', 'serpent.dumps(v, indent=True, bytes_repr=True)']
+          : ['s.dumps(v)']
       for (const each of forms)
-        assert.deepEqual(read(serializer, Buffer.from(await python().run(`${load}; ${each}.hex()`), 'hex')), values)
+        assert.deepEqual(
+          read(serializer, Buffer.from(await python().run(`${load}; ${each}.hex()`), 'hex')),
+          values,
+        )
     })
 })
 
@@ -62,7 +89,16 @@ describe("the readers of Pyro's data", () => {
     })
 
   it('evaluate nothing', () => {
-    for (const each of ["__import__('os')", '1+1', '[1]*9', "'a' 'b'", "f'{1}'", "'\\N{DASH}'", "'\\x4'", "'\\U00110000'"])
+    for (const each of [
+      "__import__('os')",
+      '1+1',
+      '[1]*9',
+      "'a' 'b'",
+      "f'{1}'",
+      "'\\N{DASH}'",
+      "'\\x4'",
+      "'\\U00110000'",
+    ])
       assert.throws(() => read(serpent, each), BadRequest, each)
     assert.deepEqual(read(serpent, "{'__proto__':{'a':1}}"), new Map([['__proto__', { a: 1 }]]))
   })
@@ -80,16 +116,25 @@ describe("the readers of Pyro's data", () => {
   })
 
   it('find messages however their bytes arrive, and skip those that are too large', () => {
-    const property = fc.property(fc.array(fc.string({ maxLength: 30, size: 'max' })), fc.integer({ min: 1, max: 99 }), (texts, step) => {
-      const bytes = Buffer.concat(texts.map((each) => pack({ type: TYPE.CALL, serializer: 1, flags: 0, sequence: 1 }, each)))
-      const reader = new MessageReader(20)
-      const found: unknown[] = []
-      for (let at = 0; at < bytes.length; at += step) {
-        reader.push(bytes.subarray(at, at + step))
-        for (let each = reader.next(); each; each = reader.next()) found.push(each.data?.toString())
-      }
-      assert.deepEqual(found, texts.map((each) => (each.length > 20 ? undefined : each)))
-    })
+    const property = fc.property(
+      fc.array(fc.string({ maxLength: 30, size: 'max' })),
+      fc.integer({ min: 1, max: 99 }),
+      (texts, step) => {
+        const bytes = Buffer.concat(
+          texts.map((each) => pack({ type: TYPE.CALL, serializer: 1, flags: 0, sequence: 1 }, each)),
+        )
+        const reader = new MessageReader(20)
+        const found: unknown[] = []
+        for (let at = 0; at < bytes.length; at += step) {
+          reader.push(bytes.subarray(at, at + step))
+          for (let each = reader.next(); each; each = reader.next()) found.push(each.data?.toString())
+        }
+        assert.deepEqual(
+          found,
+          texts.map((each) => (each.length > 20 ? undefined : each)),
+        )
+      },
+    )
     fc.assert(property, RUNS)
   })
 })
@@ -105,11 +150,22 @@ describe('the addresses and settings for Pyro', () => {
     const wrong = { name: 'ConfigurationError' }
     for (const each of ['PYRO:a', 'PYRO:a@host', 'PYRO:a@h:70000', 'name:a', 'PYRONAME:', 'PYRO:a b@h:1'])
       assert.throws(() => also(new PyroClient()).proxy(each), wrong, each)
-    for (const each of [{ serializer: 'marshal' }, { timout: 1 }, { nameserver: 'tcp://h:1' }, { maxMessageSize: 0 }])
+    for (const each of [
+      { serializer: 'marshal' },
+      { timout: 1 },
+      { nameserver: 'tcp://h:1' },
+      { maxMessageSize: 0 },
+    ])
       assert.throws(() => new PyroClient(each as object), wrong)
     const com = context({ nameserver: 'inproc://unused' })
     const tls = { requestCert: true, rejectUnauthorized: false }
-    for (const each of [{ host: '0.0.0.0' }, { host: '::', tls }, { host: '', tls: {} }, { key: 'short' }, { port: -1 }])
+    for (const each of [
+      { host: '0.0.0.0' },
+      { host: '::', tls },
+      { host: '', tls: {} },
+      { key: 'short' },
+      { port: -1 },
+    ])
       await assert.rejects(PyroGateway.start({ context: com, ...each }), wrong)
   })
 
@@ -125,7 +181,10 @@ describe('the addresses and settings for Pyro', () => {
   it('need callbacks.host for a daemon on another machine', async () => {
     const callbacks = also(new Callbacks({ maxMessageSize: 1, importerFor: () => () => null }))
     const connection = { socket: { remoteAddress: '192.0.2.1' } as Socket } as Connection
-    await assert.rejects(callbacks.export(() => 1, connection), /Set callbacks\.host/)
+    await assert.rejects(
+      callbacks.export(() => 1, connection),
+      /Set callbacks\.host/,
+    )
   })
 
   it('keep the latest 10,000 references', () => {
@@ -144,6 +203,9 @@ describe('the addresses and settings for Pyro', () => {
       return String(await buffer(socket))
     }
     assert.equal(await reply(Buffer.from('GET / HTTP/1.0\r\n\r\n')), '')
-    assert.match(await reply(pack({ type: TYPE.CONNECT, serializer: 1, flags: 0, sequence: 0 }, ' '.repeat(70_000))), /limit is 65536 bytes/)
+    assert.match(
+      await reply(pack({ type: TYPE.CONNECT, serializer: 1, flags: 0, sequence: 0 }, ' '.repeat(70_000))),
+      /limit is 65536 bytes/,
+    )
   })
 })

@@ -22,7 +22,10 @@ describeWithPyro('programs with Pyro5', () => {
 
   it('are shown as they are', () => {
     for (const each of ['examples/laser.py', 'examples/stock_client.py'])
-      assert(page.includes(`<!-- ${each} -->\n\`\`\`python\n${readFileSync(join(ROOT, each), 'utf8')}\`\`\``), each)
+      assert(
+        page.includes(`<!-- ${each} -->\n\`\`\`python\n${readFileSync(join(ROOT, each), 'utf8')}\`\`\``),
+        each,
+      )
   })
 
   it('call Python, as a program and as a command', async () => {
@@ -39,11 +42,17 @@ describeWithPyro('programs with Pyro5', () => {
     const { address } = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
     assert.equal(await node('examples/service.ts', address).says(), 'the service is ready')
     const gateway = node('src/cli/main.ts', 'pyro', '--nameserver', address, '--pyro-port', '0')
-    const [, port = ''] = /^the gateway is at PYRO:Pyro\.NameServer@127\.0\.0\.1:(\d+)$/.exec(await gateway.says()) ?? []
+    const [, port = ''] =
+      /^the gateway is at PYRO:Pyro\.NameServer@127\.0\.0\.1:(\d+)$/.exec(await gateway.says()) ?? []
     const env = { ...process.env, PYRO_NS_HOST: '127.0.0.1', PYRO_NS_PORT: port }
-    const run = async (...args: string[]): Promise<string> => (await promisify(execFile)(PYTHON, args, { env })).stdout
+    const run = async (...args: string[]): Promise<string> =>
+      (await promisify(execFile)(PYTHON, args, { env })).stdout
     assert.equal(await run(join(ROOT, 'examples/stock_client.py')), '42\n42\na ZMQ is 42\n')
-    assert((await run('-m', 'Pyro5.nsc', 'list')).includes(`com.foo.stock --> PYRO:com.foo.stock@127.0.0.1:${port}`))
+    assert(
+      (await run('-m', 'Pyro5.nsc', 'list')).includes(
+        `com.foo.stock --> PYRO:com.foo.stock@127.0.0.1:${port}`,
+      ),
+    )
     gateway.process.kill('SIGTERM')
     assert.equal(await gateway.exit(), 0)
   })
@@ -65,14 +74,18 @@ describeWithPyro('programs with Pyro5', () => {
   it('name Pyro4 in both directions', async () => {
     const python = also(new Python())
     const uri = await python.run("import Pyro4; started(Pyro4.Daemon('127.0.0.1')).uriFor('Pyro.Daemon')")
-    await assert.rejects(also(new PyroClient(PATIENT)).proxy<Lab>(uri).count(), { name: 'ServiceNotAvailable', message: /Pyro4/ })
+    await assert.rejects(also(new PyroClient(PATIENT)).proxy<Lab>(uri).count(), {
+      name: 'ServiceNotAvailable',
+      message: /Pyro4/,
+    })
     const gateway = also(await PyroGateway.start({ context: context({ nameserver: 'inproc://unused' }) }))
     await python.expect(`Pyro4.Proxy('${gateway.uri('any')}').count()`, /rejected: This is a Pyro5 daemon/)
   })
 
   it('use TLS with client certificates in both directions', async () => {
     const [keyFile, certFile] = [join(folder(), 'key.pem'), join(folder(), 'cert.pem')]
-    const request = 'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN=test'.split(' ')
+    const request =
+      'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN=test'.split(' ')
     const files = ['-addext', 'subjectAltName=IP:127.0.0.1', '-keyout', keyFile, '-out', certFile]
     execFileSync(join(PYTHON, '../openssl'), [...request, ...files], { stdio: 'ignore' })
     const own = { key: readFileSync(keyFile), cert: readFileSync(certFile), ca: readFileSync(certFile) }
@@ -92,7 +105,9 @@ serve()`)
     const gateway = also(await PyroGateway.start({ context: context({ nameserver }), tls: server }))
     await python.expect(`proxy('${gateway.uri('com.foo.teller')}').tell(served(Listener()))`, '3')
     for (const options of [{ tls: { ca: own.ca } }, { tls: { key: own.key, cert: own.cert } }, {}]) {
-      const refused = also(new PyroClient({ ...PATIENT, ...options })).proxy<Lab>(gateway.uri('com.foo.teller'))
+      const refused = also(new PyroClient({ ...PATIENT, ...options })).proxy<Lab>(
+        gateway.uri('com.foo.teller'),
+      )
       await assert.rejects(refused.count(), { name: 'ServiceNotAvailable' })
     }
   })

@@ -5,13 +5,14 @@ import * as agent from '@czmq/device/agent'
 import * as engine from '@czmq/engine'
 import * as remote from '@czmq/remote'
 import * as http from '@czmq/remote/http'
+import * as pyro from '@czmq/remote/pyro'
 import * as testing from '@czmq/remote/testing'
 import { Pull, Push } from 'czmq'
 import * as draft from 'czmq/draft'
 import * as text from 'czmq/text'
 import { overTcp, withCurve } from '../messages.js'
 
-export const others = [device, agent, engine, remote, http, testing, draft, text]
+export const others = [device, agent, engine, remote, http, pyro, testing, draft, text]
 
 export async function neverCalled(): Promise<void> {
   const frames: Buffer[] = await new Pull().receive({ timeout: 1 })

@@ -1,0 +1,67 @@
+// The Node side of pyro.ts: a server, which prints its address, or a caller, which makes as many calls as each line says.
+import { randomBytes } from 'node:crypto'
+import { once } from 'node:events'
+import { type AddressInfo, connect, createServer } from 'node:net'
+import { createInterface } from 'node:readline'
+import type * as Remote from '@czmq/remote'
+import type * as Pyro from '@czmq/remote/pyro'
+import { load } from './contestant.ts'
+
+interface Bench {
+  add(a: number, b: number): number
+  echo(value: unknown): unknown
+}
+
+const { Context, Daemon, Nameserver } = await load<typeof Remote>('@czmq/remote')
+const { PyroClient, PyroGateway } = await load<typeof Pyro>('@czmq/remote/pyro')
+const [, , kind = '', address = '', serializer, work] = process.argv
+
+const servers: Record<string, () => Promise<string>> = {
+  async service() {
+    const names = await Nameserver.start({ address: 'tcp://127.0.0.1:*' })
+    const daemon = await Daemon.start({ address: 'tcp://127.0.0.1:*', nameserver: names.address })
+    daemon.provide('bench', { add: (a: number, b: number) => a + b })
+    await daemon.registered
+    return `${daemon.address} ${names.address}`
+  },
+  async gateway() {
+    return (await PyroGateway.start({ context: new Context({ nameserver: address }) })).uri('bench')
+  },
+  async echo() {
+    const server = createServer({ noDelay: true }, (socket) =>
+      socket.on('data', (data) => socket.write(data)),
+    )
+    await once(server.listen(0, '127.0.0.1'), 'listening')
+    return String((server.address() as AddressInfo).port)
+  },
+}
+
+function caller(): () => Promise<unknown> {
+  if (kind === 'net') {
+    const socket = connect({ host: '127.0.0.1', port: Number(address), noDelay: true })
+    let answered: (data: unknown) => void = () => undefined
+    socket.on('data', (data) => answered(data))
+    return () =>
+      new Promise((resolve) => {
+        answered = resolve
+        socket.write('1 2')
+      })
+  }
+  const bench =
+    kind === 'own'
+      ? new Context().connect<Bench>(address, 'bench')
+      : new PyroClient({ serializer: serializer as 'serpent', timeout: 60_000 }).proxy<Bench>(address)
+  if (work === 'add') return () => bench.add(1, 2)
+  const value = work === 'bytes' ? randomBytes(2 ** 20) : Array.from({ length: 100_000 }, Math.random)
+  return () => bench.echo(value)
+}
+
+const serve = servers[kind]
+if (serve) console.log(await serve())
+else {
+  const call = caller()
+  for await (const line of createInterface({ input: process.stdin })) {
+    for (let left = Number(line); left > 0; left--) await call()
+    console.log('done')
+  }
+}

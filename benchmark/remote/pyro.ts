@@ -1,0 +1,158 @@
+// The CPU time of calls between Node and real Pyro5, beside that of Pyro5 alone: `npm run benchmark:remote -- pyro`.
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
+import { homedir } from 'node:os'
+import { join } from 'node:path'
+import { createInterface } from 'node:readline'
+import { median, table, whole } from '../measure.ts'
+import { processorTime } from './processor-time.ts'
+
+const CACHE = process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache')
+const PYTHON = process.env.CZMQ_PYRO_PYTHON ?? join(CACHE, 'czmq/pyro5/bin/python')
+const CALLS = 5000
+
+interface Peer {
+  readonly child: ChildProcess
+  line(): Promise<string>
+}
+
+interface Row {
+  readonly title: string
+  readonly count: number
+  /** The caller, the gateway if there is one, and the service. */
+  readonly peers: readonly [Peer, Peer | null, Peer]
+  /** For each run, the microseconds of each peer for one call. */
+  readonly samples: number[][]
+}
+
+const children: ChildProcess[] = []
+
+function start(command: string, args: readonly string[]): Peer {
+  const child = spawn(command, args, { stdio: ['pipe', 'pipe', 'inherit'] })
+  const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]()
+  children.push(child)
+  const line = async (): Promise<string> => {
+    const next = await lines.next()
+    if (next.done) throw new Error(`${args.join(' ')} has ended`)
+    return next.value
+  }
+  return { child, line }
+}
+
+const node = (...args: string[]): Peer =>
+  start(process.execPath, [
+    '--import',
+    import.meta.resolve('tsx'),
+    join(import.meta.dirname, 'pyro-peer.ts'),
+    ...args,
+  ])
+const python = (command: string, ...args: string[]): Peer =>
+  start(command, [join(import.meta.dirname, 'pyro_peer.py'), ...args])
+const has = (command: string, module: string): boolean =>
+  spawnSync(command, ['-c', `import ${module}`]).status === 0
+
+async function startRows(): Promise<Row[]> {
+  const [daemon, service, echo] = [python(PYTHON, 'serve'), node('service'), node('echo')]
+  const [uri, port] = [await daemon.line(), await echo.line()]
+  const [address = '', nameserver = ''] = (await service.line()).split(' ')
+  const gateway = node('gateway', nameserver)
+  const through = await gateway.line()
+  const row = (title: string, count: number, ...peers: Row['peers']): Row => ({
+    title,
+    count,
+    peers,
+    samples: [],
+  })
+  const zmq = ['python3', '/usr/bin/python3'].filter((each) => has(each, 'zmq')).slice(0, 1)
+  return [
+    ...['serpent', 'json', 'msgpack'].flatMap((each) => [
+      row(`Pyro5 → Pyro5, ${each}`, CALLS, python(PYTHON, 'pyro', uri, each, 'add'), null, daemon),
+      row(`PyroClient → Pyro5, ${each}`, CALLS, node('pyro', uri, each, 'add'), null, daemon),
+      row(
+        `Pyro5 → gateway → Node, ${each}`,
+        CALLS,
+        python(PYTHON, 'pyro', through, each, 'add'),
+        gateway,
+        service,
+      ),
+    ]),
+    row('Node → Node, own protocol', CALLS, node('own', address, '', 'add'), null, service),
+    ...zmq.map((each) =>
+      row('pyzmq with ZeroJSON 1.0 → Node', CALLS, python(each, 'pyzmq', address), null, service),
+    ),
+    row('bare node:net echo', CALLS, node('net', port), null, echo),
+    row(
+      'connecting to the gateway, and a call',
+      200,
+      python(PYTHON, 'pyro', through, 'serpent', 'connect'),
+      gateway,
+      service,
+    ),
+    ...['serpent', 'msgpack'].flatMap((each) => [
+      row(
+        `PyroClient, echo of 1 MiB, ${each}`,
+        each === 'serpent' ? 3 : 30,
+        node('pyro', uri, each, 'bytes'),
+        null,
+        daemon,
+      ),
+      row(
+        `PyroClient, echo of 100,000 floats, ${each}`,
+        each === 'serpent' ? 1 : 10,
+        node('pyro', uri, each, 'floats'),
+        null,
+        daemon,
+      ),
+    ]),
+  ]
+}
+
+async function sample({ peers, count }: Row): Promise<number[]> {
+  const times = (): number[] => peers.map((each) => (each ? processorTime(String(each.child.pid)) : 0))
+  const before = times()
+  peers[0].child.stdin?.write(`${count}\n`)
+  await peers[0].line()
+  return times().map((each, index) => (each - (before[index] ?? 0)) / count)
+}
+
+function print(rows: readonly Row[]): void {
+  const times = ({ samples }: Row): number[] =>
+    [0, 1, 2].map((index) => median(samples.map((each) => each[index] ?? 0)))
+  const lines = rows.map((each) => [
+    each.title,
+    ...times(each).map((time, index) => (each.peers[index] ? whole(time) : '—')),
+    whole(times(each).reduce((sum, time) => sum + time)),
+  ])
+  console.log(
+    `\n${table(['microseconds of CPU time for a call', 'caller', 'gateway', 'service', 'sum'], lines)}`,
+  )
+  const [[caller = 0, , daemon = 0] = [], [client = 0] = [], [, gateway = 0] = []] = rows.map(times)
+  const goal = (title: string, ratio: number, most: number): string[] => [
+    title,
+    `${ratio.toFixed(2)} times`,
+    ratio <= most ? 'reached' : 'missed',
+  ]
+  const goals = [
+    goal("PyroClient: no more than Pyro5's caller", client / caller, 1),
+    goal('the gateway: at most 1.25 times a Pyro5 daemon', gateway / daemon, 1.25),
+  ]
+  console.log(`\n${table(['goal, with serpent', 'CPU time', ''], goals)}`)
+}
+
+/** Measures all rows in turn, after two runs that warm them up, and prints their medians. */
+export async function comparePyro(runs: number): Promise<void> {
+  if (!has(PYTHON, 'Pyro5, msgpack')) {
+    console.log(`\nPyro5 is not measured: ${PYTHON} lacks it or msgpack. See docs/internals/pyro.md`)
+    return
+  }
+  try {
+    const rows = await startRows()
+    for (let run = -2; run < runs; run++)
+      for (const each of rows) {
+        const times = await sample(each)
+        if (run >= 0) each.samples.push(times)
+      }
+    print(rows)
+  } finally {
+    for (const each of children.reverse()) each.kill('SIGKILL')
+  }
+}

@@ -4,7 +4,7 @@ import { execute } from './execute.ts'
 /** The command `czmq-remote`; nothing imports this file. */
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 /** Commands that signals are meant to end. */
-const SERVES = ['ns', 'run', 'echo', 'http']
+const SERVES = ['ns', 'run', 'echo', 'http', 'pyro']
 const ended = new AbortController()
 let caught: NodeJS.Signals | null = null
 

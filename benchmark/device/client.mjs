@@ -1,6 +1,9 @@
 // What @czmq/device does in the benchmark: client.mjs JOB PORT COUNT. Prints milliseconds, processor time in ms, and the largest memory in MiB.
 
-import { readFileSync } from 'node:fs'
+import { execFileSync } from 'node:child_process'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { device, Inventory, secret } from '@czmq/device'
 
 const [job = '', port = '', count = '1'] = process.argv.slice(2)
@@ -17,6 +20,24 @@ const jobs = {
   async many() {
     const inventory = Inventory.of(numbers.map(named), { defaults: patience })
     return () => all(inventory, async (sw) => sw.enter('privileged').then(() => sw('show version')))
+  },
+  // The real command, twice, with the start of its process
+  async backup() {
+    const top = mkdtempSync(join(tmpdir(), 'backup-'))
+    process.on('exit', () => rmSync(top, { recursive: true }))
+    const [hosts, folder] = [join(top, 'hosts.csv'), join(top, 'configs')]
+    const rows = numbers.map((number) => `sw${number},${router.url},lovelace,enable`)
+    writeFileSync(hosts, ['name,url,password,enable', ...rows].join('\n'))
+    const main = join(import.meta.dirname, '../../packages/device/dist/cli/main.js')
+    const backup = () => {
+      execFileSync(process.execPath, [main, 'backup', folder, '-i', hosts, '-t', '2m', '--connect-timeout', '2m'])
+      return readdirSync(folder).map((name) => statSync(join(folder, name)).ctimeMs)
+    }
+    return async () => {
+      const [first, second] = [backup(), backup()]
+      if (first.length !== numbers.length || String(first) !== String(second))
+        throw new Error('a file is missing, or the second backup has changed one')
+    }
   },
   async commands() {
     const sw = device(router, patience)

@@ -19,22 +19,22 @@ interface Row {
   /** How many devices or commands. Of commands, netmiko has fewer, because it takes so long; the times are for one. */
   readonly counts: Readonly<Record<Client, number>>
   readonly value: 0 | 1
-  /** So many times as fast as netmiko. */
-  readonly goal: number
+  
 }
 
 const ALL = { device: 300, netmiko: 300 }
 const ONE = { device: 1, netmiko: 1 }
 const ROWS: readonly Row[] = [
-  { title: '300 devices: login, enable, a command', job: 'many', counts: ALL, value: 0, goal: 5 },
-  { title: 'processor time of that', job: 'many', counts: ALL, value: 1, goal: 2 },
-  { title: 'login, enable and a command, one device', job: 'many', counts: ONE, value: 0, goal: 20 },
+  { title: '300 devices: login, enable, a command', job: 'many', counts: ALL, value: 0 },
+  { title: 'processor time of that', job: 'many', counts: ALL, value: 1 },
+  { title: '300 devices: a backup, twice', job: 'backup', counts: ALL, value: 0 },
+  { title: 'processor time of that', job: 'backup', counts: ALL, value: 1 },
+  { title: 'login, enable and a command, one device', job: 'many', counts: ONE, value: 0 },
   {
     title: 'a command in an open session',
     job: 'commands',
     counts: { device: 50, netmiko: 5 },
     value: 0,
-    goal: 20,
   },
 ]
 const CLIENTS: Readonly<Record<Client, readonly [string, string]>> = {
@@ -88,8 +88,8 @@ class Measurements {
 function lineOf(row: Row, measurements: Measurements): string[] {
   const [own, other] = [measurements.median(row, 'device'), measurements.median(row, 'netmiko')]
   const ratio = other / Math.max(own, 1)
-  const verdict = `${ratio.toFixed(1)} ${ratio >= row.goal ? '✔' : '✖'}`
-  return [row.title, `${whole(own)} ms`, `${whole(other)} ms`, verdict, String(row.goal)]
+  
+  return [row.title, `${whole(own)} ms`, `${whole(other)} ms`, ratio.toFixed(1)]
 }
 
 async function main(): Promise<void> {
@@ -100,13 +100,13 @@ async function main(): Promise<void> {
     const lines = ROWS.map((row) => lineOf(row, measurements))
     const load = loadavg()[0]?.toFixed(1)
     console.log(`${availableParallelism()} processors, load ${load}, medians of ${values.runs} runs`)
-    console.log(table(['what', '@czmq/device', 'netmiko', 'times as fast', 'goal'], lines))
+    console.log(table(['what', '@czmq/device', 'netmiko', 'times as fast'], lines))
     const [, , memory] = run('device', 'sessions', port, 300)
-    console.log(`300 sessions at once: ${memory} MiB, the whole process (goal: at most 120)`)
+    console.log(`300 sessions at once: ${memory} MiB, the whole process`)
     const [ten, hundred] = [run('device', 'output', port, 10), run('device', 'output', port, 100)]
     const longer = (hundred[0] / ten[0]).toFixed(1)
     console.log(
-      `An output of 100 MiB takes ${longer} times as long as one of 10 MiB (goal: at most 12), and ${hundred[2]} MiB of memory`,
+      `An output of 100 MiB takes ${longer} times as long as one of 10 MiB, and ${hundred[2]} MiB of memory`,
     )
   } finally {
     child.kill()

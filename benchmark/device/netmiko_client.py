@@ -1,8 +1,11 @@
 # The same with netmiko: netmiko_client.py JOB PORT COUNT
 import json
 import os
+import re
 import resource
+import subprocess
 import sys
+import tempfile
 import time
 from concurrent.futures import ThreadPoolExecutor
 
@@ -30,6 +33,31 @@ def many(work, threads):
         list(pool.map(work, range(count)))
 
 
+def save(number):
+    connection = router()
+    text = connection.send_command("show running-config")
+    connection.disconnect()
+    assert text.rstrip().endswith("end")
+    text = re.sub(r"(?m)^(Building configuration|Current configuration|! Last configuration change).*\n", "", text)
+    path = os.path.join(sys.argv[4], f"sw{number}")
+    if os.path.exists(path):
+        with open(path) as file:
+            assert file.read() == text
+        return
+    with open(os.open(path + ".tmp", os.O_WRONLY | os.O_CREAT, 0o600), "w") as file:
+        file.write(text)
+        file.flush()
+        os.fsync(file.fileno())
+    os.replace(path + ".tmp", path)
+
+
+def backup():
+    """Twice, each time in a process of its own, as the command of @czmq/device is measured."""
+    with tempfile.TemporaryDirectory() as folder:
+        for _ in range(2):
+            subprocess.run([sys.executable, __file__, "save", str(port), str(count), folder], check=True, stdout=subprocess.DEVNULL)
+
+
 def commands():
     connection = router()
 
@@ -39,7 +67,8 @@ def commands():
     return run
 
 
-work = {"many": lambda: lambda: many(one_router, 100), "commands": commands}[job]()
+work = {"many": lambda: lambda: many(one_router, 100), "commands": commands,
+        "save": lambda: lambda: many(save, 100), "backup": lambda: backup}[job]()
 start, used = time.perf_counter(), sum(os.times()[:4])
 work()
 times = [time.perf_counter() - start, sum(os.times()[:4]) - used]

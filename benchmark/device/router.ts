@@ -6,6 +6,17 @@ const WELCOME = '\r\nUser Access Verification\r\n\r\n'
 const VERSION = Array.from({ length: 40 }, (_, line) => `Line ${line} of what a router says about itself\r\n`)
 const MEGABYTE = `${'interface GigabitEthernet0/1 is up, line protocol is up'.padEnd(62)}\r\n`.repeat(16_384)
 
+const INTERFACES = Array.from(
+  { length: 200 },
+  (_, port) => `interface GigabitEthernet1/0/${port}\r\n description desk ${port}\r\n switchport mode access\r\n switchport access vlan 10\r\n!\r\n`,
+).join('')
+
+/** About 1,000 lines, of which one differs each time. */
+function configuration(): string {
+  const head = `Current configuration : ${INTERFACES.length} bytes\r\n!\r\n! Last configuration change at ${new Date().toISOString()}`
+  return `Building configuration...\r\n\r\n${head}\r\n!\r\nhostname sw1\r\n!\r\n${INTERFACES}end\r\n\r\n`
+}
+
 class Session {
   readonly #socket: Socket
   #line = ''
@@ -50,6 +61,7 @@ class Session {
   #run(line: string): void {
     const [command, number] = line.split(' ')
     if (line === 'show version') this.#socket.write(VERSION.join(''))
+    if (line === 'show running-config') this.#socket.write(configuration())
     if (command === 'megabytes')
       for (let each = 0; each < Number(number); each++) this.#socket.write(MEGABYTE)
     if (command === 'exit') this.#socket.end()

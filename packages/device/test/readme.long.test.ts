@@ -25,6 +25,7 @@ const printed: Readonly<Record<string, RegExp>> = {
   router: /^ip route 10\.9\.0\.0\/16 Null0$/m,
   configure:
     /^vrf guests\n no ip route 10\.2\.0\.0\/16 Null0\nexit\nvrf guests\n ip route 10\.3\.0\.0\/16 Null0\nexit\n$/,
+  backup: /^hostname sw1$/m,
   inventory: /^web1 Linux\n$/,
   agent: /^true\nLinux\n$/,
   poll: /^(web1 \d+\n){2}$/,

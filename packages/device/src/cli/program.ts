@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { Command, Option } from 'commander'
 import type { AgentFlags } from './agent.ts'
+import type { BackupFlags } from './backup.ts'
 import { withAnswers, withDevices, withEach, withOutput } from './command-options.ts'
 import type { ConfigureFlags } from './configure.ts'
 import type { DeviceFlags } from './devices.ts'
@@ -15,6 +16,7 @@ Examples:
   czmq-device run 'uname -a' --host ada@web1 --host ada@web2
   czmq-device run show version --inventory hosts.csv --filter site=rome --user ada --ask-password
   czmq-device poll uptime --every 30s --inventory hosts.csv --json
+  czmq-device backup configs --inventory hosts.csv --user ada --ask-password --git
   czmq-device agent --inventory hosts.csv --nameserver 'tcp://n0:2012#<key>' --address 'tcp://n1:*' --certificate n1 --clients keys
 
 Put a command with options of its own in quotes. Results go to stdout, failures to stderr.
@@ -34,6 +36,7 @@ export function program(): Command {
     pollCommand(),
     configureCommand(),
     ...transferCommands(),
+    backupCommand(),
     recordCommand(),
     checkCommand(),
     agentCommand(),
@@ -93,6 +96,21 @@ function configureCommand(): Command {
     .action(async (file: string, flags: ConfigureFlags) => {
       const { configure } = await import('./configure.ts')
       await configure(file, flags)
+    })
+}
+
+function backupCommand(): Command {
+  return withEach(withDevices(new Command('backup')))
+    .description('Save the configuration of each device in a file, and print what has changed.')
+    .argument('<folder>', 'where the files are; it is created if necessary')
+    .addOption(
+      new Option('--secrets <what>', 'passwords, keys and communities; keep by default').choices(['keep', 'hide']),
+    )
+    .option('--git', 'commit the changes; the folder becomes a repository if necessary')
+    .option('-e, --every <time>', 'repeat at this interval until Ctrl-C: 30m, 1h', duration)
+    .action(async (folder: string, flags: BackupFlags) => {
+      const { backup } = await import('./backup.ts')
+      await backup(folder, flags)
     })
 }
 

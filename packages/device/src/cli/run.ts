@@ -23,12 +23,19 @@ export async function run(words: readonly string[], flags: OutputFlags & AnswerF
   await workOn(await devicesOf(flags), work, (outcome) => resultOf(outcome, flags), flags)
 }
 
+interface WorkOptions extends Pick<OutputFlags, 'limit' | 'json'> {
+  /** More for the line of progress. */
+  detail?: () => string
+  /** What is printed at the end, instead of each device's text. */
+  summary?: (results: readonly Result[]) => string
+}
+
 /** Does something with all devices, shows how far that is, and prints the results. */
 export async function workOn<T>(
   inventory: Inventory,
   work: Work<T>,
   toResult: (outcome: Outcome<T>) => Result,
-  { limit, json, detail }: Pick<OutputFlags, 'limit' | 'json'> & { detail?: () => string },
+  { limit, json, detail, summary }: WorkOptions,
 ): Promise<void> {
   const names = [...inventory].map(({ name }) => name)
   const progress = new Progress(names.length, detail)
@@ -52,7 +59,7 @@ export async function workOn<T>(
   progress.clear()
   // In the order of the inventory, whichever was first
   const sorted = names.flatMap((name) => results.get(name) ?? [])
-  if (!json) await print(summaryOf(sorted, names.length === 1))
+  if (!json) await print(summary?.(sorted) ?? summaryOf(sorted, names.length === 1))
   if (!json) reportFailures(sorted, names.length)
   if (sorted.some(({ failure }) => failure !== null)) markFailure()
   if (isInterrupted()) reportStopped(stopped)

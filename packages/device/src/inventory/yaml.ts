@@ -134,7 +134,10 @@ class Converter {
     return this.#context.library.isScalar(found.node) ? this.#scalar(found.node, key) : found.value
   }
 
-  #scalar({ value, source = '', type, tag }: Scalar, key: string): unknown {
+  #scalar(node: Scalar, key: string): unknown {
+    const { value, source = '', type, tag } = node
+    // It was meant as a key and its value
+    if (type === 'PLAIN' && /^[\w-]+:\u00a0/.test(source)) throw this.#mistake(node, causeOf('', source))
     if (this.#isUnsafe || tag === '!unsafe') return typeof value === 'string' ? new Literal(value) : value
     if (value === null || type !== 'PLAIN' || tag !== undefined)
       return typeof value === 'object' && value ? source : value

@@ -70,6 +70,12 @@ describe('an inventory of Ansible', () => {
     match(warnings.join('\n'), /a\.yml:4: "a" appears twice.*\n.*a\.yml:3: "host" is left out/)
   })
 
+  it('warns of a comment that is part of a value, and refuses a key with a no-break space', async () => {
+    const folder = save({ hosts: 'r1\n[all:vars]\na=x # note\nb="x" # note\nc="x # y"' })
+    match((await Inventory.read(folder)).warnings.join(), /^[^,]*hosts:3: as in Ansible,[^,]*$/)
+    await rejects(read({ 'a.yml': 'all:\n hosts: r1\n vars:\n  a:\u00a0b' }), /a\.yml:4: .*no-break space/)
+  })
+
   it('evaluates templates that only name a variable, and keeps secrets secret', async () => {
     process.env.DEVICE_TEST_USER = 'ada'
     const { r1 } = await read({

@@ -1,4 +1,4 @@
-import { mistake, type Position, type Source } from '../source.ts'
+import { mistake, type Position, type Source, type Warn } from '../source.ts'
 import type { Group, Groups } from './groups.ts'
 import { wordsOf } from './words.ts'
 
@@ -18,7 +18,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
 }
 
 /** Reads an inventory of Ansible in its own form: hosts below `[group]`, `[group:vars]` and `[group:children]`. */
-export function readIni({ file, text }: Source, groups: Groups): void {
+export function readIni({ file, text }: Source, groups: Groups, warn: Warn): void {
   let [group, kind] = [groups.group('ungrouped', { file, line: 1 }), 'hosts']
   for (const [index, line] of text.split('\n').entries()) {
     const [content, at] = [line.trim(), { file, line: index + 1 }]
@@ -28,12 +28,18 @@ export function readIni({ file, text }: Source, groups: Groups): void {
     if (!['hosts', 'vars', 'children'].includes(kind))
       throw mistake(at, at.line, `the section is ${JSON.stringify(kind)}, not vars or children`)
     if (name !== undefined) continue
-    if (kind === 'vars')
-      group.vars.set(...variableOf(content, at, 'a variable must be written as name=value'))
+    if (kind === 'vars') group.vars.set(...groupVariableOf(content, at, warn))
     else if (kind === 'children')
       groups.group(content.replace(/(#|\s;).*$/, '').trim(), at).parents.add(group)
     else addHost(groups, group, content, at)
   }
+}
+
+function groupVariableOf(content: string, at: Position, warn: Warn): [name: string, value: unknown] {
+  const [name, value] = variableOf(content, at, 'a variable must be written as name=value')
+  if (typeof value === 'string' && /\s[#;]/.test(value) && content.endsWith(value))
+    warn(at, `as in Ansible, what looks like a comment is part of the value of ${name}. Put the value in quotes`)
+  return [name, value]
 }
 
 function addHost(groups: Groups, group: Group, content: string, at: Position): void {

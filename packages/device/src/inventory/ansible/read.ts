@@ -48,7 +48,7 @@ export async function ansibleRows(
     else if (/^#!\s?\//.test(source.text)) throw mistake(source, 1, DYNAMIC)
     else if (/\.(ya?ml|json)$/i.test(source.file) || looksLikeYaml(source.text))
       readYaml(await parseYaml(source), groups, reader.warn)
-    else readIni(source, groups)
+    else readIni(source, groups, reader.warn)
   const groupsOf = groups.order()
   const folder = isFolder(path) ? path : dirname(path)
   const ofGroups = await varsIn(join(folder, 'group_vars'), groups.groups.keys(), reader)

@@ -1,0 +1,79 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { Inventory } from '../inventory/inventory.ts'
+import type { Outcome, Work } from '../inventory/run.ts'
+import { BackupFolder, type Change } from './backup-folder.ts'
+import { History } from './backup-git.ts'
+import { devicesOf } from './devices.ts'
+import { interruption, markFailure, note, UsageError } from './ending.ts'
+import { print } from './output.ts'
+import { printable } from './printable.ts'
+import { failed, type Result } from './result.ts'
+import { type OutputFlags, workOn } from './run.ts'
+import { columns } from './table.ts'
+
+export interface BackupFlags extends OutputFlags {
+  secrets?: 'keep' | 'hide'
+  git?: true
+  every?: number
+}
+
+/** `backup`: the configuration of each device in a file of its own, once or again and again. */
+export async function backup(path: string, flags: BackupFlags): Promise<void> {
+  const inventory = await devicesOf(flags)
+  // git has copies of the configurations, too
+  process.umask(0o077)
+  let start = performance.now()
+  await round(inventory, path, flags)
+  while (flags.every !== undefined) {
+    const wait = Math.max(start + flags.every - performance.now(), 0)
+    await sleep(wait, null, { signal: interruption })
+    start = performance.now()
+    // A full disk or a locked repository may be fine again in the next round
+    await round(inventory, path, flags).catch(reportFailure)
+  }
+}
+
+async function round(inventory: Inventory, path: string, flags: BackupFlags): Promise<void> {
+  const names = [...inventory].map(({ name }) => name)
+  const folder = await BackupFolder.open(path, names).catch((error: NodeJS.ErrnoException) => {
+    throw new UsageError(`${path} cannot be used as a folder for backups: ${error.code}`)
+  })
+  const history = flags.git ? await History.open(path) : null
+  const { secrets = 'keep' } = flags
+  const work: Work<Change> = async (device, { name }, signal) =>
+    folder.save(name, await device.backup({ secrets, signal }))
+  const time = flags.every === undefined ? '' : `${new Date().toISOString().replace(/\.\d+/, '')} `
+  const toResult = (outcome: Outcome<Change>) => resultOf(outcome, time.trim())
+  await workOn(inventory, work, toResult, { ...flags, summary: (results) => summaryOf(results, time) })
+  const commit = await history?.commit(folder.files.values()).catch(reportFailure)
+  if (commit && !flags.json) await print(`Committed as ${commit}\n`)
+}
+
+function reportFailure(error: unknown): void {
+  note(`czmq-device: ${error instanceof Error ? error.message : String(error)}`)
+  markFailure()
+}
+
+function resultOf({ device, value, error }: Outcome<Change>, time: string): Result {
+  const result = error
+    ? failed(device, error)
+    : { device, text: described(value), rows: null, failure: null, json: { device, ok: true, ...value } }
+  return time === '' ? result : { ...result, json: { time, ...result.json } }
+}
+
+function described({ change, added, removed }: Change): string {
+  const lines = `${added} ${added === 1 ? 'line' : 'lines'}`
+  if (change !== 'changed') return change === 'new' ? `new, ${lines}` : ''
+  return added + removed === 0 ? 'changed, lines have moved' : `changed, ${lines} added, ${removed} removed`
+}
+
+/** A line for each device that has changed, and the sums. */
+function summaryOf(results: readonly Result[], time: string): string {
+  const changed = results.filter(({ text }) => text !== '').map(({ device, text }) => [printable(device), text])
+  const sums = ['new', 'changed', 'unchanged', 'failed'].flatMap((kind) => {
+    const { length } = results.filter(({ json }) => (json.change ?? 'failed') === kind)
+    return length > 0 ? [`${length} ${kind}`] : []
+  })
+  const all = `${results.length} ${results.length === 1 ? 'device' : 'devices'}`
+  return `${columns(changed)}${time}${all}${sums.length > 0 ? ': ' : ''}${sums.join(', ')}\n`
+}

@@ -2,12 +2,19 @@
 export function nearest(name: string, known: readonly string[]): string | undefined {
   const most = Math.min(2, Math.floor(name.length / 2))
   const similar = known
-    .filter((each) => Math.abs(each.length - name.length) <= most)
+    .filter((each) => Math.abs(each.length - name.length) <= most && missingLetters(each, name) <= most)
     .map((each) => ({ each, cost: distance(each, name), isAnagram: sorted(each) === sorted(name) }))
     .filter(({ cost }) => cost <= most)
   // Two letters that are swapped are one slip
   const costOf = ({ cost, isAnagram }: (typeof similar)[number]) => (isAnagram ? cost / 2 : cost)
   return similar.sort((one, other) => costOf(one) - costOf(other))[0]?.each
+}
+
+/** A lower bound of the distance that is quick to compute: an inventory may have an unknown name in each row. */
+function missingLetters(one: string, other: string): number {
+  let count = 0
+  for (const letter of other) if (!one.includes(letter)) count++
+  return count
 }
 
 function sorted(name: string): string {

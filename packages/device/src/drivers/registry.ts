@@ -15,6 +15,8 @@ const drivers = new Map<string, Driver>()
 const families = new Map(
   Object.entries(PLATFORMS).flatMap(([family, names]) => names.map((name) => [keyOf(name), family] as const)),
 )
+/** The keys of drivers and families, by their spelling without hyphens. */
+const byLetters = new Map([...families.keys()].map((key) => [key.replaceAll('-', ''), key]))
 const parents = new WeakMap<Driver, Driver>()
 for (const each of [common, ...known]) register(each)
 
@@ -38,7 +40,10 @@ function register(data: DriverData): Driver {
   const made: Driver = Object.freeze({ ...data, checked: true })
   const parent = drivers.get(keyOf(data.extends ?? common.name))
   if (parent !== undefined) parents.set(made, parent)
-  for (const name of [data.name, ...(data.aliases ?? [])]) drivers.set(keyOf(name), made)
+  for (const key of [data.name, ...(data.aliases ?? [])].map(keyOf)) {
+    drivers.set(key, made)
+    byLetters.set(key.replaceAll('-', ''), key)
+  }
   return made
 }
 
@@ -85,9 +90,7 @@ function familyOf(name: string): Driver | undefined {
 /** People divide names differently: "Cisco NX-OS" in NetBox is netmiko's cisco_nxos. */
 function lookUp<T>(all: ReadonlyMap<string, T>, key: string): T | undefined {
   if (all.has(key) || !key.includes('-')) return all.get(key)
-  const letters = key.replaceAll('-', '')
-  for (const [each, value] of all) if (each.replaceAll('-', '') === letters) return value
-  return undefined
+  return all.get(byLetters.get(key.replaceAll('-', '')) ?? key)
 }
 
 /** Everything about a driver, with what it has of others. */

@@ -1,11 +1,13 @@
 import { fieldOf, isAddressName, isSecretName } from './fields.ts'
-import { mistake, type Row, type Source } from './source.ts'
+import { MOST_DEVICES, mistake, type Row, type Source } from './source.ts'
 
 /** Tables as spreadsheets save them: a line with the names of the columns, also below a title, then a line for each device. */
 
 const SEPARATORS = [',', ';', '\t', '|']
 /** The names of the columns are looked for in so many lines. */
 const TOP = 20
+/** Without empty lines, but with comments and rows that are not devices. */
+const MOST_LINES = 2 * MOST_DEVICES
 
 interface Line {
   readonly cells: readonly string[]
@@ -23,7 +25,7 @@ export function readCsv(source: Source): Row[] {
     first.startsWith('#') && !isSecretName(columns[0] ?? '')
   return lines
     .slice(lines.indexOf(header) + 1)
-    .filter(({ cells }) => cells.some((cell) => cell !== '') && !isComment(cells))
+    .filter(({ cells }) => !isComment(cells))
     .map(({ cells, line }) => {
       const extra = cells.findIndex((cell, index) => cell !== '' && !columns[index])
       if (extra >= 0)
@@ -57,7 +59,9 @@ function tableOf(source: Source): { lines: Line[]; header: Line } {
   const lines: Line[] = []
   for (const each of linesOf(text, best.separator, first)) {
     if (each.open !== undefined) throw mistake(source, each.line, each.open)
-    lines.push(each)
+    if (each.cells.some((cell) => cell !== '')) lines.push(each)
+    if (lines.length > MOST_LINES)
+      throw mistake(source, each.line, `there are too many rows. At most ${MOST_DEVICES} devices are allowed`)
   }
   const header = lines.find(({ line }) => line === best.header.line)
   return { lines, header: header ?? best.header }

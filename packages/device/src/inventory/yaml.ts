@@ -18,6 +18,7 @@ const CAUSES: Readonly<Record<string, string>> = {
 const TAGS = /^!(vault|unsafe)\b/
 /** With each alias counted as what it repeats. */
 const MOST_VALUES = 5_000_000
+const DEEPEST = 200
 
 /** How a tool reads YAML. */
 export interface Dialect {
@@ -91,6 +92,7 @@ class Converter {
   readonly #context: Context
   readonly #anchors = new Map<string, { node: Node; value: unknown; size: number }>()
   #size = 0
+  #depth = 0
   #isUnsafe = false
 
   constructor(context: Context) {
@@ -103,7 +105,9 @@ class Converter {
     if (!isNode(node)) return null
     const [before, wasUnsafe] = [this.#size++, this.#isUnsafe]
     this.#isUnsafe ||= node.tag === '!unsafe'
+    if (++this.#depth > DEEPEST) throw this.#mistake(node, `values are nested more than ${DEEPEST} deep`)
     const value = this.#converted(node, key)
+    this.#depth--
     this.#isUnsafe = wasUnsafe
     if (node.anchor === undefined) return value
     if (value === null) throw this.#mistake(node, 'a value that begins with & must be in quotes')

@@ -30,7 +30,17 @@ const jobs = {
     writeFileSync(hosts, ['name,url,password,enable', ...rows].join('\n'))
     const main = join(import.meta.dirname, '../../packages/device/dist/cli/main.js')
     const backup = () => {
-      execFileSync(process.execPath, [main, 'backup', folder, '-i', hosts, '-t', '2m', '--connect-timeout', '2m'])
+      execFileSync(process.execPath, [
+        main,
+        'backup',
+        folder,
+        '-i',
+        hosts,
+        '-t',
+        '2m',
+        '--connect-timeout',
+        '2m',
+      ])
       return readdirSync(folder).map((name) => statSync(join(folder, name)).ctimeMs)
     }
     return async () => {

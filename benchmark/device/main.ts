@@ -19,7 +19,6 @@ interface Row {
   /** How many devices or commands. Of commands, netmiko has fewer, because it takes so long; the times are for one. */
   readonly counts: Readonly<Record<Client, number>>
   readonly value: 0 | 1
-  
 }
 
 const ALL = { device: 300, netmiko: 300 }
@@ -88,7 +87,7 @@ class Measurements {
 function lineOf(row: Row, measurements: Measurements): string[] {
   const [own, other] = [measurements.median(row, 'device'), measurements.median(row, 'netmiko')]
   const ratio = other / Math.max(own, 1)
-  
+
   return [row.title, `${whole(own)} ms`, `${whole(other)} ms`, ratio.toFixed(1)]
 }
 

@@ -8,7 +8,8 @@ const MEGABYTE = `${'interface GigabitEthernet0/1 is up, line protocol is up'.pa
 
 const INTERFACES = Array.from(
   { length: 200 },
-  (_, port) => `interface GigabitEthernet1/0/${port}\r\n description desk ${port}\r\n switchport mode access\r\n switchport access vlan 10\r\n!\r\n`,
+  (_, port) =>
+    `interface GigabitEthernet1/0/${port}\r\n description desk ${port}\r\n switchport mode access\r\n switchport access vlan 10\r\n!\r\n`,
 ).join('')
 
 /** About 1,000 lines, of which one differs each time. */

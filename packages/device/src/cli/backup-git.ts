@@ -58,13 +58,21 @@ export class History {
 
   /** @param files are written to its input */
   #git(args: readonly string[], files: Iterable<string> = []): Promise<string> {
-    const env = Object.fromEntries(Object.entries(environmentWithout([])).filter(([name]) => !ELSEWHERE.test(name)))
+    const env = Object.fromEntries(
+      Object.entries(environmentWithout([])).filter(([name]) => !ELSEWHERE.test(name)),
+    )
     const options = { cwd: this.#folder, env, maxBuffer: Number.POSITIVE_INFINITY }
     return new Promise((resolve, reject) => {
       const child = execFile('git', ['--literal-pathspecs', ...args], options, (error, stdout, stderr) => {
         if (error === null) resolve(stdout)
-        else if (error.code === 'ENOENT') reject(new UsageError('--git needs the program git, which was not found'))
-        else reject(new DeviceError(`git failed in ${this.#folder}: ${stderr.trim() || `its status is ${error.code}`}`))
+        else if (error.code === 'ENOENT')
+          reject(new UsageError('--git needs the program git, which was not found'))
+        else
+          reject(
+            new DeviceError(
+              `git failed in ${this.#folder}: ${stderr.trim() || `its status is ${error.code}`}`,
+            ),
+          )
       })
       // If git has ended early, its own error says why
       child.stdin?.on('error', () => {}).end([...files].map((file) => `${file}\0`).join(''))

@@ -69,7 +69,9 @@ function described({ change, added, removed }: Change): string {
 
 /** A line for each device that has changed, and the sums. */
 function summaryOf(results: readonly Result[], time: string): string {
-  const changed = results.filter(({ text }) => text !== '').map(({ device, text }) => [printable(device), text])
+  const changed = results
+    .filter(({ text }) => text !== '')
+    .map(({ device, text }) => [printable(device), text])
   const sums = ['new', 'changed', 'unchanged', 'failed'].flatMap((kind) => {
     const { length } = results.filter(({ json }) => (json.change ?? 'failed') === kind)
     return length > 0 ? [`${length} ${kind}`] : []

@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import { answers, duration, existingFile, pairs, positive, several, variable } from './parsing.ts'
+import { answers, duration, encoding, existingFile, pairs, positive, several, variable } from './parsing.ts'
 
 /** Which devices, and how to log in there. */
 export function withDevices(command: Command): Command {
@@ -24,6 +24,7 @@ export function withDevices(command: Command): Command {
     .option('--driver-file <file>', 'a file with drivers, as for check (can be repeated)', several)
     .option('-J, --jump <url>', 'a jump host, the nearest first (can be repeated)', several)
     .option('-F, --ssh-config <file>', 'a configuration to use instead of ~/.ssh/config', existingFile)
+    .option('--encoding <name>', 'such as gbk or latin1, for devices without one; utf-8 by default', encoding)
     .option('--legacy', 'also accept old key exchanges and ciphers of ssh')
     .option('-t, --timeout <time>', 'the longest silence of a command; 30s by default', duration)
     .option('--connect-timeout <time>', 'the longest wait in a login; 15s by default', duration)

@@ -20,6 +20,7 @@ export interface DeviceFlags {
   jump?: string[]
   sshConfig?: string
   legacy?: true
+  encoding?: string
   timeout?: number
   connectTimeout?: number
 }
@@ -50,8 +51,17 @@ export async function devicesOf(flags: DeviceFlags): Promise<Inventory> {
 }
 
 function withoutSecrets(flags: DeviceFlags): InventoryDefaults {
-  const { user: username, driver, jump, sshConfig, legacy, timeout, connectTimeout } = flags
-  const given = Object.entries({ username, driver, jump, sshConfig, legacy, timeout, connectTimeout })
+  const { user: username, driver, jump, sshConfig, legacy, encoding, timeout, connectTimeout } = flags
+  const given = Object.entries({
+    username,
+    driver,
+    jump,
+    sshConfig,
+    legacy,
+    encoding,
+    timeout,
+    connectTimeout,
+  })
   return Object.fromEntries(given.filter(([, value]) => value !== undefined))
 }
 

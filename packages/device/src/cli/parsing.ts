@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs'
 import { InvalidArgumentError } from 'commander'
+import { isEncoding } from '../target/encoding.ts'
 
 /** Texts of the command line, as values. What is wrong is an error of usage. */
 
@@ -46,6 +47,12 @@ export function answers(text: string, before: readonly [RegExp, string][] | unde
     if (pattern !== '') return [...(before ?? []), [new RegExp(pattern), answer]]
   } catch {}
   throw new InvalidArgumentError('Use a regular expression and the answer, such as "filename=".')
+}
+
+/** The name of an encoding that devices can have. */
+export function encoding(name: string): string {
+  if (!isEncoding(name)) throw new InvalidArgumentError('Use an encoding such as utf-8, gbk or latin1.')
+  return name
 }
 
 /** The path of a file that exists: ssh leaves out one that does not. */

@@ -104,7 +104,10 @@ function backupCommand(): Command {
     .description('Save the configuration of each device in a file, and print what has changed.')
     .argument('<folder>', 'where the files are; it is created if necessary')
     .addOption(
-      new Option('--secrets <what>', 'passwords, keys and communities; keep by default').choices(['keep', 'hide']),
+      new Option('--secrets <what>', 'passwords, keys and communities; keep by default').choices([
+        'keep',
+        'hide',
+      ]),
     )
     .option('--git', 'commit the changes; the folder becomes a repository if necessary')
     .option('-e, --every <time>', 'repeat at this interval until Ctrl-C: 30m, 1h', duration)

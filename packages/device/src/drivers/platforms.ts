@@ -7,10 +7,9 @@ const words = (text: string): readonly string[] => text.trim().split(/\s+/)
 export const PLATFORMS: Readonly<Record<string, readonly string[]>> = {
   'cisco-nxos': words('cisco_nexus'),
   'huawei-vrp': words('cloudengine'),
-  'hp-procurve': words('arubaos_switch'),
   'nokia-sros': words('nokia.sros.classic'),
   vyos: words(
-    'vyos vyos.vyos.vyos vyatta_vyos brocade_vyos ubiquiti_edgerouter edgeos community.network.edgeos',
+    'vyos.vyos.vyos vyatta_vyos brocade_vyos ubiquiti_edgerouter edgeos community.network.edgeos',
   ),
   linux: words(`
     cisco_apic corelight_linux edgecore_sonic f5_linux

@@ -15,6 +15,7 @@ const EXTRAS = {
   ssh_config_file: ['ssh_config_file'],
   platform: ['device_type'],
   port: ['port'],
+  encoding: ['encoding'],
   protocol: ['transport'],
 }
 

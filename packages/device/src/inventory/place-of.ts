@@ -1,10 +1,11 @@
 import { isIPv6 } from 'node:net'
 import { findDriver, isGeneric } from '../drivers/registry.ts'
+import { isEncoding } from '../target/encoding.ts'
 import { InvalidInventory } from '../target/errors.ts'
 import { destinationOf, type Place, routeOf, type Target } from '../target/place.ts'
 import { type Secret, secret } from '../target/secret.ts'
 import { type Address, parseUrl } from '../target/url.ts'
-import { type Field, type Fields, withoutMask } from './fields.ts'
+import { type Field, type Fields, plain, withoutMask } from './fields.ts'
 import { fromHome } from './file-text.ts'
 import { protocolOf } from './protocol.ts'
 import type { Row } from './source.ts'
@@ -64,6 +65,7 @@ export function placeOf(fields: Fields, row: Row, defaults: PlaceDefaults): Plac
     ...(password !== undefined && { password: secret(password) }),
     ...(Object.keys(own).length > 0 && { secrets: { ...others.secrets, ...own } }),
     ...(identity !== undefined && { identity }),
+    ...encodingIn(fields.data),
     ...(jump !== undefined && { jump: jumpsOf(jump, settings) }),
   }
   routeOf(place)
@@ -95,6 +97,12 @@ export function normalised(target: Target, defaults: PlaceDefaults): Place {
   }
 }
 
+/** Older inventories may mean something else by this field, so it is data, too, and only data if it names no encoding. */
+function encodingIn(data: Fields['data']): Pick<Place, 'encoding'> {
+  const encoding = Object.entries(data).find(([name]) => plain(name) === 'encoding')?.[1]
+  return isEncoding(encoding) ? { encoding } : {}
+}
+
 /** `autodetect` is an alias of `common`, but makes the device look for its driver. */
 function driverName(name: string): string {
   return /^autodetect$/i.test(name) ? 'autodetect' : findDriver(name).name
@@ -114,7 +122,7 @@ const OPTIONS: Readonly<Record<string, string>> = {
   password: '--ask-password',
   enable: '--ask-enable',
 }
-const LOGIN = ['username', 'protocol', 'port', 'driver', 'password', 'secrets']
+const LOGIN = ['username', 'protocol', 'port', 'driver', 'password', 'secrets', 'encoding']
 const SSH_OPTIONS = ['hostKey', 'legacy', 'identity', 'knownHosts', 'sshConfig', 'jump', 'onward']
 
 /** @throws TypeError for a name that does not exist, or a password that everybody could see. */

@@ -1,5 +1,13 @@
 import { deepEqual, doesNotMatch, equal, ok, rejects } from 'node:assert/strict'
-import { chmodSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
+import {
+  chmodSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { join } from 'node:path'
 import fc from 'fast-check'
 import { freshFolder } from '../../../../test/helpers/folder.ts'
@@ -10,22 +18,28 @@ describe('a folder of backups', () => {
 
   it('names files after their devices', () => {
     const names = fileNames(['sw1.example.org', 'Zürich 1', '../x', '.git', '-rf', 'h:22', 'nul'], [])
-    deepEqual([...names.values()], ['sw1.example.org', 'Zürich 1', '%2E.%2Fx', '%2Egit', '%2Drf', 'h%3A22', '%6Eul'])
+    deepEqual(
+      [...names.values()],
+      ['sw1.example.org', 'Zürich 1', '%2E.%2Fx', '%2Egit', '%2Drf', 'h%3A22', '%6Eul'],
+    )
   })
 
   it('gives any devices files of their own inside it, and the same ones in later runs with fewer devices', () => {
     const unit = fc.constantFrom(...'aA./\\%2F~: \n\0é*ß', 'e\u0301', 'ss', '界'.repeat(40))
     fc.assert(
-      fc.property(fc.uniqueArray(fc.string({ unit, maxLength: 3 }), { maxLength: 30, size: 'max' }), (devices) => {
-        const names = fileNames(devices, [])
-        const files = [...names.values()]
-        equal(new Set(files.map((each) => each.normalize().toUpperCase())).size, devices.length)
-        for (const [device, file] of names) {
-          doesNotMatch(file, /[/\\:*\p{Cc}]|^[.-]|[. ]$|^$/u)
-          ok(Buffer.byteLength(file) <= 255)
-          equal(fileNames([device], files).get(device), file)
-        }
-      }),
+      fc.property(
+        fc.uniqueArray(fc.string({ unit, maxLength: 3 }), { maxLength: 30, size: 'max' }),
+        (devices) => {
+          const names = fileNames(devices, [])
+          const files = [...names.values()]
+          equal(new Set(files.map((each) => each.normalize().toUpperCase())).size, devices.length)
+          for (const [device, file] of names) {
+            doesNotMatch(file, /[/\\:*\p{Cc}]|^[.-]|[. ]$|^$/u)
+            ok(Buffer.byteLength(file) <= 255)
+            equal(fileNames([device], files).get(device), file)
+          }
+        },
+      ),
       { seed: 32, numRuns: 100 },
     )
   })
@@ -38,7 +52,10 @@ describe('a folder of backups', () => {
     chmodSync(file, 0o644)
     equal((await folder.save('r1', 'a\nb')).change, 'unchanged')
     const second = statSync(file)
-    deepEqual([second.ino, second.mtimeMs, first.mode & 0o777, second.mode & 0o777], [first.ino, first.mtimeMs, 0o600, 0o600])
+    deepEqual(
+      [second.ino, second.mtimeMs, first.mode & 0o777, second.mode & 0o777],
+      [first.ino, first.mtimeMs, 0o600, 0o600],
+    )
     deepEqual(await folder.save('r1', 'a\nc\nc'), { file: 'r1', change: 'changed', added: 2, removed: 1 })
     ok(statSync(file).ino !== first.ino)
     deepEqual([readFileSync(file, 'utf8'), readdirSync(folder.path)], ['a\nc\nc\n', ['r1']])

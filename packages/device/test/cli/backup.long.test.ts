@@ -36,16 +36,31 @@ describeWith('frr and git', HAS_FRR && HAS_GIT, 'czmq-device backup', function (
   const backup = (file: string, args: string[] = [], options: CommandOptions = {}) =>
     czmqDevice(['backup', configs(), '-i', file, ...args], { ...options, env: { ...env(), ...options.env } })
   const configure = async (line: string) => {
-    const one = device({ url: `telnet://:zebra@127.0.0.1:${router.port}/frr`, secrets: { enable: secret('zebrapw') } })
+    const one = device({
+      url: `telnet://:zebra@127.0.0.1:${router.port}/frr`,
+      secrets: { enable: secret('zebrapw') },
+    })
     await one.configure(line).finally(() => one.close())
   }
 
   it('commits what has changed, and keeps the last file of a device that fails', async () => {
     const file = inventory('r1,frr,zebra', '../r2,frr,zebra')
     const first = await backup(file, ['--git'])
-    match(first.out, /^r1 {5}new, \d+ lines\n\.\.\/r2 {2}new, \d+ lines\n2 devices: 2 new\nCommitted as \w+\n$/)
-    deepEqual([readdirSync(top()), readdirSync(configs())], [['configs', 'routers.csv'], ['%2E.%2Fr2', '.git', 'r1']])
-    deepEqual(['', '.git', 'r1'].map((name) => statSync(join(configs(), name)).mode & 0o777), [0o700, 0o700, 0o600])
+    match(
+      first.out,
+      /^r1 {5}new, \d+ lines\n\.\.\/r2 {2}new, \d+ lines\n2 devices: 2 new\nCommitted as \w+\n$/,
+    )
+    deepEqual(
+      [readdirSync(top()), readdirSync(configs())],
+      [
+        ['configs', 'routers.csv'],
+        ['%2E.%2Fr2', '.git', 'r1'],
+      ],
+    )
+    deepEqual(
+      ['', '.git', 'r1'].map((name) => statSync(join(configs(), name)).mode & 0o777),
+      [0o700, 0o700, 0o600],
+    )
     deepEqual(await backup(file, ['--git']), { code: 0, out: '2 devices: 2 unchanged\n', err: '' })
 
     await configure('ip route 10.7.0.0/16 Null0')
@@ -59,9 +74,20 @@ describeWith('frr and git', HAS_FRR && HAS_GIT, 'czmq-device backup', function (
   })
 
   it('hides secrets, prints JSON, and fails for a driver that has no backup', async () => {
-    const { out, code } = await backup(inventory('r1,frr,zebra', 'r2,common,zebra'), ['--secrets', 'hide', '--json'])
-    const lines = out.trim().split('\n').sort().map((line) => JSON.parse(line))
-    deepEqual(lines.map(({ change, error }) => change ?? error), ['new', 'InvalidDriver'])
+    const { out, code } = await backup(inventory('r1,frr,zebra', 'r2,common,zebra'), [
+      '--secrets',
+      'hide',
+      '--json',
+    ])
+    const lines = out
+      .trim()
+      .split('\n')
+      .sort()
+      .map((line) => JSON.parse(line))
+    deepEqual(
+      lines.map(({ change, error }) => change ?? error),
+      ['new', 'InvalidDriver'],
+    )
     doesNotMatch(readFileSync(join(configs(), 'r1'), 'utf8'), /zebra/)
     deepEqual([code, readdirSync(configs())], [1, ['r1']])
   })
@@ -94,7 +120,10 @@ describeWith('frr and git', HAS_FRR && HAS_GIT, 'czmq-device backup', function (
   it('says so before it logs in if there is no git, or the folder is a file', async () => {
     const file = inventory('r1,frr,zebra')
     const missing = await backup(file, ['--git'], { env: { PATH: top() } })
-    deepEqual([missing.err, missing.code], ['czmq-device: --git needs the program git, which was not found\n', 2])
+    deepEqual(
+      [missing.err, missing.code],
+      ['czmq-device: --git needs the program git, which was not found\n', 2],
+    )
     match((await czmqDevice(['backup', file, '-i', file])).err, /cannot be used as a folder/)
   })
 

@@ -106,6 +106,16 @@ describe('a table of devices', () => {
     equal((await read({ 'a.csv': 'name,host,address\nr1,a,192.0.2.1' })).r1?.target.url, 'ssh://a')
   })
 
+  it('has the encoding of each device, which is also data', async () => {
+    const files = { 'a.csv': 'name,Encoding\na,GBK\nb,h264\nc,' }
+    const entries = Object.values(await read(files, { defaults: { encoding: 'latin1' } }))
+    deepEqual(
+      entries.map(({ target, data }) => `${target.encoding} ${data.encoding}`),
+      ['GBK GBK', 'latin1 h264', 'latin1 undefined'],
+    )
+    equal((await read({ hosts: 'r1\n[all:vars]\nencoding=gbk' })).r1?.target.encoding, 'gbk')
+  })
+
   it('lets a device that cannot be used fail alone', async () => {
     const inventory = await open(
       'name,platform,protocol,port\nr1,ios,,\nr2,cisco_iso,,\nr3,ios,netconf,\nr4,ios,,x\nr5,,ansible.builtin.ssh,',

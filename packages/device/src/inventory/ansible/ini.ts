@@ -38,7 +38,10 @@ export function readIni({ file, text }: Source, groups: Groups, warn: Warn): voi
 function groupVariableOf(content: string, at: Position, warn: Warn): [name: string, value: unknown] {
   const [name, value] = variableOf(content, at, 'a variable must be written as name=value')
   if (typeof value === 'string' && /\s[#;]/.test(value) && content.endsWith(value))
-    warn(at, `as in Ansible, what looks like a comment is part of the value of ${name}. Put the value in quotes`)
+    warn(
+      at,
+      `as in Ansible, what looks like a comment is part of the value of ${name}. Put the value in quotes`,
+    )
   return [name, value]
 }
 

@@ -1,4 +1,4 @@
-// The table of @czmq/device: `npm run benchmark:device -- [--runs N]`. Both clients get the same imitation of a router.
+// The table of @czmq/device: `npm run benchmark:device -- [--runs N] [--backup]`. Both clients get the same imitation of a router.
 
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -92,14 +92,19 @@ function lineOf(row: Row, measurements: Measurements): string[] {
 }
 
 async function main(): Promise<void> {
-  const { values } = parseArgs({ options: { runs: { type: 'string', default: '3' } } })
+  const { values } = parseArgs({
+    options: { runs: { type: 'string', default: '3' }, backup: { type: 'boolean' } },
+  })
   const { child, port } = await startRouter()
   try {
     const measurements = new Measurements(port, Number(values.runs))
-    const lines = ROWS.map((row) => lineOf(row, measurements))
+    const lines = ROWS.filter(({ job }) => !values.backup || job === 'backup').map((row) =>
+      lineOf(row, measurements),
+    )
     const load = loadavg()[0]?.toFixed(1)
     console.log(`${availableParallelism()} processors, load ${load}, medians of ${values.runs} runs`)
     console.log(table(['what', '@czmq/device', 'netmiko', 'times as fast'], lines))
+    if (values.backup) return
     const [, , memory] = run('device', 'sessions', port, 300)
     console.log(`300 sessions at once: ${memory} MiB, the whole process`)
     const [ten, hundred] = [run('device', 'output', port, 10), run('device', 'output', port, 100)]

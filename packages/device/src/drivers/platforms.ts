@@ -8,9 +8,7 @@ export const PLATFORMS: Readonly<Record<string, readonly string[]>> = {
   'cisco-nxos': words('cisco_nexus'),
   'huawei-vrp': words('cloudengine'),
   'nokia-sros': words('nokia.sros.classic'),
-  vyos: words(
-    'vyos.vyos.vyos vyatta_vyos brocade_vyos ubiquiti_edgerouter edgeos community.network.edgeos',
-  ),
+  vyos: words('vyos.vyos.vyos vyatta_vyos brocade_vyos ubiquiti_edgerouter edgeos community.network.edgeos'),
   linux: words(`
     cisco_apic corelight_linux edgecore_sonic f5_linux
     almalinux centos debian fedora rhel rocky ubuntu`),

@@ -8,10 +8,14 @@ export default tseslint.config(
     files: [
       '{src,test,scripts,examples,benchmark}/**/*.{ts,mts,mjs,cjs}',
       'packages/*/{src,test,examples}/**/*.ts',
+      'packages/remote/page/**/*.{ts,tsx}',
     ],
     languageOptions: {
       parser: tseslint.parser,
-      parserOptions: { project: 'tsconfig.json', tsconfigRootDir: import.meta.dirname },
+      parserOptions: {
+        project: ['tsconfig.json', 'packages/remote/page/tsconfig.json'],
+        tsconfigRootDir: import.meta.dirname,
+      },
     },
     plugins: { '@typescript-eslint': tseslint.plugin },
     rules: {

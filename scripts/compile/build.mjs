@@ -25,8 +25,8 @@ const bundling = 'scripts/compile/bundle'
 const entries = 'scripts/compile/entries.mjs'
 
 /** @param {import('./own-packages.mjs').OwnPackage} own */
-const inputsOf = ({ folder, bundle }) => [
-  ...['package.json', 'tsconfig.build.json', 'src'].map((name) => `${folder}/${name}`),
+const inputsOf = ({ folder, bundle, sources = ['src'] }) => [
+  ...['package.json', 'tsconfig.build.json', ...sources].map((name) => `${folder}/${name}`),
   ...(bundle ? [bundle] : []),
 ]
 
@@ -184,14 +184,14 @@ function fingerprint(machine, target) {
 }
 
 /**
- * @param {string} path a file, or a folder whose files in TypeScript, JavaScript and Python are meant
+ * @param {string} path a file, or a folder whose files in TypeScript, JavaScript, CSS and Python are meant
  * @returns {string[]}
  */
 function sourceFiles(path) {
   if (!existsSync(path)) return []
   if (/\.(json|mjs)$/.test(path)) return [path]
   return readdirSync(path, { recursive: true, encoding: 'utf8' })
-    .filter((name) => /\.([cm]?ts|mjs|py)$/.test(name))
+    .filter((name) => /\.([cm]?ts|tsx|mjs|css|py)$/.test(name))
     .sort()
     .map((name) => join(path, name))
 }

@@ -5,6 +5,7 @@ import { spawn } from 'node:child_process'
 /** @typedef {{ name: string, command: string[] }} Check */
 
 const TYPES = 'build/types.tsbuildinfo'
+const PAGE_TYPES = 'build/page.tsbuildinfo'
 
 /** @type {Check[]} */
 const quick = [
@@ -12,6 +13,18 @@ const quick = [
     name: 'type check',
     // What has not changed since the last time is not checked again
     command: ['node_modules/typescript/bin/tsc', '--noEmit', '--incremental', '--tsBuildInfoFile', TYPES],
+  },
+  {
+    // It runs in browsers, so it has other types
+    name: 'type check of the page',
+    command: [
+      'node_modules/typescript/bin/tsc',
+      '-p',
+      'packages/remote/page',
+      '--incremental',
+      '--tsBuildInfoFile',
+      PAGE_TYPES,
+    ],
   },
   {
     name: 'format and lint',

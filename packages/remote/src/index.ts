@@ -116,6 +116,7 @@ export {
   type Registering,
 } from './services/nameserver-api.ts'
 export { prometheusText, type ServiceMetrics } from './services/prometheus.ts'
+export { TABLES, type Table, type TablesApi } from './services/tables.ts'
 export type { Annotated } from './session/pending-calls.ts'
 export type { CallOptions } from './session/route.ts'
 export { seal } from './session/seal.ts'

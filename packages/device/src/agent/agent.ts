@@ -1,5 +1,5 @@
 import { hostname } from 'node:os'
-import { Context, current, Daemon, type DaemonOptions } from '@czmq/remote'
+import { Context, current, Daemon, type DaemonOptions, TABLES, type TablesApi } from '@czmq/remote'
 import type { Device } from '../device/device.ts'
 import { Reply } from '../device/reply.ts'
 import type { Inventory } from '../inventory/inventory.ts'
@@ -7,6 +7,7 @@ import { checkAccess } from './access.ts'
 import { ClaimedDevices } from './claimed-devices.ts'
 import { failureToSend } from './failures.ts'
 import { type AgentApi, type Answer, DEVICES, optionsFrom } from './messages.ts'
+import { tablesOf } from './tables.ts'
 import { copyFor } from './transfers.ts'
 
 /** Options of an agent: those of a daemon of `@czmq/remote`, and its devices. Times are in ms. */
@@ -58,8 +59,9 @@ export class Agent implements AsyncDisposable {
     const options = { lease: LEASE, grace: GRACE, service: `/agent/${hostname()}/${process.pid}`, ...given }
     const { nameserver, certificate, discovery, context: sockets, lease, grace } = options
     const daemon = await Daemon.start({
+      metrics: true,
       ...options,
-      data: { ...given.data, ...ClaimedDevices.dataFor(devices) },
+      data: { ...given.data, ...ClaimedDevices.dataFor(devices), [TABLES]: DEVICES },
     })
     const context = new Context({
       nameserver,
@@ -96,7 +98,7 @@ export class Agent implements AsyncDisposable {
     return this.#claimed.driving
   }
 
-  #api(devices: Inventory): AgentApi {
+  #api(devices: Inventory): AgentApi & TablesApi {
     const names = new Set([...devices].map(({ name }) => name))
     const drive = async <T>(
       name: string,
@@ -118,6 +120,7 @@ export class Agent implements AsyncDisposable {
     }
     return {
       has: (name) => names.has(name),
+      tables: () => tablesOf(this.#claimed.held, names.size),
       call: (name, command, options) =>
         drive(name, (device, signal) => device(command, optionsFrom(options, signal))),
       run: (name, command, options) =>

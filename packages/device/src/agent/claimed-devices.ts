@@ -60,6 +60,11 @@ export class ClaimedDevices {
     return [...this.#managed.keys()].filter((name) => this.#claims.isHeld(name))
   }
 
+  /** The devices of {@link driving}. */
+  get held(): ManagedDevice[] {
+    return this.driving.flatMap((name) => this.#managed.get(name) ?? [])
+  }
+
   start(): void {
     const { context, lease } = this.#options
     const follow = (records: Records, filter: object): void =>

@@ -1,7 +1,7 @@
 // Engines of this machine for programs on others: a daemon of @czmq/remote that provides org.czmq.engines.
 
 import { availableParallelism, hostname, totalmem } from 'node:os'
-import { current, Daemon, type DaemonOptions } from '@czmq/remote'
+import { current, Daemon, type DaemonOptions, TABLES } from '@czmq/remote'
 import { ByteStream } from '../message/byte-stream.ts'
 import { KIND } from '../message/message.ts'
 import { type Access, checkAccess, privately } from './access.ts'
@@ -10,6 +10,7 @@ import { findLanguages, memoryOf } from './machine.ts'
 import { listeningAt } from './places.ts'
 import { Program } from './program.ts'
 import { type AttachOptions, ENGINES, type HostData, type HostStatus } from './service-api.ts'
+import { tablesOf } from './tables.ts'
 
 export interface ServiceOptions
   extends Access,
@@ -55,12 +56,20 @@ export class EngineService implements AsyncDisposable {
     const data: HostData = { languages, count: count ?? processors, processors, memory: totalmem() }
     const service = options.service ?? `/engines/${hostname()}/${process.pid}`
     const daemon = await privately(() =>
-      Daemon.start({ ...options, address, service, metadata: tags, data: { ...data } }),
+      Daemon.start({
+        ...options,
+        address,
+        service,
+        metadata: tags,
+        metrics: true,
+        data: { ...data, [TABLES]: ENGINES },
+      }),
     )
     const made = new EngineService(daemon, { ...data, service, tags: [...tags] }, log)
     daemon.provide(ENGINES, {
       attach: (use: AttachOptions, messages: AsyncIterable<Uint8Array>) => made.#attach(use, messages),
       status: () => made.status(),
+      tables: async () => tablesOf(await made.status()),
       end: (session: string) => made.endSession(session),
     })
     return made

@@ -79,10 +79,10 @@ export class Context {
    * A context with the same options, token and hooks, and with its own connections and sessions. It looks up names over the
    * connections of this one. @internal
    */
-  sibling(): Context {
+  sibling(changes: Pick<ContextOptions, 'heartbeat'> = {}): Context {
     this.#checkOpen()
     const { nameserver: _, ...options } = this.#options
-    const made = new Context(options)
+    const made = new Context({ ...options, ...changes })
     made.#locator = new Locator(this.#locator.nameservers, (record) => made.#channelOf(record))
     made.#isSibling = true
     made.#hooks = this.#hooks

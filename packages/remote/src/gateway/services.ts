@@ -1,11 +1,15 @@
 import type { Context } from '../client/context.ts'
 import { call, introspect } from '../client/proxy.ts'
-import { ConnectionLost, ServiceNotAvailable, ServiceNotFound, SessionExpired } from '../common/errors.ts'
+import {
+  AccessDenied,
+  ConnectionLost,
+  ServiceNotAvailable,
+  ServiceNotFound,
+  SessionExpired,
+} from '../common/errors.ts'
 import type { Introspection } from '../interface/introspection.ts'
-import { AUTHENTICATOR } from '../services/authenticator.ts'
-import { METRICS, type MethodMetrics } from '../services/metrics.ts'
-import { NAMESERVER } from '../services/nameserver-api.ts'
-import type { ServiceMetrics } from '../services/prometheus.ts'
+import { digest } from '../services/authenticator.ts'
+import { Exposure } from './exposure.ts'
 import { Recent } from './recent.ts'
 
 /** An interface that was located. */
@@ -20,19 +24,23 @@ export interface ListedInterface {
   services: string[]
 }
 
+/** What a request says about a call, apart from the interface. */
+export interface Choice {
+  /** The name of the one instance that is to be called. */
+  readonly service?: string | undefined
+  readonly token?: string | undefined
+}
+
 /** So many interfaces are remembered for so many milliseconds: those that were found, and those that nobody provides. */
 const [FOUND, MISSING] = [
   { most: 10_000, time: 10_000 },
   { most: 1000, time: 1000 },
 ]
-const METRICS_TIMEOUT = 2000
-/** What is for programs that speak to them directly. */
-const HIDDEN: readonly string[] = [NAMESERVER, AUTHENTICATOR]
 
 /** The interfaces that a gateway shows. */
 export class Services {
+  readonly exposure: Exposure
   readonly #context: Context
-  readonly #names: RegExp
   readonly #located = new Recent<Located>(FOUND)
   readonly #missing = new Recent<ServiceNotFound>(MISSING)
   /** Requests for the same interface wait for the same answer. */
@@ -40,76 +48,76 @@ export class Services {
 
   constructor(context: Context, names: RegExp | undefined) {
     this.#context = context
-    // With g or y a RegExp begins where it has found something before
-    this.#names = names ? new RegExp(names.source, names.flags.replace(/[gy]/g, '')) : /^/
+    this.exposure = new Exposure(names)
   }
 
   /** Whether callers of the gateway may use an interface. */
   shows(name: string): boolean {
-    return this.#names.test(name) && !HIDDEN.includes(name)
+    return this.exposure.has(name)
   }
 
   /** All interfaces that are shown. */
   async list(): Promise<ListedInterface[]> {
     const listed = new Map<string, string[]>()
     for (const { service, interfaces } of await this.#context.list())
-      for (const each of interfaces) {
-        if (this.shows(each)) listed.set(each, [...(listed.get(each) ?? []), service])
+      for (const each of interfaces.filter((name) => this.shows(name))) {
+        const services = listed.get(each)
+        if (services) services.push(service)
+        else listed.set(each, [service])
       }
     return [...listed].map(([name, services]) => ({ interface: name, services })).sort(byName)
   }
 
-  /** An interface; what was found is used for a while, and what was not found is not looked for again at once. */
-  async find(name: string): Promise<Located> {
+  /**
+   * An interface; what was found is used for a while, and what was not found is not looked for again at once. A description
+   * that needs a token is remembered for that token alone.
+   */
+  async find(name: string, { service, token }: Choice = {}): Promise<Located> {
     if (!this.shows(name)) throw new ServiceNotFound('There is no such interface here')
-    const missing = this.#missing.get(name)
-    if (missing) throw missing
-    const known = this.#located.get(name)
+    const known = token === undefined ? undefined : this.#located.get(idOf(name, { service, token }))
     if (known) return known
-    const looking = this.#looking.get(name) ?? this.#look(name)
-    this.#looking.set(name, looking)
-    return looking
-  }
-
-  async #look(name: string): Promise<Located> {
     try {
-      const found = await this.#locate(name)
-      this.#located.set(name, found)
-      return found
+      return await this.#find(name, { service })
     } catch (error) {
-      if (error instanceof ServiceNotFound) this.#missing.set(name, error)
-      throw error
-    } finally {
-      this.#looking.delete(name)
+      if (token === undefined || !(error instanceof AccessDenied)) throw error
+      return this.#find(name, { service, token })
     }
   }
 
-  async #locate(name: string): Promise<Located> {
-    const proxy = await this.#context.locate(name)
-    return { proxy, about: await introspect(proxy) }
+  async #find(name: string, choice: Choice): Promise<Located> {
+    const id = idOf(name, choice)
+    const missing = this.#missing.get(id)
+    if (missing) throw missing
+    const known = this.#located.get(id)
+    if (known) return known
+    const looking = this.#looking.get(id) ?? this.#look(name, choice).finally(() => this.#looking.delete(id))
+    this.#looking.set(id, looking)
+    return looking
+  }
+
+  async #look(name: string, choice: Choice): Promise<Located> {
+    const { service, token } = choice
+    try {
+      const proxy = await this.#context.locate(name, service === undefined ? {} : { service })
+      const located = { proxy, about: await introspect(token === undefined ? proxy : call(proxy, { token })) }
+      this.#located.set(idOf(name, choice), located)
+      return located
+    } catch (error) {
+      if (error instanceof ServiceNotFound) this.#missing.set(idOf(name, choice), error)
+      throw error
+    }
   }
 
   /** A call has failed: who is not there any more is looked for again. */
-  failed(name: string, error: unknown): void {
-    const hasGone = [ServiceNotAvailable, ConnectionLost, SessionExpired].some(
-      (each) => error instanceof each,
-    )
-    if (hasGone) this.#located.delete(name)
+  failed(name: string, choice: Choice, error: unknown): void {
+    if (![ServiceNotAvailable, ConnectionLost, SessionExpired].some((each) => error instanceof each)) return
+    this.#located.delete(idOf(name, choice))
+    this.#located.delete(idOf(name, { service: choice.service }))
   }
+}
 
-  /** The metrics of all services that have some; those that do not answer in time are left out. */
-  async metrics(): Promise<ServiceMetrics[]> {
-    const records = await this.#context.list({ interface: METRICS })
-    const read = records.map(async (record) => {
-      const { service, key } = record
-      const address = await this.#context.addressOf(record)
-      const options = key === null ? {} : { key }
-      const proxy = this.#context.connect<{ read(): MethodMetrics[] }>(address, METRICS, options)
-      return { service, methods: await call(proxy, { timeout: METRICS_TIMEOUT, retries: 0 }).read() }
-    })
-    const settled = await Promise.allSettled(read)
-    return settled.flatMap((each) => (each.status === 'fulfilled' ? [each.value as ServiceMetrics] : []))
-  }
+function idOf(name: string, { service, token }: Choice): string {
+  return JSON.stringify([name, service, token === undefined ? null : digest(token)])
 }
 
 function byName(one: ListedInterface, other: ListedInterface): number {

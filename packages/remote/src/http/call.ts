@@ -3,7 +3,7 @@ import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:
 import { invoke } from '../client/proxy.ts'
 import { MethodNotFound } from '../common/errors.ts'
 import { nearest } from '../common/suggestions.ts'
-import type { Services } from '../gateway/services.ts'
+import type { Choice, Services } from '../gateway/services.ts'
 import type { Introspection } from '../interface/introspection.ts'
 import { traceIn } from '../interface/trace-context.ts'
 import type { CallOptions } from '../session/route.ts'
@@ -11,6 +11,7 @@ import { hasEnded } from './events.ts'
 import { HttpFailure } from './failure.ts'
 import { type Given, valuesOf } from './request.ts'
 import { sendResult } from './response.ts'
+import { percentDecoded } from './target.ts'
 
 /** A call that a request asks for. */
 export interface Asked {
@@ -31,13 +32,14 @@ export async function answerCall(
   { name, method, given, signal, timeout }: Asked,
 ): Promise<void> {
   const options = optionsOf(request.headers, timeout)
+  const choice = choiceOf(request.headers)
   response.setHeader('x-correlation-id', options.correlationId)
   if (hasEnded(request)) {
     response.writeHead(204).end()
     return
   }
   try {
-    const { proxy, about } = await services.find(name)
+    const { proxy, about } = await services.find(name, choice)
     if (request.method !== 'POST') checkSafe(about, method)
     const known = Object.hasOwn(about.methods, method) ? about.methods[method] : undefined
     const args = valuesOf(given, known?.schema)
@@ -49,8 +51,20 @@ export async function answerCall(
     const member = about.attributes.includes(method) ? `.${method}` : method
     await sendResult(request, response, await invoke(proxy, member, args, { ...options, signal }))
   } catch (error) {
-    services.failed(name, error)
+    services.failed(name, choice, error)
     throw error
+  }
+}
+
+/**
+ * The instance and the token that a request names.
+ *
+ * @throws {@link HttpFailure} 400.
+ */
+export function choiceOf({ 'x-czmq-service': service, 'x-czmq-token': token }: IncomingHttpHeaders): Choice {
+  return {
+    service: typeof service === 'string' ? percentDecoded(service, 'header x-czmq-service') : undefined,
+    token: typeof token === 'string' ? token : undefined,
   }
 }
 

@@ -6,8 +6,10 @@ import { checkOptions, NUMBER, OBJECT, type OptionNames, TEXT, TEXTS, TIME } fro
 import { checkFindsServices, checkPort } from '../gateway/access.ts'
 import { Services } from '../gateway/services.ts'
 import { discard, hasMore } from './body.ts'
+import { Dashboard } from './dashboard/index.ts'
 import { Guard, type GuardOptions } from './guard.ts'
 import { answerHalfClosed } from './half-closed.ts'
+import { Health } from './health.ts'
 import { answerMalformed } from './malformed.ts'
 import { Requests } from './requests.ts'
 import { writeFailure } from './response.ts'
@@ -57,7 +59,7 @@ const COMMON = {
 }
 
 /**
- * Lets programs call services over HTTP, and lets people try them in a browser.
+ * Lets programs call services over HTTP, and serves a dashboard of them at `/`.
  *
  * @example
  * ```ts
@@ -70,6 +72,7 @@ export class HttpGateway {
   readonly #server: Server
   readonly #routes: Routes
   readonly #requests: Requests
+  readonly #dashboard: Dashboard
   readonly #grace: number
   readonly #answers = new Map<number, number>()
   #closed: Promise<void> | undefined
@@ -78,9 +81,15 @@ export class HttpGateway {
     const { context, names, timeout, grace = TIMEOUT, maxBody = 1024 * 1024, maxConcurrent = 100 } = options
     this.#requests = new Requests(maxConcurrent)
     this.#grace = grace
+    const services = new Services(context, names)
+    const health = new Health(context)
+    this.#dashboard = new Dashboard(context, services.exposure, health)
     this.#routes = new Routes({
+      context,
       guard: new Guard(options),
-      services: new Services(context, names),
+      health,
+      dashboard: this.#dashboard,
+      services,
       requests: this.#requests,
       bodies: { largest: maxBody, all: maxBody * maxConcurrent, timeout: timeout ?? TIMEOUT },
       timeout,
@@ -166,7 +175,7 @@ export class HttpGateway {
     this.#server.close()
     await this.#requests.finish(this.#grace)
     this.#server.closeAllConnections()
-    await closed
+    await Promise.all([closed, this.#dashboard.close()])
   }
 
   /** {@link close}, for `await using`. */

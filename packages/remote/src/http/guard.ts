@@ -37,6 +37,10 @@ export class Guard {
     this.#cors = cors.map(checkedOrigin)
   }
 
+  get hasKey(): boolean {
+    return this.#key !== null
+  }
+
   /**
    * Checks where a request comes from, before anything is done for it.
    *

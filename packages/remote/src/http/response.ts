@@ -6,7 +6,7 @@ import { formatFor, isToRetry } from './events.ts'
 import { failureText, HttpFailure, statusOf } from './failure.ts'
 import { isStream, jsonOf } from './plain-json.ts'
 
-const JSON_TYPE = 'application/json; charset=utf-8'
+export const JSON_TYPE = 'application/json; charset=utf-8'
 
 /** Answers with the result of a call, whatever it is. */
 export async function sendResult(

@@ -1,20 +1,27 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
+import type { Context } from '../client/context.ts'
 import type { Services } from '../gateway/services.ts'
-import { prometheusText } from '../services/prometheus.ts'
 import { Bodies, type BodyOptions } from './body.ts'
-import { answerCall, isMember } from './call.ts'
+import { answerCall, choiceOf, isMember } from './call.ts'
+import type { Dashboard } from './dashboard/index.ts'
 import { HttpFailure } from './failure.ts'
 import type { Guard } from './guard.ts'
+import type { Health } from './health.ts'
+import { metricsText } from './metrics.ts'
+import { openApiOf } from './openapi.ts'
 import { PAGE, PAGE_HEADERS, PAGE_TYPE } from './page.ts'
 import { argumentsIn, type Given } from './request.ts'
 import type { Requests } from './requests.ts'
-import { sendJson, sendWhole } from './response.ts'
+import { JSON_TYPE, sendJson, sendWhole } from './response.ts'
 import { type Target, targetOf } from './target.ts'
 import { fieldsOf } from './text.ts'
 
 /** What {@link Routes} need of their gateway. */
 export interface RoutesOptions {
+  readonly context: Context
   readonly guard: Guard
+  readonly health: Health
+  readonly dashboard: Dashboard
   readonly services: Services
   readonly requests: Requests
   readonly bodies: BodyOptions
@@ -24,10 +31,12 @@ export interface RoutesOptions {
   readonly answers: ReadonlyMap<number, number>
 }
 
+const PROMETHEUS_TYPE = 'text/plain; version=0.0.4; charset=utf-8'
+const ROUTES = '/, /services, /metrics, /health, /openapi.json and /call/<interface>/<method>'
 const SAFE = ['GET', 'HEAD']
 const ALLOWED = 'GET, HEAD, POST, OPTIONS'
 const ALLOWED_HEADERS =
-  'authorization, content-encoding, content-type, last-event-id, traceparent, tracestate, x-correlation-id, x-czmq-key, x-czmq-options, x-czmq-token'
+  'authorization, content-encoding, content-type, last-event-id, traceparent, tracestate, x-correlation-id, x-czmq-key, x-czmq-options, x-czmq-service, x-czmq-token'
 
 /** What the gateway does for a method and a path. */
 export class Routes {
@@ -46,7 +55,7 @@ export class Routes {
    * @throws Whatever the client is to be told: a {@link HttpFailure}, or an error of the call.
    */
   async answer(request: IncomingMessage, response: ServerResponse, signal: AbortSignal): Promise<void> {
-    const { guard, requests } = this.#options
+    const { guard, health, requests } = this.#options
     const target = targetOf(request)
     const { method = '' } = request
     const isPage = target.path.join('/') === ''
@@ -62,9 +71,22 @@ export class Routes {
       response.writeHead(204, optionsHeaders(allow)).end()
       return
     }
+    // Probes of load balancers have no key, and a gateway that is busy is still healthy
+    if (target.path.join('/') === 'health' && SAFE.includes(method)) {
+      if (!(await health.check())) throw new HttpFailure(503, 'No nameserver responds')
+      sendJson(response, { status: 'ok' })
+      return
+    }
     guard.checkKey(request)
     if (isPage || !(SAFE.includes(method) || method === 'POST'))
       throw new HttpFailure(405, `${method} is not supported here: use ${allow}`, { allow })
+    const [first, view = '', ...more] = target.path
+    // The dashboard is needed most when the gateway is full
+    if (first === 'dashboard' && more.length === 0) {
+      const reply = await this.#options.dashboard.reply(view, fieldsOf(target.query, 'query'))
+      sendWhole(response, JSON_TYPE, JSON.stringify(reply))
+      return
+    }
     requests.checkRoom()
     await this.#route(request, response, target, signal)
   }
@@ -81,14 +103,24 @@ export class Routes {
       if (method !== '$meta' && !isMember(method)) throw new HttpFailure(404, 'There is no such method')
       const given = await this.#given(request, response, target.query)
       requests.serve(response)
-      if (method === '$meta') sendJson(response, (await services.find(name)).about)
+      if (method === '$meta') sendJson(response, (await services.find(name, choiceOf(request.headers))).about)
       else await answerCall(request, response, services, { name, method, given, signal, timeout })
       return
     }
     requests.serve(response)
-    if (first === 'services' && name === undefined) sendJson(response, await services.list())
-    else if (first === 'metrics' && name === undefined) await this.#metrics(response)
-    else throw new HttpFailure(404, 'There is /, /services, /metrics and /call/<interface>/<method>')
+    await this.#describe(request, response, target.path.join('/'))
+  }
+
+  /** The routes that describe all services. */
+  async #describe(request: IncomingMessage, response: ServerResponse, path: string): Promise<void> {
+    const { context, services, guard, answers } = this.#options
+    if (path === 'services') sendJson(response, await services.list())
+    else if (path === 'metrics')
+      sendWhole(response, PROMETHEUS_TYPE, await metricsText(context, services.exposure, answers))
+    else if (path === 'openapi.json') {
+      const { token } = choiceOf(request.headers)
+      sendJson(response, await openApiOf(services, { token, hasKey: guard.hasKey }))
+    } else throw new HttpFailure(404, `There is ${ROUTES}`)
   }
 
   /** The arguments of a call: from the body if there are any, else from the query. */
@@ -98,19 +130,6 @@ export class Routes {
       if (given) return given
     }
     return fieldsOf(query, 'query')
-  }
-
-  async #metrics(response: ServerResponse): Promise<void> {
-    const { services, answers } = this.#options
-    const own = [...answers].map(
-      ([status, count]) => `czmq_gateway_answers_total{status="${status}"} ${count}\n`,
-    )
-    const text = [
-      prometheusText(await services.metrics()),
-      '# HELP czmq_gateway_answers_total Requests that were answered, by status.\n# TYPE czmq_gateway_answers_total counter\n',
-      ...own,
-    ].join('')
-    sendWhole(response, 'text/plain; version=0.0.4; charset=utf-8', text)
   }
 }
 

@@ -28,15 +28,19 @@ export function targetOf({ url: text = '/', headers, headersDistinct }: Incoming
     : undefined
   if (url === undefined || !/^https?:$/.test(url.protocol))
     throw new HttpFailure(400, 'The target of the request is neither a path nor a URL')
-  const path = url.pathname.slice(1).split('/').map(decoded)
+  const path = url.pathname
+    .slice(1)
+    .split('/')
+    .map((each) => percentDecoded(each, 'path'))
   // A host in the target takes precedence
   return { path, query: url.search.slice(1), host: isPath ? host : url.host }
 }
 
-function decoded(part: string): string {
+/** @throws {@link HttpFailure} 400, which names `what` the text is. */
+export function percentDecoded(part: string, what: string): string {
   try {
     return decodeURIComponent(part)
   } catch {
-    throw new HttpFailure(400, 'The path is not percent-encoded UTF-8')
+    throw new HttpFailure(400, `The ${what} is not percent-encoded UTF-8`)
   }
 }

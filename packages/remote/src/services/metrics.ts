@@ -40,7 +40,11 @@ export class Metrics {
   /** What was counted, for peers and for {@link Daemon.metrics}. */
   @method({ args: [], idempotent: true })
   read(): MethodMetrics[] {
-    return [...this.#methods.values()].map((each) => structuredClone(each))
+    return [...this.#methods.values()].map((each) => ({
+      ...each,
+      errors: { ...each.errors },
+      buckets: [...each.buckets],
+    }))
   }
 
   /** @internal */
@@ -56,7 +60,7 @@ export class Metrics {
       }
       return this.#later(counted, begin, result)
     } catch (error) {
-      record(counted, begin, error)
+      record(counted, begin, codeOf(error))
       throw error
     }
   }
@@ -67,7 +71,7 @@ export class Metrics {
       record(counted, begin)
       return value
     } catch (error) {
-      record(counted, begin, error)
+      record(counted, begin, codeOf(error))
       throw error
     }
   }
@@ -90,7 +94,8 @@ function newMetrics([name = '', called = '']: readonly string[]): MethodMetrics 
   return { interface: name, method: called, calls: 0, errors: {}, inFlight: 0, seconds: 0, buckets }
 }
 
-function record(counted: MethodMetrics, begin: number, error?: unknown): void {
+/** Counts a call that has ended; `code` is that of its error. */
+function record(counted: MethodMetrics, begin: number, code?: number): void {
   const seconds = (performance.now() - begin) / 1000
   counted.inFlight--
   counted.calls++
@@ -98,9 +103,7 @@ function record(counted: MethodMetrics, begin: number, error?: unknown): void {
   const found = LATENCY_BUCKETS.findIndex((limit) => seconds <= limit)
   const index = found === -1 ? LATENCY_BUCKETS.length : found
   counted.buckets[index] = (counted.buckets[index] ?? 0) + 1
-  if (error === undefined) return
-  const code = codeOf(error)
-  counted.errors[code] = (counted.errors[code] ?? 0) + 1
+  if (code !== undefined) counted.errors[code] = (counted.errors[code] ?? 0) + 1
 }
 
 /** Users' codes are theirs, and there may be many. */

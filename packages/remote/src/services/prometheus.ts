@@ -4,6 +4,8 @@ import { LATENCY_BUCKETS, type MethodMetrics } from './metrics.ts'
 export interface ServiceMetrics {
   readonly service: string
   readonly methods: readonly MethodMetrics[]
+  /** Whether it has replied, for `czmq_remote_up`. */
+  readonly up?: boolean
 }
 
 /** Formats metrics for Prometheus. */
@@ -11,7 +13,12 @@ export function prometheusText(services: readonly ServiceMetrics[]): string {
   const all = services.flatMap(({ service, methods }) =>
     methods.map((each) => ({ each, labels: { service, interface: each.interface, method: each.method } })),
   )
+  const ups = services.flatMap(({ service, up }) =>
+    up === undefined ? [] : [line('czmq_remote_up', { service }, Number(up))],
+  )
   return [
+    ...(ups.length > 0 ? head('czmq_remote_up', 'gauge', 'Whether the service has replied.') : []),
+    ...ups,
     ...head('czmq_remote_calls_total', 'counter', 'Calls that have ended.'),
     ...all.map(({ each, labels }) => line('czmq_remote_calls_total', labels, each.calls)),
     ...head('czmq_remote_errors_total', 'counter', 'Calls that have failed, by code.'),

@@ -4,7 +4,8 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import { Certificate } from 'czmq'
-import { Services } from '../../src/gateway/services.ts'
+import { Exposure } from '../../src/gateway/exposure.ts'
+import { metricsText } from '../../src/http/metrics.ts'
 import {
   AccessDenied,
   BadRequest,
@@ -490,11 +491,8 @@ describe('a nameserver', () => {
       })
       const com2 = context({ nameserver: names.address, cache: 0 })
       assert.equal(await (await com2.locate<Who>('com.foo.who')).who(), '/com/foo/who/1', dead)
-      const metrics = await new Services(com2, undefined).metrics()
-      assert.deepEqual(
-        metrics.map((each) => each.service),
-        ['/com/foo/who/1'],
-      )
+      const metrics = await metricsText(com2, new Exposure(undefined), new Map())
+      assert(metrics.includes('czmq_remote_calls_total{service="/com/foo/who/1"'), dead)
       await daemon.close()
     }
   })

@@ -1,0 +1,25 @@
+// An agent and its devices, as the dashboard of @czmq/remote shows them. Commands and their output are never part of it.
+
+import type { Table } from '@czmq/remote'
+import type { ManagedDevice } from './managed-device.ts'
+
+/** @param inventory how many devices all agents of the inventory share */
+export function tablesOf(managed: readonly ManagedDevice[], inventory: number): Table[] {
+  const agent = {
+    'devices in inventory': inventory,
+    'devices it drives': managed.length,
+    'open sessions': managed.filter(({ device }) => device.mode !== null).length,
+    problems: managed.filter(({ about }) => about.problem !== undefined).length,
+  }
+  const rows = managed.map(({ device: { name, mode }, about: { facts, problem } }) => ({
+    device: name,
+    session: mode === null ? 'closed' : 'open',
+    mode,
+    facts,
+    problem: problem === '' ? 'Its facts could not be read' : problem,
+  }))
+  return [
+    { title: 'Agents', rows: [agent] },
+    { title: 'Devices', rows },
+  ]
+}

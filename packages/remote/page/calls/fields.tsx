@@ -1,0 +1,74 @@
+import type { VNode } from 'preact'
+import type { MethodDescription } from '../../src/interface/introspection.ts'
+import { type JsonSchema, typeText } from '../../src/interface/json-schema.ts'
+import { Text } from '../components/text.tsx'
+import { visible } from '../format.ts'
+
+interface FieldsProps {
+  method: MethodDescription
+  values: ReadonlyMap<string, string>
+  change(name: string, value: string): void
+}
+
+/** A field for each argument of a method. */
+export function Fields({ method, values, change }: FieldsProps): VNode {
+  const { required_arguments: required, optional_arguments: optional, schema } = method
+  const types = new Map(Object.entries((schema?.arguments.properties ?? {}) as Record<string, JsonSchema>))
+  const names = [...required, ...optional]
+  if (names.length === 0) return <p class="muted">It names no arguments.</p>
+  return (
+    <div class="fields">
+      {names.map((name) => {
+        const type = types.get(name) ?? {}
+        const choices = choicesOf(type)
+        const hints = [
+          !choices && Object.keys(type).length > 0 && typeText(type),
+          optional.includes(name) && 'optional',
+        ]
+        const value = values.get(name) ?? ''
+        return (
+          // biome-ignore lint/a11y/noLabelWithoutControl: either branch is a control
+          <label key={name}>
+            <span>
+              <Text>{name}</Text>{' '}
+              <span class="muted">
+                <Text>{hints.filter(Boolean).join(', ')}</Text>
+              </span>
+            </span>
+            {choices ? (
+              <select
+                data-argument={name}
+                value={value}
+                onChange={({ currentTarget }) => change(name, currentTarget.value)}
+              >
+                {['', ...choices].map((each) => (
+                  <option key={each} value={each}>
+                    {visible(each)}
+                  </option>
+                ))}
+              </select>
+            ) : (
+              <input
+                data-argument={name}
+                dir="auto"
+                value={value}
+                onInput={({ currentTarget }) => change(name, currentTarget.value)}
+              />
+            )}
+            {typeof type.description === 'string' && (
+              <span class="muted">
+                <Text>{type.description}</Text>
+              </span>
+            )}
+          </label>
+        )
+      })}
+    </div>
+  )
+}
+
+function choicesOf({ type, enum: values }: JsonSchema): string[] | null {
+  if (Array.isArray(values))
+    return values.map((each) => (typeof each === 'string' ? each : JSON.stringify(each)))
+  return type === 'boolean' ? ['true', 'false'] : null
+}

@@ -1,0 +1,85 @@
+// Makes a call, and reports how far it has got.
+
+import { errorOf } from '../api.ts'
+import { type Call, send } from './request.ts'
+import { StreamTail } from './stream-tail.ts'
+
+export interface Outcome {
+  readonly phase: 'waiting' | 'streaming' | 'done' | 'stopped' | 'failed'
+  /** Absent until there is a response. */
+  readonly status?: string
+  readonly seconds: number
+  readonly text?: string
+  /** How many items a stream has had. */
+  readonly items?: number
+  /** The whole result, if it is bytes or too long to be shown. */
+  readonly file?: Blob
+  /** Why there is no response, or only a part of it. */
+  readonly error?: string
+}
+
+/** The most characters of a result that are shown. */
+const LONGEST_TEXT = 100_000
+/** Milliseconds between two reads of a stream. They leave the page time to respond, and slow an endless stream down. */
+const PAUSE = 50
+
+type Report = (changes: Partial<Outcome>) => void
+
+/** Never rejects. */
+export async function perform(
+  call: Call,
+  signal: AbortSignal,
+  changed: (outcome: Outcome) => void,
+): Promise<void> {
+  const begin = performance.now()
+  let outcome: Outcome = { phase: 'waiting', seconds: 0 }
+  const report: Report = (changes) => {
+    outcome = { ...outcome, seconds: (performance.now() - begin) / 1000, ...changes }
+    changed(outcome)
+  }
+  report({})
+  try {
+    const response = await send(call, signal)
+    report({ status: `${response.status} ${response.statusText}`.trim() })
+    const type = response.headers.get('content-type') ?? ''
+    if (response.body && type.startsWith('application/x-ndjson')) await follow(response.body, report)
+    else {
+      const file = await response.blob()
+      const seconds = (performance.now() - begin) / 1000
+      const content = type === 'application/octet-stream' ? { file } : await contentOf(file)
+      report({ phase: response.ok ? 'done' : 'failed', seconds, ...content })
+    }
+  } catch (error) {
+    report(signal.aborted ? { phase: 'stopped' } : { phase: 'failed', error: errorOf(error).message })
+  }
+}
+
+async function follow(body: NonNullable<Response['body']>, report: Report): Promise<void> {
+  const [reader, decoder, tail] = [body.getReader(), new TextDecoder(), new StreamTail()]
+  report({ phase: 'streaming', items: 0 })
+  for (let read = await reader.read(); !read.done; read = await reader.read()) {
+    tail.add(decoder.decode(read.value, { stream: true }))
+    report({ items: tail.count - Number(tail.hasFailed), text: tail.lines.join('\n') })
+    await new Promise((resolve) => setTimeout(resolve, PAUSE))
+  }
+  report(
+    tail.hasFailed
+      ? { phase: 'failed', error: 'The stream has failed; see its last line.' }
+      : { phase: 'done' },
+  )
+}
+
+async function contentOf(file: Blob): Promise<Partial<Outcome>> {
+  const isLarge = file.size > 10 * LONGEST_TEXT
+  const text = isLarge ? await file.slice(0, LONGEST_TEXT).text() : indented(await file.text())
+  return isLarge || text.length > LONGEST_TEXT ? { text: `${text.slice(0, LONGEST_TEXT)}…`, file } : { text }
+}
+
+/** A reverse proxy may reply with something other than JSON. */
+function indented(text: string): string {
+  try {
+    return JSON.stringify(JSON.parse(text), null, 2)
+  } catch {
+    return text
+  }
+}

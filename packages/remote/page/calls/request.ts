@@ -1,0 +1,66 @@
+// A call as a request for `fetch`, and as a command for a POSIX shell.
+
+import { hasKey, keyHeaders } from '../api.ts'
+
+/** Whom a call is for. An empty `instance` means any, and an empty `token` none. */
+export interface Callee {
+  readonly interface: string
+  readonly instance: string
+  readonly token: string
+}
+
+export interface Call extends Callee {
+  readonly method: string
+  /** The gateway decides what the texts of fields stand for. A string is JSON. */
+  readonly body: URLSearchParams | string | File | null
+}
+
+/** Like `encodeURIComponent`, which throws for half of a surrogate pair. */
+function encoded(text: string): string {
+  return encodeURIComponent(text.replace(/\p{Surrogate}/gu, '\ufffd'))
+}
+
+export function pathOf(name: string, member: string): string {
+  return `call/${encoded(name)}/${encoded(member)}`
+}
+
+export function calleeHeaders({ instance, token }: Callee): Record<string, string> {
+  return {
+    ...(instance !== '' && { 'x-czmq-service': encoded(instance).replaceAll('%2F', '/') }),
+    ...(token !== '' && { 'x-czmq-token': token }),
+  }
+}
+
+function headersOf(call: Call): Record<string, string> {
+  const { body } = call
+  const type =
+    body instanceof File ? 'application/octet-stream' : typeof body === 'string' && 'application/json'
+  return { ...calleeHeaders(call), ...(type && { 'content-type': type }) }
+}
+
+export function send(call: Call, signal: AbortSignal): Promise<Response> {
+  const headers = { ...keyHeaders(), ...headersOf(call) }
+  return fetch(pathOf(call.interface, call.method), { method: 'POST', headers, body: call.body, signal })
+}
+
+/** Variables stand for the key and the token, because commands end up in chats and histories. */
+export function curlOf(call: Call): string {
+  const url = new URL(pathOf(call.interface, call.method), location.href)
+  const headers = Object.entries(headersOf({ ...call, token: '' }))
+  return [
+    `curl --no-buffer --request POST ${quoted(url.origin + url.pathname)}`,
+    ...(hasKey() ? ['--header "x-czmq-key: $CZMQ_KEY"'] : []),
+    ...(call.token === '' ? [] : ['--header "x-czmq-token: $CZMQ_TOKEN"']),
+    ...headers.map(([name, value]) => `--header ${quoted(`${name}: ${value}`)}`),
+    ...dataOf(call),
+  ].join(' \\\n  ')
+}
+
+function dataOf({ body }: Call): string[] {
+  if (body instanceof File) return [`--data-binary ${quoted(`@./${body.name}`)}`]
+  return body === null || String(body) === '' ? [] : [`--data-raw ${quoted(String(body))}`]
+}
+
+function quoted(text: string): string {
+  return `'${text.replaceAll("'", String.raw`'\''`)}'`
+}

@@ -1,0 +1,71 @@
+import type { VNode } from 'preact'
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { Scrollable } from '../components/lists.tsx'
+import { Notice, Text } from '../components/text.tsx'
+import { bytes, duration, plural, visible } from '../format.ts'
+import type { Outcome } from './outcome.ts'
+import { MOST_ITEMS } from './stream-tail.ts'
+
+const PHASES: Record<Outcome['phase'], [look: string, label: string]> = {
+  waiting: ['checking', 'Waiting'],
+  streaming: ['up', 'Streaming'],
+  done: ['up', 'Done'],
+  stopped: ['gone', 'Stopped'],
+  failed: ['failing', 'Failed'],
+}
+
+export function Result({ outcome, method }: { outcome: Outcome; method: string }): VNode {
+  const { phase, status, seconds, text, items, file, error } = outcome
+  const [look, label] = PHASES[phase]
+  const output = useRef<HTMLPreElement>(null)
+  useLayoutEffect(() => {
+    const region = output.current?.parentElement
+    if (items !== undefined) region?.scrollTo(0, region.scrollHeight)
+  }, [items])
+  return (
+    <section class="card result">
+      <div class="bar">
+        <h2>Result</h2>
+        <span class={`badge ${look}`} role="status">
+          {label}
+        </span>
+        {status && <span class="status">{status}</span>}
+        {phase !== 'waiting' && <span class="muted duration">{duration(seconds)}</span>}
+        {items !== undefined && (
+          <span class="muted items">
+            {plural(items, 'item')}
+            {items > MOST_ITEMS && `, the last ${MOST_ITEMS} shown`}
+          </span>
+        )}
+      </div>
+      {error && (
+        <Notice>
+          <Text>{error}</Text>
+        </Notice>
+      )}
+      {text && (
+        <Scrollable label="Output">
+          <pre ref={output}>{visible(text)}</pre>
+        </Scrollable>
+      )}
+      {file && <Download file={file} name={`${method}.${text ? 'json' : 'bin'}`} />}
+    </section>
+  )
+}
+
+function Download({ file, name }: { file: Blob; name: string }): VNode {
+  const [url, setUrl] = useState('')
+  useEffect(() => {
+    const made = URL.createObjectURL(file)
+    setUrl(made)
+    return () => URL.revokeObjectURL(made)
+  }, [file])
+  return (
+    <p class="download">
+      <a href={url} download={name}>
+        Download <Text>{name}</Text>
+      </a>{' '}
+      <span class="muted">{bytes(file.size)}</span>
+    </p>
+  )
+}

@@ -1,0 +1,25 @@
+/** The most items that are kept, and the most characters of each. */
+export const [MOST_ITEMS, LONGEST_ITEM] = [100, 2000]
+
+/** The last lines of a stream of JSON lines. Its memory is bounded, however long the stream or a line is. */
+export class StreamTail {
+  /** How many lines have arrived. */
+  count = 0
+  lines: readonly string[] = []
+  #partial = ''
+
+  add(chunk: string): void {
+    const lines = (this.#partial + chunk).split('\n')
+    this.#partial = (lines.pop() ?? '').slice(0, LONGEST_ITEM + 1)
+    this.count += lines.length
+    const kept = lines
+      .slice(-MOST_ITEMS)
+      .map((each) => (each.length > LONGEST_ITEM ? `${each.slice(0, LONGEST_ITEM)}…` : each))
+    this.lines = [...this.lines, ...kept].slice(-MOST_ITEMS)
+  }
+
+  /** Whether the last line is the gateway's report of a failure. */
+  get hasFailed(): boolean {
+    return this.lines.at(-1)?.startsWith('{"$failure":') === true
+  }
+}

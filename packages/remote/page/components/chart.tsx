@@ -1,0 +1,113 @@
+import type { VNode } from 'preact'
+import { useEffect, useRef } from 'preact/hooks'
+import uPlot from 'uplot'
+import type { Point } from '../../src/http/dashboard/views.ts'
+import { NONE } from '../format.ts'
+
+/** A line of a chart: the index of its values in a point, and the CSS variable of its colour. */
+export interface Line {
+  readonly label: string
+  readonly index: 1 | 2 | 3 | 4
+  readonly colour: string
+}
+
+/** A kind of chart; it must be the same object whenever the chart is rendered. */
+export interface ChartKind {
+  readonly title: string
+  readonly lines: readonly Line[]
+  /** The least that the top of the axis stands for. */
+  readonly least: number
+  format(value: number): string
+}
+
+const HEIGHT = 170
+const FONT = '11px system-ui, sans-serif'
+
+/** A chart of the last `span` seconds. */
+export function Chart({
+  kind,
+  history,
+  span,
+}: {
+  kind: ChartKind
+  history: readonly Point[]
+  span: number
+}): VNode {
+  const place = useRef<HTMLDivElement>(null)
+  const plot = useRef<uPlot>(null)
+  useEffect(() => {
+    const element = place.current
+    if (!element) return undefined
+    const made = new uPlot(optionsOf(kind, element.clientWidth), undefined, element)
+    const observer = new ResizeObserver(() => made.setSize({ width: element.clientWidth, height: HEIGHT }))
+    observer.observe(element)
+    plot.current = made
+    return () => {
+      observer.disconnect()
+      made.destroy()
+    }
+  }, [kind])
+  useEffect(() => {
+    const values = kind.lines.map(({ index }) => history.map((each) => each[index] ?? null))
+    plot.current?.batch((made: uPlot) => {
+      made.setData([history.map(([age]) => -age), ...values], false)
+      made.setScale('x', { min: -span, max: 0 })
+    })
+  }, [kind, history, span])
+  return (
+    <section class="card chart">
+      <h2>{kind.title}</h2>
+      <div ref={place} role="img" aria-label={`${kind.title} over the last ${span} seconds`} />
+    </section>
+  )
+}
+
+/** Colours are read whenever the chart is drawn, so that it follows the colour scheme. */
+function colour(name: string, alpha = ''): () => string {
+  return () => getComputedStyle(document.documentElement).getPropertyValue(name).trim() + alpha
+}
+
+function ago(seconds: number): string {
+  const whole = Math.round(-seconds)
+  return whole === 0 ? 'now' : `−${Math.floor(whole / 60)}:${String(whole % 60).padStart(2, '0')}`
+}
+
+function optionsOf({ lines, least, format }: ChartKind, width: number): uPlot.Options {
+  const axis = {
+    stroke: colour('--muted'),
+    font: FONT,
+    ticks: { show: false },
+    grid: { stroke: colour('--line'), width: 1 },
+  }
+  return {
+    width,
+    height: HEIGHT,
+    padding: [8, 24, 0, 0],
+    cursor: { y: false, drag: { x: false, y: false } },
+    scales: {
+      x: { time: false },
+      y: { range: (_, __, highest) => [0, Math.max(least, 1.15 * (highest ?? 0))] },
+    },
+    axes: [
+      { ...axis, size: 26, incrs: [15, 30, 60, 120], values: (_, ticks) => ticks.map(ago) },
+      { ...axis, size: 56, values: (_, ticks) => ticks.map(format) },
+    ],
+    series: [
+      { label: 'Time', value: (_, seconds: number | null) => (seconds === null ? '' : ago(seconds)) },
+      ...lines.map(
+        ({ label, colour: name }): uPlot.Series => ({
+          label,
+          stroke: colour(name),
+          fill: colour(name, '22'),
+          width: 1.5,
+          points: { show: false },
+          // Without a cursor, the legend shows the latest value
+          value: (plot, value: number | null, series, index) => {
+            const shown = index === null ? plot.data[series]?.at(-1) : value
+            return typeof shown === 'number' ? format(shown) : NONE
+          },
+        }),
+      ),
+    ],
+  }
+}

@@ -1,0 +1,80 @@
+// The figures of an instance or a method, as tiles and as cells of a table.
+
+import type { ComponentChildren, VNode } from 'preact'
+import type { Figures, Measure, Point } from '../../src/http/dashboard/views.ts'
+import { count, latency, NONE, percent, rate } from '../format.ts'
+import { Sparkline } from './sparkline.tsx'
+
+export const HEADINGS: Record<Measure, string> = {
+  rate: 'Calls/s',
+  inFlight: 'In flight',
+  errors: 'Errors',
+  p95: 'p95',
+}
+
+export const PERIODS: Record<Figures['period'], string> = {
+  recent: 'in the last 10 s',
+  earlier: 'when it was last called',
+  start: 'since it started',
+}
+
+interface TileProps {
+  label: string
+  value: string
+  isBad?: boolean
+  children?: ComponentChildren
+}
+
+export function Tile({ label, value, isBad, children }: TileProps): VNode {
+  return (
+    <div class="tile card">
+      <dt>{label}</dt>
+      <dd class={isBad ? 'value bad' : 'value'}>{value}</dd>
+      <dd class="muted">{children}</dd>
+    </div>
+  )
+}
+
+interface CellsProps {
+  figures: Figures | null
+  history: readonly Point[]
+  /** The seconds that all charts of the table show. */
+  span: number
+}
+
+/** A cell for each of {@link HEADINGS}, and one with a chart. */
+export function FigureCells({ figures, history, span }: CellsProps): VNode {
+  const isOld = figures !== null && figures.period !== 'recent' && figures.calls > 0
+  const cell = (measure: Measure, text: string, look = ''): VNode => (
+    <td class={`number ${look}`} data-label={HEADINGS[measure]}>
+      {text}
+    </td>
+  )
+  return (
+    <>
+      {cell('rate', rate(figures?.rate ?? null))}
+      {cell('inFlight', figures ? count(figures.inFlight) : NONE)}
+      {cell('errors', percent(figures?.errors ?? null), figures?.errors ? 'bad' : '')}
+      {cell('p95', latency(figures?.p95 ?? null))}
+      <td class="trend">
+        {isOld && !history.some(([, calls]) => calls) ? (
+          <span class="muted">
+            No recent calls; figures {figures.period === 'start' ? 'since start' : 'of earlier ones'}
+          </span>
+        ) : (
+          history.length > 0 && <Sparkline history={history} span={span} />
+        )}
+      </td>
+    </>
+  )
+}
+
+/** The seconds that charts show: five minutes, or as many whole minutes as were recorded. */
+export function spanOf(rows: readonly { history: readonly Point[] }[]): number {
+  const oldest = Math.max(1, ...rows.map(({ history }) => history[0]?.[0] ?? 0))
+  return Math.min(300, 60 * Math.ceil(oldest / 60))
+}
+
+export function spanHeading(span: number): string {
+  return span === 60 ? 'Last minute' : `Last ${span / 60} minutes`
+}

@@ -1,0 +1,52 @@
+// The controls of long lists, whose state is in the URL.
+
+import type { ComponentChildren, VNode } from 'preact'
+import type { Slice } from '../../src/http/dashboard/views.ts'
+import { count } from '../format.ts'
+import { changeQuery } from '../route.ts'
+
+export function Filter({ value = '', label }: { value: string | undefined; label: string }): VNode {
+  return (
+    <input
+      class="filter"
+      type="search"
+      aria-label={label}
+      placeholder={label}
+      value={value}
+      onInput={({ currentTarget }) => changeQuery({ filter: currentTarget.value, offset: '' })}
+    />
+  )
+}
+
+/** Buttons for the other pages, if there are any. */
+export function Pager({ slice: { rows, offset, limit, total } }: { slice: Slice<unknown> }): VNode | null {
+  if (total <= limit) return null
+  const button = (label: string, to: number): VNode => (
+    <button
+      type="button"
+      disabled={to < 0 || to >= total}
+      onClick={() => changeQuery({ offset: to > 0 ? String(to) : '' })}
+    >
+      {label}
+    </button>
+  )
+  return (
+    <div class="pager">
+      <span>
+        {count(offset + 1)} to {count(offset + rows.length)} of {count(total)}
+      </span>
+      {button('Previous', offset - limit)}
+      {button('Next', offset + limit)}
+    </div>
+  )
+}
+
+/** Content that may be larger than its place. It takes the focus, so that the keyboard can scroll it. */
+export function Scrollable({ label, children }: { label: string; children: ComponentChildren }): VNode {
+  return (
+    // biome-ignore lint/a11y/noNoninteractiveTabindex: WCAG asks for it in regions that scroll
+    <section class="scrollable" aria-label={label} tabIndex={0}>
+      {children}
+    </section>
+  )
+}

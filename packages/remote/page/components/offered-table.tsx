@@ -1,0 +1,80 @@
+import type { ComponentChildren, VNode } from 'preact'
+import type { Cell, Column, TableView } from '../../src/http/dashboard/views.ts'
+import { bytes, duration, NONE, visible } from '../format.ts'
+import { Scrollable } from './lists.tsx'
+import { InstanceLink, Notice, Text } from './text.tsx'
+
+/** A table that services offer about themselves. */
+export function OfferedTable({ table, showsInstance }: { table: TableView; showsInstance: boolean }): VNode {
+  const { title, columns, rows, missing } = table
+  const hasProblems = rows.some(({ problem }) => problem !== null)
+  const looks = columns.map((_, index) =>
+    rows.some(({ cells }) => typeof cells[index] === 'number') ? 'number' : '',
+  )
+  return (
+    <>
+      {missing.map(({ instance, reason }) => (
+        <Notice key={instance}>
+          The rows of <InstanceLink name={instance} /> are missing. <Text>{reason}</Text>
+        </Notice>
+      ))}
+      {rows.length === 0 ? (
+        <p class="empty">No rows.</p>
+      ) : (
+        <Scrollable label={`Table ${visible(title)}`}>
+          <table class="offered">
+            <thead>
+              <tr>
+                {showsInstance && <th>Instance</th>}
+                {columns.map(({ name }, index) => (
+                  <th key={name} class={looks[index]}>
+                    <Text>{name}</Text>
+                  </th>
+                ))}
+                {hasProblems && <th>Problem</th>}
+              </tr>
+            </thead>
+            <tbody>
+              {rows.map(({ instance, cells, problem }, at) => (
+                <tr key={at} class={problem === null ? '' : 'warning'}>
+                  {showsInstance && (
+                    <td>
+                      <InstanceLink name={instance} />
+                    </td>
+                  )}
+                  {columns.map((column, index) => (
+                    <td key={column.name} class={looks[index]}>
+                      {contentOf(cells[index] ?? null, column)}
+                    </td>
+                  ))}
+                  {hasProblems && <td class="problem">{problem !== null && <Text>{problem}</Text>}</td>}
+                </tr>
+              ))}
+            </tbody>
+          </table>
+        </Scrollable>
+      )}
+    </>
+  )
+}
+
+function contentOf(cell: Cell, { unit }: Column): ComponentChildren {
+  if (cell === null || cell === '' || (Array.isArray(cell) && cell.length === 0))
+    return <span class="muted">{NONE}</span>
+  if (typeof cell === 'boolean') return cell ? 'yes' : 'no'
+  if (typeof cell === 'string') return <Text>{cell}</Text>
+  // A number without a unit may be an id, so it is neither rounded nor grouped
+  if (typeof cell === 'number') return unit === null ? String(cell) : { bytes, seconds: duration }[unit](cell)
+  return (
+    <span class="tags">
+      {cell.map(([name, text]) => (
+        <span class="tag" key={name}>
+          <span class="muted">
+            <Text>{name}</Text>
+          </span>{' '}
+          <Text>{text}</Text>
+        </span>
+      ))}
+    </span>
+  )
+}

@@ -1,0 +1,59 @@
+// Numbers and texts as the page writes them.
+
+const whole = new Intl.NumberFormat('en', { maximumFractionDigits: 0 })
+const short = new Intl.NumberFormat('en', { maximumSignificantDigits: 3 })
+/** Stands for a value that is not known. */
+export const NONE = '–'
+
+export function count(value: number): string {
+  return whole.format(value)
+}
+
+/** Three digits, or all digits before the point. */
+export function decimal(value: number | null): string {
+  if (value === null) return NONE
+  return (Math.abs(value) >= 100 ? whole : short).format(value)
+}
+
+export function rate(value: number | null): string {
+  if (value === null || value === 0 || value >= 100) return decimal(value)
+  return value < 0.05 ? '< 0.1' : value.toFixed(1)
+}
+
+/** Only all is 100%, and only none is 0%. */
+export function percent(share: number | null): string {
+  if (share === null) return NONE
+  if (share === 0 || share === 1) return `${share * 100}%`
+  return share < 0.001 ? '< 0.1%' : `${Math.min(99.9, share * 100).toFixed(1)}%`
+}
+
+export function duration(seconds: number): string {
+  if (seconds < 0.9995) return `${decimal(seconds * 1000)} ms`
+  if (seconds < 120) return `${decimal(seconds)} s`
+  return seconds < 7200 ? `${decimal(seconds / 60)} min` : `${decimal(seconds / 3600)} h`
+}
+
+/** A percentile. Below the lowest bucket of the metrics and above the highest, only the bound is known. */
+export function latency(seconds: number | null): string {
+  if (seconds === null) return NONE
+  if (seconds <= 0.0005) return '< 0.5 ms'
+  return seconds >= 10 ? '> 10 s' : duration(Number(seconds.toPrecision(2)))
+}
+
+export function bytes(size: number): string {
+  const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB']
+  const power = Math.min(units.length - 1, Math.floor(Math.log2(Math.max(1, size)) / 10))
+  return `${decimal(size / 1024 ** power)} ${units[power]}`
+}
+
+export function plural(amount: number, noun: string): string {
+  return `${count(amount)} ${noun}${amount === 1 ? '' : 's'}`
+}
+
+/** Writes control characters, and marks that turn the direction of text, as escapes. Tabs and line feeds remain. */
+export function visible(text: string): string {
+  return text.replace(
+    /(?![\t\n])[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu,
+    (mark) => `\\u${mark.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  )
+}

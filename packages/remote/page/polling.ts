@@ -1,0 +1,65 @@
+import { useEffect, useState } from 'preact/hooks'
+import type { Reply, Views } from '../src/http/dashboard/views.ts'
+import { ApiError, errorOf, getJson } from './api.ts'
+import { type Route, searchOf } from './route.ts'
+
+/** Milliseconds between two requests: usually, and while instances have not replied yet. */
+const [INTERVAL, FIRST_INTERVAL] = [1000, 300]
+/** Milliseconds after which the gateway counts as not responding. */
+const TIMEOUT = 8000
+const PATHS = { overview: 'instances', instance: 'instance', table: 'table', calls: 'summary' } as const
+
+/** The latest reply for a view, and the error of the request after it, if that has failed. */
+export interface Polled {
+  /** The subject of the reply; see {@link subjectOf}. */
+  readonly subject: string
+  readonly reply: Reply<keyof Views> | null
+  readonly error: Error | null
+}
+
+/** Identifies what a view shows, whatever its filter, order and page. */
+export function subjectOf({ view, query }: Route): string {
+  return `${view} ${query.name ?? query.title ?? ''}`
+}
+
+/**
+ * Polls the gateway for a view. A hidden tab does not ask, so that the gateway leaves the services alone.
+ *
+ * @param options - Unless `isLive`, it asks once. It starts again when `attempt` changes.
+ */
+export function usePolling(route: Route, { isLive, attempt }: { isLive: boolean; attempt: number }): Polled {
+  const [polled, setPolled] = useState<Polled>({ subject: '', reply: null, error: null })
+  const path = `dashboard/${PATHS[route.view]}?${route.view === 'calls' ? '' : searchOf(route.query)}`
+  const subject = subjectOf(route)
+  useEffect(() => {
+    const stopped = new AbortController()
+    const { signal } = stopped
+    const poll = async (): Promise<void> => {
+      do {
+        const reply = await request(path, signal)
+        if (signal.aborted) return
+        setPolled((before) =>
+          reply instanceof Error ? { ...before, error: reply } : { subject, reply, error: null },
+        )
+        if (reply instanceof ApiError && reply.status === 401) return
+        const isChecking = !(reply instanceof Error) && reply.summary.states.checking > 0
+        await nextTurn(isChecking ? FIRST_INTERVAL : INTERVAL)
+      } while (isLive && !signal.aborted)
+    }
+    void poll()
+    return () => stopped.abort()
+  }, [path, subject, isLive, attempt])
+  return polled
+}
+
+function request(path: string, signal: AbortSignal): Promise<Reply<keyof Views> | Error> {
+  return getJson<Reply<keyof Views>>(path, AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT)])).catch(
+    errorOf,
+  )
+}
+
+async function nextTurn(delay: number): Promise<void> {
+  await new Promise((resolve) => setTimeout(resolve, delay))
+  while (document.hidden)
+    await new Promise((resolve) => document.addEventListener('visibilitychange', resolve, { once: true }))
+}

@@ -1,0 +1,152 @@
+import type { VNode } from 'preact'
+import type { InstanceView } from '../../src/http/dashboard/views.ts'
+import { Chart, type ChartKind } from '../components/chart.tsx'
+import { PERIODS, spanOf, Tile } from '../components/figures.tsx'
+import { OfferedTable } from '../components/offered-table.tsx'
+import { MetricsHint, StateBadge, Tags, Text } from '../components/text.tsx'
+import { count, decimal, duration, latency, percent, plural, rate } from '../format.ts'
+import { hrefOf } from '../route.ts'
+import { ErrorsByCode, Methods } from './methods.tsx'
+
+const CHARTS: readonly ChartKind[] = [
+  {
+    title: 'Calls a second',
+    lines: [
+      { label: 'All', index: 1, colour: '--accent' },
+      { label: 'Failed', index: 2, colour: '--bad' },
+    ],
+    least: 1,
+    format: decimal,
+  },
+  {
+    title: '95th percentile',
+    lines: [{ label: 'p95', index: 4, colour: '--accent' }],
+    least: 0.001,
+    format: duration,
+  },
+  {
+    title: 'Calls in flight',
+    lines: [{ label: 'In flight', index: 3, colour: '--accent' }],
+    least: 4,
+    format: decimal,
+  },
+]
+
+export function InstancePage({ name, instance }: { name: string; instance: InstanceView | null }): VNode {
+  return (
+    <>
+      <div class="title">
+        <h1>
+          <Text>{name}</Text>
+        </h1>
+        {instance && <StateBadge state={instance.state} />}
+      </div>
+      {instance ? (
+        <Details instance={instance} />
+      ) : (
+        <p class="card empty">No instance of this name is registered.</p>
+      )}
+    </>
+  )
+}
+
+function Details({ instance }: { instance: InstanceView }): VNode {
+  const { name, state, note, hasMetrics, history, tables } = instance
+  return (
+    <>
+      {note && (
+        <p class={`notice ${state}`}>
+          <Text>{note}</Text>
+        </p>
+      )}
+      <Registration instance={instance} />
+      {tables.map((table) => (
+        <section class="card" key={table.title}>
+          <h2>
+            <Text>{table.title}</Text>
+          </h2>
+          <OfferedTable table={table} showsInstance={false} />
+          {table.total > table.limit && (
+            <p class="pager">
+              <a href={hrefOf('table', { title: table.title, filter: name })}>
+                All {plural(table.total, 'row')}
+              </a>
+            </p>
+          )}
+        </section>
+      ))}
+      {hasMetrics ? (
+        <>
+          <Totals instance={instance} />
+          <div class="charts">
+            {CHARTS.map((kind) => (
+              <Chart key={kind.title} kind={kind} history={history} span={spanOf([instance])} />
+            ))}
+          </div>
+          <Methods instance={instance} />
+          <ErrorsByCode instance={instance} />
+        </>
+      ) : (
+        <p class="card empty">
+          <MetricsHint />
+        </p>
+      )}
+    </>
+  )
+}
+
+function Registration({
+  instance: { name, addresses, interfaces, tags },
+}: {
+  instance: InstanceView
+}): VNode {
+  return (
+    <dl class="facts">
+      <div>
+        <dt>Address</dt>
+        <dd>
+          <Text>{addresses.join(', ')}</Text>
+        </dd>
+      </div>
+      <div>
+        <dt>Interfaces</dt>
+        <dd class="tags">
+          {interfaces.map((each) => (
+            <a key={each} href={hrefOf('calls', { interface: each, instance: name })}>
+              <Text>{each}</Text>
+            </a>
+          ))}
+        </dd>
+      </div>
+      {tags.length > 0 && (
+        <div>
+          <dt>Tags</dt>
+          <dd>
+            <Tags tags={tags} />
+          </dd>
+        </div>
+      )}
+    </dl>
+  )
+}
+
+function Totals({ instance: { figures } }: { instance: InstanceView }): VNode | null {
+  if (figures === null) return null
+  const period = PERIODS[figures.period]
+  return (
+    <dl class="tiles">
+      <Tile label="Calls a second" value={rate(figures.rate)}>
+        {PERIODS.recent}
+      </Tile>
+      <Tile label="Calls in flight" value={count(figures.inFlight)}>
+        now
+      </Tile>
+      <Tile label="Errors" value={percent(figures.errors)} isBad={figures.failed > 0}>
+        {count(figures.failed)} of {count(figures.calls)} {period}
+      </Tile>
+      <Tile label="95th percentile" value={latency(figures.p95)}>
+        {period}
+      </Tile>
+    </dl>
+  )
+}

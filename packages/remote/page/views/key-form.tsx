@@ -1,0 +1,38 @@
+import type { VNode } from 'preact'
+import { useState } from 'preact/hooks'
+import { hasKey, setKey } from '../api.ts'
+import { Notice } from '../components/text.tsx'
+
+/** Asks for the gateway's key. */
+export function KeyForm({ entered }: { entered(): void }): VNode {
+  const [value, setValue] = useState('')
+  const [wasRefused] = useState(hasKey)
+  const submit = (event: Event): void => {
+    event.preventDefault()
+    setKey(value)
+    entered()
+  }
+  return (
+    <form class="card form key" onSubmit={submit}>
+      <h1>This gateway needs its key</h1>
+      {wasRefused && <Notice>The key is wrong.</Notice>}
+      <label>
+        Key
+        <input
+          type="password"
+          name="key"
+          autocomplete="off"
+          required
+          pattern="[ -~\xa0-\xff]+"
+          title="A header can only have characters of Latin-1"
+          value={value}
+          onInput={({ currentTarget }) => setValue(currentTarget.value)}
+        />
+      </label>
+      <p class="muted">The page keeps it until you close this tab.</p>
+      <button type="submit" class="primary">
+        Continue
+      </button>
+    </form>
+  )
+}

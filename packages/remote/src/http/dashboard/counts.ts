@@ -1,0 +1,54 @@
+// Arithmetic on the counters of metrics.
+
+import { LATENCY_BUCKETS, type MethodMetrics } from '../../services/metrics.ts'
+
+/** The counters of some methods together. */
+export interface Counts {
+  readonly calls: number
+  readonly failed: number
+  readonly inFlight: number
+  readonly buckets: readonly number[]
+}
+
+export function sumOf(methods: readonly MethodMetrics[]): Counts {
+  const sum = {
+    calls: 0,
+    failed: 0,
+    inFlight: 0,
+    buckets: new Array<number>(LATENCY_BUCKETS.length + 1).fill(0),
+  }
+  for (const { calls, errors, inFlight, buckets } of methods) {
+    sum.calls += calls
+    sum.inFlight += inFlight
+    for (const count of Object.values(errors)) sum.failed += count
+    sum.buckets = sum.buckets.map((count, index) => count + (buckets[index] ?? 0))
+  }
+  return sum
+}
+
+/** What was counted between two readings. */
+export function difference(now: Counts, before: Counts): Counts {
+  return {
+    calls: now.calls - before.calls,
+    failed: now.failed - before.failed,
+    inFlight: now.inFlight,
+    buckets: now.buckets.map((count, index) => count - (before.buckets[index] ?? 0)),
+  }
+}
+
+/**
+ * Estimates the 95th percentile in seconds as Prometheus does: linearly within its bucket, and as the highest bound if it
+ * is above all bounds. Null without calls.
+ */
+export function p95Of({ buckets }: Counts): number | null {
+  const rank = 0.95 * buckets.reduce((sum, count) => sum + count, 0)
+  let below = 0
+  for (const [index, count] of buckets.entries()) {
+    if (count > 0 && below + count >= rank) {
+      const lower = LATENCY_BUCKETS[index - 1] ?? 0
+      return lower + (((LATENCY_BUCKETS[index] ?? lower) - lower) * (rank - below)) / count
+    }
+    below += count
+  }
+  return null
+}

@@ -1,0 +1,43 @@
+import type { Context } from '../../client/context.ts'
+import type { Exposure } from '../../gateway/exposure.ts'
+import { HttpFailure } from '../failure.ts'
+import type { Health } from '../health.ts'
+import { instanceView, overview, summaryOf } from './instance-views.ts'
+import { Monitor } from './monitor.ts'
+import { tableView } from './table-views.ts'
+import type { Reply, Views } from './views.ts'
+
+type View<Name extends keyof Views> = (query: URLSearchParams) => Views[Name]
+
+/** The routes below `/dashboard`, which the page polls. They reply with what is known, and wait for no service. */
+export class Dashboard {
+  readonly #monitor: Monitor
+  readonly #views: { [Name in keyof Views]: View<Name> }
+
+  constructor(context: Context, exposure: Exposure, health: Health) {
+    this.#monitor = new Monitor(context, exposure, health)
+    const { instances } = this.#monitor
+    this.#views = {
+      summary: () => null,
+      instances: (query) => overview([...instances.values()], query, exposure),
+      instance: (query) => {
+        const instance = instances.get(query.get('name') ?? '')
+        return instance ? instanceView(instance, exposure) : null
+      },
+      table: (query) => tableView([...instances.values()], query.get('title') ?? '', query),
+    }
+  }
+
+  /** @throws {@link HttpFailure} (rejects with) 404. */
+  async reply(name: string, query: URLSearchParams): Promise<Reply<keyof Views>> {
+    if (!Object.hasOwn(this.#views, name)) throw new HttpFailure(404, 'The dashboard has no such view')
+    await this.#monitor.view()
+    const { instances, hasNameserver } = this.#monitor
+    const view = this.#views[name as keyof Views](query)
+    return { summary: summaryOf([...instances.values()], hasNameserver), view }
+  }
+
+  close(): Promise<void> {
+    return this.#monitor.close()
+  }
+}

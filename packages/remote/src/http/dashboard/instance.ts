@@ -1,0 +1,173 @@
+import type { Context } from '../../client/context.ts'
+import type { Exposure } from '../../gateway/exposure.ts'
+import { METRICS, type MethodMetrics } from '../../services/metrics.ts'
+import type { NameRecord } from '../../services/nameserver-api.ts'
+import { TABLES, type TablesApi } from '../../services/tables.ts'
+import { messageOf, type Probed, probe, proxyAt } from '../probe.ts'
+import { sumOf } from './counts.ts'
+import { type OfferedTable, offeredTables, shortened } from './offered-tables.ts'
+import { Series } from './series.ts'
+import type { State } from './views.ts'
+
+/** From this share of errors on, an instance counts as failing. */
+const FAILING = 0.05
+/** Milliseconds between two requests for tables: at least, and for each of their rows. */
+const [TABLES_INTERVAL, ROW_INTERVAL] = [2000, 1]
+
+/** What the dashboard knows about one instance. */
+export class Instance {
+  readonly series: Series = new Series()
+  /** The counters of its exposed methods, as last read. */
+  methods: readonly MethodMetrics[] = []
+  /** As last read; they are out of date while there is a {@link tablesProblem}. */
+  tables: readonly OfferedTable[] = []
+  tablesProblem: string | null = null
+  /** When it left the nameserver; null while it is registered. */
+  goneAt: number | null = null
+  /** When it was last asked; infinite while its reply is awaited. */
+  askedAt: number = Number.NEGATIVE_INFINITY
+  /** Until when there is a series for each method. For all of very many instances, these would cost too much. */
+  detailedUntil = 0
+  readonly #exposure: Exposure
+  readonly #methodSeries = new Map<string, Series>()
+  #record: NameRecord
+  #probed: Probed | null = null
+  #tablesDue = 0
+  /** Counts pauses and restarts, after which earlier replies are ignored. */
+  #epoch = 0
+
+  constructor(record: NameRecord, exposure: Exposure) {
+    this.#record = record
+    this.#exposure = exposure
+  }
+
+  get record(): NameRecord {
+    return this.#record
+  }
+
+  /** Its record has changed, or was registered again. */
+  update(record: NameRecord): void {
+    if (record.boot !== this.#record.boot || this.goneAt !== null) this.pause()
+    if (record.boot !== this.#record.boot) {
+      for (const each of this.#allSeries()) each.restart(performance.now())
+      this.methods = []
+      this.tables = []
+    }
+    this.#record = record
+    this.goneAt = null
+  }
+
+  /** It is not asked for a while, so its state is not known. */
+  pause(): void {
+    this.#interrupt()
+    this.#probed = null
+  }
+
+  /** It has left the nameserver. */
+  leave(): void {
+    this.#interrupt()
+    this.goneAt = performance.now()
+    this.tables = []
+  }
+
+  #interrupt(): void {
+    this.#epoch++
+    this.askedAt = Number.NEGATIVE_INFINITY
+    this.#tablesDue = 0
+    this.tablesProblem = null
+    for (const each of this.#allSeries()) each.interrupt(performance.now())
+  }
+
+  #allSeries(): Series[] {
+    return [this.series, ...this.#methodSeries.values()]
+  }
+
+  /** Asks for its metrics, and for its tables if they are due. Never rejects. */
+  async ask(context: Context): Promise<void> {
+    const [epoch, begin] = [this.#epoch, performance.now()]
+    this.askedAt = Number.POSITIVE_INFINITY
+    if (begin >= this.#tablesDue) void this.#askForTables(context)
+    const probed = await probe(context, this.#record)
+    if (epoch !== this.#epoch) return
+    this.askedAt = begin
+    this.#probed = probed
+    if (probed.methods) this.#count(probed.methods)
+    else for (const each of this.#allSeries()) each.interrupt(performance.now())
+  }
+
+  #count(all: readonly MethodMetrics[]): void {
+    const now = performance.now()
+    const tabled = this.#record.data?.[TABLES]
+    // The dashboard's own calls are no load
+    this.methods = this.#exposure
+      .metricsOf(this.#record, all)
+      .filter(
+        (each) => each.interface !== METRICS && !(each.interface === tabled && each.method === 'tables'),
+      )
+    this.series.add(now, sumOf(this.methods))
+    const series = new Map(
+      now < this.detailedUntil ? this.methods.map((each) => [each, this.seriesOf(each)]) : [],
+    )
+    this.#methodSeries.clear()
+    for (const [method, each] of series) {
+      each.add(now, sumOf([method]))
+      this.#methodSeries.set(idOf(method), each)
+    }
+  }
+
+  /** The series of a method; an empty one if it has none. */
+  seriesOf(method: MethodMetrics): Series {
+    return this.#methodSeries.get(idOf(method)) ?? new Series()
+  }
+
+  async #askForTables(context: Context): Promise<void> {
+    const name = this.#record.data?.[TABLES]
+    if (typeof name !== 'string' || !this.#record.interfaces.includes(name) || !this.#exposure.has(name)) {
+      this.tables = []
+      this.tablesProblem = null
+      return
+    }
+    const [epoch, begin] = [this.#epoch, performance.now()]
+    this.#tablesDue = Number.POSITIVE_INFINITY
+    const reply = await proxyAt<TablesApi>(context, this.#record, name)
+      .then(async (proxy) => offeredTables(await proxy.tables()))
+      .catch((error: unknown) => shortened(messageOf(error)))
+    if (epoch !== this.#epoch) return
+    this.tablesProblem = typeof reply === 'string' ? reply : null
+    if (typeof reply !== 'string') this.tables = reply
+    const rows = this.tables.reduce((sum, each) => sum + each.rows.length, 0)
+    this.#tablesDue = begin + Math.max(TABLES_INTERVAL, rows * ROW_INTERVAL)
+  }
+
+  get state(): State {
+    const up = this.#probed?.up
+    if (up === false) return 'down'
+    if (this.goneAt !== null) return 'gone'
+    if (up !== true) return up === null ? 'unknown' : 'checking'
+    if ((this.series.figures?.errors ?? 0) >= FAILING) return 'failing'
+    return this.tablesProblem !== null || this.tables.some(({ problems }) => problems > 0) ? 'warning' : 'up'
+  }
+
+  /** Explains its state, or why it has no figures. */
+  get note(): string {
+    const { state } = this
+    if (this.goneAt !== null)
+      return state === 'down' ? 'It stopped responding, and its name is gone' : 'It is no longer registered'
+    const reason = shortened(this.#probed?.reason ?? '')
+    if (state !== 'warning' && state !== 'failing') return reason
+    const { failed = 0, calls = 0 } = this.series.figures ?? {}
+    const errors = state === 'failing' ? `${failed} of ${calls} ${calls === 1 ? 'call' : 'calls'} failed` : ''
+    return [errors, ...this.#tableNotes(), reason].filter((each) => each !== '').join('. ')
+  }
+
+  #tableNotes(): string[] {
+    if (this.tablesProblem !== null) return [`Its tables cannot be read: ${this.tablesProblem}`]
+    return this.tables
+      .filter(({ problems }) => problems > 0)
+      .map(({ title, problems }) => `${problems} ${problems === 1 ? 'problem' : 'problems'} in ${title}`)
+  }
+}
+
+function idOf({ interface: name, method }: MethodMetrics): string {
+  return `${name} ${method}`
+}

@@ -1,0 +1,149 @@
+import { setImmediate, setTimeout as sleep } from 'node:timers/promises'
+import type { Context } from '../../client/context.ts'
+import type { Exposure } from '../../gateway/exposure.ts'
+import type { NameChange } from '../../services/nameserver-api.ts'
+import type { Health } from '../health.ts'
+import { Instance } from './instance.ts'
+import { HISTORY } from './series.ts'
+
+/** Milliseconds without a request after which there is no viewer any more. The page asks every second. */
+const IDLE = 4000
+/** Milliseconds between two requests to an instance: at least, and for each instance that there is. */
+const [SHORTEST_ROUND, PER_INSTANCE] = [1000, 3]
+/** Requests are sent in batches of limited size, so that calls through the gateway wait for none for long. */
+const [TICK, MOST_PER_TICK] = [100, 100]
+/** Milliseconds that the first viewer waits for the records. A watch does not report that there are none. */
+const FIRST_RECORDS = 1000
+/** With up to so many instances, all have charts for each method. With more, only those that a viewer opens. */
+const FEW = 50
+/** So many instances that have left the nameserver are still shown. */
+const MOST_GONE = 1000
+/** The requests find silent peers, so heartbeats can be rare. */
+const HEARTBEAT = { interval: 20_000, timeout: 60_000 }
+
+/** What exists only while there are viewers. */
+interface Run {
+  /** Has its own connections, so that these can be closed. */
+  readonly client: Context
+  readonly stopped: AbortController
+  readonly timer: NodeJS.Timeout
+  readonly ready: Promise<unknown>
+}
+
+/** Follows the nameserver and polls all instances: once for all viewers, and only while there are some. */
+export class Monitor {
+  /** By name. */
+  readonly instances: Map<string, Instance> = new Map()
+  /** Whether a nameserver replied when it was last asked. */
+  hasNameserver = true
+  readonly #context: Context
+  readonly #exposure: Exposure
+  readonly #health: Health
+  /** The instances of the run before, whose charts continue if they are still registered. */
+  #earlier = new Map<string, Instance>()
+  #run: Run | null = null
+  #viewedAt = 0
+  #roundAt = 0
+  #isClosed = false
+
+  constructor(context: Context, exposure: Exposure, health: Health) {
+    this.#context = context
+    this.#exposure = exposure
+    this.#health = health
+  }
+
+  /** Notes that there is a viewer. Resolves when the instances are known. */
+  async view(): Promise<void> {
+    this.#viewedAt = performance.now()
+    if (!this.#isClosed) this.#run ??= this.#start()
+    await this.#run?.ready
+  }
+
+  #start(): Run {
+    const client = this.#context.sibling({ heartbeat: HEARTBEAT })
+    const stopped = new AbortController()
+    const first = new Promise<void>((resolve) => void this.#follow(stopped.signal, resolve))
+    // The records of a watch arrive together, and are all read before the next event loop iteration
+    const ready = Promise.race([first.then(() => setImmediate()), this.#withoutRecords(first)])
+    return { client, stopped, ready, timer: setInterval(() => this.#tick(client), TICK) }
+  }
+
+  /** An empty list must not be shown before it is known whether a nameserver replies. */
+  async #withoutRecords(first: Promise<void>): Promise<void> {
+    await Promise.all([
+      this.#checkNameserver(),
+      Promise.race([first, sleep(FIRST_RECORDS, 0, { ref: false })]),
+    ])
+    await setImmediate()
+  }
+
+  async #checkNameserver(): Promise<void> {
+    this.hasNameserver = await this.#health.check()
+  }
+
+  async #follow(signal: AbortSignal, received: () => void): Promise<void> {
+    for await (const change of this.#context.watch(undefined, { signal })) {
+      if (signal.aborted) return
+      this.#apply(change)
+      received()
+    }
+  }
+
+  #apply({ type, record }: NameChange): void {
+    const { service } = record
+    if (type === 'gone') this.instances.get(service)?.leave()
+    else if (!this.#exposure.hasInstance(record)) this.instances.delete(service)
+    else {
+      const known = this.instances.get(service) ?? this.#earlier.get(service)
+      known?.update(record)
+      this.#earlier.delete(service)
+      this.instances.set(service, known ?? new Instance(record, this.#exposure))
+    }
+  }
+
+  #tick(client: Context): void {
+    const now = performance.now()
+    if (now > this.#viewedAt + IDLE) {
+      void this.#stop()
+      return
+    }
+    if (now >= this.#roundAt + SHORTEST_ROUND) {
+      this.#roundAt = now
+      this.#forgetGone(now)
+      void this.#checkNameserver()
+    }
+    client.token = this.#context.token
+    const { size } = this.instances
+    const before = now - Math.max(SHORTEST_ROUND, size * PER_INSTANCE) + TICK / 2
+    const due = [...this.instances.values()].filter((each) => each.goneAt === null && each.askedAt <= before)
+    if (due.length > MOST_PER_TICK) due.sort((one, other) => one.askedAt - other.askedAt || 0)
+    for (const each of due.slice(0, MOST_PER_TICK)) {
+      if (size <= FEW) each.detailedUntil = now + HISTORY
+      void each.ask(client)
+    }
+  }
+
+  #forgetGone(now: number): void {
+    const gone = [...this.instances.values()].filter(({ goneAt }) => goneAt !== null)
+    gone.sort((one, other) => (other.goneAt ?? 0) - (one.goneAt ?? 0))
+    for (const [index, { goneAt, record }] of gone.entries())
+      if (index >= MOST_GONE || (goneAt ?? 0) < now - HISTORY) this.instances.delete(record.service)
+  }
+
+  async #stop(): Promise<void> {
+    const run = this.#run
+    if (run === null) return
+    this.#run = null
+    clearInterval(run.timer)
+    run.stopped.abort()
+    for (const each of this.instances.values()) each.pause()
+    this.#earlier = new Map(this.instances)
+    this.instances.clear()
+    await run.client.close()
+  }
+
+  close(): Promise<void> {
+    this.#isClosed = true
+    return this.#stop()
+  }
+}

@@ -1,0 +1,49 @@
+// Joins the tables that instances offer under the same title.
+
+import type { Instance } from './instance.ts'
+import { compareNames, filterOf, sliceOf } from './slices.ts'
+import type { Column, Summary, TableView } from './views.ts'
+
+export function titlesOf(instances: readonly Instance[]): Summary['tables'] {
+  const problems = new Map<string, number>()
+  for (const { tables, tablesProblem } of instances)
+    for (const each of tables)
+      problems.set(each.title, (problems.get(each.title) ?? 0) + (tablesProblem === null ? each.problems : 1))
+  return [...problems]
+    .map(([title, count]) => ({ title, problems: count }))
+    .sort((one, other) => compareNames(one.title, other.title))
+}
+
+/** The rows of all tables with a title, those with problems first; null if there is no such table. */
+export function tableView(
+  instances: readonly Instance[],
+  title: string,
+  query: URLSearchParams,
+): TableView | null {
+  const parts = instances
+    .flatMap(({ record, tables, tablesProblem: reason }) =>
+      tables
+        .filter((each) => each.title === title)
+        .map((table) => ({ instance: record.service, table, reason })),
+    )
+    .sort((one, other) => compareNames(one.instance, other.instance))
+  if (parts.length === 0) return null
+  const named = new Map<string, Column>(
+    parts.flatMap(({ table }) => table.columns.map((each) => [each.name, each])),
+  )
+  const columns = [...named.values()]
+  const matches = filterOf(query)
+  const rows = parts
+    .flatMap(({ instance, table, reason }) =>
+      reason === null ? table.rows.map((row) => ({ instance, row })) : [],
+    )
+    .filter(({ instance, row }) => !query.get('filter') || matches(`${instance.toLowerCase()} ${row.text}`))
+    .sort((one, other) => Number(one.row.problem === null) - Number(other.row.problem === null))
+  const slice = sliceOf(rows, query, ({ instance, row: { cells, problem } }) => ({
+    instance,
+    cells: columns.map(({ name }) => cells.get(name) ?? null),
+    problem,
+  }))
+  const missing = parts.flatMap(({ instance, reason }) => (reason === null ? [] : [{ instance, reason }]))
+  return { title, columns, missing, ...slice }
+}

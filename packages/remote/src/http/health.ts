@@ -1,0 +1,43 @@
+import type { Context } from '../client/context.ts'
+import { call } from '../client/proxy.ts'
+import { AccessDenied } from '../common/errors.ts'
+import { PROBE_TIMEOUT } from './probe.ts'
+
+/** Milliseconds for which a result is used again: `/health` needs no key, so its callers must not load the nameservers. */
+const FRESH = 500
+
+/** Whether a gateway reaches a nameserver. */
+export class Health {
+  readonly #context: Context
+  #result: Promise<boolean> = Promise.resolve(false)
+  #until = 0
+
+  constructor(context: Context) {
+    this.#context = context
+  }
+
+  /** Resolves to true as soon as one nameserver replies. Never rejects. */
+  check(): Promise<boolean> {
+    if (performance.now() < this.#until) return this.#result
+    this.#until = Number.POSITIVE_INFINITY
+    this.#result = this.#ask().finally(() => {
+      this.#until = performance.now() + FRESH
+    })
+    return this.#result
+  }
+
+  #ask(): Promise<boolean> {
+    return new Promise((resolve) => {
+      const asked = this.#context.tellAll(async (nameserver) => {
+        try {
+          await call(nameserver, { timeout: PROBE_TIMEOUT, retries: 0 }).stat()
+        } catch (error) {
+          // A refusal is a reply, too
+          if (!(error instanceof AccessDenied)) throw error
+        }
+        resolve(true)
+      })
+      void asked.then(() => resolve(false))
+    })
+  }
+}

@@ -1,0 +1,110 @@
+// Describes the calls of a gateway in OpenAPI 3.1, whose schemas are JSON Schema 2020-12, as those of methods are.
+
+import { setTimeout } from 'node:timers/promises'
+import type { Services } from '../gateway/services.ts'
+import type { Introspection, MethodDescription } from '../interface/introspection.ts'
+import type { JsonSchema } from '../interface/json-schema.ts'
+import { isMember } from './call.ts'
+import { COMMON_PARAMETERS, COMPONENTS, resultOf, Schemas } from './openapi-components.ts'
+import { messageOf, PROBE_TIMEOUT } from './probe.ts'
+
+type Paths = Record<string, object>
+
+/**
+ * The document for all exposed interfaces. It names those that could not be described.
+ *
+ * @param options - The caller's token, and whether the gateway has a key.
+ */
+export async function openApiOf(
+  services: Services,
+  { token, hasKey }: { token: string | undefined; hasKey: boolean },
+): Promise<object> {
+  const schemas = new Schemas()
+  const paths: Paths = {}
+  const tags: object[] = []
+  const unavailable: Record<string, string> = {}
+  for (const [name, about] of await describeAll(services, token)) {
+    try {
+      if (about instanceof Error) throw about
+      Object.assign(paths, pathsOf(name, about, schemas))
+      tags.push({ name, description: String(about.docstring ?? '') })
+    } catch (error) {
+      unavailable[name] = messageOf(error)
+    }
+  }
+  const missing = Object.keys(unavailable).join(', ')
+  const description =
+    missing === '' ? {} : { description: `These interfaces could not be described: ${missing}` }
+  return {
+    openapi: '3.1.0',
+    info: { title: 'Services of a czmq gateway', version: '1', ...description },
+    servers: [{ url: '.' }],
+    security: hasKey ? [{ key: [] }, { bearer: [] }] : [],
+    tags,
+    paths,
+    components: { ...COMPONENTS, schemas: schemas.all },
+    'x-czmq-unavailable': unavailable,
+  }
+}
+
+async function describeAll(
+  services: Services,
+  token: string | undefined,
+): Promise<(readonly [name: string, about: Introspection | Error])[]> {
+  const listed = await services.list()
+  const late = setTimeout(PROBE_TIMEOUT, new Error('It did not reply in time'), { ref: false })
+  return Promise.all(
+    listed.map(async ({ interface: name }) => {
+      const found = services.find(name, { token }).then(
+        ({ about }) => about,
+        (error: unknown) => new Error(messageOf(error)),
+      )
+      return [name, await Promise.race([found, late])] as const
+    }),
+  )
+}
+
+function pathsOf(name: string, { methods, attributes }: Introspection, schemas: Schemas): Paths {
+  const pathOf = (member: string): string => `/call/${encodeURIComponent(name)}/${encodeURIComponent(member)}`
+  const common = (member: string): object => ({ tags: [name], summary: member })
+  const paths: Paths = {}
+  for (const each of attributes.filter(isMember)) {
+    const get = { ...common(each), operationId: `${name}.${each}`, responses: resultOf(null) }
+    paths[pathOf(each)] = { parameters: COMMON_PARAMETERS, get }
+  }
+  for (const [each, method] of Object.entries(methods).filter(([member]) => isMember(member))) {
+    const about = { ...common(each), description: String(method.docstring ?? '') }
+    const operations = operationsOf(`${name}.${each}`, method, schemas)
+    const entries = Object.entries(operations).map(([verb, operation]) => [verb, { ...about, ...operation }])
+    paths[pathOf(each)] = { parameters: COMMON_PARAMETERS, ...Object.fromEntries(entries) }
+  }
+  return paths
+}
+
+function operationsOf(id: string, method: MethodDescription, schemas: Schemas): Record<string, object> {
+  const { required_arguments: required, optional_arguments: optional, schema } = method
+  const known = (schema?.arguments.properties ?? {}) as Record<string, JsonSchema>
+  const args = [...required, ...optional].map((each) => {
+    const type = Object.hasOwn(known, each) ? known[each] : undefined
+    return [each, schemas.embed(`${id}.${each}`, type ?? {})] as const
+  })
+  const responses = resultOf(schema?.result ? schemas.embed(`${id}.result`, schema.result) : null)
+  const named = { ...schema?.arguments, type: 'object', properties: Object.fromEntries(args), required }
+  const content = {
+    // A method that names no arguments may still take some by position
+    'application/json': { schema: schema || args.length > 0 ? named : { type: ['object', 'array'] } },
+    ...(method.attachments?.incoming && { 'application/octet-stream': {} }),
+  }
+  const post = { operationId: id, requestBody: { required: required.length > 0, content }, responses }
+  if (!method.idempotent) return { post }
+  const parameters = args.map(([name, type]) => parameterOf(name, type, required))
+  return { get: { operationId: `${id}:get`, parameters, responses }, post }
+}
+
+/** Objects and lists in a query are JSON. */
+function parameterOf(name: string, schema: JsonSchema, required: readonly string[]): object {
+  const isJson =
+    '$ref' in schema || [schema.type].flat().some((each) => each === 'object' || each === 'array')
+  const form = isJson ? { content: { 'application/json': { schema } } } : { schema }
+  return { name, in: 'query', required: required.includes(name), ...form }
+}

@@ -1,0 +1,104 @@
+// Asks one instance whether it is alive, and for its metrics. Replies come from other programs, so they are checked.
+
+import type { Context } from '../client/context.ts'
+import { call, ping } from '../client/proxy.ts'
+import type { Remote } from '../client/remote-types.ts'
+import { ConnectionLost, RemoteError, ServiceNotAvailable, Timeout } from '../common/errors.ts'
+import { LATENCY_BUCKETS, METRICS, type MethodMetrics } from '../services/metrics.ts'
+import type { NameRecord } from '../services/nameserver-api.ts'
+import { FULL } from '../transport/client-socket.ts'
+
+/** What an instance has replied. */
+export interface Probed {
+  /** Null if the gateway cannot find out. */
+  readonly up: boolean | null
+  /** Null if there are none. */
+  readonly methods: readonly MethodMetrics[] | null
+  /** Why it is not up, or why the metrics that it has could not be read. */
+  readonly reason?: string
+}
+
+/** Milliseconds after which an instance counts as silent. */
+export const PROBE_TIMEOUT = 2000
+const MOST_METHODS = 10_000
+
+/** A proxy of an interface of this very instance. Its calls are made once, and do not wait for a lost connection. */
+export async function proxyAt<T extends object>(
+  context: Context,
+  record: NameRecord,
+  name: string,
+): Promise<Remote<T>> {
+  const { key } = record
+  const options = { elsewhere: true, ...(key !== null && { key }) }
+  const proxy = context.connect<T>(await context.addressOf(record), name, options)
+  return call(proxy, { timeout: PROBE_TIMEOUT, retries: 0 }) as Remote<T>
+}
+
+/** Never rejects. */
+export async function probe(context: Context, record: NameRecord): Promise<Probed> {
+  const hasMetrics = record.interfaces.includes(METRICS)
+  if (!hasMetrics && record.boot === '')
+    return { up: null, methods: null, reason: 'No daemon has registered it, so its protocol is unknown' }
+  try {
+    const proxy = await proxyAt<{ read(): unknown }>(context, record, METRICS)
+    if (hasMetrics) return checked(await proxy.read())
+    await ping(proxy)
+    return { up: true, methods: null }
+  } catch (error) {
+    return failed(error)
+  }
+}
+
+/** The message of whatever was thrown. */
+export function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error)
+}
+
+/** Whether a call failed because the peer did not reply. */
+export function isSilence(error: unknown): boolean {
+  return [ServiceNotAvailable, ConnectionLost, Timeout].some((each) => error instanceof each)
+}
+
+function failed(error: unknown): Probed {
+  const reason = messageOf(error)
+  const isOurs =
+    !(error instanceof RemoteError) ||
+    error.name === 'ConfigurationError' ||
+    FULL.has((error.cause as { code?: unknown } | undefined)?.code)
+  if (isOurs) return { up: null, methods: null, reason }
+  if (isSilence(error)) return { up: false, methods: null, reason }
+  return { up: true, methods: null, reason: `Its metrics cannot be read: ${reason}` }
+}
+
+function checked(reply: unknown): Probed {
+  if (!Array.isArray(reply) || !reply.every(isMethodMetrics))
+    return { up: true, methods: null, reason: 'Its metrics are malformed' }
+  if (reply.length > MOST_METHODS)
+    return { up: true, methods: null, reason: `It has metrics of more than ${MOST_METHODS} methods` }
+  return { up: true, methods: reply }
+}
+
+const isCount = (value: unknown): boolean => Number.isFinite(value) && (value as number) >= 0
+
+function isMethodMetrics(value: unknown): value is MethodMetrics {
+  const {
+    interface: name,
+    method,
+    calls,
+    errors,
+    inFlight,
+    seconds,
+    buckets,
+  } = Object(value) as MethodMetrics
+  return (
+    typeof name === 'string' &&
+    typeof method === 'string' &&
+    [calls, inFlight, seconds].every(isCount) &&
+    typeof errors === 'object' &&
+    errors !== null &&
+    Object.values(errors).every(isCount) &&
+    Array.isArray(buckets) &&
+    buckets.length === LATENCY_BUCKETS.length + 1 &&
+    buckets.every(isCount)
+  )
+}

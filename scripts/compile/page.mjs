@@ -1,0 +1,50 @@
+// Bundles the dashboard of the HTTP gateway: `node scripts/compile/page.mjs FOLDER`. The result is a module with two
+// strings, so the gateway reads no file, and keeps its page when a user bundles it.
+
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { build } from 'esbuild'
+
+const folder = process.argv[2] ?? 'packages/remote/dist'
+/** Bytes of script and style together, which leaves room for the HTML within 150 KB. */
+const LARGEST = 149_000
+
+const { outputFiles, metafile } = await build({
+  entryPoints: ['packages/remote/page/main.tsx', 'packages/remote/page/styles/main.css'],
+  outdir: folder,
+  write: false,
+  metafile: true,
+  bundle: true,
+  minify: true,
+  format: 'iife',
+  target: ['chrome116', 'firefox124', 'safari17.4'],
+  // Preact could set HTML, which the page never asks for. Renaming the property takes that ability away
+  mangleProps: /^innerHTML$/,
+  logLevel: 'warning',
+})
+
+/** @param {string} ending */
+function outputOf(ending) {
+  const file = outputFiles.find(({ path }) => path.endsWith(ending))
+  if (!file) throw new Error(`esbuild has made no ${ending} file of the page`)
+  return file.text
+}
+
+/** The licences of the bundled packages require their notices in every copy. */
+function licences() {
+  const paths = Object.keys(metafile.inputs).flatMap((each) => /^.*node_modules\/[^/]+/.exec(each) ?? [])
+  const texts = [...new Set(paths)].sort().map((path) => {
+    const { name } = JSON.parse(readFileSync(join(path, 'package.json'), 'utf8'))
+    return `${name}\n\n${readFileSync(join(path, 'LICENSE'), 'utf8').trim()}`
+  })
+  // Browsers change line ends before they compare the script with its hash
+  return `/*! This page contains:\n\n${texts.join('\n\n')}\n*/\n`.replaceAll('\r', '')
+}
+
+const [script, style] = [licences() + outputOf('.js'), outputOf('.css')]
+const size = Buffer.byteLength(script + style)
+if (size > LARGEST) throw new Error(`The page has ${size} bytes, but may have at most ${LARGEST}`)
+writeFileSync(
+  join(folder, 'page.js'),
+  `export const script = ${JSON.stringify(script)}\nexport const style = ${JSON.stringify(style)}\n`,
+)

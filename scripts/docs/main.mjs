@@ -6,8 +6,7 @@ import assert from 'node:assert/strict'
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { join, normalize } from 'node:path'
-import { findProgram, thisMachine } from '../setup/machine.mjs'
-import { Browser } from './browser.mjs'
+import { hasBrowser, launchBrowser, openPage } from '../../test/helpers/browser.ts'
 import { checkLinks } from './links.mjs'
 
 const FOLDER = 'build/docs'
@@ -32,7 +31,8 @@ const SEARCHES = [
   ['curveServer', 'functions/index.curveServer.html'],
 ]
 
-const machine = thisMachine()
+/** @typedef {import('puppeteer-core').Page} Page */
+
 let passed = 0
 let failed = 0
 let skipped = 0
@@ -66,49 +66,49 @@ async function serve() {
 }
 
 /**
- * @param {Browser} browser
+ * @param {Page} page
  * @param {string} name
  */
-async function keep(browser, name) {
+async function keep(page, name) {
   if (!process.argv.includes('--screenshots')) return
   mkdirSync('build/screenshots', { recursive: true })
-  writeFileSync(`build/screenshots/${name.replaceAll('/', '-')}.png`, await browser.screenshot())
+  writeFileSync(`build/screenshots/${name.replaceAll('/', '-')}.png`, await page.screenshot())
 }
 
 /**
- * @param {Browser} browser
+ * @param {{ page: Page, errors: string[] }} tab
  * @param {string} url
  */
-async function look(browser, url) {
+async function look({ page, errors }, url) {
   for (const [path = '', text = ''] of SAMPLES)
     await test(`${path} renders`, async () => {
-      browser.complaints.length = 0
-      await browser.visit(url + path)
+      errors.length = 0
+      await page.goto(url + path)
       // The page is shown when its script has come
-      await browser.until(`(() => {
+      await page.waitForFunction(`(() => {
         const content = document.querySelector('.col-content')
         if (!content?.innerText.includes(${JSON.stringify(text)})) return false
         return content.getBoundingClientRect().height > 100
       })()`)
-      const seen = await browser.evaluate(`(() => {
+      const seen = await page.evaluate(`(() => {
         const broken = [...document.images].filter((each) => each.complete && each.naturalWidth === 0)
         return broken.map((each) => each.src)
       })()`)
-      await keep(browser, path)
-      assert.deepEqual([...seen, ...browser.complaints], [])
+      await keep(page, path)
+      assert.deepEqual({ seen, errors }, { seen: [], errors: [] })
     })
 }
 
 /**
- * @param {Browser} browser
+ * @param {Page} page
  * @param {string} url
  */
-async function search(browser, url) {
+async function search(page, url) {
   for (const [words = '', target = ''] of SEARCHES)
     await test(`the search finds ${target} by ${words}`, async () => {
-      await browser.visit(`${url}index.html?${words}`)
+      await page.goto(`${url}index.html?${words}`)
       // The page's script may not have come yet when the page is there
-      await browser.until(`(() => {
+      await page.waitForFunction(`(() => {
         if (!document.querySelector('#tsd-search')?.open) {
           document.querySelector('#tsd-search-trigger').click()
           return false
@@ -117,33 +117,30 @@ async function search(browser, url) {
         input?.focus()
         return input && document.activeElement === input
       })()`)
-      await browser.type(words)
+      await page.keyboard.type(words)
       const found = `[...document.querySelectorAll('#tsd-search-results a')].map((each) => each.href)`
-      await browser
-        .until(`${found}.some((each) => each.endsWith(${JSON.stringify(target)}))`)
+      await page
+        .waitForFunction(`${found}.some((each) => each.endsWith(${JSON.stringify(target)}))`)
         .catch(async () => {
-          assert.fail(`found: ${await browser.evaluate(`${found}.join(' ')`)}`)
+          assert.fail(`found: ${await page.evaluate(`${found}.join(' ')`)}`)
         })
-      await keep(browser, `search-${words}`)
+      await keep(page, `search-${words}`)
     })
 }
 
 async function inBrowser() {
-  const program = ['chromium', 'chromium-browser', 'google-chrome']
-    .map((name) => findProgram(machine, name))
-    .find(Boolean)
-  if (!program && process.env.CI === 'true')
+  if (!hasBrowser && process.env.CI === 'true')
     return test('there is a chromium', () => assert.fail('pages and search were not looked at'))
-  if (!program) {
+  if (!hasBrowser) {
     skipped += SAMPLES.length + SEARCHES.length
     return console.log('- there is no chromium: pages and search were not looked at')
   }
+  const browser = await launchBrowser()
   const { url, close } = await serve()
-  const browser = new Browser(program)
   try {
-    await browser.open()
-    await look(browser, url)
-    await search(browser, url)
+    const tab = await openPage(browser)
+    await look(tab, url)
+    await search(tab.page, url)
   } finally {
     await browser.close()
     close()

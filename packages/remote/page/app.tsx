@@ -48,7 +48,7 @@ export function App(): VNode {
           <Notice>No nameserver responds, so instances may be missing from this page.</Notice>
         )}
         {needsKey ? (
-          <KeyForm entered={() => setAttempt(attempt + 1)} />
+          <KeyForm refusal={error} entered={() => setAttempt(attempt + 1)} />
         ) : (
           <View key={subject} route={route} polled={polled} />
         )}

@@ -16,7 +16,9 @@ function converse(socket: Socket, prompt: string, version: string): void {
   socket.write(prompt)
   createInterface({ input: socket })
     .on('error', () => socket.destroy())
-    .on('line', (line) => {
+    .on('line', (typed) => {
+      // Telnet ends a line with CR and NUL
+      const line = typed.replaceAll('\0', '')
       if (line === 'exit') socket.end()
       else socket.write(`${line}\r\n${line === 'show version' ? `${version}\r\n` : ''}${prompt}`)
     })

@@ -3,13 +3,15 @@ import { useState } from 'preact/hooks'
 import { hasKey, setKey } from '../api.ts'
 import { Notice } from '../components/text.tsx'
 
-/** Asks for the gateway's key. */
-export function KeyForm({ entered }: { entered(): void }): VNode {
+/** Asks for the gateway's key. `refusal` is the error of the latest request. */
+export function KeyForm({ refusal, entered }: { refusal: Error; entered(): void }): VNode {
   const [value, setValue] = useState('')
-  const [wasRefused] = useState(hasKey)
+  const [answered, setAnswered] = useState<Error | null>(null)
+  const wasRefused = hasKey() && refusal !== answered
   const submit = (event: Event): void => {
     event.preventDefault()
     setKey(value)
+    setAnswered(refusal)
     entered()
   }
   return (

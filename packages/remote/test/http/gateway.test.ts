@@ -1,13 +1,8 @@
 import assert from 'node:assert/strict'
-import { spawn } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { once } from 'node:events'
-import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { request as httpRequest, type IncomingMessage } from 'node:http'
 import { connect } from 'node:net'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { text } from 'node:stream/consumers'
 import { Script } from 'node:vm'
 import { HttpGateway, type HttpGatewayOptions } from '../../src/http.ts'
 import {
@@ -384,31 +379,11 @@ describe('the gateway for HTTP', () => {
     const html = await page.text()
     assert.doesNotMatch(html, /innerHTML|outerHTML|insertAdjacent|document\.write|eval\(| on\w+=/)
     assert.doesNotMatch(html, /com\.foo/)
+    assert(Buffer.byteLength(html) <= 150_000)
     const [, script = ''] = /<script>(.*?)<\/script>/s.exec(html) ?? []
     assert.doesNotThrow(() => new Script(script), 'it is a program')
     const digest = createHash('sha256').update(script).digest('base64')
     assert(policy.includes(`script-src 'sha256-${digest}'`), 'which the policy lets run')
-  })
-
-  it('shows services in a browser, and what they are called as text', async function () {
-    const browser = ['/usr/bin/chromium', '/usr/bin/chromium-browser'].find((each) => existsSync(each))
-    assert(browser !== undefined || process.env.CI !== 'true', 'there is no chromium')
-    if (browser === undefined) this.skip()
-    const other = await bed.start({ service: '/<i>slanted</i>' })
-    other.provide(Demo)
-    await other.registered
-    const profile = mkdtempSync(join(tmpdir(), 'czmq-remote-browser-'))
-    const flags = ['--headless', '--no-sandbox', '--disable-gpu', `--user-data-dir=${profile}`]
-    const shown = spawn(browser, [...flags, '--virtual-time-budget=20000', '--dump-dom', gateway.url])
-    const ended = once(shown, 'exit')
-    const [dom] = await Promise.all([text(shown.stdout), text(shown.stderr)])
-    await ended
-    rmSync(profile, { recursive: true, force: true, maxRetries: 20 })
-    await other.close()
-    assert.match(
-      dom,
-      /<button><bdi>org\.pycom\.demo<\/bdi><\/button><\/td><td><bdi>\/&lt;i&gt;slanted&lt;\/i&gt;<\/bdi><\/td>/,
-    )
   })
 
   it('survives what is no request, and ends with what it serves', async () => {

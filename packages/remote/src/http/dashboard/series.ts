@@ -32,11 +32,11 @@ export class Series {
   /** Takes a reading, and returns the new figures. */
   add(time: number, counts: Counts): Figures {
     if (this.#last && counts.calls < this.#last.calls) this.restart(time)
+    while ((this.#window[1]?.time ?? time) <= time - WINDOW) this.#window.shift()
     const before = this.#window[0]
     const start = before?.counts ?? this.#last
     this.#last = counts
     this.#window.push({ time, counts })
-    while ((this.#window[1]?.time ?? time) <= time - WINDOW) this.#window.shift()
 
     const recent = start && difference(counts, start)
     if (recent && recent.calls > 0) this.#busy = { time, counts: recent }

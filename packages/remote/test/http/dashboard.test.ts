@@ -1,0 +1,155 @@
+import assert from 'node:assert/strict'
+import type { InstanceRow, Reply, Views } from '../../src/http/dashboard/views.ts'
+import { HttpGateway, type HttpGatewayOptions } from '../../src/http.ts'
+import { type Daemon, type DaemonOptions, TABLES } from '../../src/index.ts'
+import { TestBed } from '../../src/testing.ts'
+import { until } from '../helpers/opened.ts'
+
+describe('the data of the dashboard', () => {
+  let bed: TestBed
+  let gateway: HttpGateway
+  beforeEach(async () => {
+    bed = await TestBed.start()
+  })
+  afterEach(async () => {
+    await gateway.close()
+    await bed.close()
+  })
+
+  const open = async (options: Partial<HttpGatewayOptions> = {}): Promise<void> => {
+    gateway = await HttpGateway.start({ context: bed.context, grace: 0, ...options })
+  }
+  const start = async (
+    service: string,
+    objects: Record<string, object>,
+    options: Partial<DaemonOptions> = {},
+  ): Promise<Daemon> => {
+    const daemon = await bed.start({ service, metrics: true, grace: 0, ...options })
+    for (const [name, each] of Object.entries(objects)) daemon.provide(name, each)
+    await daemon.registered
+    return daemon
+  }
+  const get = async <Name extends keyof Views>(name: Name, query = ''): Promise<Reply<Name>> =>
+    (await fetch(`${gateway.url}dashboard/${name}?${query}`)).json() as Promise<Reply<Name>>
+  /** The overview, once all instances have replied. */
+  const rows = async (query = ''): Promise<InstanceRow[]> => {
+    await until(async () => (await get('summary')).summary.states.checking === 0)
+    return (await get('instances', query)).view.rows
+  }
+  const fail = (): never => {
+    throw new Error('the secret of a caller')
+  }
+  const offering = (name: string): Partial<DaemonOptions> => ({ data: { [TABLES]: name } })
+
+  it('has what fails first, with its errors by code, and nothing of the calls themselves', async () => {
+    await start('/a/10', { 'com.foo.a': { run: () => 1 } }, { metadata: ['Fast'] })
+    await start('/a/9', { 'com.foo.a': { run: () => 1 } }, { metrics: false })
+    const { address } = await start('/z', { 'com.foo.z': { run: fail } })
+    const failing = bed.context.connect<{ run(text: string): void }>(address, 'com.foo.z')
+    await Promise.allSettled(Array.from({ length: 96 }, () => failing.run('a secret argument')))
+    await open()
+    assert.deepEqual(
+      (await rows()).map(({ name, state, note, hasMetrics }) => [name, state, note, hasMetrics]),
+      [
+        ['/z', 'failing', '96 of 96 calls failed', true],
+        ['/a/9', 'up', '', false],
+        ['/a/10', 'up', '', true],
+      ],
+    )
+    assert.deepEqual(
+      (await rows('filter=fAST+com.foo')).map(({ name }) => name),
+      ['/a/10'],
+    )
+    const { view } = await get('instance', 'name=/z')
+    assert.deepEqual(
+      view?.methods.map(({ errors }) => errors),
+      [[{ code: '1', name: 'UNKNOWN', count: 96 }]],
+    )
+    assert.doesNotMatch(JSON.stringify(view), /secret/)
+    assert.equal((await get('instance', 'name=/none')).view, null)
+  })
+
+  it('does not wait for a silent instance, and shows one that has left', async () => {
+    const silent = await start('/a', { 'com.foo.a': { run: () => 1 } })
+    silent.use(() => new Promise(() => {}))
+    const other = await start('/b', { 'com.foo.a': { run: () => 1 } })
+    await open()
+    const states = async (): Promise<string> =>
+      (await get('instances')).view.rows.map(({ state }) => state).join()
+    await until(async () => (await states()) === 'checking,up')
+    await other.close()
+    await until(async () => (await states()).endsWith(',gone'))
+  })
+
+  it('obeys the key, names and the rules of services', async () => {
+    const tables = (): unknown => [{ title: 'Hidden', rows: [] }]
+    const both = await start(
+      '/both',
+      { 'com.foo.a': { run: () => 1 }, 'com.hidden.b': { run: fail, tables } },
+      offering('com.hidden.b'),
+    )
+    await start('/hidden', { 'com.hidden.b': { run: fail } })
+    await start(
+      '/ruled',
+      { 'com.foo.a': { run: () => 1 } },
+      { rules: [{ allow: 'call', names: ['com.foo.*'] }] },
+    )
+    await assert.rejects(async () => bed.context.connect<{ run(): void }>(both.address, 'com.hidden.b').run())
+    await open({ names: /^com\.foo\./ })
+    const [first, second, ...others] = await rows()
+    assert.deepEqual(
+      [first?.name, first?.state, second?.state, second?.figures, others],
+      ['/both', 'up', 'up', null, []],
+    )
+    assert.match(second?.note ?? '', /^Its metrics cannot be read: The caller may not call/)
+    assert.deepEqual(await rows('filter=hidden'), [])
+    for (const path of [
+      'dashboard/instance?name=/both',
+      'dashboard/instance?name=/hidden',
+      'metrics',
+      'openapi.json',
+    ])
+      assert.doesNotMatch(await (await fetch(gateway.url + path)).text(), /hidden/i, path)
+    await gateway.close()
+    await open({ key: 'a key of sufficient length' })
+    for (const path of ['dashboard/summary', 'dashboard/instances', 'openapi.json'])
+      assert.equal((await fetch(gateway.url + path)).status, 401, path)
+  })
+
+  it('joins the tables of instances, problems first, a page at a time', async () => {
+    const many = Array.from({ length: 60 }, (_, id) => ({ id, size: 1n }))
+    const one = [{ title: 'Jobs', rows: many, units: { size: 'bytes' } }]
+    const other = [{ title: 'Jobs', rows: [{ id: 'x', facts: { os: ['a', 'b'] }, problem: 'stuck' }] }]
+    await start('/a', { 'com.foo.a': { tables: () => one } }, offering('com.foo.a'))
+    await start('/b', { 'com.foo.a': { tables: () => other } }, offering('com.foo.a'))
+    await open()
+    await until(async () => (await get('table', 'title=Jobs')).view?.total === 61)
+    const { summary, view } = await get('table', 'title=Jobs')
+    assert.deepEqual(summary.tables, [{ title: 'Jobs', problems: 1 }])
+    assert.deepEqual(
+      view?.columns.map(({ name, unit }) => `${name} ${unit}`),
+      ['id null', 'size bytes', 'facts null'],
+    )
+    assert.deepEqual(view?.rows.slice(0, 2), [
+      { instance: '/b', cells: ['x', null, [['os', 'a, b']]], problem: 'stuck' },
+      { instance: '/a', cells: [0, '1', null], problem: null },
+    ])
+    assert.equal((await get('table', 'title=Jobs&offset=999')).view?.rows.length, 11)
+    assert.equal((await get('table', 'title=Jobs&filter=STUCK')).view?.total, 1)
+    assert.equal((await rows())[0]?.note, '1 problem in Jobs')
+  })
+
+  it('says what is wrong with tables and metrics', async () => {
+    const long = [{ title: 'Long', rows: new Array(20_001).fill({}) }]
+    await start('/a', { 'com.foo.a': { tables: () => [{ title: 'x', rows: [1] }] } }, offering('com.foo.a'))
+    await start('/b', { 'com.foo.a': { tables: () => long } }, offering('com.foo.a'))
+    await start('/c', { 'org.czmq.metrics': { read: () => [{ calls: 'many' }] } }, { metrics: false })
+    await open()
+    await until(async () => (await get('summary')).summary.states.warning === 2)
+    const notes = (await rows()).map(({ note }) => note).join('\n')
+    assert.match(
+      notes,
+      /must return a list of \{ title, rows \}.*\n.*more than 20000 rows\nIts metrics are malformed$/,
+    )
+  })
+})

@@ -1,0 +1,214 @@
+import assert from 'node:assert/strict'
+import { exec } from 'node:child_process'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import { build } from 'esbuild'
+import type { Browser, Page } from 'puppeteer-core'
+import { hasBrowser, launchBrowser, openPage } from '../../../../test/helpers/browser.ts'
+import { describeWith } from '../../../../test/helpers/describe-with.ts'
+import { HttpGateway, type HttpGatewayOptions } from '../../src/http.ts'
+import { current, type Daemon, type DaemonOptions, METRICS, Nameserver, TABLES } from '../../src/index.ts'
+import { freshFolder } from '../helpers/folder.ts'
+import { opened, until } from '../helpers/opened.ts'
+import { typescript } from '../helpers/programs.ts'
+import { checkAccessible, shows, textsOf } from './tab.ts'
+
+describeWith('chromium', hasBrowser, 'the dashboard in a browser', function () {
+  this.timeout(180_000)
+  const { also, context, daemon } = opened()
+  const folder = freshFolder()
+  let browser: Browser
+  let page: Page
+  let errors: string[]
+  let nameserver: string
+  before(async () => {
+    browser = await launchBrowser()
+  })
+  after(() => browser.close())
+  beforeEach(async () => {
+    nameserver = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 0 })).address
+    ;({ page, errors } = await openPage(browser))
+    also(page)
+  })
+
+  const start = async (
+    service: string,
+    object: object,
+    options: Partial<DaemonOptions> = {},
+  ): Promise<Daemon> => {
+    const made = await daemon({ nameserver, service, metrics: true, grace: 0, ...options })
+    made.provide('com.foo.x', object)
+    await made.registered
+    return made
+  }
+  const open = async (fragment = '', options: Partial<HttpGatewayOptions> = {}): Promise<HttpGateway> => {
+    const gateway = also(await HttpGateway.start({ context: context({ nameserver }), grace: 0, ...options }))
+    await page.goto(gateway.url + fragment)
+    return gateway
+  }
+  const submit = (): Promise<void> => page.locator('button[type=submit]').click()
+
+  it('marks a failing instance and a killed one within 5 s, and says when the gateway is gone', async () => {
+    const killed = also(typescript(join(import.meta.dirname, 'killed-service.ts'), [nameserver, '/killed']))
+    await start('/a-good', { run: () => 1 }, { metrics: false })
+    const { address } = await start('/failing', { run: () => Promise.reject(new Error('no')) })
+    await killed.says()
+    const gateway = await open()
+    await shows(page, '.tile', /3 of 3/)
+    await shows(page, 'tr', /\/a-good.*metrics: true/)
+    await killed.close()
+    const failing = context().connect<{ run(): void }>(address, 'com.foo.x')
+    await Promise.allSettled(Array.from({ length: 96 }, () => failing.run()))
+    await shows(page, 'tbody', /^Down\/killed.*Failing\/failing.*96 of 96 calls failed.*Up\/a-good/, 5000)
+
+    await page.focus('.filter')
+    await page.keyboard.type('failing')
+    await shows(page, 'tbody', /^Failing(?!.*a-good)/)
+    assert.match(page.url(), /#\/\?filter=failing$/)
+    while (!(await page.evaluate('document.activeElement.matches("tbody a")')))
+      await page.keyboard.press('Tab')
+    await page.keyboard.press('Enter')
+    await shows(page, '.errors tr', /run.*UNKNOWN96100%/)
+    assert.deepEqual(errors, [])
+    await gateway.close()
+    await shows(page, '[role=alert]', /The gateway does not respond/)
+  })
+
+  it('keeps names, tags, tables and results as text', async () => {
+    const hostile = '"><img src=x onerror=alert(1)></script>&amp;#?\u2069\u202e'
+    const tables = () => [{ title: hostile, rows: [{ [hostile]: { [hostile]: hostile }, problem: hostile }] }]
+    await start(`/${hostile}`, { tables }, { metadata: [hostile], data: { [TABLES]: 'com.foo.x' } })
+    await open()
+    const shown = /"><img src=x onerror=alert\(1\)><\/script>&amp;#\?\\u2069\\u202e/
+    const check = async (selector: string): Promise<void> => {
+      await shows(page, selector, shown)
+      assert.deepEqual(await textsOf(page, 'img, #app script'), [])
+      assert.doesNotMatch((await textsOf(page, '#app')).join(), /[\u2069\u202e]/)
+    }
+    await check('.tag')
+    await check('nav a')
+    await page.locator('nav a:nth-child(2)').click()
+    await check('.problem')
+    await page.locator('tbody a').click()
+    await check('.facts')
+    await page.locator('.facts a').click()
+    await submit()
+    await check('.result pre')
+    assert.deepEqual(errors, [])
+  })
+
+  it('calls a chosen instance with key and token, and copies the call as curl', async () => {
+    const key = 'a key of sufficient length'
+    const authentication = { policy: 'required', validate: (name: string) => ({ name, roles: [] }) } as const
+    for (const service of ['/1', "/it's 2"])
+      await start(
+        service,
+        { who: (id: unknown) => ({ id, service, user: current().user?.name }) },
+        { authentication },
+      )
+    await open('#/calls', { key })
+    await page.locator('[name=key]').fill('wrong')
+    await submit()
+    await shows(page, '[role=alert]', /The key is wrong/)
+    await checkAccessible(page)
+    await page.locator('[name=key]').fill(key)
+    await submit()
+    await shows(page, '[role=alert]', /needs a token/)
+    await page.select('[name=instance]', "/it's 2")
+    await page.type('[name=token]', 'ada\n')
+    await page.locator('[data-argument=id]').fill("12E3 '$HOME'")
+    await submit()
+    await shows(page, '.result .bar', /Done200 OK[\d.]+ m?s/)
+    const result = { id: "12E3 '$HOME'", service: "/it's 2", user: 'ada' }
+    assert.deepEqual(await textsOf(page, '.result pre'), [JSON.stringify(result, null, 2)])
+    const [command = ''] = await textsOf(page, '.curl pre')
+    assert.doesNotMatch(command, /sufficient|ada/)
+    const env = { PATH: process.env.PATH, CZMQ_KEY: key, CZMQ_TOKEN: 'ada' }
+    assert.deepEqual(JSON.parse((await promisify(exec)(command, { env })).stdout), result)
+  })
+
+  it('uploads and downloads bytes', async () => {
+    await start('/1', { reverse: (bytes: Uint8Array) => bytes.reverse() })
+    const [sent, received] = [join(folder(), 'sent'), join(folder(), 'reverse.bin')]
+    writeFileSync(sent, Uint8Array.of(0, 255, 13, 10))
+    const session = await browser.target().createCDPSession()
+    await session.send('Browser.setDownloadBehavior', { behavior: 'allow', downloadPath: folder() })
+    await open('#/calls')
+    await page.locator('[value=File]').click()
+    await (await page.$('input[type=file]'))?.uploadFile(sent)
+    await submit()
+    await page.locator('a[download][href^=blob]').click()
+    await until(() => existsSync(received) && readFileSync(received).length > 0)
+    assert.deepEqual([...readFileSync(received)], [10, 13, 255, 0])
+  })
+
+  it('shows the end of an endless stream, and stops it', async () => {
+    let hasEnded = false
+    await start('/1', {
+      async *endless() {
+        try {
+          for (let index = 0; ; index++) yield index % 50 === 0 ? 'x'.repeat(5000) : index
+        } finally {
+          hasEnded = true
+        }
+      },
+    })
+    await open('#/calls')
+    await submit()
+    await shows(page, '.items', /\d\d,\d{3} items, the last 100 shown/)
+    await page.locator('.actions [type=button]').click()
+    await shows(page, '.result .badge', /Stopped/)
+    const lines = (await textsOf(page, '.result pre')).join().split('\n')
+    assert.deepEqual([lines.length, Math.max(...lines.map(({ length }) => length))], [100, 2001])
+    await until(() => hasEnded)
+  })
+
+  it('asks services once for all viewers, and only while there are some', async () => {
+    const watched = await start('/1', { run: () => 1 })
+    const reads = (): number => watched.metrics().find((each) => each.interface === METRICS)?.calls ?? 0
+    const begin = performance.now()
+    const { url } = await open()
+    await until(async () => (await fetch(`${url}dashboard/instances`)).json().then(() => reads() >= 2))
+    assert(reads() <= 1 + (performance.now() - begin) / 900, 'about once a second')
+    await page.goto('about:blank')
+    await until(() => watched.statistics.sessions === 0)
+    await page.goto(url)
+    await shows(page, 'tbody', /^Up\/1/)
+  })
+
+  it('is part of a program that bundles the gateway', async () => {
+    const entryPoints = [join(import.meta.dirname, '../../dist/http.js')]
+    const { outputFiles } = await build({
+      entryPoints,
+      bundle: true,
+      platform: 'node',
+      format: 'esm',
+      external: ['czmq'],
+      write: false,
+    })
+    assert.match(outputFiles[0]?.text ?? '', /Copy as curl/)
+  })
+
+  it('shows busy engines and a device with a problem in the example, without violations of accessibility', async () => {
+    const example = also(typescript(join(import.meta.dirname, '../../examples/dashboard/main.ts')))
+    const url = (await example.says()).replace('The dashboard is at ', '')
+    const views: [fragment: string, selector: string, pattern: RegExp][] = [
+      ['', 'tbody', /^Down\/shop\/mail.*Failing\/shop\/payments\/2.*Warning\/agent/],
+      ['table?title=Engines', 'tr', /\/engines\/lab\/1node.*busyreports.*MiB/],
+      ['table?title=Devices', 'tbody', /edge-2.*ended the session.*core-1.*version 17\.9\.4/],
+      ['instance?name=/shop/payments/2', '.errors', /charge.*UNKNOWN/],
+      ['calls?interface=com.shop.stock&method=symbols', '.result', /ZMQ/],
+    ]
+    for (const [fragment, selector, pattern] of views) {
+      await page.goto(`${url}#/${fragment}`)
+      if (fragment.startsWith('calls')) await submit()
+      await shows(page, selector, pattern)
+      await checkAccessible(page)
+    }
+    assert.deepEqual(errors, [])
+    assert.equal((await fetch(`${url}call/org.czmq.device/open?name=core-1`, { method: 'POST' })).status, 403)
+    example.process.kill('SIGTERM')
+    assert.equal(await example.exit(), 0)
+  })
+})

@@ -1,0 +1,43 @@
+import assert from 'node:assert/strict'
+import { type Counts, p95Of } from '../../src/http/dashboard/counts.ts'
+import { Series } from '../../src/http/dashboard/series.ts'
+
+/** All calls take 0.5 to 1 ms. */
+const counts = (calls: number, failed = 0): Counts => ({ calls, failed, inFlight: 0, buckets: [0, calls] })
+
+describe('the figures of the dashboard', () => {
+  it('are those of the last ten seconds, or of the latest calls, or since the start', () => {
+    const series = new Series()
+    const at = (second: number, calls: number, failed: number): unknown[] => {
+      const { rate, errors, period } = series.add(second * 1000, counts(calls, failed))
+      return [rate, errors, period]
+    }
+    assert.deepEqual(at(0, 1000, 10), [null, 0.01, 'start'])
+    assert.deepEqual(at(5, 1050, 35), [10, 0.5, 'recent'])
+    assert.deepEqual(at(10, 1100, 35), [10, 0.25, 'recent'])
+    assert.deepEqual(at(15, 1100, 35), [5, 0, 'recent'])
+    assert.deepEqual(at(20, 1100, 35), [0, 0, 'earlier'])
+    assert.deepEqual(at(400, 1100, 35), [0, 35 / 1100, 'start'])
+    assert.deepEqual(at(401, 2, 2), [null, 1, 'start'], 'the counters have restarted')
+  })
+
+  it('have five minutes of history, with gaps', () => {
+    const series = new Series()
+    for (let second = 0; second <= 900; second++) {
+      if (second === 800) series.interrupt(second * 1000)
+      series.add(second * 1000, counts(3 * second))
+    }
+    const history = series.history(900_000, 60)
+    assert(history.length > 30 && history.length <= 62 && (history[0]?.[0] ?? 0) <= 300)
+    assert.deepEqual(
+      history.filter(([, rate]) => rate !== 3),
+      [[100]],
+    )
+  })
+
+  it('estimate the 95th percentile within its bucket', () => {
+    assert.equal(p95Of(counts(0)), null)
+    assert.equal(p95Of({ ...counts(100), buckets: [90, 10] }), 0.00075)
+    assert.equal(p95Of({ ...counts(1), buckets: [...new Array<number>(14).fill(0), 1] }), 10)
+  })
+})

@@ -1,0 +1,84 @@
+// Measures the dashboard in Chromium with many instances: `npm run benchmark:dashboard -- [INSTANCES]`.
+
+import { spawn } from 'node:child_process'
+import { loadavg } from 'node:os'
+import { join } from 'node:path'
+import { createInterface } from 'node:readline'
+import { setTimeout } from 'node:timers/promises'
+import { table, whole } from '../../benchmark/measure.ts'
+import { launchBrowser, openPage } from '../../test/helpers/browser.ts'
+
+const count = Number(process.argv[2] ?? 1000)
+if (!Number.isInteger(count) || count < 1)
+  throw new RangeError('The number of instances must be a positive integer')
+/** Milliseconds before CPU time is measured, and for which it is. */
+const [SETTLING, PERIOD] = [9000, 21_000]
+
+interface Peer extends Disposable {
+  readonly address: string
+  /** Its share of a CPU core in the next milliseconds, with all of its threads. */
+  load(period: number): Promise<string>
+}
+
+async function start(...args: string[]): Promise<Peer> {
+  const command = ['--import', 'tsx', join(import.meta.dirname, 'benchmark-peer.ts'), ...args]
+  const child = spawn(process.execPath, command, { stdio: ['pipe', 'pipe', 'inherit'] })
+  const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]()
+  const line = async (): Promise<string> => {
+    const { value, done } = await lines.next()
+    if (done) throw new Error(`The program ${args[0]} has ended`)
+    return value
+  }
+  const time = async (): Promise<number> => {
+    child.stdin.write('\n')
+    return Number(await line())
+  }
+  const load = async (period: number): Promise<string> => {
+    const before = await time()
+    await setTimeout(period)
+    return `${((100 * ((await time()) - before)) / period).toFixed(1)}% of a core`
+  }
+  return { address: await line(), load, [Symbol.dispose]: () => void child.stdin.end() }
+}
+
+console.error(`Starting ${whole(count)} daemons; the measurements take about a minute`)
+using services = await start('services', String(count))
+using gateway = await start('gateway', services.address)
+const browser = await launchBrowser()
+const { page } = await openPage(browser)
+/** The page's clock when a condition has become true. */
+const when = async (condition: string): Promise<number> =>
+  Number(
+    await (
+      await page.waitForFunction(`(${condition}) && performance.now()`, { polling: 'mutation' })
+    ).jsonValue(),
+  )
+
+await page.goto(gateway.address)
+const first = await when(`document.querySelector('tbody tr')`)
+const all = await when(
+  `document.querySelector('.tile .value').textContent === '${whole(count)} of ${whole(count)}'`,
+)
+await page.evaluate(`
+  window.longest = 0
+  new PerformanceObserver((tasks) => (longest = Math.max(longest, ...tasks.getEntries().map((each) => each.duration))))
+    .observe({ type: 'longtask' })`)
+await setTimeout(SETTLING)
+const viewed = await gateway.load(PERIOD)
+await page.focus('.filter')
+const typed = await when('true')
+await page.keyboard.sendCharacter(`/worker/${count}`)
+const filtered = await when(`document.querySelectorAll('tbody tr').length === 1`)
+const longest = Number(await page.evaluate('longest'))
+await browser.close()
+await setTimeout(SETTLING)
+const rows = [
+  ['from opening the page to the first table', `${whole(first)} ms`],
+  ['until all instances have replied', `${whole(all)} ms`],
+  ['from typing a filter to its result', `${whole(filtered - typed)} ms`],
+  ["the page's longest task afterwards", longest === 0 ? 'below 50 ms' : `${whole(longest)} ms`],
+  ['the gateway with one viewer', viewed],
+  ['the gateway without viewers', await gateway.load(PERIOD / 3)],
+]
+console.log(table([`${whole(count)} instances`, 'Result'], rows))
+console.log(`\nLoad average: ${loadavg()[0]?.toFixed(1)}`)

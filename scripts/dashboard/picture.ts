@@ -1,0 +1,40 @@
+// Makes the picture of the dashboard in the manual, from the example: `npm run docs:dashboard`.
+
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { writeFileSync } from 'node:fs'
+import { createInterface } from 'node:readline'
+import { setTimeout } from 'node:timers/promises'
+import { launchBrowser, openPage } from '../../test/helpers/browser.ts'
+
+const [EXAMPLE, PICTURE] = [
+  'packages/remote/examples/dashboard/main.ts',
+  'packages/remote/docs/dashboard.png',
+]
+const LARGEST = 150_000
+/** Nearly whole minutes, so that the charts are full. */
+const SECONDS = 117
+
+const browser = await launchBrowser()
+const example = spawn(process.execPath, ['--import', 'tsx', EXAMPLE], {
+  stdio: ['ignore', 'pipe', 'inherit'],
+})
+const ended = once(example, 'exit')
+try {
+  const { value: line = '' } = await createInterface({ input: example.stdout })[Symbol.asyncIterator]().next()
+  const [url] = /http:\S+/.exec(line) ?? []
+  if (url === undefined) throw new Error('The example has printed no address')
+  const { page } = await openPage(browser)
+  await page.emulateMediaFeatures([{ name: 'prefers-color-scheme', value: 'light' }])
+  await page.goto(url)
+  console.log(`Watching ${url} for ${SECONDS} s`)
+  await setTimeout(SECONDS * 1000)
+  const picture = await page.screenshot({ fullPage: true })
+  if (picture.length > LARGEST)
+    throw new Error(`The picture has ${picture.length} bytes, more than ${LARGEST}`)
+  writeFileSync(PICTURE, picture)
+  console.log(`${PICTURE} has ${picture.length} bytes`)
+} finally {
+  example.kill()
+  await Promise.all([ended, browser.close()])
+}

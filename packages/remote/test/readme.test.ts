@@ -9,7 +9,7 @@ import { opened } from './helpers/opened.ts'
 import { Program, typescript } from './helpers/programs.ts'
 
 const ROOT = join(import.meta.dirname, '..')
-const pages = ['README.md', ...readdirSync(join(ROOT, 'docs')).map((each) => `docs/${each}`)]
+const pages = ['README.md', ...readdirSync(join(ROOT, 'docs')).flatMap((each) => (each.endsWith('.md') ? `docs/${each}` : []))]
 const manual = pages.map((each) => readFileSync(join(ROOT, each), 'utf8')).join('\n')
 const shown = [...manual.matchAll(/<!-- examples\/(\S+)\.ts -->\n```ts\n(.*?)```/gs)].map(
   ([, name = '', text = '']) => ({ name, text }),
@@ -162,6 +162,12 @@ describe('the manual of @czmq/remote', () => {
       '42',
     ]
     for (const line of expected) assert.equal(await program.says(), line)
+    assert.equal(await program.exit(), 0)
+  })
+
+  it('shows a service that offers a table', async () => {
+    const program = run('tables')
+    assert.equal(await program.says(), 'the table is offered')
     assert.equal(await program.exit(), 0)
   })
 

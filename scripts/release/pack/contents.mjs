@@ -17,7 +17,7 @@ const expected = {
   ],
   remote: [
     /^README\.md$|^LICENSE$|^package\.json$/,
-    /^docs\/[\w-]+\.md$/,
+    /^docs\/[\w-]+\.(md|png)$/,
     /^dist\/.+\.js$/,
     /^dist\/[\w-]+\.(cjs|d\.c?ts)$|^dist\/types\/(package\.json|.+\.d\.ts)$/,
   ],

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Context, Daemon, JournalStore, Nameserver } from '@czmq/remote'
+import { HttpGateway } from '@czmq/remote/http'
 import { Certificate } from 'czmq'
 import { freshFolder } from '../../helpers/folder.ts'
 
@@ -33,6 +34,13 @@ describe('the installed @czmq/remote', () => {
     assert.deepEqual(counted, [1, 2, 3])
     assert.equal(await proxy.add(40, 2), 42)
     assert.equal(await proxy.size(new Uint8Array(3_000_000)), 3_000_000)
+  })
+
+  it('serves the dashboard', async () => {
+    await using names = await Nameserver.start({ address })
+    await using context = new Context({ nameserver: names.address })
+    await using gateway = await HttpGateway.start({ context })
+    assert.match(await (await fetch(gateway.url)).text(), /Copy as curl/)
   })
 
   it('keeps names in a journal, locks it and makes it smaller', async () => {

@@ -216,7 +216,7 @@ function services(streams: Streams): Command[] {
     command(
       streams,
       'http',
-      'Run the HTTP gateway, with a web page that shows services.',
+      'Run the HTTP gateway, with a dashboard of the services.',
       'czmq-remote http --http-port 8080',
       [...CLIENT, ...GATEWAY],
       (_, all) => http(all, streams),

@@ -9,7 +9,10 @@ import { opened } from './helpers/opened.ts'
 import { Program, typescript } from './helpers/programs.ts'
 
 const ROOT = join(import.meta.dirname, '..')
-const pages = ['README.md', ...readdirSync(join(ROOT, 'docs')).flatMap((each) => (each.endsWith('.md') ? `docs/${each}` : []))]
+const pages = [
+  'README.md',
+  ...readdirSync(join(ROOT, 'docs')).flatMap((each) => (each.endsWith('.md') ? `docs/${each}` : [])),
+]
 const manual = pages.map((each) => readFileSync(join(ROOT, each), 'utf8')).join('\n')
 const shown = [...manual.matchAll(/<!-- examples\/(\S+)\.ts -->\n```ts\n(.*?)```/gs)].map(
   ([, name = '', text = '']) => ({ name, text }),

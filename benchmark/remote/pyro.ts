@@ -148,6 +148,7 @@ export async function comparePyro(runs: number): Promise<void> {
     const rows = await startRows()
     for (let run = -2; run < runs; run++)
       for (const each of rows) {
+        if (process.stderr.isTTY) process.stderr.write(`run ${run + 3} of ${runs + 2}: ${each.title}\x1b[K\r`)
         const times = await sample(each)
         if (run >= 0) each.samples.push(times)
       }

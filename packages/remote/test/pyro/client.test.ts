@@ -18,7 +18,8 @@ import {
   uriOf,
 } from '../../src/index.ts'
 import { float, kwargs, PyroClient, type PyroClientOptions, tuple } from '../../src/pyro.ts'
-import { opened } from '../helpers/opened.ts'
+import { collect } from '../helpers/memory.ts'
+import { opened, until } from '../helpers/opened.ts'
 import { all, type Lab, nested } from './lab.ts'
 import { describeWithPyro, SERIALIZERS, sharedPython } from './python.ts'
 
@@ -220,6 +221,17 @@ describeWithPyro('a PyroClient that calls Pyro5', () => {
     controller.abort()
     await assert.rejects(cancelled, { name: 'Cancelled' })
     assert.equal(await next, 1)
+  })
+
+  it('ends the connection of a proxy that is garbage-collected', async () => {
+    const pyro = client()
+    await pyro
+      .proxy<Lab>(uri)
+      .run('api.current_context.track_resource(notes.append(Resource()) or notes[-1])')
+    await until(async () => {
+      collect()
+      return (await python().run("events['resource closed'].wait(0.05)")) === 'True'
+    })
   })
 
   it('sends waiting one-way calls when it is closed, and fails the others', async () => {

@@ -181,6 +181,12 @@ describeWithPyro('a PyroGateway that Pyro5 calls', () => {
     await happened('disposed at 1')
   })
 
+  it('does not wait for any call that is sent one-way', async () => {
+    await start()
+    await expect("shop._pyroInvoke('wait', [], {}, flags=Pyro5.protocol.FLAGS_ONEWAY); shop.count()", '1')
+    await happened('waiting')
+  })
+
   it('mixes arguments in their order, also if an optional one comes first', async () => {
     await start()
     await expect("proxy(uri.replace('shop', 'secret')).list(7, 8, c=9)", '[7, 8, 9]')

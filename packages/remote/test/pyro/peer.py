@@ -85,6 +85,11 @@ class Guarded(api.Daemon):
         return 'welcome'
 
 
+class Resource:
+    def close(self) -> None:
+        events['resource closed'].set()
+
+
 class Point:
     def __init__(self, x: int, y: int) -> None:
         self.x = x

@@ -107,7 +107,13 @@ export class Dispatcher {
       reply.flags = FLAG.BATCH
       return oneway ? null : this.#batchResults(values, failure, converter, serializer)
     }
-    const result = await access.target.call(callOf(access.target, request), options)
+    const call = callOf(access.target, request)
+    // Otherwise the next calls, and the end of the session, would wait for a method that is not declared one-way
+    if (oneway && !call.member.oneway && access.target.batch) {
+      await access.target.batch([call], { ...options, oneway })
+      return null
+    }
+    const result = await access.target.call(call, options)
     const iterator = typeof result === 'object' && result !== null ? iteratorOf(result) : null
     if (iterator && oneway) close(iterator)
     if (oneway) return null

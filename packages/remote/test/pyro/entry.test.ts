@@ -1,0 +1,21 @@
+import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+
+const DIST = join(import.meta.dirname, '../../dist')
+
+/** The files of the package that are loaded with these. */
+function loadedBy(...entries: string[]): string[] {
+  const files = new Set(entries.map((each) => join(DIST, each)))
+  for (const file of files)
+    for (const [, path = ''] of readFileSync(file, 'utf8').matchAll(/(?:from|import) ['"](\.[^'"]+)['"]/g))
+      files.add(join(dirname(file), path))
+  return [...files].filter((each) => each.startsWith(join(DIST, 'pyro')))
+}
+
+describe('the code for Pyro', () => {
+  it('is loaded only by its own entry', () => {
+    assert(loadedBy('pyro.js').length > 10)
+    assert.deepEqual(loadedBy('index.js', 'http.js', 'testing.js', 'cli/main.js'), [])
+  })
+})

@@ -1,7 +1,9 @@
-//  After a signal has interrupted a call, decides whether that signal was meant for the program.
+//  What JavaScript cannot find out about signals, or do with them.
 //
 //      signalled ()        true if JavaScript listeners of a signal are still to be called, or if a handler other than libuv's may
 //                          have run
+//      wasAskedToEnd ()    true if a listener for SIGINT or SIGTERM has received its signal
+//      resetSignals ()     lets SIGHUP, SIGINT and SIGTERM end the process
 
 #include "../addon.h"
 #include "../system/system.h"
@@ -27,7 +29,40 @@ s_signalled (napi_env env, napi_callback_info info)
     return answer;
 }
 
+static void
+s_look_for_end (uv_handle_t *handle, void *found)
+{
+    const uv_signal_t *signal = (const uv_signal_t *) handle;
+    if (handle->type == UV_SIGNAL && (signal->signum == SIGINT || signal->signum == SIGTERM) && system_was_caught (signal))
+        *(bool *) found = true;
+}
+
+static napi_value
+s_was_asked_to_end (napi_env env, napi_callback_info info)
+{
+    (void) info;
+    bool found = false;
+    uv_loop_t *loop;
+    napi_value answer;
+    //  Runtimes without libuv have no loop
+    if (napi_get_uv_event_loop (env, &loop) == napi_ok && loop)
+        uv_walk (loop, s_look_for_end, &found);
+    CHECK (napi_get_boolean (env, found, &answer));
+    return answer;
+}
+
+static napi_value
+s_reset_signals (napi_env env, napi_callback_info info)
+{
+    (void) env;
+    (void) info;
+    system_reset_signals ();
+    return NULL;
+}
+
 const export_t signals_exports [] = {
     { "signalled", s_signalled },
+    { "wasAskedToEnd", s_was_asked_to_end },
+    { "resetSignals", s_reset_signals },
     { NULL, NULL }
 };

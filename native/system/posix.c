@@ -2,9 +2,12 @@
 
 #if !defined (_WIN32)
 #include "system.h"
+#include <dirent.h>
 #include <pthread.h>
 #include <signal.h>
 #include <stdlib.h>
+#include <sys/ioctl.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
 bool
@@ -31,12 +34,60 @@ system_complain (const char *text, size_t size)
         return;
 }
 
+static void
+s_exit_by (int number)
+{
+    _exit (128 + number);
+}
+
+//  The first process of a container gets only the signals that it handles.
 void
 system_reset_signals (void)
 {
-    signal (SIGHUP, SIG_DFL);
-    signal (SIGINT, SIG_DFL);
-    signal (SIGTERM, SIG_DFL);
+    void (*handler) (int) = getpid () == 1? s_exit_by: SIG_DFL;
+    signal (SIGHUP, handler);
+    signal (SIGINT, handler);
+    signal (SIGTERM, handler);
+}
+
+bool
+system_was_caught (const uv_signal_t *signal)
+{
+    return signal->caught_signals > 0;
+}
+
+//  Less than this may be the handshake with a peer that refuses every connection.
+enum { BACKLOG_BYTES = 4096 };
+
+static int
+s_unsent_of (int descriptor)
+{
+    int unsent = 0;
+    socklen_t size = sizeof (int);
+#if defined (__APPLE__)
+    getsockopt (descriptor, SOL_SOCKET, SO_NWRITE, &unsent, &size);
+#else
+    int type;
+    if (getsockopt (descriptor, SOL_SOCKET, SO_TYPE, &type, &size) == 0)
+        ioctl (descriptor, TIOCOUTQ, &unsent);
+#endif
+    return unsent < BACKLOG_BYTES? 0: unsent;
+}
+
+uint64_t
+system_unsent_bytes (void)
+{
+    DIR *descriptors = opendir ("/dev/fd");
+    if (!descriptors)
+        return 0;
+    uint64_t unsent = 0;
+    for (struct dirent *each; (each = readdir (descriptors));) {
+        int descriptor = atoi (each->d_name);
+        if (descriptor > STDERR_FILENO)
+            unsent += (uint64_t) s_unsent_of (descriptor);
+    }
+    closedir (descriptors);
+    return unsent;
 }
 
 //  libuv counts the signals that its handler has caught, and those that the event loop has seen.

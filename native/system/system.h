@@ -30,6 +30,14 @@ void
 bool
     system_is_pending (const uv_signal_t *signal);
 
+//  Whether the signal has been received. Windows only knows that until the listeners are called.
+bool
+    system_was_caught (const uv_signal_t *signal);
+
+//  The bytes in the system's send queues, of those connections of the process that are behind; 0 on Windows.
+uint64_t
+    system_unsent_bytes (void);
+
 //  Whether something other than libuv handles Ctrl-C.
 bool
     system_has_own_handler (void);

@@ -64,6 +64,18 @@ system_is_pending (const uv_signal_t *signal)
 }
 
 bool
+system_was_caught (const uv_signal_t *signal)
+{
+    return system_is_pending (signal);
+}
+
+uint64_t
+system_unsent_bytes (void)
+{
+    return 0;
+}
+
+bool
 system_has_own_handler (void)
 {
     return false;

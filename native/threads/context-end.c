@@ -1,6 +1,8 @@
 //  Terminates contexts, each on its own thread. Process exit waits for them, for at most their linger time.
 //
-//      endAtExit (context: bigint)                      terminates a context after all JavaScript has ended; from any thread
+//      limitExit ()                                     after a failure or a signal: limits the wait for the default linger
+//      noteLinger (milliseconds: number)                a linger that the program has set, which that limit does not shorten
+//      endAtExit (context: bigint, linger)              terminates a context after all JavaScript has ended; from any thread
 //      hasEnded (id: number, milliseconds: number)      waits up to `milliseconds` for a context to terminate; returns whether it did
 //
 //  `id` is the result of endContext in worker-cleanup.c.
@@ -10,10 +12,12 @@
 #include <errno.h>
 #include <stdlib.h>
 
-static uv_mutex_t s_mutex;              //  For the two below
+static uv_mutex_t s_mutex;              //  For the variables below
 static uv_cond_t s_ended;
 static context_end_t *s_endings;
 static uint32_t s_last_id;
+static bool s_is_limited;
+static int64_t s_longest_linger;        //  Milliseconds; 0 unless it is above ABSENT_LIMIT
 
 //  When the end of the process says that it waits, and lets signals end it.
 enum { WARNING_AFTER = 500 };
@@ -22,20 +26,54 @@ enum { GRACE = 1000 };
 static const char s_warning [] =
     "czmq: waiting for queued messages to be delivered. Check that the peer is running and accepts this connection. "
     "To discard the messages, set a finite linger, or the context's blocky to false.\n";
+static const char s_discarded [] =
+    "czmq: queued messages were discarded, because no peer took them. To wait longer, set linger.\n";
+static const char s_maybe_discarded [] =
+    "czmq: any queued messages of sockets with the default linger were discarded.\n";
 
-//  For how many milliseconds more the end of the process waits, which has waited for `waited`; -1 for ever.
-static int64_t
-s_patience (int64_t waited)
+//  How many milliseconds a limited exit waits for an absent peer, and for a connected one that has stopped reading.
+enum { ABSENT_LIMIT = 5000, STALLED_LIMIT = 10000 };
+//  Milliseconds between two looks at the connections.
+enum { SAMPLE_INTERVAL = 100 };
+static const int64_t FOREVER = INT64_MAX / 2;
+
+//  libzmq does not report whether a closed socket is delivering. But if it holds back messages for a connected peer, the
+//  system's send queue is full, and the size of that queue changes as the peer reads.
+typedef struct {
+    uint64_t unsent;                    //  Bytes
+    int64_t deadline;                   //  In milliseconds since the wait began
+} progress_t;
+
+static void
+s_sample (progress_t *self, int64_t waited)
 {
-    int64_t patience = 0;
+    uint64_t unsent = system_unsent_bytes ();
+    if (unsent != self->unsent)
+        self->deadline = waited + (unsent > 0? STALLED_LIMIT: ABSENT_LIMIT);
+    self->unsent = unsent;
+}
+
+//  When the wait for all contexts ends, in milliseconds since it began. `own` applies where each socket has its own linger.
+static int64_t
+s_deadline (int64_t own)
+{
+    int64_t latest = 0;
     for (context_end_t *each = s_endings; each; each = each->next) {
-        if (each->linger < 0)
-            return -1;
-        int64_t left = each->linger == 0? 0: (int64_t) each->linger + GRACE - waited;
-        if (left > patience)
-            patience = left;
+        int64_t deadline = each->linger == OWN_LINGER? own: each->linger < 0? FOREVER:
+                           each->linger == 0? 0: (int64_t) each->linger + GRACE;
+        if (deadline > latest)
+            latest = deadline;
     }
-    return patience;
+    return latest;
+}
+
+static bool
+s_has_own_linger (void)
+{
+    for (context_end_t *each = s_endings; each; each = each->next)
+        if (each->linger == OWN_LINGER)
+            return true;
+    return false;
 }
 
 static void
@@ -60,12 +98,36 @@ s_terminate (void *argument)
     return NULL;
 }
 
-//  Waits for messages of workers as long as their linger says. No JavaScript runs any more, in no thread.
+//  Returns how many milliseconds it has waited.
+static int64_t
+s_wait (void)
+{
+    uint64_t start = uv_hrtime ();
+    progress_t progress = { 0, s_is_limited? ABSENT_LIMIT: FOREVER };
+    int64_t chosen = s_longest_linger > 0? s_longest_linger + GRACE: 0;
+    bool warned = false;
+    for (;;) {
+        int64_t waited = (int64_t) ((uv_hrtime () - start) / 1000000);
+        if (s_is_limited && waited >= SAMPLE_INTERVAL)
+            s_sample (&progress, waited);
+        int64_t left = s_deadline (progress.deadline > chosen? progress.deadline: chosen) - waited;
+        if (left <= 0)
+            return waited;
+        if (!warned && waited >= WARNING_AFTER) {
+            warned = true;
+            system_reset_signals ();
+            if (!s_is_limited || chosen > 0)
+                system_complain (s_warning, sizeof (s_warning) - 1);
+        }
+        int64_t slice = s_is_limited || !warned? SAMPLE_INTERVAL: 60000;
+        uv_cond_timedwait (&s_ended, &s_mutex, (uint64_t) (left < slice? left: slice) * 1000000);
+    }
+}
+
+//  Waits for queued messages. No JavaScript runs any more, in any thread.
 static void
 s_at_exit (void)
 {
-    uint64_t start = uv_hrtime ();
-    bool warned = false;
     uv_mutex_lock (&s_mutex);
     for (context_end_t *each = s_endings; each; each = each->next)
         if (each->later) {
@@ -73,21 +135,12 @@ s_at_exit (void)
             if (!system_start_thread (s_terminate, each))
                 each->linger = 0;
         }
-    for (;;) {
-        int64_t waited = (int64_t) ((uv_hrtime () - start) / 1000000);
-        int64_t patience = s_patience (waited);
-        if (patience == 0)
-            break;
-        if (!warned && waited >= WARNING_AFTER) {
-            warned = true;
-            system_reset_signals ();
-            system_complain (s_warning, sizeof (s_warning) - 1);
-        }
-        int64_t slice = warned? 60000: WARNING_AFTER - waited;
-        if (patience > 0 && patience < slice)
-            slice = patience;
-        uv_cond_timedwait (&s_ended, &s_mutex, (uint64_t) slice * 1000000);
-    }
+    int64_t waited = s_wait ();
+    if (s_is_limited && s_has_own_linger ())
+        system_complain (s_discarded, sizeof (s_discarded) - 1);
+    //  libzmq has applied the limit, and does not report it. Its timers started a little before this wait.
+    else if (s_is_limited && s_longest_linger > 0 && waited >= ABSENT_LIMIT - GRACE)
+        system_complain (s_maybe_discarded, sizeof (s_maybe_discarded) - 1);
     uv_mutex_unlock (&s_mutex);
 }
 
@@ -136,6 +189,32 @@ s_end_at_exit (napi_env env, napi_callback_info info)
     return NULL;
 }
 
+static napi_value
+s_limit_exit (napi_env env, napi_callback_info info)
+{
+    (void) env;
+    (void) info;
+    uv_mutex_lock (&s_mutex);
+    s_is_limited = true;
+    uv_mutex_unlock (&s_mutex);
+    return NULL;
+}
+
+static napi_value
+s_note_linger (napi_env env, napi_callback_info info)
+{
+    size_t count = 1;
+    napi_value argument;
+    int32_t linger;
+    CHECK (napi_get_cb_info (env, info, &count, &argument, NULL, NULL));
+    CHECK (napi_get_value_int32 (env, argument, &linger));
+    uv_mutex_lock (&s_mutex);
+    if (linger < 0 || linger > s_longest_linger)
+        s_longest_linger = linger < 0? FOREVER: linger;
+    uv_mutex_unlock (&s_mutex);
+    return NULL;
+}
+
 static bool
 s_is_ending (uint32_t id)
 {
@@ -166,6 +245,8 @@ s_has_ended (napi_env env, napi_callback_info info)
 
 const export_t context_end_exports [] = {
     { "endAtExit", s_end_at_exit },
+    { "limitExit", s_limit_exit },
+    { "noteLinger", s_note_linger },
     { "hasEnded", s_has_ended },
     { NULL, NULL }
 };

@@ -9,13 +9,16 @@ import { basename, join } from 'node:path'
 
 /** @typedef {string | { require?: { default: string } }} Entry */
 
+/** The entries of czmq that zeromq.js has, too. Their default export is an object with all their exports. */
+export const WITH_DEFAULT = ['index', 'draft', 'v5-compat']
+
 /**
  * @param {string} manifest the package.json
  * @param {string} folder its dist, with the ES modules and `types`
  */
 export function writeEntries(manifest, folder) {
-  /** @type {Record<string, Entry>} */
-  const entries = JSON.parse(readFileSync(manifest, 'utf8')).exports ?? {}
+  /** @type {{ name?: string, exports?: Record<string, Entry> }} */
+  const { name: owner, exports: entries = {} } = JSON.parse(readFileSync(manifest, 'utf8'))
   const names = Object.values(entries).flatMap((each) =>
     typeof each === 'object' && each.require ? [basename(each.require.default, '.cjs')] : [],
   )
@@ -23,11 +26,12 @@ export function writeEntries(manifest, folder) {
   mkdirSync(join(folder, 'types'), { recursive: true })
   writeFileSync(join(folder, 'types/package.json'), '{ "type": "commonjs" }\n')
   admitKoffi(join(folder, 'types/raw/library/koffi.d.ts'))
-  for (const name of names) {
+  for (const name of new Set(names)) {
     writeFileSync(join(folder, `${name}.cjs`), program(name))
-    const types = typesOf(folder, name)
-    for (const end of ['d.ts', 'd.cts'])
-      writeFileSync(join(folder, `${name}.${end}`), `export * from './types/${types}.js'\n`)
+    const from = `from './types/${typesOf(folder, name)}.js'\n`
+    const hasDefault = owner === 'czmq' && WITH_DEFAULT.includes(name)
+    const text = `export * ${from}${hasDefault ? `export * as default ${from}` : ''}`
+    for (const end of ['d.ts', 'd.cts']) writeFileSync(join(folder, `${name}.${end}`), text)
   }
 }
 
@@ -62,7 +66,7 @@ const own = new Module(__filename)
 // Yarn's Plug'n'Play asks for it
 own.filename = __filename
 module.exports = { ...(own.require ? own : module).require(\`\${__dirname}/${name}.js\`) }
-// There is no default export, so compilers need not make one up
+// Compilers need not make up a default export
 Object.defineProperty(module.exports, '__esModule', { value: true })
 `
 }

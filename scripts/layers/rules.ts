@@ -4,7 +4,7 @@ import { isUnordered, type Order, orderProblem } from './order.ts'
 import type { Source, Violation } from './source.ts'
 
 /** What packages may import: neither of them has anything that users could not have. */
-const PUBLIC_NAMES = ['czmq', 'czmq/text']
+const PUBLIC_NAMES = ['czmq', 'czmq/text', 'czmq/v5-compat']
 
 /** The wrapper of the native library is the business of src/raw alone. */
 const nativeWord = /koffi/i
@@ -69,10 +69,17 @@ function isGenerated(path: string): boolean {
   return path.startsWith('src/raw/generated/')
 }
 
+/** A file of nothing but public constants may be exported whole. */
+function needsList(source: Source, line: number): boolean {
+  return !source.imports.some((each) => each.line === line && each.specifier.endsWith('/constants.ts'))
+}
+
 function exportsOf(source: Source): Violation[] {
   return [
     ...source.defaultExports.map((line) => violation(source, line, 'default export')),
-    ...source.starExports.map((line) => violation(source, line, 'export * instead of a list')),
+    ...source.starExports
+      .filter((line) => needsList(source, line))
+      .map((line) => violation(source, line, 'export * instead of a list')),
   ]
 }
 

@@ -1,5 +1,6 @@
 import fs from 'node:fs'
 import { platform } from '../common/platform.ts'
+import { sleep } from '../common/timers.ts'
 
 /** Renaming a file over another one. Windows refuses that while any program reads either of them, so there it is tried again. */
 
@@ -25,7 +26,7 @@ export async function replaceFile(from: string, to: string): Promise<void> {
       return await fs.promises.rename(from, to)
     } catch (error) {
       const pause = pauseAfter(error, attempt)
-      await new Promise((resolve) => setTimeout(resolve, pause))
+      await sleep(pause)
     }
   }
 }

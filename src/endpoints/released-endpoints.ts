@@ -1,5 +1,5 @@
 import { constants as system } from 'node:os'
-import { setTimeout as sleep } from 'node:timers/promises'
+import { monotonicTime, sleep } from '../common/timers.ts'
 import { tryAbstractName, tryPort } from '../raw/system/ports.ts'
 
 /**
@@ -27,11 +27,11 @@ export function giveUp(endpoint: string): void {
   if (place === null) return
   forgetOld()
   givenUp.delete(place)
-  givenUp.set(place, { endpoint, since: performance.now() })
+  givenUp.set(place, { endpoint, since: monotonicTime() })
 }
 
 function forgetOld(): void {
-  const oldest = performance.now() - LONGEST
+  const oldest = monotonicTime() - LONGEST
   for (const [place, { since }] of givenUp) {
     if (since > oldest) return
     givenUp.delete(place)

@@ -1,4 +1,4 @@
-import { setTimeout } from 'node:timers'
+import { setTimeout } from '../common/timers.ts'
 import { addon } from '../raw/library/addon.ts'
 import type { Addon } from '../raw/library/addon-interface.ts'
 import type { IoBackend, Watcher } from './watcher.ts'

@@ -1,3 +1,4 @@
+import { clearInterval, clearTimeout, queueMicrotask, setInterval, setTimeout } from '../common/timers.ts'
 import { beforeExit } from '../handles/exit-hook.ts'
 import { DONTWAIT } from '../raw/generated/constants.ts'
 import { bindDrain, drainFrames, receiveInto } from '../raw/io/drain.ts'

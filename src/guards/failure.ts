@@ -44,7 +44,7 @@ function addressReason(errno: number, syscall: string, address: string): string 
   const [, host, port] = /^(?:tcp|udp|wss?):\/\/([^/]*?)(?::(\d+|\*))?(?:\/.*)?$/i.exec(address) ?? []
   if (host === undefined) return ''
   if (code === 'ENODEV' && syscall.endsWith('bind'))
-    return 'bind needs an interface or an address, not a host name'
+    return 'this machine has no such interface or address, and no host of this name is known'
   if (code !== 'EINVAL') return ''
   if (port === undefined) return 'the endpoint has no port'
   return syscall.endsWith('_connect') && (host === '*' || port === '*')

@@ -2,6 +2,7 @@ import { invalidValue } from '../common/errors.ts'
 import {
   CURVE_SERVER,
   GSSAPI_SERVER,
+  LINGER,
   MECHANISM,
   PLAIN,
   PLAIN_PASSWORD,
@@ -9,16 +10,19 @@ import {
   PLAIN_USERNAME,
   PRIORITY,
   ROUTING_ID,
+  SUBSCRIBE,
   TCP_ACCEPT_FILTER,
+  UNSUBSCRIBE,
 } from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
 import { readInteger, writeBytes } from '../raw/io/socket-option-access.ts'
 import { packetPriorityErrno } from '../raw/system/privileges.ts'
+import { noteLinger } from '../raw/threads/exit-wait.ts'
 import type { Pointer } from '../raw/types.ts'
 import { addAcceptFilter } from './accept-filter.ts'
 import { failureOf } from './failure.ts'
 import { copyOf } from './option-values.ts'
-import { refuseLateOption } from './sockets.ts'
+import { refuseLateOption, refuseLongSubscription } from './sockets.ts'
 
 /**
  * Every option that a program sets goes through {@link writeOption}, whichever API it uses. libzmq does more with some
@@ -37,13 +41,21 @@ const PLAIN_CREDENTIALS = [PLAIN_USERNAME, PLAIN_PASSWORD]
  */
 export function writeOption(socket: Pointer, option: number, name: string, value: Uint8Array | null): number {
   refuseLateOption(socket, option)
+  if (value && (option === SUBSCRIBE || option === UNSUBSCRIBE)) refuseLongSubscription(name, value)
   if (option === ROUTING_ID) refuseRoutersOwnId(name, value)
   if (option === PRIORITY && value?.length === 4) refusePacketPriority(socket, name, value)
   if (isOffAlready(socket, option, value)) return 0
   if (!value?.length) return C.zmq_setsockopt(socket, option, value, 0)
+  if (option === LINGER) return writeLinger(socket, value)
   if (option !== TCP_ACCEPT_FILTER) return writeBytes(socket, option, value, value.length)
   addAcceptFilter(socket, name, value)
   return 0
+}
+
+function writeLinger(socket: Pointer, value: Uint8Array): number {
+  const result = writeBytes(socket, LINGER, value, value.length)
+  if (result === 0) noteLinger(socket)
+  return result
 }
 
 /**

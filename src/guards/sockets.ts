@@ -4,7 +4,10 @@ import {
   CONFLATE,
   DGRAM,
   DISH,
+  HEARTBEAT_IVL,
   IMMEDIATE,
+  MECHANISM,
+  NULL,
   PUB,
   RADIO,
   RCVHWM,
@@ -15,8 +18,10 @@ import {
   SUB,
   TYPE,
   XSUB,
+  ZAP_DOMAIN,
 } from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
+import { garblesLongTopics, isPatched } from '../raw/io/libzmq-build.ts'
 import { readBytes, readInteger } from '../raw/io/socket-option-access.ts'
 import { hasDescriptors } from '../raw/system/headroom.ts'
 import { ZAP_ENDPOINT } from '../raw/threads/zap-address.ts'
@@ -33,16 +38,22 @@ import { refuseServerWithoutDomain } from './server-authentication.ts'
  */
 
 const ZAP_TYPES = ['REP', 'ROUTER', 'SERVER']
+const USE_PACKAGE = 'use the library in the native package of czmq'
+const WEBSOCKET = /^wss?:/
 const LONGEST_SUBSCRIPTION = 65_535
 /** The longest name of a group of RADIO and DISH sockets in bytes. */
 export const LARGEST_GROUP = 255
-/** The last libzmq that was seen to abort over a SOCKS proxy (`epoll.cpp:113`). */
-const LAST_ABORTING = [4, 3, 4] as const
+/** The sizes of topics for which libzmq 4.3.4 sends a wrong frame size. */
+const GARBLED_TOPICS = { least: 246, most: 255 }
+/** A longer address does not fit into a request for SOCKS (`socks.cpp`) or a WebSocket (`ws_engine.cpp`). */
+const LONGEST_PROXIED = 255
+const LONGEST_WEBSOCKET = 4096
 
 /** What a socket cannot be bound to. */
 export function refuseBind(socket: Pointer, address: string): void {
   refuseAttaching(socket, address)
   refuseZapEndpoint(socket, address)
+  warnOfOpenWebSocket(socket, address)
   refuseStreamInside(socket, address)
   refuseUdpGroups(socket, address)
   refuseThreadSafeInside(socket, address)
@@ -54,6 +65,7 @@ export function refuseConnect(socket: Pointer, address: string): void {
   refuseAttaching(socket, address)
   refuseTakenExpectedId(socket)
   refuseSocksProxy(socket, address)
+  if (WEBSOCKET.test(address)) refuseLongAddress(address, LONGEST_WEBSOCKET)
   refuseUdpGroups(socket, address)
   refuseThreadSafeInside(socket, address)
   refuseStreamInside(socket, address)
@@ -94,7 +106,7 @@ export function refuseDisconnect(socket: Pointer, address: string): void {
 }
 
 /**
- * A high-water mark is told to all connections, also to those whose peer has gone, and that is a segmentation fault.
+ * Without our patch, a high-water mark is told to all connections, also to those whose peer has gone, and that is a segmentation fault.
  * A connection that was made while `immediate` was set, and breaks when it is not, ends the process:
  * `false (socket_base.cpp:1673)`; subscribers alone do not mind.
  *
@@ -102,9 +114,9 @@ export function refuseDisconnect(socket: Pointer, address: string): void {
  */
 export function refuseLateOption(socket: Pointer, option: number): void {
   if (option !== SNDHWM && option !== RCVHWM && option !== IMMEDIATE) return
-  if (C.zsock_last_endpoint(socket) === '') return
+  if ((option !== IMMEDIATE && isPatched()) || C.zsock_last_endpoint(socket) === '') return
   if (option !== IMMEDIATE)
-    throw late('High-water marks can only be set before the socket is bound or connected')
+    throw late('With this libzmq, high-water marks can only be set before the socket is bound or connected')
   if (readInteger(socket, IMMEDIATE) !== 1 || [SUB, XSUB].includes(readInteger(socket, TYPE) ?? -1)) return
   throw late('immediate is set, and cannot be changed any more once the socket is bound or connected')
 }
@@ -129,6 +141,21 @@ export function refuseLongSubscription(name: string, prefix: Uint8Array): void {
   if (prefix.length > LONGEST_SUBSCRIPTION) {
     throw invalidValue(name, `must have at most ${LONGEST_SUBSCRIPTION} bytes; it has ${prefix.length}`)
   }
+  refuseGarbledTopic(prefix.length)
+}
+
+/**
+ * The peer would miss this subscription, and those that follow it.
+ *
+ * @throws {@link CzmqError} `ENOTSUP`
+ */
+export function refuseGarbledTopic(size: number): void {
+  const { least, most } = GARBLED_TOPICS
+  if (size < least || size > most || !garblesLongTopics()) return
+  throw new CzmqError(
+    'ENOTSUP',
+    `This libzmq loses subscriptions of ${least} to ${most} bytes; choose another length, or ${USE_PACKAGE}`,
+  )
 }
 
 /** A STREAM socket has TCP peers only: `stream.cpp:201`. */
@@ -154,13 +181,13 @@ function refuseZapEndpoint(socket: Pointer, address: string): void {
 }
 
 /**
- * A datagram that begins with a byte above 127 ends the process of a DISH (`udp_engine.cpp:520`); a RADIO copies messages
+ * Without our patch, a datagram that begins with a byte above 127 ends the process of a DISH (`udp_engine.cpp:520`); a RADIO copies messages
  * of any size to 8192 bytes of memory.
  *
  * @throws {@link CzmqError} `ENOTSUP`
  */
 function refuseUdpGroups(socket: Pointer, address: string): void {
-  if (!address.startsWith('udp://')) return
+  if (!address.startsWith('udp://') || isPatched()) return
   const type = readInteger(socket, TYPE)
   if (type !== RADIO && type !== DISH) return
   throw new CzmqError(
@@ -228,29 +255,39 @@ function refuseMissingDraft(type: number): void {
 }
 
 /**
- * libzmq up to 4.3.4 aborts when a SOCKS proxy, or the target behind it, refuses a connection.
+ * Without our patch, every libzmq aborts after a SOCKS proxy, or the target behind it, has refused a connection (`epoll.cpp:113`).
  *
  * @throws {@link CzmqError} `ENOTSUP`
  */
 function refuseSocksProxy(socket: Pointer, address: string): void {
-  if (!address.startsWith('tcp://') || !abortsOverSocks()) return
-  const proxy = readBytes(socket, SOCKS_PROXY)
-  if (proxy === null || proxy.length <= 1) return
+  if (!address.startsWith('tcp://') || (readBytes(socket, SOCKS_PROXY)?.length ?? 0) <= 1) return
+  if (isPatched()) {
+    refuseLongAddress(address, LONGEST_PROXIED)
+    return
+  }
   throw new CzmqError(
     'ENOTSUP',
-    'This libzmq aborts the process when a SOCKS proxy refuses; 4.3.5 or later is needed',
+    `This libzmq aborts the process when a SOCKS proxy refuses; ${USE_PACKAGE}`,
     {
       address,
     },
   )
 }
 
-function abortsOverSocks(): boolean {
-  const major: [number] = [0]
-  const minor: [number] = [0]
-  const patch: [number] = [0]
-  C.zmq_version(major, minor, patch)
-  const found = [major[0], minor[0], patch[0]]
-  const first = found.findIndex((part, index) => part !== LAST_ABORTING[index])
-  return first < 0 || (found[first] ?? 0) < (LAST_ABORTING[first] ?? 0)
+function refuseLongAddress(address: string, most: number): void {
+  if (Buffer.byteLength(address) > most) throw invalidValue('address', `must have at most ${most} bytes`)
+}
+
+/**
+ * Without our patch, a WebSocket peer can choose a protocol without a mechanism. It is then not authenticated, and a heartbeat
+ * to it aborts the process (`stream_engine_base.cpp`, `pull_and_encode`). Peers that use libzmq never choose it.
+ */
+function warnOfOpenWebSocket(socket: Pointer, address: string): void {
+  if (!WEBSOCKET.test(address) || isPatched() || readInteger(socket, MECHANISM) !== NULL) return
+  const hasDomain = (readBytes(socket, ZAP_DOMAIN)?.length ?? 0) > 1
+  if (!hasDomain && (readInteger(socket, HEARTBEAT_IVL) ?? 0) <= 0) return
+  const fault = hasDomain
+    ? 'lets web pages bypass authentication'
+    : 'aborts when it sends a heartbeat to a web page'
+  process.emitWarning(`At ${address}, this libzmq ${fault}. Use PLAIN or CURVE, or ${USE_PACKAGE}`)
 }

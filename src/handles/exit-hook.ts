@@ -3,6 +3,9 @@
  * libczmq reports no dangling sockets. The operating system frees everything else.
  */
 
+import { watchExitCauses } from '../raw/threads/exit-cause.ts'
+import { beginExit } from '../raw/threads/exit-wait.ts'
+
 /** A function to run before the process or this worker thread exits. */
 export interface ExitHook {
   end: () => void
@@ -30,6 +33,7 @@ export function beforeExitHooks(step: () => void): void {
 function hook(): void {
   if (hooked) return
   hooked = true
+  watchExitCauses()
   process.once('exit', endAll)
 }
 
@@ -39,8 +43,9 @@ export function removeExitHook(exitHook: ExitHook): void {
 }
 
 /** Runs all hooks. It skips those that an earlier hook removed, and continues after one that throws. */
-function endAll(): void {
+function endAll(code: unknown): void {
   const failures: unknown[] = []
+  attempt(() => beginExit(code), failures)
   if (first) attempt(first, failures)
   for (const each of [...hooks].reverse()) {
     if (hooks.delete(each)) attempt(() => each.end(), failures)

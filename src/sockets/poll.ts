@@ -1,4 +1,5 @@
 import { invalidType, invalidValue } from '../common/errors.ts'
+import { setImmediate } from '../common/timers.ts'
 import { internals } from './base/socket.ts'
 import { Queue } from './io/queue.ts'
 import { type Readiness, readinessOf } from './io/readiness.ts'

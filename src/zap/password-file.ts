@@ -3,6 +3,7 @@ import { closeSync, fstatSync, openSync, readFileSync, type Stats, statSync } fr
 import { READ, requireHidden } from '../certificates/file.ts'
 import { CzmqError } from '../common/errors.ts'
 import { normalizeText } from '../common/text.ts'
+import { setImmediate } from '../common/timers.ts'
 import type { PasswordFileSource } from '../raw/threads/zap-agent.ts'
 import type { Warn } from './link.ts'
 import { LineProblems, type PasswordTable, readPasswordLines } from './password-lines.ts'

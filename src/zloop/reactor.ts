@@ -1,5 +1,6 @@
 import { types } from 'node:util'
 import { CzmqError, invalidType } from '../common/errors.ts'
+import { monotonicTime } from '../common/timers.ts'
 import { failure } from '../guards/failure.ts'
 import { C } from '../raw/index.ts'
 import { waitPatiently } from '../raw/io/interruptible.ts'
@@ -60,7 +61,7 @@ export class Reactor {
 
   /** The delays of timers begin with the run, those of tickets when they are made. */
   #restart(): void {
-    const now = performance.now()
+    const now = monotonicTime()
     for (const each of this.schedule.all) if (!each.isTicket) this.schedule.put(each, now + each.delay)
   }
 
@@ -79,7 +80,7 @@ export class Reactor {
 
   #wait(sources: readonly Source[]): number {
     const left = Math.ceil(
-      Math.max(0, (this.schedule.first?.when ?? Number.POSITIVE_INFINITY) - performance.now()),
+      Math.max(0, (this.schedule.first?.when ?? Number.POSITIVE_INFINITY) - monotonicTime()),
     )
     const items = sources.map((each) => each.item)
     const isOver = (count: number) => count === 0 && !this.#interrupted
@@ -88,7 +89,7 @@ export class Reactor {
 
   /** What is scheduled meanwhile waits for the next turn, so that sockets get theirs. */
   #callTimers(): Outcome | null {
-    const now = performance.now()
+    const now = monotonicTime()
     const { order } = this.schedule
     for (let each = this.schedule.first; each; each = this.schedule.first) {
       if (each.when > now || each.order >= order) return null

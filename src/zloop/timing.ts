@@ -1,5 +1,6 @@
 import { integer } from '../common/arguments.ts'
 import { CzmqError, invalidValue } from '../common/errors.ts'
+import { monotonicTime } from '../common/timers.ts'
 import type { Zloop } from './kind.ts'
 import type { Reactor } from './reactor.ts'
 import { handler as checked, reactorOf } from './reactors.ts'
@@ -41,7 +42,7 @@ interface Plan {
 function add(self: Zloop, reactor: Reactor, plan: Plan, call: TimerHandler): number {
   const id = reactor.nextId()
   const scheduled = { ...plan, id, order: 0, call: () => call(self, id) }
-  reactor.schedule.put(scheduled, performance.now() + plan.delay)
+  reactor.schedule.put(scheduled, monotonicTime() + plan.delay)
   return id
 }
 
@@ -84,7 +85,7 @@ export function ticketReset(self: Zloop, ticket: number): void {
   const reactor = reactorOf(self)
   const found = findTicket(reactor, ticket)
   if (!found) throw new CzmqError('ERR_CZMQ_DESTROYED', 'This ticket has expired or was deleted')
-  reactor.schedule.put(found, performance.now() + reactor.ticketDelay)
+  reactor.schedule.put(found, monotonicTime() + reactor.ticketDelay)
 }
 
 /**

@@ -3,6 +3,7 @@ import { CzmqError, invalidType, invalidValue } from '../common/errors.ts'
 import { forgetAddress } from '../endpoints/attached-addresses.ts'
 import { bindFailure, checkBindable, checkedBind, checkedConnect } from '../endpoints/attaching.ts'
 import { unbinding } from '../endpoints/bound-endpoints.ts'
+import { withNumericHost } from '../endpoints/host-names.ts'
 import { failure } from '../guards/failure.ts'
 import { refuseDisconnect } from '../guards/sockets.ts'
 import { socketOf } from '../handles/handle.ts'
@@ -42,15 +43,16 @@ interface PortRange {
 export function bind(self: Zsock, address: string): number {
   const pointer = zsockPointer(self)
   const checked = checkedEndpoint('address', address)
-  const range = portRange('address', checked)
   const socket = socketOf(self, 'self')
+  const numeric = withNumericHost(socket, checked)
+  const range = portRange('address', numeric)
   const bindOnce = (tried: string): number => {
     const port = C.zsock_bind(pointer, '%s', tried)
     if (port === -1) throw bindFailure('zsock_bind', socket, checked, tried)
     return port
   }
   return checkedBind({ handle: self, socket }, checked, () =>
-    range ? bindWithin(range, bindOnce) : bindOnce(checked) || portOf(pointer, checked),
+    range ? bindWithin(range, bindOnce) : bindOnce(numeric) || portOf(pointer, checked),
   ).result
 }
 

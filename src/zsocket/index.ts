@@ -10,11 +10,13 @@
  * zsocket.connect(receiver, `tcp://127.0.0.1:${port}`)
  * ```
  */
+
 import { address, bytes, endpoint, integer, milliseconds, sizeOf } from '../common/arguments.ts'
 import { invalidType, invalidValue } from '../common/errors.ts'
 import { forgetAddress } from '../endpoints/attached-addresses.ts'
 import { bindFailure, checkedBind, checkedConnect } from '../endpoints/attaching.ts'
 import { unbinding } from '../endpoints/bound-endpoints.ts'
+import { withNumericHost } from '../endpoints/host-names.ts'
 import { failure, transferFailure } from '../guards/failure.ts'
 import { refuseDisconnect, refuseParts, socketType } from '../guards/sockets.ts'
 import { borrowSocket, destroyHandle, isHandle, pointerOf } from '../handles/handle.ts'
@@ -262,8 +264,9 @@ export function bind(socket: Zsocket, address: string): number {
   const pointer = pointerOfSocket(socket)
   const checked = endpoint('address', address)
   const { result, endpoint: real } = checkedBind({ handle: socket, socket: pointer }, checked, () => {
-    const port = C.zsocket_bind(pointer, '%s', checked)
-    if (port === -1) throw bindFailure('zsocket_bind', pointer, checked)
+    const numeric = withNumericHost(pointer, checked)
+    const port = C.zsocket_bind(pointer, '%s', numeric)
+    if (port === -1) throw bindFailure('zsocket_bind', pointer, checked, numeric)
     return port
   })
   if (!/^(tcp|udp|ws|wss):/.test(checked)) return 0

@@ -85,13 +85,14 @@ describe('messages of errors', () => {
     const message = (call: () => void, code: string, reason: RegExp) =>
       assert.throws(call, { name: 'CzmqError', code, message: reason })
 
-    it('a host name that cannot be bound', () => {
+    // The resolver refuses an empty label without asking a server
+    it('a host name that is not known', () => {
       const pull = open(new Pull())
-      const reason = /tcp:\/\/localhost:\*': bind needs an interface or an address, not a host name$/
-      message(() => pull.bindSync('tcp://localhost:*'), 'ENODEV', reason)
+      const reason = /tcp:\/\/no\.\.such:\*': this machine has no such interface or address, and no host/
+      message(() => pull.bindSync('tcp://no..such:*'), 'ENODEV', reason)
       using context = zctx.new()
       const socket = zsocket.new(context, zmq.PULL)
-      message(() => zsocket.bind(socket, 'tcp://localhost:*'), 'ENODEV', reason)
+      message(() => zsocket.bind(socket, 'tcp://no..such:*'), 'ENODEV', reason)
     })
 
     it('an endpoint without a port', () => {

@@ -183,7 +183,7 @@ describe('binding and connecting', () => {
   it('gives the same reason for a failure when somebody monitors the socket', async () => {
     using taken = new Pull()
     const busy = await taken.bind('tcp://127.0.0.1:*')
-    const reasons = { 'tcp://localhost:*': 'ENODEV', [busy]: 'EADDRINUSE', 'tcp://192.0.2.1:*': 'ENODEV' }
+    const reasons = { 'tcp://no..such:*': 'ENODEV', [busy]: 'EADDRINUSE', 'tcp://192.0.2.1:*': 'ENODEV' }
     for (const address of Object.keys(reasons)) {
       using plain = new Pull()
       using observed = new Pull()

@@ -3,6 +3,7 @@ import { type AddressInfo, createServer } from 'node:net'
 import { C, zctx, zmq, zsock, zsocket } from '../../src/index.ts'
 import { Push } from '../../src/sockets/classes/index.ts'
 import { runCode } from '../helpers/child.ts'
+import { isPatched } from '../helpers/patched.ts'
 
 /** What libzmq 4.3.4 without drafts answers with an abort. */
 describe('what would make libzmq end the process', () => {
@@ -21,7 +22,8 @@ describe('what would make libzmq end the process', () => {
     }
   })
 
-  it('a SOCKS proxy is refused when connecting by tcp, at every API level', async () => {
+  it('a SOCKS proxy is refused when connecting by tcp, at every API level', async function () {
+    if (isPatched) this.skip()
     const refusing = createServer().listen(0, '127.0.0.1')
     await new Promise((resolve) => refusing.once('listening', resolve))
     const proxy = `127.0.0.1:${(refusing.address() as AddressInfo).port}`
@@ -50,7 +52,7 @@ describe('what would make libzmq end the process', () => {
 describe('calls that ended the process once', () => {
   const attacks: Record<string, [string, string]> = {
     'a high-water mark after a peer has gone': [
-      'EBUSY EBUSY EBUSY',
+      isPatched ? 'ok ok ok' : 'EBUSY EBUSY EBUSY',
       `const [a, b] = pair(); zsocket.destroy(context, b); zsocket.events(a)
        say(() => zsocket.setSndhwm(a, 10)); say(() => zsock.setUnbounded(a))
        say(() => zmq.setsockopt(a, zmq.RCVHWM, Buffer.alloc(4)))`,

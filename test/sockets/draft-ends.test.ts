@@ -16,6 +16,7 @@ import {
 } from '../../src/index.ts'
 import * as draft from '../../src/sockets/draft/index.ts'
 import { runChild, runCode } from '../helpers/child.ts'
+import { isPatched } from '../helpers/patched.ts'
 import { freePort } from '../helpers/port.ts'
 import { closeAll, codeOf, join, open } from './ends.ts'
 
@@ -249,7 +250,8 @@ describe('the end of draft sockets', () => {
     assert.throws(() => zsock.bind(plain, 'inproc://draft'), { code: 'ENOTSUP' })
   })
 
-  it('groups are not for UDP', async () => {
+  it('groups are not for UDP', async function () {
+    if (isPatched) this.skip()
     assert.throws(() => open(new Radio()).connect('udp://127.0.0.1:5555'), { code: 'ENOTSUP' })
     assert.equal(await codeOf(open(new Dish()).bind('udp://127.0.0.1:5555')), 'ENOTSUP')
     const [pull, channel] = [open(new Pull()), open(new Channel())]

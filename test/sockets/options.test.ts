@@ -4,6 +4,7 @@ import { C } from '../../src/raw/index.ts'
 import { internals, Socket } from '../../src/sockets/base/socket.ts'
 import * as classes from '../../src/sockets/classes/index.ts'
 import { classProperties, generalProperties, type Property } from '../../src/sockets/options/table.ts'
+import { isPatched } from '../helpers/patched.ts'
 import { receiveHighWaterMarkCases, samples } from './option-samples.ts'
 
 const { Dealer, Publisher, Pull, Push, Reply, Request, Router, Stream, Subscriber, XPublisher, XSubscriber } =
@@ -339,7 +340,8 @@ describe('an option that comes late', () => {
     assert.equal(warnings.length, 1)
   })
 
-  it('is refused if it is a high-water mark, with which libzmq could crash', async () => {
+  it('is refused if it is a high-water mark, with which libzmq could crash', async function () {
+    if (isPatched) this.skip()
     using router = new Router()
     await router.bind('tcp://127.0.0.1:*')
     for (const name of ['sendHighWaterMark', 'receiveHighWaterMark'] as const) {

@@ -88,7 +88,7 @@ describe('zsock.bind', () => {
 
   it('fails at once when no port would mend it', () => {
     assert.throws(() => zsock.bind(self, 'tcp://192.0.2.1:*'), { code: 'EADDRNOTAVAIL' })
-    assert.throws(() => zsock.bind(self, 'tcp://nosuchdevice:!'), { code: 'ENODEV' })
+    assert.throws(() => zsock.bind(self, 'tcp://no..such:!'), { code: 'ENODEV' })
     assert.equal(zsock.endpoint(self), null)
   })
 

@@ -174,7 +174,7 @@ describe('zsocket', () => {
 
     it('throws for what libzmq cannot bind', () => {
       assert.throws(() => zsocket.bind(receiver, 'bogus://here'), { code: 'EPROTONOSUPPORT' })
-      assert.throws(() => zsocket.bind(receiver, 'tcp://no-such-device:*'), { code: 'ENODEV' })
+      assert.throws(() => zsocket.bind(receiver, 'tcp://no..such:*'), { code: 'ENODEV' })
     })
 
     it('takes an endpoint as it is, whatever printf would make of it', () => {

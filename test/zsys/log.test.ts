@@ -138,7 +138,7 @@ describe('zsys.setLogsender', () => {
   it('throws what binding and connecting throw', () => {
     assert.throws(() => zsys.setLogsender('bogus://x'), { code: 'EPROTONOSUPPORT' })
     assert.throws(() => zsys.setLogsender('>bogus://x'), { code: 'EPROTONOSUPPORT' })
-    assert.throws(() => zsys.setLogsender('tcp://no-such-interface:5555'), { code: 'ENODEV' })
+    assert.throws(() => zsys.setLogsender('tcp://no..such:5555'), { code: 'ENODEV' })
     assert.throws(() => zsys.setLogsender('udp://127.0.0.1:5555'), { code: 'ENOCOMPATPROTO' })
   })
 

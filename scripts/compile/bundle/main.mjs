@@ -5,6 +5,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { build } from 'esbuild'
+import { WITH_DEFAULT } from '../entries.mjs'
 import { checkExports } from './exports.mjs'
 import { lazyLoading, withCallForBundlers } from './lazy.mjs'
 import { builtins, laterModules, numberShared, publicFace, sharedModules } from './modules.mjs'
@@ -46,7 +47,7 @@ async function bundle(more, change = (text) => text) {
   mkdirSync(folder, { recursive: true })
   for (const { path, text } of outputFiles) {
     const name = basename(path)
-    const content = name.endsWith('.map') ? text : finished(change(text))
+    const content = name.endsWith('.map') ? text : withDefaultExport(name, finished(change(text)))
     writeFileSync(join(folder, name), content, { mode: name === 'cli.js' ? 0o755 : 0o644 })
   }
   return Object.values(metafile?.outputs ?? {}).flatMap(({ exports }) => exports)
@@ -59,6 +60,17 @@ async function bundle(more, change = (text) => text) {
  */
 function finished(text) {
   return withCallForBundlers(text).replace(/[^\0-\x7f]/g, '?')
+}
+
+/**
+ * zeromq.js is CommonJS, so `import zmq from 'zeromq'` gives all its exports. A module's own namespace does the same, at no cost.
+ *
+ * @param {string} name of the file
+ * @param {string} text
+ */
+function withDefaultExport(name, text) {
+  if (!WITH_DEFAULT.includes(basename(name, '.js'))) return text
+  return text.replace(/^(?=\/\/# sourceMappingURL=)/m, `export * as default from "./${name}";\n`)
 }
 
 const parts = await divide(options)
@@ -101,7 +113,7 @@ await bundle({
 })
 // The command and the second name of the draft sockets stand on index.js as every program does.
 await bundle({
-  entryPoints: { cli: 'src/cli/main.ts', draft: 'src/draft.ts' },
+  entryPoints: { cli: 'src/cli/main.ts', draft: 'src/draft.ts', 'v5-compat': 'src/v5-compat.ts' },
   outdir: folder,
   format: 'esm',
   plugins: [publicFace],

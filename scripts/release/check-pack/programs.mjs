@@ -28,7 +28,7 @@ console.log(process.arch, library.capabilities.draft, library.capabilities.curve
 const draft = `import * as all from 'czmq'
 import * as drafts from 'czmq/draft'
 const { Client, Server } = drafts
-console.log(Object.entries(drafts).every(([name, each]) => all[name] === each))
+console.log(Object.entries(drafts).every(([name, each]) => name === 'default' || all[name] === each))
 const [server, client] = [new Server(), new Client()]
 client.connect(await server.bind('tcp://127.0.0.1:*'))
 await client.send('by a draft socket')
@@ -59,7 +59,7 @@ console.log(await device('local:///bin/sh')('echo $((6 * 7))'))`
 const required = `const names = ['czmq', '@czmq/remote', '@czmq/engine', '@czmq/device', '@czmq/device/agent']
 const all = names.map((name) => require(name))
 Promise.all(names.map((name) => import(name))).then((same) =>
-  console.log(...same.map((each, at) => Object.keys(each).every((name) => each[name] === all[at][name]))))`
+  console.log(...same.map((each, at) => Object.keys(each).every((name) => name === 'default' || each[name] === all[at][name]))))`
 
 /** What the programs of the README print. @type {Record<string, RegExp>} */
 const shown = {

@@ -2,7 +2,7 @@
 
 /** Sockets, namespaces, the addon, and how processes and threads end. */
 export const nativeSuite =
-  /^test\/(sockets|security|discovery|info|event-loop|system\/(exit|threads)|native|guards|endpoints|z[\w-]+)\//
+  /^test\/(sockets|v5|security|discovery|info|event-loop|system\/(exit|threads)|native|guards|endpoints|z[\w-]+)\//
 
 /** Tests that cannot run with it, by a part of their full names, with the reason. @type {Record<string, string>} */
 const exceptions = {

@@ -1,5 +1,6 @@
 import type { RemoteInfo } from 'node:dgram'
 import { CzmqError } from '../../common/errors.ts'
+import { clearInterval, setInterval } from '../../common/timers.ts'
 import { asCzmqError, Listener, Speaker } from './datagrams.ts'
 import { Inbox } from './inbox.ts'
 import { findLinks, type Link } from './links.ts'

@@ -1,4 +1,3 @@
-import { writeSync } from 'node:fs'
 import { isMainThread } from 'node:worker_threads'
 import { allocate, free } from '../binding/memory.ts'
 import { native } from '../binding/native.ts'
@@ -7,6 +6,7 @@ import { isCtrlCPending } from '../io/signals.ts'
 import { hasDescriptors, hasRoomFor } from '../system/headroom.ts'
 import { bindThreads, runDetached } from '../system/native-threads.ts'
 import { startTerminating } from '../threads/context-end.ts'
+import { beforeClose, waitAtExit } from '../threads/exit-wait.ts'
 import {
   closeSocket as closeKept,
   endContext,
@@ -124,6 +124,7 @@ export function canStart(self: Pointer): boolean {
 
 /** Closes a socket; the linger of its context wins over its own. */
 export function closeSocket(context: Context, socket: Pointer): void {
+  beforeClose(socket)
   if (context.linger !== null) {
     native.zmq_setsockopt(socket, ZMQ_LINGER, new Uint8Array(Int32Array.of(context.linger).buffer), 4)
   }
@@ -188,9 +189,6 @@ function abandonRest({ underlying, linger }: Rest): true {
   return true
 }
 
-/** What a context that lingers gets for closing its connections, besides the time to linger. */
-const GRACE = 1000
-
 /**
  * Closes the sockets of a context at the end of the process, and waits for messages as long as its linger says.
  * Nothing else is waited for, because the system takes the rest back: not for sockets that other threads have in a
@@ -206,44 +204,8 @@ export function endAtExit(self: Pointer<'zctx_t'>): boolean {
   // Where that can be, the end of the process waits for a worker's messages, and the worker does not
   if (!isMainThread && endContext(underlying, linger)) return true
   if (linger === 0) return isMainThread || abandonRest(rest)
-  if (linger === null) return waitForSockets(underlying)
-  waitWithin(underlying, linger < 0 ? -1 : linger + GRACE)
+  waitAtExit(underlying, linger)
   return true
-}
-
-/** When to say that the process waits, and to let a signal end it. */
-const WARNING_AFTER = 500
-const WARNING =
-  "czmq: waiting for queued messages to be delivered. Check that the peer is running and accepts this connection. To discard the messages, set a finite linger, or the context's blocky to false.\n"
-
-/** Terminates a 0MQ context whose sockets are closed, as long as their own linger lets it take. */
-export function waitForSockets(underlying: Pointer<'void'>): true {
-  waitWithin(underlying, -1, WARNING)
-  return true
-}
-
-/** Terminates a context, and waits for that as many milliseconds, or for ever if these are negative; says so in time. */
-function waitWithin(underlying: Pointer<'void'>, milliseconds: number, warning = ''): void {
-  const hasEnded = startTerminating(underlying)
-  if (hasEnded === null) {
-    terminate(underlying)
-    return
-  }
-  const first = milliseconds < 0 ? WARNING_AFTER : Math.min(milliseconds, WARNING_AFTER)
-  if (hasEnded(first)) return
-  letSignalsEnd()
-  if (warning !== '') writeSync(2, warning)
-  if (milliseconds < 0) while (!hasEnded(60_000));
-  else if (milliseconds > first) hasEnded(milliseconds - first)
-}
-
-/**
- * At the end of a process no listener is called any more. When that takes long, the signals that ask a process to end do
- * it by themselves again.
- */
-function letSignalsEnd(): void {
-  if (!isMainThread) return
-  for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM'] as const) process.removeAllListeners(signal)
 }
 
 function withSockets({ underlying, shadow, sockets }: Context): Pointer[] {

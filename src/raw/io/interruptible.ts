@@ -1,6 +1,7 @@
 import { constants as system } from 'node:os'
 import { isMainThread } from 'node:worker_threads'
 import { platform } from '../../common/platform.ts'
+import { monotonicTime } from '../../common/timers.ts'
 import type { Callable } from '../binding/declaration.ts'
 import { retryOnEintr } from '../binding/eintr.ts'
 import { DONTWAIT } from '../generated/constants.ts'
@@ -106,18 +107,18 @@ export function waitPatiently<Result>(
 
 /** Whether another slice follows. After Ctrl-C none does, and errno is EINTR. */
 function mayWaitUntil(deadline: number): boolean {
-  if (!isCtrlCPending()) return performance.now() < deadline
+  if (!isCtrlCPending()) return monotonicTime() < deadline
   setErrno(EINTR)
   return false
 }
 
 function deadlineIn(milliseconds: number): number {
-  return milliseconds < 0 ? Number.POSITIVE_INFINITY : performance.now() + milliseconds
+  return milliseconds < 0 ? Number.POSITIVE_INFINITY : monotonicTime() + milliseconds
 }
 
 /** How long to wait at once; -1 for ever. */
 function sliceUntil(deadline: number): number {
-  const slice = Math.min(LONGEST, deadline - performance.now())
+  const slice = Math.min(LONGEST, deadline - monotonicTime())
   return slice === Number.POSITIVE_INFINITY ? -1 : Math.ceil(Math.max(0, slice))
 }
 

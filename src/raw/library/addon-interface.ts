@@ -52,7 +52,11 @@ export interface Addon {
    */
   endContext: (context: bigint, linger: number | null) => number
   /** Terminates a context at the end of the process, when no JavaScript runs any more, in no thread; and waits for it. */
-  endAtExit: (context: bigint) => void
+  endAtExit: (context: bigint, linger: number | null) => void
+  /** Limits how long process exit waits for sockets with the default linger. */
+  limitExit: () => void
+  /** The program has given a socket this linger, which the limit does not shorten. */
+  noteLinger: (milliseconds: number) => void
   /** Waits up to `milliseconds` for the context to terminate; returns whether it did. */
   hasEnded: (ending: number, milliseconds: number) => boolean
   /**
@@ -78,6 +82,10 @@ export interface Addon {
   isElsewhere: (address: bigint) => boolean
   /** Whether a signal has come whose listeners are still to be called, or may have come for a handler that is not Node's. */
   signalled: () => boolean
+  /** Whether a listener for SIGINT or SIGTERM has received its signal. */
+  wasAskedToEnd: () => boolean
+  /** Lets SIGHUP, SIGINT and SIGTERM end the process, even if it is the first one of a container. */
+  resetSignals: () => void
 }
 
 /** Sockets that the addon keeps: of any context, of CZMQ's own, which counts them, and a `zsock_t` there. */

@@ -1,3 +1,4 @@
+import { monotonicTime } from '../../common/timers.ts'
 import type { Callable } from '../binding/declaration.ts'
 import { library } from '../library/library.ts'
 import type { Pointer } from '../types.ts'
@@ -65,8 +66,8 @@ function addCall(list: Pointer, name: string, argument: Pointer): void {
 
 function isSetWithin(counter: Pointer, milliseconds: number): boolean {
   const { count, sleep } = bindObservedCalls()
-  const deadline = performance.now() + milliseconds
-  while (count(counter) === 0 && performance.now() < deadline) sleep(1)
+  const deadline = monotonicTime() + milliseconds
+  while (count(counter) === 0 && monotonicTime() < deadline) sleep(1)
   return count(counter) === 1
 }
 

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { constants } from 'node:os'
 import { CzmqError, errnoName } from '../../common/errors.ts'
+import { monotonicTime } from '../../common/timers.ts'
 import { native } from '../binding/native.ts'
 import { LINGER, PAIR, POLLIN, RCVHWM, SNDHWM } from '../generated/constants.ts'
 import { SLICE } from '../io/interruptible.ts'
@@ -121,9 +122,9 @@ export function request(control: Pointer, command: string, ...args: readonly unk
 
 /** Waits for the answer with this number; answers to questions that were given up are passed over. */
 function replyTo(id: string, { control, thread }: Omit<Agent, 'news'>, milliseconds: number): Reply {
-  const deadline = performance.now() + milliseconds
+  const deadline = monotonicTime() + milliseconds
   let ended = false
-  while (performance.now() < deadline) {
+  while (monotonicTime() < deadline) {
     const [tag, text] = receiveAll(control) ?? []
     if (tag !== undefined && tag.toString() === id) return JSON.parse(String(text)) as Reply
     if (tag !== undefined) continue

@@ -12,7 +12,7 @@ import type { Pointer } from '../types.ts'
 export function terminateAtExit(context: Pointer): void {
   const found = addon()
   if (found) {
-    found.endAtExit(context)
+    found.endAtExit(context, null)
     return
   }
   if (platform.isWindows) return

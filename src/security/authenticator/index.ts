@@ -1,3 +1,4 @@
+import { AsyncResource } from 'node:async_hooks'
 import { flag, integer } from '../../common/arguments.ts'
 import { invalidType } from '../../common/errors.ts'
 import { ioBackend } from '../../event-loop/index.ts'
@@ -203,7 +204,7 @@ export class Authenticator {
     if (handler !== null && typeof handler !== 'function') throw invalidType('handler', 'a function', handler)
     checkNames('options', options, ['timeout'])
     const timeout = integer('options.timeout', options.timeout ?? TIMEOUT, 1, LONGEST_TIMEOUT)
-    this.#port.handler = handler
+    this.#port.handler = handler && AsyncResource.bind(handler)
     this.#order({ do: 'ask', timeout: handler && timeout })
     return this
   }

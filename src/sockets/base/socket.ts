@@ -3,6 +3,7 @@ import { illegalConstructor } from '../../common/errors.ts'
 import { forgetAddress } from '../../endpoints/attached-addresses.ts'
 import { bindFailure, checkedBind, checkedConnect } from '../../endpoints/attaching.ts'
 import { unbinding } from '../../endpoints/bound-endpoints.ts'
+import { hasHostName, lookUpHost, withNumericHost } from '../../endpoints/host-names.ts'
 import { untilFree } from '../../endpoints/released-endpoints.ts'
 import { failure } from '../../guards/failure.ts'
 import { refuseDisconnectInside } from '../../guards/inproc.ts'
@@ -17,7 +18,7 @@ import { channels, nextId } from '../io/diagnostics.ts'
 import { Receiver } from '../io/receiver.ts'
 import { Sender } from '../io/sender.ts'
 import { closedError } from '../io/waiting.ts'
-import { hasPeerSubscribers, watchPeers } from '../monitor/peer-traces.ts'
+import { endEarlyMonitor, monitorEarly, noteBind, whileBindIsPending } from '../monitor/early.ts'
 import { setOptions } from '../options/assign.ts'
 import type { GeneralOptions } from '../options/general.ts'
 import { type SocketType, typeNames } from '../socket-types.ts'
@@ -159,6 +160,7 @@ export abstract class Socket {
     const { core, receiver, sender } = this.#internals
     receiver.share()
     ;[receiver.timeout, sender.timeout] = timeoutsOf(core.pointer)
+    endEarlyMonitor(core)
     core.shareHandle()
     rememberWrapper(handle, this, core)
   }
@@ -227,20 +229,29 @@ export abstract class Socket {
    *   `EACCES`, `EBADF` when the socket is closed.
    */
   async bind(address: string): Promise<string> {
-    const free = untilFree(String(address))
+    const checked = endpoint('address', address)
+    const free = untilFree(checked)
     if (free) await free
-    return this.bindSync(address)
+    const numeric = hasHostName(checked) ? await lookUpHost(checked, this.ipv6) : null
+    return whileBindIsPending(this.#internals.core, () =>
+      numeric === null ? this.bindSync(checked) : this.#bind(checked, numeric),
+    )
   }
 
   /** Like {@link bind}, but throws instead of rejecting, and blocks if this thread has just released the port. */
   bindSync(address: string): string {
     const checked = endpoint('address', address)
+    return this.#bind(checked, withNumericHost(this.#open().pointer, checked))
+  }
+
+  #bind(checked: string, numeric: string): string {
     const core = this.#open()
     const { handle, pointer: socket } = core
     const { endpoint: real } = checkedBind({ handle, socket }, checked, () => {
-      this.#watchPeers()
-      if (C.zmq_bind(socket, checked) === -1)
-        throw core.publishError(bindFailure('zmq_bind', socket, checked))
+      this.#monitorEarly(checked)
+      if (!checked.startsWith('inproc://')) noteBind(core)
+      if (C.zmq_bind(socket, numeric) === -1)
+        throw core.publishError(bindFailure('zmq_bind', socket, checked, numeric))
     })
     this.#attached('zmq_bind', checked)
     if (channels.bind.hasSubscribers) core.publish('bind', { address: checked, endpoint: real })
@@ -282,7 +293,7 @@ export abstract class Socket {
     const core = this.#open()
     const { handle, pointer: socket } = core
     checkedConnect({ handle, socket }, checked, () => {
-      this.#watchPeers()
+      this.#monitorEarly(checked)
       if (C.zmq_connect(socket, checked) === -1)
         throw core.publishError(failure('zmq_connect', { address: checked }))
     })
@@ -324,9 +335,10 @@ export abstract class Socket {
     if (channel && channels[channel].hasSubscribers) this.#internals.core.publish(channel, { address })
   }
 
-  #watchPeers(): void {
+  /** `inproc://` has no events. */
+  #monitorEarly(address: string): void {
     const { core, observer } = this.#internals
-    if (hasPeerSubscribers() && (!observer || observer.closed)) watchPeers(core)
+    if (!address.startsWith('inproc://') && (!observer || observer.closed)) monitorEarly(core, this.#context)
   }
 
   /**

@@ -20,7 +20,7 @@ import {
   type TopicsCountOption,
 } from '../options/directions.ts'
 import { SocketType } from '../socket-types.ts'
-import { lingerWithData } from './xsub-linger.ts'
+import { inspectMessages } from './xsub-messages.ts'
 
 /**
  * Sends each message to all subscribers that have subscribed to a prefix of it.
@@ -211,7 +211,7 @@ export class XSubscriber extends Socket {
   /** A socket that is neither bound nor connected, without a subscription; `options` are applied immediately. */
   constructor(options?: SocketOptions<XSubscriber>) {
     super(SocketType.XSubscriber, options)
-    if (options?.linger === undefined) lingerWithData(this)
+    inspectMessages(this, options?.linger)
   }
 }
 export interface XSubscriber extends Readable, Writable, TopicsCountOption {

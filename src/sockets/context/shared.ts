@@ -1,9 +1,10 @@
 import { getEnvironmentData, isMainThread, setEnvironmentData } from 'node:worker_threads'
 import { failure } from '../../guards/failure.ts'
 import { beforeExit } from '../../handles/exit-hook.ts'
-import { shareContext, waitForSockets } from '../../raw/compat/zctx.ts'
+import { shareContext } from '../../raw/compat/zctx.ts'
 import { C } from '../../raw/index.ts'
 import { terminateAtExit } from '../../raw/threads/context-end.ts'
+import { waitAtExit } from '../../raw/threads/exit-wait.ts'
 import { endsContexts, keepShared } from '../../raw/threads/worker-cleanup.ts'
 import type { Pointer } from '../../raw/types.ts'
 
@@ -104,6 +105,6 @@ function leave(underlying: Pointer<'void'>): void {
   const others = Atomics.sub(cell.users, USERS, 1) - 1
   if (!cell.mine || endsContexts()) return
   if (Atomics.load(cell.users, PINNED) > 0) return
-  if (others === 0) waitForSockets(underlying)
+  if (others === 0) waitAtExit(underlying, null)
   else if (isMainThread) terminateAtExit(underlying)
 }

@@ -1,18 +1,21 @@
-import { bytesOrText } from '../../common/arguments.ts'
-import { invalidType, invalidValue } from '../../common/errors.ts'
+import { bytesOrText, endpoint } from '../../common/arguments.ts'
+import { CzmqError, invalidType, invalidValue } from '../../common/errors.ts'
 import { failure } from '../../guards/failure.ts'
 import { copyOf } from '../../guards/option-values.ts'
 import { LARGEST_GROUP } from '../../guards/sockets.ts'
 import { isHandle } from '../../handles/handle.ts'
 import { zsocketKind } from '../../handles/socket-kinds.ts'
 import { changeGroup } from '../../raw/io/labelled-frames.ts'
+import { isPatched } from '../../raw/io/libzmq-build.ts'
 import { internals, Socket } from '../base/socket.ts'
+import type { MessageLike } from '../io/sender.ts'
 import type { SocketOptions } from '../mixins/constructor-options.ts'
 import { defineOptions, open } from '../mixins/properties.ts'
 import type { Message } from '../mixins/readable.ts'
 import { type NoDropOption, receiving, sending } from '../options/directions.ts'
 import { available } from './available.ts'
 import { type LabelledReadable, type LabelledWritable, labelledReadable, labelledWritable } from './labels.ts'
+import { bindUdp, udpEndpoint } from './udp.ts'
 
 /** The draft types that send and receive by groups. */
 
@@ -72,6 +75,15 @@ export class Radio extends Socket {
     const ofContext = this.maxMessageSize
     if (ofContext < 0 || ofContext > LARGEST_COMMAND) this.maxMessageSize = LARGEST_COMMAND
   }
+
+  /**
+   * Connects to an address. `udp://` needs the library of a native package; from then on, sending fails with `EMSGSIZE` if
+   * message and group together have more than 8191 bytes.
+   */
+  override connect(address: string): void {
+    super.connect(address)
+    if (address.startsWith('udp://')) internals(this).sender.onMessage = refuseLargeDatagram
+  }
 }
 export interface Radio extends LabelledWritable<RadioGroupOptions>, NoDropOption {}
 Object.assign(Radio.prototype, labelledWritable('group', write))
@@ -86,6 +98,14 @@ export class Dish extends Socket {
    */
   constructor(options?: SocketOptions<Dish>) {
     super(available('Dish'), options)
+  }
+
+  /** Listens on an address, or throws. `udp://` needs the library of a native package. */
+  override bindSync(address: string): string {
+    if (!endpoint('address', address).startsWith('udp://') || !isPatched()) return super.bindSync(address)
+    const real = udpEndpoint(address)
+    bindUdp(real, () => super.bindSync(real))
+    return real
   }
 
   /**
@@ -124,4 +144,19 @@ function changeGroups(socket: Dish, action: 'join' | 'leave', groups: (Buffer | 
   const { core, receiver } = internals(socket)
   if (action === 'leave') receiver.keep(([, group]) => !checked.some((each) => group?.equals(each)))
   core.servePending()
+}
+
+/** One byte of a datagram of libzmq is the size of the group. */
+const LARGEST_PAYLOAD = 8191
+
+/** libzmq would drop it. */
+function refuseLargeDatagram(message: MessageLike | MessageLike[]): void {
+  let size = 0
+  for (const frame of [message].flat())
+    size += typeof frame === 'object' ? (frame?.byteLength ?? 0) : Buffer.byteLength(String(frame))
+  if (size <= LARGEST_PAYLOAD) return
+  throw new CzmqError(
+    'EMSGSIZE',
+    `Over UDP, message and group have at most ${LARGEST_PAYLOAD} bytes; these have ${size}`,
+  )
 }

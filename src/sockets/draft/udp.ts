@@ -1,5 +1,6 @@
 import { networkInterfaces } from 'node:os'
 import { invalidType, invalidValue } from '../../common/errors.ts'
+import { monotonicTime } from '../../common/timers.ts'
 import { failureOf } from '../../guards/failure.ts'
 import { tryPort } from '../../raw/system/ports.ts'
 import { countUdpSockets } from '../../raw/system/udp.ts'
@@ -46,9 +47,9 @@ export function bindUdp(endpoint: string, bind: () => void): void {
   const before = countUdpSockets(address, Number(port))
   bind()
   if (before === null) return
-  const until = performance.now() + LONGEST_BINDING
+  const until = monotonicTime() + LONGEST_BINDING
   const nothing = new Int32Array(new SharedArrayBuffer(4))
-  while (countUdpSockets(address, Number(port)) === before && performance.now() < until)
+  while (countUdpSockets(address, Number(port)) === before && monotonicTime() < until)
     Atomics.wait(nothing, 0, 0, 1)
 }
 

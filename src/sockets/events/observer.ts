@@ -1,5 +1,7 @@
+import { AsyncResource } from 'node:async_hooks'
 import { EventEmitter } from 'node:events'
 import { CzmqError, invalidType, invalidValue } from '../../common/errors.ts'
+import { queueMicrotask } from '../../common/timers.ts'
 import { onDestroy } from '../../handles/handle.ts'
 import type { Zsocket } from '../../handles/socket-kinds.ts'
 import type { Socket } from '../base/socket.ts'
@@ -9,6 +11,7 @@ import { Core } from '../io/core.ts'
 import { Receiver } from '../io/receiver.ts'
 import { checkWait, type WaitOptions } from '../io/waiting.ts'
 import { decodeEvent, eventTypes } from '../monitor/decode.ts'
+import { takeEarlyMonitor } from '../monitor/early.ts'
 import type { Event, EventOfType, EventType } from '../monitor/events.ts'
 import { monitor, stopMonitor } from '../monitor/index.ts'
 import { tellPeer } from '../monitor/peer-traces.ts'
@@ -46,6 +49,13 @@ export interface EventSubscriber {
 const registry = new FinalizationRegistry<Core>((core) => core.close())
 /** A socket is kept as long as somebody has its observer or waits for its events. */
 const observed = new WeakMap<Observer, Socket>()
+const cores = new WeakMap<Observer, Core>()
+
+/** Sets whether waiting for the events of an observer keeps the process alive. */
+export function setKeepsAlive(observer: Observer, value: boolean): void {
+  const core = cores.get(observer)
+  if (core) core.keepsAlive = value
+}
 
 declare module '../base/socket.ts' {
   interface Observable {
@@ -85,6 +95,8 @@ export class Observer implements EventSubscriber {
   #rest: Event[] = []
   /** Iterations that were begun and not left. */
   #iterations = 0
+  /** Events of `bind` to skip: those from before the observer was created. */
+  #finishedBinds: number
   #emits = false
   #pumping = false
   #silence = new AbortController()
@@ -96,13 +108,15 @@ export class Observer implements EventSubscriber {
    */
   constructor(socket: Socket) {
     const handle = handleOf(socket)
-    const pair = monitor(handle)
+    const parts = internals(socket)
+    const early = takeEarlyMonitor(parts.core)
+    const pair = early?.pair ?? monitor(handle)
+    this.#finishedBinds = early?.finishedBinds ?? 0
     onDestroy(pair, pinned())
     this.#core = new Core(pair, 'monitor')
     this.#receiver = new Receiver(this.#core)
     this.#core.setOwner(this)
     registry.register(this, this.#core, this.#core)
-    const parts = internals(socket)
     this.#observedCore = parts.core
     const stop = (): void => stopMonitor(handle, pair)
     onDestroy(handle, () => {
@@ -111,6 +125,7 @@ export class Observer implements EventSubscriber {
       else if (parts.usesInproc) stop()
     })
     parts.observer = this
+    cores.set(this, this.#core)
     observed.set(this, socket)
   }
 
@@ -149,6 +164,7 @@ export class Observer implements EventSubscriber {
     if (kept) return kept
     if (this.#core.closed) throw new CzmqError('EBADF', 'EBADF: the observer is closed', { errno: 9 })
     const event = decodeEvent(await this.#receiver.receive(options))
+    if (this.#isStale(event)) return this.#next(options)
     tellPeer(this.#observedCore, event)
     if (event.type === 'end') this.close()
     return event
@@ -178,14 +194,15 @@ export class Observer implements EventSubscriber {
    * @throws TypeError `ERR_INVALID_ARG_VALUE` for a type that does not exist, `ERR_INVALID_ARG_TYPE`.
    */
   on<E extends EventType>(type: E, listener: Listener<E>): this {
-    this.#emitter.on(eventType(type), listener)
+    this.#emitter.on(eventType(type), inCallersContext(listener))
     this.#listen()
     return this
   }
 
   /** {@link on}, for one event only. */
   once<E extends EventType>(type: E, listener: Listener<E>): this {
-    this.#emitter.once(eventType(type), listener)
+    const bound: Listener<E> = inCallersContext(listener, () => this.#emitter.off(type, bound))
+    this.#emitter.on(eventType(type), bound)
     this.#listen()
     return this
   }
@@ -195,6 +212,10 @@ export class Observer implements EventSubscriber {
     this.#emitter.off(eventType(type), listener)
     if (!this.#hasListeners) this.#silence.abort()
     return this
+  }
+
+  #isStale({ type }: Event): boolean {
+    return (type === 'bind' || type === 'bind:error') && this.#finishedBinds-- > 0
   }
 
   get #hasListeners(): boolean {
@@ -251,8 +272,10 @@ export class Observer implements EventSubscriber {
 
   #takeRest(): void {
     try {
-      for (let frames = this.#receiver.take(); frames; frames = this.#receiver.take())
-        this.#rest.push(decodeEvent(frames))
+      for (let frames = this.#receiver.take(); frames; frames = this.#receiver.take()) {
+        const event = decodeEvent(frames)
+        if (!this.#isStale(event)) this.#rest.push(event)
+      }
     } catch {
       // The context has ended: so have the events
     }
@@ -273,4 +296,15 @@ function eventType(type: unknown): EventType {
   if (typeof type !== 'string') throw invalidType('type', 'a string', type)
   if (!eventTypes.has(type)) throw invalidValue('type', 'is not an event type')
   return type as EventType
+}
+
+/** Binds a listener to the current `AsyncLocalStorage` context. An EventEmitter finds the original by `listener`. */
+function inCallersContext<E extends EventType>(listener: Listener<E>, before?: () => void): Listener<E> {
+  if (typeof listener !== 'function') throw invalidType('listener', 'a function', listener)
+  const caller = new AsyncResource('czmq.events')
+  function bound(this: unknown, event: EventOfType<E>): void {
+    before?.()
+    caller.runInAsyncScope(listener, this, event)
+  }
+  return Object.assign(bound, { listener })
 }

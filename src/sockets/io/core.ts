@@ -1,4 +1,5 @@
 import type { CzmqError } from '../../common/errors.ts'
+import { queueMicrotask, setImmediate } from '../../common/timers.ts'
 import { type IoBackend, ioBackend, type Watcher } from '../../event-loop/index.ts'
 import { failure } from '../../guards/failure.ts'
 import { abandon, type Handle, onDestroy, onUse, socketOf } from '../../handles/handle.ts'
@@ -7,7 +8,7 @@ import { descriptorOf, eventsOf, takeCommands, typeOf } from '../../raw/io/socke
 import { type Signal, signalOf } from '../../raw/io/thread-safe.ts'
 import { closeAtThreadEnd } from '../../raw/threads/thread-end.ts'
 import type { Pointer } from '../../raw/types.ts'
-import { atEndOfIteration } from './deferred-watching.ts'
+import { atEndOfIteration, cancelAtEndOfIteration } from './deferred-watching.ts'
 import { type ChannelName, channels, type Details, type Identity } from './diagnostics.ts'
 import { isThreadSafe, labelled, labelOf } from './draft-types.ts'
 import { closedError } from './waiting.ts'
@@ -76,6 +77,7 @@ export class Core {
   #queues: WaitQueue[] = []
   #watching = false
   #referenced = false
+  #keepsAlive = true
   #budget = SOCKET_BUDGET
   #isThrottled = false
   #isServeScheduled = false
@@ -122,6 +124,14 @@ export class Core {
   publishError(error: CzmqError): CzmqError {
     if (channels.error.hasSubscribers) this.publish('error', { error })
     return error
+  }
+
+  /** Whether waiting calls keep the process alive; true by default. */
+  set keepsAlive(value: boolean) {
+    this.#keepsAlive = value
+    if (!this.#referenced || this.closed) return
+    if (value) this.#watcher?.ref()
+    else this.#watcher?.unref()
   }
 
   add(direction: WaitQueue): void {
@@ -197,7 +207,7 @@ export class Core {
 
   #watch(watcher: Watcher): void {
     if (!this.#watching) watcher.start()
-    watcher.ref()
+    if (this.#keepsAlive) watcher.ref()
     this.#watching = true
     this.#referenced = true
   }
@@ -279,6 +289,7 @@ export class Core {
 
   #end(): void {
     this.closed = true
+    cancelAtEndOfIteration(this.#startWatcher)
     this.#watcher?.close()
     this.#signal?.end()
     this.#retainedOwner = undefined

@@ -1,16 +1,26 @@
-/** Callbacks that each start the watcher of one socket. They must not throw. */
+import { setImmediate } from '../../common/timers.ts'
+
+/** Callbacks for one socket each. They must not throw. */
 const waiting = new Set<() => void>()
+let isScheduled = false
 
 /**
  * Starts a socket's watcher at the end of this event loop iteration; it could not report anything earlier. A
  * socket that only sends a message and is closed then needs no watcher, which saves a tenth of its CPU time.
  */
 export function atEndOfIteration(watch: () => void): void {
-  if (waiting.size === 0) setImmediate(watchAll)
+  if (!isScheduled) setImmediate(watchAll)
+  isScheduled = true
   waiting.add(watch)
 }
 
+/** Takes a callback back, so that it keeps neither a closed socket nor its context from being garbage-collected. */
+export function cancelAtEndOfIteration(watch: () => void): void {
+  waiting.delete(watch)
+}
+
 function watchAll(): void {
+  isScheduled = false
   const all = [...waiting]
   waiting.clear()
   for (const watch of all) watch()

@@ -1,3 +1,4 @@
+import { AsyncResource } from 'node:async_hooks'
 import { POLLIN } from '../../raw/generated/constants.ts'
 import type { Core } from './core.ts'
 import { Inbox, isOutOfTurn, PREFETCH, type ReceivedMessage } from './inbox.ts'
@@ -79,10 +80,11 @@ export class Receiver extends Inbox {
    */
   consume(deliver: (messages: ReceivedMessage[]) => void, signal: AbortSignal | undefined): Promise<void> {
     const waiter = new Waiter<void>()
+    const caller = new AsyncResource('czmq.consume')
     let isActive = true
     const guarded = (messages: ReceivedMessage[]): boolean => {
       try {
-        deliver(messages)
+        caller.runInAsyncScope(deliver, undefined, messages)
       } catch (error) {
         isActive = false
         waiter.reject(error)

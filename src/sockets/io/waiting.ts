@@ -1,5 +1,6 @@
 import { constants } from 'node:os'
 import { CzmqError, invalidType, invalidValue, outOfRange } from '../../common/errors.ts'
+import { clearTimeout, setTimeout } from '../../common/timers.ts'
 
 const { EAGAIN } = constants.errno
 

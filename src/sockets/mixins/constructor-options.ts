@@ -16,7 +16,7 @@ export type SettableNames<T> = {
 
 /** What the constructor of a socket class takes: its context, and each property that can be set. */
 export type SocketOptions<S extends Socket> = {
-  [Name in SettableNames<S>]?: S[Name] | undefined
+  [Name in SettableNames<S>]?: S[Name] | (string extends S[Name] ? Uint8Array : never) | undefined
 } & {
   /** The context of the socket; the shared {@link context} by default. */
   context?: Context | undefined

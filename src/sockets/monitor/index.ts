@@ -1,3 +1,4 @@
+import { threadId } from 'node:worker_threads'
 import { CzmqError, invalidValue } from '../../common/errors.ts'
 import { failure } from '../../guards/failure.ts'
 import { isHandle, onDestroy, socketOf } from '../../handles/handle.ts'
@@ -9,6 +10,9 @@ import { new as create, setLinger, setRcvhwm } from '../../zsocket/index.ts'
 
 /** Which socket receives the events of a socket; libzmq sends them to one only. */
 const monitors = new WeakMap<Zsocket, Zsocket>()
+/** Distinguishes the threads that share a context. `crypto` would take several milliseconds to load. */
+const INSTANCE = `${threadId}.${Math.random()}`
+let started = 0
 
 /**
  * Has libzmq tell what happens to a socket: to a new PAIR socket, with a frame that {@link decodeEvent} understands
@@ -37,7 +41,7 @@ function contextOf(socket: Zsocket): Zctx {
 
 /** Connecting first leaves no time in which an event has nowhere to go. */
 function start(socket: Zsocket, pair: Zsocket): void {
-  const address = `inproc://czmq.events.${crypto.randomUUID()}`
+  const address = `inproc://czmq.events.${INSTANCE}.${++started}`
   setRcvhwm(pair, 0)
   setLinger(pair, 0)
   if (C.zmq_connect(socketOf(pair, 'pair'), address) === -1) throw failure('zmq_connect', { address })

@@ -1,3 +1,4 @@
+import { setImmediate } from '../../common/timers.ts'
 import { ioBackend } from '../../event-loop/index.ts'
 import { onDestroy, socketOf } from '../../handles/handle.ts'
 import type { Zsocket } from '../../handles/socket-kinds.ts'
@@ -10,7 +11,7 @@ import type { Core } from '../io/core.ts'
 import { channels } from '../io/diagnostics.ts'
 import { decodeEvent } from './decode.ts'
 import type { Event } from './events.ts'
-import { monitor, stopMonitor } from './index.ts'
+import { stopMonitor } from './index.ts'
 
 /**
  * Tells the channels of connections that are made and lost. libzmq has one monitor for each socket: it is begun here when
@@ -34,18 +35,19 @@ export function tellPeer(core: Core, event: Event): void {
 }
 
 /** Begins to tell of a socket's connections. What cannot be watched is not told: the socket works nevertheless. */
-export function watchPeers(core: Core): void {
-  if (watched.has(core)) return
-  let pair: Zsocket | undefined
+export function watchPeers(core: Core, pair: Zsocket): void {
   try {
-    pair = monitor(core.handle)
     watch(core, pair)
     watched.add(core)
   } catch {
     // No descriptor is free
-    if (pair) stopMonitor(core.handle, pair)
-    pair?.destroy()
+    pair.destroy()
   }
+}
+
+/** Whether the channels are being told of a socket's connections. */
+export function isWatched(core: Core): boolean {
+  return watched.has(core)
 }
 
 function watch(core: Core, pair: Zsocket): void {

@@ -1,8 +1,11 @@
+import { isUtf8 } from 'node:buffer'
+import { types } from 'node:util'
 import { CzmqError, invalidType, invalidValue } from '../../common/errors.ts'
 import { failure } from '../../guards/failure.ts'
-import { encode } from '../../guards/option-values.ts'
+import { copyOf, encode } from '../../guards/option-values.ts'
 import { writeOption } from '../../guards/option-writing.ts'
 import { MECHANISM } from '../../raw/generated/constants.ts'
+import { C } from '../../raw/index.ts'
 import { KEY_TEXT_SIZE, readBytes, readInt64, readInteger } from '../../raw/io/socket-option-access.ts'
 import type { SocketOption } from '../../raw/io/socket-options.ts'
 import type { Pointer } from '../../raw/types.ts'
@@ -54,10 +57,28 @@ function readText(pointer: Pointer, name: string, { option, binary }: Property):
 export function write(pointer: Pointer, name: string, property: Property, value: unknown): OptionValue {
   const { option, names } = property
   if (option.type === 'flag' && typeof value !== 'boolean') throw invalidType(name, 'a boolean', value)
-  const encoded = encode(name, names ? indexOf(name, names, value) : value, option)
+  const encoded = encode(name, names ? indexOf(name, names, value) : coerced(name, option, value), option)
   if (writeOption(pointer, numberOf(option), name, encoded) === -1)
     throw refused('zmq_setsockopt', name, option)
   return option.type === 'frame' ? Buffer.from(encoded) : decoded(option, value, encoded)
+}
+
+const KEY_SIZE = 32
+
+/** What zeromq.js accepts, too: bytes for text, and a key as its 32 bytes. */
+function coerced(name: string, { type }: SocketOption, value: unknown): unknown {
+  if (!types.isUint8Array(value) || (type !== 'text' && type !== 'key')) return value
+  const bytes = Buffer.from(copyOf(value))
+  if (type === 'key' && bytes.length === KEY_SIZE) return z85Of(bytes)
+  if (!isUtf8(bytes)) throw invalidValue(name, 'must be text in UTF-8')
+  // C programs save a key with its NUL, and editors with a line break
+  return type === 'key' ? bytes.toString().replace(/(?:\0|\r?\n)$/, '') : bytes.toString()
+}
+
+function z85Of(key: Uint8Array): string {
+  const text = Buffer.alloc(KEY_TEXT_SIZE)
+  C.zmq_z85_encode(text, key, key.length)
+  return text.toString('latin1', 0, KEY_TEXT_SIZE - 1)
 }
 
 function decoded({ type }: SocketOption, value: unknown, encoded: Uint8Array): OptionValue {

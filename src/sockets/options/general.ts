@@ -100,7 +100,9 @@ export interface GeneralOptions extends SecurityOptions, TransportOptions {
    *
    * C: `ZMQ_METADATA`
    */
-  metadata: string | null
+  get metadata(): string | null
+  /** Sets it, also from bytes. */
+  set metadata(value: string | Uint8Array | null)
   /**
    * The message that a new peer receives first, copied; `null` by default. Draft.
    *

@@ -14,13 +14,17 @@ export interface SecurityOptions {
    *
    * C: `ZMQ_PLAIN_USERNAME`
    */
-  plainUsername: string | null
+  get plainUsername(): string | null
+  /** Sets it, also from bytes. */
+  set plainUsername(value: string | Uint8Array | null)
   /**
    * The password for PLAIN, at most 255 bytes; `null` (the default) disables PLAIN.
    *
    * C: `ZMQ_PLAIN_PASSWORD`
    */
-  plainPassword: string | null
+  get plainPassword(): string | null
+  /** Sets it, also from bytes. */
+  set plainPassword(value: string | Uint8Array | null)
   /**
    * Whether this socket is a CURVE server; `false` by default. `false` leaves another mechanism as it is.
    *
@@ -32,19 +36,25 @@ export interface SecurityOptions {
    *
    * C: `ZMQ_CURVE_PUBLICKEY`
    */
-  curvePublicKey: string | null
+  get curvePublicKey(): string | null
+  /** Sets it, also from bytes. */
+  set curvePublicKey(value: string | Uint8Array | null)
   /**
    * This socket's secret key: 40 characters of Z85; `null` by default; it cannot be unset.
    *
    * C: `ZMQ_CURVE_SECRETKEY`
    */
-  curveSecretKey: string | null
+  get curveSecretKey(): string | null
+  /** Sets it, also from bytes. */
+  set curveSecretKey(value: string | Uint8Array | null)
   /**
    * The server's public key: 40 characters of Z85; `null` by default; it cannot be unset.
    *
    * C: `ZMQ_CURVE_SERVERKEY`
    */
-  curveServerKey: string | null
+  get curveServerKey(): string | null
+  /** Sets it, also from bytes. */
+  set curveServerKey(value: string | Uint8Array | null)
   /**
    * Whether this socket is a GSSAPI server; `false` by default. `false` leaves another mechanism as it is.
    *
@@ -56,13 +66,17 @@ export interface SecurityOptions {
    *
    * C: `ZMQ_GSSAPI_PRINCIPAL`
    */
-  gssapiPrincipal: string | null
+  get gssapiPrincipal(): string | null
+  /** Sets it, also from bytes. */
+  set gssapiPrincipal(value: string | Uint8Array | null)
   /**
    * The principal of the server, up to 255 bytes; `null` by default; it cannot be unset.
    *
    * C: `ZMQ_GSSAPI_SERVICE_PRINCIPAL`
    */
-  gssapiServicePrincipal: string | null
+  get gssapiServicePrincipal(): string | null
+  /** Sets it, also from bytes. */
+  set gssapiServicePrincipal(value: string | Uint8Array | null)
   /**
    * Whether GSSAPI only authenticates; with `false` (the default), it also encrypts.
    *
@@ -86,7 +100,9 @@ export interface SecurityOptions {
    *
    * C: `ZMQ_ZAP_DOMAIN`
    */
-  zapDomain: string | null
+  get zapDomain(): string | null
+  /** Sets it, also from bytes. */
+  set zapDomain(value: string | Uint8Array | null)
   /**
    * Whether clients are rejected when no authenticator decides; `false` by default. It needs a {@link zapDomain}: `bind` and
    * `connect` refuse a server without one.
@@ -99,25 +115,33 @@ export interface SecurityOptions {
    *
    * C: `ZMQ_WSS_KEY_PEM`
    */
-  wssKeyPem: string | null
+  get wssKeyPem(): string | null
+  /** Sets it, also from bytes. */
+  set wssKeyPem(value: string | Uint8Array | null)
   /**
    * This socket's certificate for WSS: PEM text; `null` by default. Draft.
    *
    * C: `ZMQ_WSS_CERT_PEM`
    */
-  wssCertPem: string | null
+  get wssCertPem(): string | null
+  /** Sets it, also from bytes. */
+  set wssCertPem(value: string | Uint8Array | null)
   /**
    * Certificates that are trusted for WSS: PEM text; `null` by default. Draft.
    *
    * C: `ZMQ_WSS_TRUST_PEM`
    */
-  wssTrustPem: string | null
+  get wssTrustPem(): string | null
+  /** Sets it, also from bytes. */
+  set wssTrustPem(value: string | Uint8Array | null)
   /**
    * The name that the server's certificate must have for WSS, up to 255 bytes; `null` by default. Draft.
    *
    * C: `ZMQ_WSS_HOSTNAME`
    */
-  wssHostname: string | null
+  get wssHostname(): string | null
+  /** Sets it, also from bytes. */
+  set wssHostname(value: string | Uint8Array | null)
   /**
    * Whether WSS trusts the system's certificates; `false` by default. Draft.
    *

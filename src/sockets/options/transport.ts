@@ -37,7 +37,9 @@ export interface TransportOptions {
    *
    * C: `ZMQ_TCP_ACCEPT_FILTER`
    */
-  tcpAcceptFilter: string | null
+  get tcpAcceptFilter(): string | null
+  /** Sets it, also from bytes. */
+  set tcpAcceptFilter(value: string | Uint8Array | null)
   /**
    * How long TCP tries to send again, in milliseconds; 0 (the default) uses the system's setting.
    *
@@ -55,25 +57,33 @@ export interface TransportOptions {
    *
    * C: `ZMQ_SOCKS_PROXY`
    */
-  socksProxy: string | null
+  get socksProxy(): string | null
+  /** Sets it, also from bytes. */
+  set socksProxy(value: string | Uint8Array | null)
   /**
    * The user at the SOCKS5 proxy; `null` (the default) does not authenticate. Draft.
    *
    * C: `ZMQ_SOCKS_USERNAME`
    */
-  socksUsername: string | null
+  get socksUsername(): string | null
+  /** Sets it, also from bytes. */
+  set socksUsername(value: string | Uint8Array | null)
   /**
    * The password at the SOCKS5 proxy; `null` by default. Draft.
    *
    * C: `ZMQ_SOCKS_PASSWORD`
    */
-  socksPassword: string | null
+  get socksPassword(): string | null
+  /** Sets it, also from bytes. */
+  set socksPassword(value: string | Uint8Array | null)
   /**
    * The network device that the socket is tied to, 1 to 16 bytes; `null` (the default) means any.
    *
    * C: `ZMQ_BINDTODEVICE`
    */
-  interface: string | null
+  get interface(): string | null
+  /** Sets it, also from bytes. */
+  set interface(value: string | Uint8Array | null)
   /**
    * Whether TCP on the same machine uses the loopback fast path: Windows only; `false` by default.
    *

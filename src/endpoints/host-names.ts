@@ -1,0 +1,46 @@
+import { networkInterfaces } from 'node:os'
+import { IPV6 } from '../raw/generated/constants.ts'
+import { isPatched } from '../raw/io/libzmq-build.ts'
+import { readInteger } from '../raw/io/socket-option-access.ts'
+import { addressOfHost } from '../raw/system/host-names.ts'
+import type { Pointer } from '../raw/types.ts'
+
+/**
+ * Host names in the addresses of `bind`, which libzmq 4.3.4 does not resolve. The name of a network interface takes
+ * precedence. An address whose name cannot be resolved stays as it is, and libzmq fails with `ENODEV`.
+ */
+
+const NAMED = /^((?:tcp|wss?):\/\/)([\w.-]*[a-z][\w.-]*)(:[^:/]+(?:\/.*)?)$/is
+
+/** Whether an address names a host, and not an interface or an IP address. */
+export function hasHostName(address: string): boolean {
+  const host = NAMED.exec(address)?.[2]
+  return host !== undefined && !Object.hasOwn(networkInterfaces(), host)
+}
+
+/** Replaces the host name by an IP address, which is of IPv6 only if the socket has that option. Can block. */
+export function withNumericHost(socket: Pointer, address: string): string {
+  if (!hasHostName(address) || isPatched()) return address
+  const host = hostOf(address)
+  const ofIpv6 = readInteger(socket, IPV6) === 1 ? addressOfHost(host, 6) : null
+  return withHost(address, ofIpv6 ?? addressOfHost(host, 4))
+}
+
+/** {@link withNumericHost} without blocking, for an address that has a host name. */
+export async function lookUpHost(address: string, ipv6: boolean): Promise<string> {
+  const { lookup } = process.getBuiltinModule('node:dns').promises
+  const find = (family: 4 | 6): Promise<string | null> =>
+    lookup(hostOf(address), family).then(
+      (found) => found.address,
+      () => null,
+    )
+  return withHost(address, (ipv6 ? await find(6) : null) ?? (await find(4)))
+}
+
+function hostOf(address: string): string {
+  return NAMED.exec(address)?.[2] ?? ''
+}
+
+function withHost(address: string, ip: string | null): string {
+  return ip === null ? address : address.replace(NAMED, `$1${ip.includes(':') ? `[${ip}]` : ip}$3`)
+}

@@ -1,0 +1,16 @@
+import { native } from '../binding/native.ts'
+
+let patched: boolean | undefined
+
+/** Whether the loaded libzmq is that of a native package, which has `packages/native/patches`. */
+export function isPatched(): boolean {
+  patched ??= native.zmq_has('czmq-patches') === 1
+  return patched
+}
+
+/** Whether the loaded libzmq sends a wrong size for some subscriptions, as 4.3.3 and 4.3.4 do. */
+export function garblesLongTopics(): boolean {
+  const version: [[number], [number], [number]] = [[0], [0], [0]]
+  native.zmq_version(...version)
+  return !isPatched() && ['4.3.3', '4.3.4'].includes(version.join('.'))
+}

@@ -1,0 +1,41 @@
+import { platform } from '../../common/platform.ts'
+import { koffi } from '../library/koffi.ts'
+
+/** Resolves host names synchronously, which Node cannot do. */
+
+const AF_INET = 2
+const SOCK_STREAM = 1
+const NI_MAXHOST = 1025
+const isLinux = process.platform === 'linux'
+const NI_NUMERICHOST = isLinux ? 1 : 2
+
+let resolve: ((host: string, family: number) => string | null) | undefined
+
+/** The first address of a host, or null if it has none in this version of IP. Blocks while the resolver waits. */
+export function addressOfHost(host: string, version: 4 | 6): string | null {
+  resolve ??= bind()
+  return resolve(host, version === 4 ? AF_INET : platform.constants.AF_INET6)
+}
+
+function bind(): (host: string, family: number) => string | null {
+  const libc = koffi.load(platform.isWindows ? 'ws2_32.dll' : null)
+  const getaddrinfo = libc.func('int getaddrinfo(const char *, void *, void *, _Out_ void **)')
+  const getnameinfo = libc.func(
+    'int getnameinfo(void *, unsigned int, void *, unsigned int, void *, unsigned int, int)',
+  )
+  const freeaddrinfo = libc.func('void freeaddrinfo(void *)')
+  // `struct addrinfo` has four ints, the size of the address, and then two pointers in the system's own order
+  const word = koffi.sizeof('void *')
+  const addressOffset = 16 + (isLinux ? word : 2 * word)
+  return (host, family) => {
+    const hints = Int32Array.of(0, family, SOCK_STREAM, ...new Array<number>(9).fill(0))
+    const list: [unknown] = [null]
+    if (getaddrinfo(host, null, hints, list) !== 0) return null
+    const size: unknown = koffi.decode(list[0], 16, 'unsigned int')
+    const address: unknown = koffi.decode(list[0], addressOffset, 'void *')
+    const text = Buffer.alloc(NI_MAXHOST)
+    const result: unknown = getnameinfo(address, size, text, text.length, null, 0, NI_NUMERICHOST)
+    freeaddrinfo(list[0])
+    return result === 0 ? text.toString('latin1', 0, text.indexOf(0)) : null
+  }
+}

@@ -1,0 +1,115 @@
+import { writeSync } from 'node:fs'
+import { inspect } from 'node:util'
+import { isMainThread } from 'node:worker_threads'
+import { platform } from '../../common/platform.ts'
+import { monotonicTime } from '../../common/timers.ts'
+import { native } from '../binding/native.ts'
+import { LINGER } from '../generated/constants.ts'
+import { readInteger, writeInteger } from '../io/socket-option-access.ts'
+import { addon, unconfigured } from '../library/addon.ts'
+import { koffi } from '../library/koffi.ts'
+import type { Pointer } from '../types.ts'
+import { startTerminating } from './context-end.ts'
+import { isAbnormalExit, isNode, noteExit, takeFatalError } from './exit-cause.ts'
+
+/**
+ * How process exit waits for queued messages. A normal exit waits here, as long as `linger` says. After a failure or a
+ * signal, the wait for sockets with the default `linger` is limited, and the addon does it (`native/threads/context-end.c`,
+ * which has the same numbers): it runs after Node has printed an uncaught error, and can see whether a peer is reading.
+ */
+
+/** Milliseconds that an abnormal exit waits for an absent peer. */
+const LIMIT = 5000
+/** Milliseconds for closing connections, besides the linger time. */
+const GRACE = 1000
+/** Milliseconds after which the wait is reported, and signals end it. */
+const WARNING_AFTER = 500
+const WARNING =
+  "czmq: waiting for queued messages to be delivered. Check that the peer is running and accepts this connection. To discard the messages, set a finite linger, or the context's blocky to false.\n"
+const DISCARDED =
+  'czmq: queued messages were discarded, because no peer took them. To wait longer, set linger.\n'
+
+/** The open sockets of this thread for which the program has chosen to wait indefinitely. */
+const unlimited = new Set<Pointer>()
+/** The longest linger that this thread has set, if it is above the limit. */
+let longestLinger = 0
+let exitStart = 0
+
+/** Notes that the program has set the linger of a socket. */
+export function noteLinger(socket: Pointer): void {
+  const linger = readInteger(socket, LINGER) ?? 0
+  if (linger < 0) unlimited.add(socket)
+  else if (linger <= LIMIT) return
+  longestLinger = Math.max(longestLinger, linger < 0 ? Number.POSITIVE_INFINITY : linger)
+  addon()?.noteLinger(linger)
+}
+
+/**
+ * Called before a socket is closed. libzmq only reports when a whole context has ended. So if other sockets may wait beyond
+ * the limit, libzmq itself has to apply the limit to this one.
+ */
+export function beforeClose(socket: Pointer): void {
+  if (unlimited.delete(socket) || longestLinger === 0 || !isAbnormalExit()) return
+  if (readInteger(socket, LINGER) === -1) writeInteger(socket, LINGER, LIMIT)
+}
+
+/** Called by the `exit` listener, before anything is closed. */
+export function beginExit(code: unknown): void {
+  noteExit(code)
+  exitStart = monotonicTime()
+  if (isAbnormalExit()) unconfigured()?.limitExit()
+}
+
+/**
+ * Terminates a context whose sockets are closed, and has process exit wait for its messages.
+ *
+ * @param linger - Of the context; null if each socket has its own.
+ */
+export function waitAtExit(context: Pointer, linger: number | null): void {
+  const later = isAbnormalExit() && isNode ? addon() : null
+  if (later) {
+    later.endAtExit(context, linger)
+    return
+  }
+  const hasEnded = startTerminating(context)
+  if (hasEnded === null) {
+    native.zmq_ctx_term(context)
+    return
+  }
+  const deadline = deadlineOf(linger)
+  if (hasEnded(WARNING_AFTER)) return
+  printFatalError()
+  letSignalsEnd()
+  if (linger === null && deadline === Number.POSITIVE_INFINITY) writeSync(2, WARNING)
+  while (monotonicTime() < deadline)
+    if (hasEnded(Math.ceil(Math.min(Math.max(deadline - monotonicTime(), 1), 60_000)))) return
+  if (linger === null) writeSync(2, DISCARDED)
+}
+
+function deadlineOf(linger: number | null): number {
+  if (linger !== null) return linger < 0 ? Number.POSITIVE_INFINITY : monotonicTime() + linger + GRACE
+  return isAbnormalExit() ? exitStart + Math.max(LIMIT, longestLinger + GRACE) : Number.POSITIVE_INFINITY
+}
+
+function printFatalError(): void {
+  const fatal = takeFatalError()
+  if (fatal) writeSync(2, `${inspect(fatal.error)}\n`)
+}
+
+/** No listener is called any more, so the signals that ask a process to end must do it themselves. */
+function letSignalsEnd(): void {
+  if (!isMainThread) return
+  for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM'] as const) process.removeAllListeners(signal)
+  if (process.pid !== 1 || platform.isWindows) return
+  // The first process of a container gets only the signals that it handles
+  const found = addon()
+  if (found) found.resetSignals()
+  else exitOnSignals()
+}
+
+function exitOnSignals(): void {
+  const libc = koffi.load(null)
+  const exit: unknown = libc.func('void *dlsym(void *, const char *)')(null, '_exit')
+  const signal = libc.func('void *signal(int, void *)')
+  for (const number of [1, 2, 15]) signal(number, exit)
+}

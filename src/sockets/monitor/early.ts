@@ -1,0 +1,95 @@
+import { isMainThread } from 'node:worker_threads'
+import { queueMicrotask } from '../../common/timers.ts'
+import { liveHandles, onDestroy } from '../../handles/handle.ts'
+import type { Zsocket } from '../../handles/socket-kinds.ts'
+import type { Context } from '../context/index.ts'
+import { pinned } from '../context/shared.ts'
+import type { Core } from '../io/core.ts'
+import { atEndOfIteration, cancelAtEndOfIteration } from '../io/deferred-watching.ts'
+import { monitor } from './index.ts'
+import { hasPeerSubscribers, isWatched, watchPeers } from './peer-traces.ts'
+
+/**
+ * libzmq connects on its own thread, often before the program's next statement reads `events`. So `bind` and `connect` start
+ * a monitor that keeps the events until the end of the event loop iteration, in case an observer is created.
+ */
+
+/** A monitor that no observer has taken yet. */
+export interface EarlyMonitor {
+  readonly pair: Zsocket
+  /** How many events of `bind` it holds whose result the program already has. They are not reported. */
+  finishedBinds: number
+  /** Stops waiting for an observer, and leaves the pair open. */
+  readonly release: () => void
+}
+
+/** Each monitor takes two sockets of the context, so there are few, and none if the program may need these sockets itself. */
+const MOST_MONITORS = isMainThread ? 64 : 8
+const MOST_HANDLES = 512
+const DEFAULT_MAX_SOCKETS = 1023
+
+const monitors = new Map<Core, EarlyMonitor>()
+
+/** Keeps the events of a socket that has no observer. Without a free descriptor, the socket works all the same. */
+export function monitorEarly(core: Core, context: Context): void {
+  if (monitors.has(core) || isWatched(core)) return
+  const hasRoom =
+    monitors.size < MOST_MONITORS &&
+    liveHandles() <= MOST_HANDLES &&
+    context.maxSockets >= DEFAULT_MAX_SOCKETS
+  // Code that has the handle may have a monitor of its own
+  if (!hasPeerSubscribers() && (!hasRoom || core.isHandleShared)) return
+  try {
+    keep(core, monitor(core.handle))
+  } catch {
+    // EMFILE
+  }
+}
+
+function keep(core: Core, pair: Zsocket): void {
+  const end = (): void => endEarlyMonitor(core)
+  const forget = onDestroy(core.handle, () => takeEarlyMonitor(core)?.pair.destroy())
+  const unpin = pinned()
+  const release = (): void => {
+    monitors.delete(core)
+    cancelAtEndOfIteration(end)
+    forget()
+    unpin()
+  }
+  monitors.set(core, { pair, finishedBinds: 0, release })
+  atEndOfIteration(end)
+}
+
+/** Notes a call of `bind`, whose event is not reported to an observer that is created afterwards. */
+export function noteBind(core: Core): void {
+  const found = monitors.get(core)
+  if (found) found.finishedBinds++
+}
+
+/** Binds for an asynchronous call: an observer that is created before that call has resolved gets the event. */
+export function whileBindIsPending(core: Core, bind: () => string): string {
+  const before = monitors.get(core)?.finishedBinds ?? 0
+  try {
+    return bind()
+  } finally {
+    const found = monitors.get(core)
+    if (found && found.finishedBinds > before) {
+      found.finishedBinds--
+      queueMicrotask(() => found.finishedBinds++)
+    }
+  }
+}
+
+/** Returns the monitor of a socket, if it has one; the caller owns its pair from now on. */
+export function takeEarlyMonitor(core: Core): EarlyMonitor | undefined {
+  const found = monitors.get(core)
+  found?.release()
+  return found?.pair.destroyed ? undefined : found
+}
+
+/** Ends the monitor of a socket, unless the diagnostics channels need its events. */
+export function endEarlyMonitor(core: Core): void {
+  const pair = takeEarlyMonitor(core)?.pair
+  if (pair && hasPeerSubscribers()) watchPeers(core, pair)
+  else pair?.destroy()
+}

@@ -1,0 +1,93 @@
+/**
+ * The API of zeromq.js 5, on top of the asynchronous sockets. `czmq/v5-compat` exports it under the usual names.
+ *
+ * @module
+ */
+
+import { CzmqError, illegalConstructor, invalidType } from '../common/errors.ts'
+import { curveKeyPair } from '../info/capability.ts'
+import { context } from '../sockets/context/index.ts'
+import { hasCode } from './errors.ts'
+import { EmitterSocket } from './socket.ts'
+
+export type { Callback } from './errors.ts'
+export { events } from './monitor.ts'
+export { type Option, type OptionProperties, type OptionValue, options } from './options.ts'
+export { createSocket, type EmitterSocket, Socket } from './socket.ts'
+export { type SocketType, types } from './state.ts'
+
+/** Settings that came too late. Version 5 accepts and returns them all the same. */
+const tooLate: { ioThreads?: number; maxSockets?: number } = {}
+
+function setOfContext(name: keyof typeof tooLate, value: number): void {
+  try {
+    context[name] = value
+    delete tooLate[name]
+  } catch (error) {
+    if (!hasCode(error, 'EBUSY')) throw error
+    tooLate[name] = value
+    process.emitWarning(`Setting ${name} has no effect after the first socket was created`)
+  }
+}
+
+/** The settings of the default context. After the first socket, a change has no effect and causes a warning. */
+export class Context {
+  private constructor() {
+    throw illegalConstructor('The sockets of version 5 always use the default context')
+  }
+
+  /** Returns the number of I/O threads. */
+  static getMaxThreads(): number {
+    return tooLate.ioThreads ?? context.ioThreads
+  }
+
+  /** Sets the number of I/O threads. */
+  static setMaxThreads(value: number): void {
+    setOfContext('ioThreads', value)
+  }
+
+  /** Returns the maximum number of sockets. */
+  static getMaxSockets(): number {
+    return tooLate.maxSockets ?? context.maxSockets
+  }
+
+  /** Sets the maximum number of sockets. */
+  static setMaxSockets(value: number): void {
+    setOfContext('maxSockets', value)
+  }
+}
+
+/** Returns a new pair of CURVE keys, in Z85. */
+export function curveKeypair(): { public: string; secret: string } {
+  const { publicKey, secretKey } = curveKeyPair()
+  return { public: publicKey, secret: secretKey }
+}
+
+/** The pairs of types that {@link proxy} takes, with the number of envelope frames that are not captured. */
+const ENVELOPES: ReadonlyMap<string, number> = new Map([
+  ['push/pull', 0],
+  ['pull/push', 0],
+  ['xpub/xsub', 0],
+  ['router/dealer', 2],
+  ['xrep/xreq', 2],
+])
+const EINVAL = 22
+
+/**
+ * Forwards the messages of two sockets to each other: `push` and `pull`, `xpub` and `xsub`, or `router` and `dealer`.
+ *
+ * @param capture - Also sends the messages of `back`, without the envelope of a `dealer`.
+ * @throws {@link CzmqError} `EINVAL` for other types, or another order.
+ */
+export function proxy(front: EmitterSocket, back: EmitterSocket, capture?: EmitterSocket): void {
+  for (const [name, each] of Object.entries({ front, back, capture: capture ?? back }))
+    if (!(each instanceof EmitterSocket)) throw invalidType(name, 'a socket of version 5', each)
+  const envelope = ENVELOPES.get(`${front.type}/${back.type}`)
+  // The text is that of version 5
+  if (envelope === undefined) throw new CzmqError('EINVAL', 'wrong socket order to proxy', { errno: EINVAL })
+  front.on('message', (...frames: Buffer[]) => back.send(frames))
+  back.on('message', (...frames: Buffer[]) => {
+    front.send(frames)
+    capture?.send(frames.slice(envelope))
+  })
+}

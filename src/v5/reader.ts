@@ -1,0 +1,91 @@
+import type { EventEmitter } from 'node:events'
+import { queueMicrotask } from '../common/timers.ts'
+import type { Socket } from '../sockets/base/socket.ts'
+import type { Readable } from '../sockets/mixins/readable.ts'
+import { hasCode, withBareText } from './errors.ts'
+
+/**
+ * Emits the messages of a socket, always in a microtask: `consume` may deliver during any call on the socket, before the
+ * program has added its listener.
+ */
+export class Reader {
+  readonly #socket: Socket & Readable
+  readonly #emitter: EventEmitter
+  readonly #onReceive: () => void
+  /** Received messages; those from `#next` on are still to be emitted. */
+  #messages: Buffer[][] = []
+  #next = 0
+  #isScheduled = false
+  /** Ends the call of `consume`; null while paused. */
+  #consuming: AbortController | null = null
+
+  constructor(socket: Socket & Readable, emitter: EventEmitter, onReceive: () => void) {
+    this.#socket = socket
+    this.#emitter = emitter
+    this.#onReceive = onReceive
+  }
+
+  resume(): void {
+    if (this.#consuming || this.#socket.closed) return
+    this.#consuming = new AbortController()
+    const { signal } = this.#consuming
+    this.#schedule()
+    this.#socket.consume(this.#deliver, { signal }).catch((error: unknown) => {
+      if (signal.aborted) return
+      this.#consuming = null
+      queueMicrotask(() => this.#emitter.emit('error', withBareText(error)))
+    })
+  }
+
+  /** Leaves further messages to libzmq, so that the high-water mark holds up the peer. */
+  pause(): void {
+    this.#consuming?.abort()
+    this.#consuming = null
+  }
+
+  /** Returns the next message that was not emitted, or null. */
+  read(): Buffer[] | null {
+    if (this.#next < this.#messages.length) return this.#messages[this.#next++] ?? null
+    try {
+      const message = this.#socket.tryReceive()
+      if (message) this.#onReceive()
+      return message
+    } catch (error) {
+      if (hasCode(error, 'EFSM')) return null
+      throw error
+    }
+  }
+
+  readonly #deliver = (messages: Buffer[][]): void => {
+    const isEmpty = this.#next === this.#messages.length
+    this.#messages = isEmpty ? messages : this.#messages.slice(this.#next).concat(messages)
+    this.#next = 0
+    this.#schedule()
+  }
+
+  #schedule(): void {
+    if (this.#isScheduled || !this.#canEmit) return
+    this.#isScheduled = true
+    queueMicrotask(this.#emitAll)
+  }
+
+  get #canEmit(): boolean {
+    return this.#next < this.#messages.length && this.#consuming !== null && !this.#socket.closed
+  }
+
+  /** If a listener throws, that is an uncaught exception, and the other messages follow. */
+  readonly #emitAll = (): void => {
+    try {
+      while (this.#canEmit) {
+        const frames = this.#messages[this.#next++] ?? []
+        this.#onReceive()
+        if (frames.length === 1) this.#emitter.emit('message', frames[0])
+        else this.#emitter.emit('message', ...frames)
+      }
+    } finally {
+      this.#isScheduled = false
+      if (this.#next === this.#messages.length) [this.#messages, this.#next] = [[], 0]
+      this.#schedule()
+    }
+  }
+}

@@ -1,0 +1,248 @@
+import { EventEmitter } from 'node:events'
+import { CzmqError, invalidType } from '../common/errors.ts'
+import { queueMicrotask } from '../common/timers.ts'
+import { ZMQ_SNDMORE, ZMQ_SUBSCRIBE, ZMQ_UNSUBSCRIBE } from './constants.ts'
+import { type Callback, withBareText } from './errors.ts'
+import {
+  getOption,
+  type Option,
+  type OptionProperties,
+  type OptionValue,
+  options,
+  setOption,
+} from './options.ts'
+import { type SocketType, State } from './state.ts'
+
+/** Not a private field, which an object cannot get by `Socket.call(this, type)`. */
+const STATE = Symbol('state')
+
+/**
+ * A socket of zeromq.js 5. It emits `message` with one Buffer for each frame, `error`, `bind` and `unbind`, and further events
+ * after {@link monitor}. A socket that can receive keeps the process alive until it is closed.
+ */
+export class EmitterSocket extends EventEmitter {
+  // biome-ignore lint/suspicious/noExplicitAny: programs for version 5 add properties, as the types of zeromq.js allow
+  [property: string]: any
+  /** The name of the socket's type. */
+  declare type: SocketType
+  declare private [STATE]: State
+
+  /** @throws TypeError `ERR_INVALID_ARG_VALUE` for a type that does not exist. */
+  constructor(type: SocketType) {
+    super()
+    initialise(this, type)
+  }
+
+  /** Whether the socket was closed. */
+  get closed(): boolean {
+    return this[STATE].socket.closed
+  }
+
+  /** Listens on an address, then emits `bind`. A failure is passed to the callback; without one, it is emitted as `error`. */
+  bind(address: string, callback?: Callback): this {
+    const checked = optionalCallback(callback)
+    return settle(this, this[STATE].socket.bind(address), ['bind', address], checked)
+  }
+
+  /** Stops listening on an address, then emits `unbind`. Failures are reported as by {@link bind}. */
+  unbind(address: string, callback?: Callback): this {
+    const checked = optionalCallback(callback)
+    return settle(this, this[STATE].socket.unbind(address), ['unbind', address], checked)
+  }
+
+  /** Listens on an address, or throws. */
+  bindSync(address: string): this {
+    return attempt(this, () => this[STATE].socket.bindSync(address))
+  }
+
+  /** Stops listening on an address, or throws. */
+  unbindSync(address: string): this {
+    return attempt(this, () => this[STATE].socket.unbindSync(address))
+  }
+
+  /** Connects to an address, in the background. */
+  connect(address: string): this {
+    return attempt(this, () => this[STATE].socket.connect(address))
+  }
+
+  /** Ends the connections to an address. */
+  disconnect(address: string): this {
+    return attempt(this, () => this[STATE].socket.disconnect(address))
+  }
+
+  /**
+   * Sends a frame, or an array of frames; values that are not bytes become strings. It never waits: a message that cannot be
+   * sent yet is copied and queued, without a limit.
+   *
+   * @param flags - With `ZMQ_SNDMORE`, the next call continues the message.
+   * @param callback - Called when libzmq has taken the message. Without it, a failure is emitted as `error`.
+   * @throws {@link CzmqError} `ENOTSUP` for a `pull` or `sub` socket.
+   */
+  send(message: unknown, flags?: number | null, callback?: Callback): this {
+    const { queue } = this[STATE]
+    if (!queue) throw new CzmqError('ENOTSUP', `A ${this.type} socket cannot send`)
+    if (typeof flags === 'number' && (flags & ZMQ_SNDMORE) !== 0)
+      queue.append(message, optionalCallback(callback))
+    else queue.send(message, optionalCallback(typeof flags === 'function' ? flags : callback))
+    return this
+  }
+
+  /** Returns the frames of the next message, or `null` if there is none. For a socket that is paused. */
+  read(): Buffer[] | null {
+    return this[STATE].reader?.read() ?? null
+  }
+
+  /** Subscribes to the messages that begin with a prefix. */
+  subscribe(prefix: string | Uint8Array = ''): this {
+    return this.setsockopt(ZMQ_SUBSCRIBE, prefix)
+  }
+
+  /** Ends a subscription. */
+  unsubscribe(prefix: string | Uint8Array = ''): this {
+    return this.setsockopt(ZMQ_UNSUBSCRIBE, prefix)
+  }
+
+  /** Stops emitting and sending messages until {@link resume}. */
+  pause(): this {
+    this[STATE].isPaused = true
+    return this
+  }
+
+  /** Continues after {@link pause}. */
+  resume(): this {
+    this[STATE].isPaused = false
+    return this
+  }
+
+  /** Makes the socket keep the process alive until it is closed. */
+  ref(): this {
+    this[STATE].hasRef = true
+    return this
+  }
+
+  /** Lets the process exit although the socket is open. */
+  unref(): this {
+    this[STATE].hasRef = false
+    return this
+  }
+
+  /**
+   * Emits `connect`, `connect_delay`, `connect_retry`, `listen`, `bind_error`, `accept`, `accept_error`, `close`, `close_error`
+   * and `disconnect`, each with `(value, address, error)`. Events are emitted as they happen, so the arguments have no effect.
+   */
+  monitor(_interval?: number, _count?: number): this {
+    this[STATE].monitor()
+    return this
+  }
+
+  /** Ends the events of {@link monitor}. */
+  unmonitor(): this {
+    this[STATE].unmonitor()
+    return this
+  }
+
+  /** Sets an option. */
+  setsockopt(option: Option, value: OptionValue): this {
+    return attempt(this, () => setOption(this[STATE].socket, option, value))
+  }
+
+  /** Returns an option: a number, which is 0 or 1 for a flag, or a string, which is `null` if it is not set. */
+  // biome-ignore lint/suspicious/noExplicitAny: programs pass the result on without narrowing it
+  getsockopt(option: Option): any {
+    return getOption(this[STATE].socket, option)
+  }
+
+  /** Closes the socket. Messages for which libzmq has no room are discarded, with an error for their callback or a warning. */
+  close(): this {
+    this[STATE].close()
+    return this
+  }
+}
+export interface EmitterSocket extends OptionProperties {}
+
+for (const [name, option] of Object.entries(options)) {
+  Object.defineProperty(EmitterSocket.prototype, name, {
+    configurable: true,
+    get(this: EmitterSocket): unknown {
+      return this.getsockopt(option)
+    },
+    set(this: EmitterSocket, value: OptionValue): void {
+      this.setsockopt(option, value)
+    },
+  })
+}
+
+/** The class of the sockets. It can also be called as `Socket.call(this, type)`, for inheritance without `class`. */
+export const Socket: typeof EmitterSocket = new Proxy(EmitterSocket, {
+  apply(_, socket: unknown, [type]: [SocketType]): void {
+    if (!(socket instanceof EmitterSocket))
+      throw invalidType('this', 'an object that inherits from Socket', socket)
+    Reflect.apply(EventEmitter, socket, [])
+    initialise(socket, type)
+  },
+})
+EmitterSocket.prototype.constructor = Socket
+
+function initialise(socket: EmitterSocket, type: SocketType): void {
+  Object.defineProperty(socket, STATE, { value: new State(type, socket) })
+  socket.type = type
+}
+
+function optionalCallback(value: unknown): Callback | undefined {
+  if (value === undefined || value === null) return undefined
+  if (typeof value !== 'function') throw invalidType('callback', 'a function', value)
+  return value as Callback
+}
+
+function attempt<S>(socket: S, call: () => void): S {
+  try {
+    call()
+  } catch (error) {
+    throw withBareText(error)
+  }
+  return socket
+}
+
+/** Calls back outside the promise, so that what the program throws is an uncaught exception. */
+function settle<S extends EventEmitter>(
+  socket: S,
+  call: Promise<unknown>,
+  event: [name: string, address: string],
+  callback: Callback | undefined,
+): S {
+  const succeed = (): void => {
+    socket.emit(...event)
+    callback?.call(socket)
+  }
+  const fail = (error: Error): unknown =>
+    callback ? callback.call(socket, error) : socket.emit('error', error)
+  call.then(
+    () => queueMicrotask(succeed),
+    (error: unknown) => queueMicrotask(() => fail(withBareText(error))),
+  )
+  return socket
+}
+
+/**
+ * Creates a socket with the API of zeromq.js 5.
+ *
+ * @param properties - Assigned to the socket: options by their short names, or properties of your own.
+ * @throws TypeError `ERR_INVALID_ARG_VALUE` for a type that does not exist.
+ * @example
+ * ```ts
+ * const feed = createSocket('pub', { linger: 0 })
+ * feed.bindSync('tcp://127.0.0.1:*').send(['sky', 'clear']).close()
+ * ```
+ */
+export function createSocket(
+  type: SocketType,
+  properties?: Partial<OptionProperties> & Record<string, unknown>,
+): EmitterSocket {
+  const socket = new EmitterSocket(type)
+  try {
+    return Object.assign(socket, properties)
+  } catch (error) {
+    socket.close()
+    throw error
+  }
+}

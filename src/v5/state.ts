@@ -1,0 +1,111 @@
+import type { EventEmitter } from 'node:events'
+import { invalidValue } from '../common/errors.ts'
+import { clearInterval, setInterval } from '../common/timers.ts'
+import { internals, type Socket } from '../sockets/base/socket.ts'
+import { startMonitor } from './monitor.ts'
+import '../sockets/by-type.ts'
+import { context } from '../sockets/context/index.ts'
+import { type Observer, setKeepsAlive } from '../sockets/events/observer.ts'
+import type { Readable } from '../sockets/mixins/readable.ts'
+import type { Writable } from '../sockets/mixins/writable.ts'
+import * as zmq from './constants.ts'
+import { Reader } from './reader.ts'
+import { SendQueue } from './send-queue.ts'
+
+/** The numbers of the socket types, by their names. */
+export const types = {
+  pair: zmq.ZMQ_PAIR,
+  pub: zmq.ZMQ_PUB,
+  sub: zmq.ZMQ_SUB,
+  req: zmq.ZMQ_REQ,
+  rep: zmq.ZMQ_REP,
+  dealer: zmq.ZMQ_DEALER,
+  xreq: zmq.ZMQ_XREQ,
+  router: zmq.ZMQ_ROUTER,
+  xrep: zmq.ZMQ_XREP,
+  pull: zmq.ZMQ_PULL,
+  push: zmq.ZMQ_PUSH,
+  xpub: zmq.ZMQ_XPUB,
+  xsub: zmq.ZMQ_XSUB,
+  stream: zmq.ZMQ_STREAM,
+} as const
+
+/** The name of a socket type. */
+export type SocketType = keyof typeof types
+
+const LONGEST_DELAY = 2 ** 31 - 1
+
+/** What a socket of version 5 consists of, and whether it keeps the process alive. */
+export class State {
+  readonly socket: Socket
+  /** Null if the type cannot receive. */
+  readonly reader: Reader | null
+  /** Null if the type cannot send. */
+  readonly queue: SendQueue | null
+  readonly #emitter: EventEmitter
+  #observer: Observer | null = null
+  #wasUnrefed = false
+  #isPaused = false
+  #hasRef: boolean
+  /** Keeps the process alive while no call of the socket waits. */
+  #timer: NodeJS.Timeout | undefined
+
+  constructor(type: SocketType, emitter: EventEmitter) {
+    if (typeof type !== 'string' || !Object.hasOwn(types, type))
+      throw invalidValue('type', `must be one of ${Object.keys(types).join(', ')}`)
+    const socket: Socket = context.socket(types[type])
+    this.socket = socket
+    this.#emitter = emitter
+    this.queue = canSend(socket) ? new SendQueue(socket, emitter) : null
+    this.reader = canReceive(socket) ? new Reader(socket, emitter, () => this.queue?.received()) : null
+    this.#hasRef = this.reader !== null
+    this.reader?.resume()
+  }
+
+  set isPaused(value: boolean) {
+    this.#isPaused = value
+    if (value) this.reader?.pause()
+    else this.reader?.resume()
+    if (this.queue) this.queue.isPaused = value
+    this.#updateTimer()
+  }
+
+  set hasRef(value: boolean) {
+    this.#hasRef = value
+    this.#wasUnrefed = !value
+    internals(this.socket).core.keepsAlive = value
+    if (this.#observer) setKeepsAlive(this.#observer, value)
+    this.#updateTimer()
+  }
+
+  monitor(): void {
+    this.#observer ??= startMonitor(this.socket, this.#emitter)
+    setKeepsAlive(this.#observer, !this.#wasUnrefed)
+  }
+
+  unmonitor(): void {
+    this.#observer?.close()
+    this.#observer = null
+  }
+
+  close(): void {
+    if (this.socket.closed) return
+    if (this.queue) this.queue.close()
+    else this.socket.close()
+    this.#updateTimer()
+  }
+
+  #updateTimer(): void {
+    clearInterval(this.#timer)
+    const isNeeded = this.#hasRef && !this.socket.closed && (this.#isPaused || !this.reader)
+    this.#timer = isNeeded ? setInterval(() => this, LONGEST_DELAY) : undefined
+  }
+}
+
+function canSend(socket: Socket): socket is Socket & Writable {
+  return 'send' in socket
+}
+
+function canReceive(socket: Socket): socket is Socket & Readable {
+  return 'receive' in socket
+}

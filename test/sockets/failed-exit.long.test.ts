@@ -1,0 +1,161 @@
+import assert from 'node:assert/strict'
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
+import { once } from 'node:events'
+import { readFileSync } from 'node:fs'
+import { setTimeout as pause } from 'node:timers/promises'
+import { Pull } from '../../src/index.ts'
+import { type Outcome, program, runCode } from '../helpers/child.ts'
+import { describeWith } from '../helpers/describe-with.ts'
+import { freePort } from '../helpers/port.ts'
+
+const DISCARDED = /^czmq: queued messages were discarded, because no peer took them[^\n]*\n$/
+/** Longer than the 5 s for an absent peer. */
+const LATE = 6500
+const hasSignals = process.platform !== 'win32'
+
+const PRELUDE = `
+  import { Context, Push, zctx, zmq, zsocket, zstr } from '$src/index.ts'
+  function queue(options = {}, address = process.env.CZMQ_TEST_ABSENT) {
+    const socket = new Push(options)
+    socket.connect(address)
+    socket.trySend('last')
+    return socket
+  }
+  function awaitSignal() {
+    console.log('ready')
+    return setInterval(() => {}, 1000)
+  }`
+
+function run(code: string, onOutput?: (child: ChildProcess) => void): Promise<Outcome> {
+  return runCode(`${PRELUDE}\n${code}`, { deadline: 50_000, onOutput: (_, child) => onOutput?.(child) })
+}
+
+/** Resolves to what a peer receives that appears only after the limit. */
+async function withLatePeer(code: (address: string) => string): Promise<Outcome & { received: string }> {
+  const address = `tcp://127.0.0.1:${await freePort('tcp')}`
+  using peer = new Pull()
+  let bound: Promise<unknown> | undefined
+  const outcome = await run(`console.log('exiting')\n${code(`'${address}'`)}`, () => {
+    bound ??= pause(LATE).then(() => peer.bind(address))
+  })
+  await bound
+  return { ...outcome, received: String(await peer.receive({ timeout: 5000 })) }
+}
+
+/** Each case takes seconds of waiting, so they run at the same time. */
+function together(cases: Record<string, () => Promise<void>>): void {
+  const results = new Map<string, PromiseSettledResult<void>>()
+  before(async () => {
+    const start = async ([name, test]: [string, () => Promise<void>]): Promise<void> => {
+      const [result] = await Promise.allSettled([test()])
+      results.set(name, result)
+    }
+    await Promise.all(Object.entries(cases).map(start))
+  })
+  for (const name of Object.keys(cases)) {
+    it(name, () => {
+      const result = results.get(name)
+      if (result?.status !== 'fulfilled') throw result?.reason
+    })
+  }
+}
+
+const discards = (code: string, expected: number) => async (): Promise<void> => {
+  const outcome = await run(code, (child) => child.kill('SIGTERM'))
+  assert.equal(outcome.code, expected)
+  assert.match(outcome.stderr, DISCARDED)
+}
+
+describe('process exit after a failure or a signal', function () {
+  this.timeout(60_000)
+
+  together({
+    'gives up an absent peer, in all contexts and for closed sockets': discards(
+      'queue().close(); queue({ context: new Context() }); queue({ linger: 0 }); process.exit(3)',
+      3,
+    ),
+    ...(hasSignals && {
+      'gives up after exit(0) in a signal listener': discards(
+        `queue(); process.on('SIGTERM', () => process.exit(0)); awaitSignal()`,
+        0,
+      ),
+      'gives up after a listener that was called once has let the program end': discards(
+        `queue(); process.once('SIGTERM', () => setTimeout(() => clearInterval(timer), 10)); const timer = awaitSignal()`,
+        0,
+      ),
+      'gives up after a later exit(0)': discards(
+        `queue(); process.on('SIGTERM', () => setTimeout(() => process.exit(0), 10)); awaitSignal()`,
+        0,
+      ),
+    }),
+
+    'prints an uncaught error once, before any wait': async () => {
+      const { code, stderr } = await run(`
+        queue()
+        const context = zctx.new()
+        zctx.setLinger(context, 1000)
+        const socket = zsocket.new(context, zmq.PUSH)
+        zsocket.connect(socket, process.env.CZMQ_TEST_ABSENT)
+        zstr.send(socket, 'last')
+        setTimeout(() => Promise.reject(new Error('the ' + 'cause')))`)
+      assert.equal(code, 1)
+      assert.deepEqual(stderr.match(/Error: the cause|czmq: \w+ \w+/g), [
+        'Error: the cause',
+        'czmq: queued messages',
+      ])
+    },
+
+    'waits for a socket whose linger is set, but not for the others': async () => {
+      const { code, received, stderr } = await withLatePeer(
+        (address) => `queue({ linger: -1 }, ${address}); queue(); process.exit(2)`,
+      )
+      assert.deepEqual([code, received], [2, 'last'])
+      assert.match(stderr, /default linger were discarded/)
+    },
+
+    'is not assumed after an error that was handled': async () => {
+      const { code, received } = await withLatePeer(
+        (address) =>
+          `queue({}, ${address}); process.on('uncaughtException', () => process.exit(0)); throw new Error()`,
+      )
+      assert.deepEqual([code, received], [0, 'last'])
+    },
+
+    ...(hasSignals && {
+      'delivers for as long as a slow peer reads': async () => {
+        using peer = new Pull({ receiveHighWaterMark: 1, receiveBufferSize: 65_536, receiveTimeout: 30_000 })
+        const address = await peer.bind('tcp://127.0.0.1:*')
+        const outcome = run(`
+          const socket = queue({ sendBufferSize: 65_536 }, '${address}')
+          for (let count = 0; count < 80; count++) socket.trySend(Buffer.alloc(200_000))
+          process.exit(1)`)
+        for (let count = 0; count <= 80; count++) await Promise.all([peer.receive(), pause(100)])
+        assert.deepEqual(await outcome, { code: 1, signal: null, stdout: '', stderr: '' })
+      },
+    }),
+  })
+})
+
+const AS_INIT = ['--user', '--map-root-user', '--pid', '--kill-child']
+
+if (process.platform === 'linux') {
+  const canUnshare = spawnSync('unshare', [...AS_INIT, 'true']).status === 0
+  describeWith('PID namespace', canUnshare, 'process exit as PID 1', () => {
+    for (const exitCode of [0, 1]) {
+      it(`with code ${exitCode} is ended by SIGTERM`, async () => {
+        const code = program(`${PRELUDE}\nqueue({ linger: -1 }); process.exit(${exitCode})`)
+        const parent = spawn('unshare', [...AS_INIT, process.execPath, '--input-type=module', '--eval', code])
+        try {
+          await once(parent.stderr, 'data')
+          process.kill(
+            Number(readFileSync(`/proc/${parent.pid}/task/${parent.pid}/children`, 'utf8')),
+            'SIGTERM',
+          )
+          assert.deepEqual(await once(parent, 'exit', { signal: AbortSignal.timeout(20_000) }), [143, null])
+        } finally {
+          parent.kill('SIGKILL')
+        }
+      }).timeout(60_000)
+    }
+  })
+}

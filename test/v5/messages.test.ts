@@ -1,0 +1,134 @@
+import assert from 'node:assert/strict'
+import { AsyncLocalStorage } from 'node:async_hooks'
+import { once } from 'node:events'
+import { setImmediate as nextIteration } from 'node:timers/promises'
+import * as zmq from '../../src/v5-compat.ts'
+import { collect, join, nextWarning, useSockets } from './sockets.ts'
+
+const numbers = (count: number): string[] => Array.from({ length: count }, (_, index) => String(index))
+
+describe('messages of version 5', () => {
+  const socket = useSockets()
+  const sent = (from: zmq.Socket, message: unknown) =>
+    new Promise<Error | undefined>((resolve) => from.send(message, null, resolve))
+
+  it('are emitted as one Buffer for each frame, whatever was sent', async () => {
+    const [push, pull] = [socket('push'), socket('pull')]
+    join(pull, push)
+    push
+      .send(['ü', 1.5], zmq.ZMQ_SNDMORE)
+      .send(true, zmq.ZMQ_SNDMORE)
+      .send([null, Uint8Array.of(65).buffer])
+    assert.deepEqual(
+      await once(pull, 'message'),
+      ['ü', '1.5', 'true', '', 'A'].map((each) => Buffer.from(each)),
+    )
+  })
+
+  it('are queued beyond the high-water mark, in order and as copies', async () => {
+    const [push, pull] = [socket('push').setsockopt(zmq.ZMQ_SNDHWM, 2), socket('pull')]
+    const reused = Buffer.alloc(4)
+    for (const each of numbers(3000)) push.send(reused.subarray(0, reused.write(each)))
+    join(push, pull)
+    assert.deepEqual(await collect(pull, 3000), numbers(3000))
+  })
+
+  it('are queued on a req socket until the previous reply has arrived', async () => {
+    const [req, rep] = [socket('req'), socket('rep')]
+    join(rep, req)
+    rep.on('message', (request: Buffer) => rep.send(request))
+    for (const each of numbers(50)) req.send(each)
+    assert.deepEqual(await collect(req, 50), numbers(50))
+  })
+
+  it('are never emitted during a call on the socket', async () => {
+    const [push, pull] = [socket('push'), socket('pull')]
+    await nextIteration()
+    push.connect('inproc://v5').send('early')
+    pull.bindSync('inproc://v5')
+    assert.deepEqual(await collect(pull, 1), ['early'])
+  })
+
+  it('stop at pause, even within a batch, and can then be read one by one', async () => {
+    const [push, pull] = [socket('push'), socket('pull')]
+    pull.bindSync('inproc://v5-pause')
+    push.connect('inproc://v5-pause')
+    const seen: string[] = []
+    pull.on('message', (frame: Buffer) => seen.push(String(frame)) === 1 && pull.pause())
+    for (const each of numbers(3)) push.send(each)
+    await once(pull, 'message')
+    await nextIteration()
+    push.send('3')
+    assert.deepEqual([seen, String(pull.read())], [['0'], '1'])
+    assert.deepEqual(await collect(pull.resume(), 2), ['2', '3'])
+    assert.equal(pull.read(), null)
+  })
+
+  it('are held back by a paused sender', async () => {
+    const [push, pull] = [socket('push').pause(), socket('pull').pause()]
+    pull.bindSync('inproc://v5-held')
+    push.connect('inproc://v5-held').send('held')
+    assert.equal(pull.read(), null)
+    push.resume()
+    assert.deepEqual(await collect(pull.resume(), 1), ['held'])
+  })
+
+  it('are filtered by subscriptions', async () => {
+    const [pub, sub] = [socket('xpub'), socket('sub').subscribe('a').subscribe('b').unsubscribe('a')]
+    join(pub, sub)
+    await once(pub, 'message')
+    pub.send('apple').send('berry')
+    assert.deepEqual(await collect(sub, 1), ['berry'])
+  })
+
+  it("report a failure with libzmq's text, to the callback or as an event", async () => {
+    const router = socket('router').setsockopt(zmq.ZMQ_ROUTER_MANDATORY, 1)
+    const error = await sent(router, ['nobody', 'hello'])
+    assert.match(String(error?.message), /^(Host unreachable|No route to host)$/)
+    const [emitted] = (await once(router.send(['nobody', 'hello']), 'error')) as [{ code: string }]
+    assert.equal(emitted.code, 'EHOSTUNREACH')
+  })
+
+  it('fail after the send timeout, and the next one is tried', async () => {
+    const push = socket('push').setsockopt(zmq.ZMQ_SNDTIMEO, 1)
+    for (const error of await Promise.all([sent(push, 'a'), sent(push, 'b')]))
+      assert.equal((error as NodeJS.ErrnoException).code, 'EAGAIN')
+  })
+
+  it('call back in the context of their own call of send', async () => {
+    const [store, push] = [new AsyncLocalStorage<string>(), socket('push')]
+    const seen = ['ada', 'bob'].map((name) =>
+      store.run(name, () => new Promise((resolve) => push.send(name, 0, () => resolve(store.getStore())))),
+    )
+    join(push, socket('pull'))
+    assert.deepEqual(await Promise.all(seen), ['ada', 'bob'])
+  })
+
+  it('that close discards are reported to their callback, or by a warning', async () => {
+    const push = socket('push', { linger: 100 })
+    const [result, warning] = [sent(push, 'first'), nextWarning()]
+    push.send('second').close()
+    assert.equal(((await result) as NodeJS.ErrnoException).code, 'EBADF')
+    assert.match(await warning, /^Messages were discarded/)
+  })
+
+  it('cannot be sent by a socket that only receives', () => {
+    assert.throws(() => socket('sub').send('x'), { code: 'ENOTSUP', message: 'A sub socket cannot send' })
+  })
+
+  it('pass through a proxy, which captures the replies', async () => {
+    const [front, back, req, rep] = [socket('router'), socket('dealer'), socket('req'), socket('rep')]
+    const [capture, captured] = [socket('push'), socket('pull')]
+    join(front, req)
+    join(back, rep)
+    join(captured, capture)
+    assert.throws(() => zmq.proxy(back, front), { code: 'EINVAL' })
+    zmq.proxy(front, back, capture)
+    rep.on('message', (name: Buffer) => rep.send(`hello ${name}`))
+    req.send('ada')
+    assert.deepEqual(await Promise.all([collect(req, 1), collect(captured, 1)]), [
+      ['hello ada'],
+      ['hello ada'],
+    ])
+  })
+})

@@ -1,0 +1,113 @@
+import assert from 'node:assert/strict'
+import { once } from 'node:events'
+import { createRequire } from 'node:module'
+import { inherits } from 'node:util'
+import * as czmq from '../../src/index.ts'
+import * as zmq from '../../src/v5-compat.ts'
+import { runCode } from '../helpers/child.ts'
+import { collect, join, nextWarning, useSockets } from './sockets.ts'
+
+describe('sockets of version 5', () => {
+  const socket = useSockets()
+
+  it("have every export and member of zeromq.js's layer, with the same constants", () => {
+    const require = createRequire(`${process.cwd()}/`)
+    const theirs = require('zeromq/v5-compat') as Record<string, unknown> & { Socket: typeof zmq.Socket }
+    const [ours, main]: Record<string, unknown>[] = [{ ...zmq }, { ...czmq }]
+    for (const [name, value] of Object.entries(theirs)) {
+      assert.equal(typeof ours?.[name], typeof value, name)
+      if (typeof value === 'number') assert.deepEqual([ours?.[name], main?.[name]], [value, value], name)
+    }
+    assert.deepEqual(zmq.options, theirs.options)
+    for (const name of Object.getOwnPropertyNames(theirs.Socket.prototype))
+      assert.ok(name in zmq.Socket.prototype || ['_recv', '_send'].includes(name), name)
+    assert.deepEqual([czmq.socket, czmq.createSocket, zmq.createSocket], [zmq.socket, zmq.socket, zmq.socket])
+  })
+
+  it('exist for each type, and for no other', () => {
+    for (const [type, number] of Object.entries(zmq.types)) {
+      const made = socket(type as zmq.SocketType)
+      assert.deepEqual([made.type, made.getsockopt(zmq.ZMQ_TYPE)], [type, number])
+    }
+    assert.throws(() => zmq.socket('toString' as 'pub'), { code: 'ERR_INVALID_ARG_VALUE' })
+    assert.throws(() => zmq.socket('sub', { backlog: -5 }), { code: 'ERR_OUT_OF_RANGE' })
+  })
+
+  it('can be inherited from, with and without class', async () => {
+    function Legacy(this: zmq.Socket, type: string): void {
+      Reflect.apply(zmq.Socket, this, [type])
+    }
+    inherits(Legacy, zmq.Socket)
+    const pull = Reflect.construct(Legacy, ['pull']) as zmq.Socket
+    const push = new (class extends zmq.Socket {})('push')
+    join(pull, push)
+    push.send('inherited')
+    assert.deepEqual(await collect(pull, 1), ['inherited'])
+    assert.ok(pull.close().closed && push.close() instanceof zmq.Socket)
+  })
+
+  it('have options by number, by name and as properties, and keep properties of the program', () => {
+    const pub = socket('pub', { identity: Buffer.from('kernel'), own: 1, backlog: 30 })
+    assert.deepEqual([pub.identity, pub.own, pub.getsockopt('backlog')], ['kernel', 1, 30])
+    assert.equal(pub.setsockopt(zmq.ZMQ_IPV4ONLY, 0).getsockopt(zmq.ZMQ_IPV6), 1)
+    assert.equal(pub.getsockopt(zmq.ZMQ_EVENTS), zmq.ZMQ_POLLOUT)
+    assert.throws(() => pub.getsockopt('nothing' as 'rate'), { code: 'ERR_INVALID_ARG_VALUE' })
+  })
+
+  it('cut off fractions, and warn of context settings that come too late', async () => {
+    assert.equal(socket('req', { reconnect_ivl: 150.5 }).reconnect_ivl, 150)
+    const [before, warning] = [zmq.Context.getMaxThreads(), nextWarning()]
+    zmq.Context.setMaxThreads(before + 2)
+    assert.deepEqual([zmq.Context.getMaxThreads(), czmq.context.ioThreads], [before + 2, before])
+    assert.match(await warning, /^Setting ioThreads has no effect/)
+    zmq.Context.setMaxThreads(before)
+  })
+
+  it('encrypt with CURVE', async () => {
+    const [server, client] = [zmq.curveKeypair(), zmq.curveKeypair()]
+    const pull = socket('pull', { curve_server: 1, curve_secretkey: Buffer.from(server.secret) })
+    const push = socket('push', { curve_serverkey: server.public })
+    Object.assign(push, { curve_publickey: client.public, curve_secretkey: client.secret })
+    join(pull, push)
+    push.send('secret')
+    assert.deepEqual([pull.mechanism, await collect(pull, 1)], [2, ['secret']])
+  })
+
+  it('report bind and unbind by events and callbacks', async () => {
+    const rep = socket('rep')
+    assert.deepEqual(await once(rep.bind('tcp://127.0.0.1:*'), 'bind'), ['tcp://127.0.0.1:*'])
+    const address = String(rep.last_endpoint)
+    const error = await new Promise<Error | undefined>((resolve) => socket('rep').bind(address, resolve))
+    assert.match(String(error?.message), /^Address (already )?in use$/)
+    await once(socket('rep').bind(address), 'error')
+    assert.deepEqual(await once(rep.unbind(address), 'unbind'), [address])
+  })
+
+  it('emit the events of the monitor, also if it starts just after the call', async () => {
+    const [rep, req] = [socket('rep').bind('tcp://127.0.0.1:*').monitor(), socket('req')]
+    const address = String(rep.last_endpoint)
+    const events = [once(rep, 'listen'), once(rep, 'accept'), once(req.connect(address).monitor(), 'connect')]
+    for (const each of await Promise.all(events)) assert.equal(each[1], address)
+    const failed = once(
+      req
+        .unmonitor()
+        .monitor()
+        .bind(address, () => undefined),
+      'bind_error',
+    )
+    const [errno, , error] = (await failed) as [number, string, NodeJS.ErrnoException]
+    assert.deepEqual([errno, error.code], [error.errno, 'EADDRINUSE'])
+    rep.unmonitor()
+    req.unmonitor()
+  })
+
+  it('keep the process alive if they can receive, even paused, until unref', async () => {
+    const { code, stdout } = await runCode(`
+      import { socket } from '$src/v5-compat.ts'
+      const sockets = [socket('pull').monitor(), socket('sub').pause(), socket('pub').ref()]
+      socket('pub').bindSync('tcp://127.0.0.1:*')
+      setInterval(() => console.log(sockets.shift().unref().type), 20).unref()
+    `)
+    assert.deepEqual([code, stdout], [0, 'pull\nsub\npub\n'])
+  })
+})

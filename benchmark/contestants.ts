@@ -48,6 +48,15 @@ export function sockets(): Contestants {
   })
 }
 
+/** The API of zeromq.js 5, as czmq and zeromq.js 6 offer it. */
+export function version5(): Contestants {
+  const program = nodeProgram('v5.ts')
+  return selected({
+    'czmq/v5-compat': withArguments(program, 'czmq'),
+    'zeromq/v5-compat': withArguments(program, 'zeromq'),
+  })
+}
+
 /** A program in C with the system's libzmq, and with the patched one, which shows what is gained by the patches and lost by JavaScript. */
 function inC(program: Program): Contestants {
   const patched = nativeFile && {

@@ -21,13 +21,14 @@ import { publish } from './publish.ts'
 import { manySockets, roundTrip } from './requests.ts'
 import { curve, handshakes } from './security.ts'
 import { strings } from './strings.ts'
-import { multipart, receiving, sending } from './throughput.ts'
+import { multipart, receiving, sending, v5 } from './throughput.ts'
 
 const suites: Record<string, (runs: number) => Promise<string> | string> = {
   receiving,
   sending,
   inproc,
   multipart,
+  v5,
   publish,
   'round-trip': roundTrip,
   'many-sockets': manySockets,

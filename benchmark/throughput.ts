@@ -1,4 +1,12 @@
-import { C_NAME, type Contestants, cFlow, flows, largeReceivers, largeSenders } from './contestants.ts'
+import {
+  C_NAME,
+  type Contestants,
+  cFlow,
+  flows,
+  largeReceivers,
+  largeSenders,
+  version5,
+} from './contestants.ts'
 import { type Flow, medians, ratio, table, throughput, whole } from './measure.ts'
 
 /** Messages for some contestants, and for those who need ten times as long. */
@@ -16,7 +24,7 @@ const SIZES: Record<string, Work> = {
   '64 KiB': { size: 65_536, count: 25_000 },
   '1 MiB': { size: 1_048_576, count: 2500 },
 }
-const SLOW: readonly string[] = ['zeromq.js', 'czmq namespaces']
+const SLOW: readonly string[] = ['zeromq.js', 'zeromq/v5-compat', 'czmq namespaces']
 /** From here on it matters whose memory a message is in. */
 const LARGE = 65_536
 const ENDPOINTS = { tcp: 'tcp://127.0.0.1:*', ipc: 'ipc://*' }
@@ -50,6 +58,18 @@ export async function multipart(runs: number): Promise<string> {
   const flow = { size: 32, count: 1_500_000, slow: 200_000, parts: 3 }
   const received = await compared('receives 3 × 32 B, tcp', runs, 'receives', flow)
   return `${received}\n\n${await compared('sends 3 × 32 B, tcp', runs, 'sends', flow)}`
+}
+
+/** Small messages with the API of zeromq.js 5, from and to C. */
+export async function v5(runs: number): Promise<string> {
+  const flow = { size: 32, count: 2_000_000, slow: 200_000 }
+  const rows: string[][] = []
+  for (const direction of ['receives', 'sends'] as const) {
+    const rates = await medians(runs, measurements(version5(), direction, flow))
+    for (const [name, rate] of Object.entries(rates))
+      rows.push([`${name} ${direction}`, whole(rate), ratio(rate, rates['zeromq/v5-compat'])])
+  }
+  return table(['32 B, tcp', 'messages/s', '÷ zeromq/v5-compat'], rows)
 }
 
 async function compared(title: string, runs: number, direction: Direction, flow: Work): Promise<string> {

@@ -2,7 +2,7 @@
 import tseslint from 'typescript-eslint'
 
 export default tseslint.config(
-  { ignores: ['dist*/', 'build/', 'coverage/', 'packages/*/dist/', 'test/package/packed/'] },
+  { ignores: ['dist*/', 'build/', 'coverage/', 'packages/*/dist/', 'test/package/{dependents,packed}/'] },
   { linterOptions: { reportUnusedDisableDirectives: 'error' } },
   {
     files: [

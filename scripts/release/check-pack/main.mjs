@@ -9,6 +9,7 @@ import { run, runScript, SetupError, thisMachine } from '../../setup/machine.mjs
 import { summaryLine } from '../../test/mocha.mjs'
 import { contentProblems } from '../pack/contents.mjs'
 import { tarballs } from '../pack/tarballs.mjs'
+import { tryDependents } from './dependents.mjs'
 import { nodeFor } from './emulation.mjs'
 import { tryGitInstallation } from './git.mjs'
 import { installed, isNative, onlyCzmq } from './install.mjs'
@@ -57,6 +58,7 @@ function main() {
     if (projects.length === 0) {
       pass(tryFirstMessage(npm, packed, `linux-${arch}`))
       tryChoice(npm, packed)
+      for (const line of tryDependents(machine, npm, packed)) pass(line)
       pass(tryGitInstallation(machine))
     }
     for (const line of tryProjects(machine, packed, folder, projects)) pass(line)

@@ -1,0 +1,58 @@
+// Published packages that depend on zeromq.js, installed with czmq in its place: test/package/dependents.
+
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { SetupError } from '../../setup/machine.mjs'
+import { isNative } from './install.mjs'
+import { npmProgram } from './isolation.mjs'
+
+/** @typedef {import('../pack/tarballs.mjs').Tarball} Tarball */
+
+const options = ['--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error', '--prefer-offline']
+/** Debian's Python, which has the package python3-jupyter-client. */
+const notebook = `child_process.execFileSync('/usr/bin/python3', ['notebook.py', process.execPath], { stdio: 'inherit' })`
+const installedNames = `fs.readdirSync('node_modules', { recursive: true })
+  .filter((path) => /(^|\\/)zeromq\\/package.json$/.test(path))
+  .map((path) => require('./node_modules/' + path).name).join()`
+
+/** @type {[what: string, args: string[], printed: RegExp][]} */
+const programs = [
+  ['zeromq is czmq', ['-p', installedNames], /^czmq\n$/],
+  ['zerorpc', ['zerorpc.cjs'], /^hello Ada 1 2 3$/m],
+  ['tslab as a kernel of Jupyter', ['-e', notebook], /^the answer is 42\nheartbeat True$/m],
+]
+
+/**
+ * @param {import('../../setup/machine.mjs').Machine} machine
+ * @param {import('./isolation.mjs').World} world of a Node that runs npm
+ * @param {Tarball[]} packed
+ * @returns {Generator<string>} what was tried
+ */
+export function* tryDependents(machine, world, packed) {
+  const folder = mkdtempSync(join(tmpdir(), 'czmq-dependents-'))
+  try {
+    cpSync(join(machine.project, 'test/package/dependents'), folder, { recursive: true })
+    replaceZeromq(join(folder, 'package.json'), packed)
+    world(folder, [npmProgram(machine), 'install', ...options])
+    for (const [what, args, printed] of programs) {
+      const output = world(folder, args)
+      if (!printed.test(output)) throw new SetupError(`${what} printed:\n${output}`)
+      yield `in place of zeromq.js: ${what}: fine`
+    }
+  } finally {
+    rmSync(folder, { recursive: true })
+  }
+}
+
+/**
+ * @param {string} manifest a package.json
+ * @param {Tarball[]} packed
+ */
+function replaceZeromq(manifest, packed) {
+  const overrides = Object.fromEntries(
+    packed.filter(isNative).map(({ name, file }) => [name, `file:${file}`]),
+  )
+  overrides.zeromq = `file:${packed.find(({ name }) => name === 'czmq')?.file}`
+  writeFileSync(manifest, JSON.stringify({ ...JSON.parse(readFileSync(manifest, 'utf8')), overrides }))
+}

@@ -1,0 +1,29 @@
+"""Starts tslab as a kernel of Jupyter, runs two cells, and shuts it down: notebook.py NODE"""
+
+import json
+import sys
+from pathlib import Path
+
+from jupyter_client.kernelspec import KernelSpecManager
+from jupyter_client.manager import KernelManager
+
+TIMEOUT = 120
+
+kernel = Path("kernels/tslab")
+kernel.mkdir(parents=True)
+command = [sys.argv[1], "node_modules/tslab/bin/tslab", "kernel", "--config-path", "{connection_file}"]
+specification = {"argv": command, "display_name": "tslab", "language": "typescript"}
+(kernel / "kernel.json").write_text(json.dumps(specification))
+
+manager = KernelManager(kernel_name="tslab", kernel_spec_manager=KernelSpecManager(kernel_dirs=["kernels"]))
+manager.start_kernel()
+client = manager.client()
+try:
+    client.start_channels()
+    client.wait_for_ready(timeout=TIMEOUT)
+    for cell in ["const answer: number = 6 * 7", "console.log(`the answer is ${answer}`)"]:
+        client.execute_interactive(cell, timeout=TIMEOUT)
+    print("heartbeat", client.hb_channel.is_beating())
+finally:
+    client.stop_channels()
+    manager.shutdown_kernel()

@@ -26,7 +26,7 @@ describe('the bundle', () => {
     const code = `import * as all from 'czmq'
       const members = ${String(members)}
       console.log(JSON.stringify(members(all)))`
-    assert.deepEqual(evaluate(code), members(source))
+    assert.deepEqual(evaluate(code), { ...members(source), default: 'object' })
   })
 
   it('loads the rest when a namespace of it is first used, once, with the classes that everybody has', () => {

@@ -1,12 +1,16 @@
 // A call and a stream between a server and a client of zerorpc.
 const { Client, Server } = require('zerorpc')
 
-const server = new Server({
-  greet: (name, reply) => reply(null, `hello ${name}`),
-  count(last, reply) {
-    for (let number = 1; number <= last; number++) reply(null, number, number < last)
-  },
-})
+// zerorpc reads the parameters from the source, and understands only the keyword `function`
+function greet(name, reply) {
+  reply(null, `hello ${name}`)
+}
+
+function count(last, reply) {
+  for (let number = 1; number <= last; number++) reply(null, number, number < last)
+}
+
+const server = new Server({ greet, count })
 const client = new Client()
 server.bind('ipc://zerorpc')
 client.connect('ipc://zerorpc')

@@ -17,6 +17,7 @@ import { Introductions } from './introductions.ts'
 import type * as jobs from './job.ts'
 import { Lifetime, type Limits } from './lifetime.ts'
 import { onAbort } from './on-abort.ts'
+import { ProcessState, type Replacement } from './process-state.ts'
 import { type Sent, SentJobs } from './sent-jobs.ts'
 import { type Setup, SetupJob } from './setup.ts'
 import { Statistics } from './statistics.ts'
@@ -30,23 +31,8 @@ export interface QueueSettings extends Limits {
   setup?: Setup | undefined
 }
 
-/** The end of one process of an engine. */
-export interface Replacement {
-  /** Completes "The engine was replaced". */
-  readonly reason: string
-  /** Whether the program had used calls such as `set` there. */
-  readonly hadCalls: boolean
-  readonly death: DeathBody
-}
-
 /** Jobs that an engine has at once, however short they are. */
 const MOST = 512
-
-/** Why an engine has died that the program has ended. */
-const CLOSED = 'It was closed before the task finished: await results before close()'
-
-/** How often in a row `setup` may fail in a replacement before the engine is given up. */
-const SETUP_TRIES = 3
 
 /** Tasks of all engines have different numbers. */
 let lastTask = 0
@@ -60,27 +46,16 @@ export class EngineQueue {
   readonly lifetime: Lifetime
   readonly protocol: number
   info: EngineInfo
-  /** Why it is gone, unless it was closed. */
-  loss: Error | null = null
-  /** The end of its last process; null while it has its first one. */
-  replacement: Replacement | null = null
+  readonly #process: ProcessState
   readonly #link: Link
   readonly #setup: Setup | undefined
   readonly #jobs: SentJobs<EngineQueue>
   readonly #sent: ReadonlyMap<number, Sent<EngineQueue>>
   readonly #works = new Set<Work>()
   readonly #introductions = new Introductions()
-  /** Why the program has asked for a new process. */
-  #restartReason: string | null = null
-  #hadCalls = false
-  #failedSetups = 0
-  #isClosing = false
-  #isReady = false
-  #isGone = false
+
   /** Those who wait until it has nothing to do. */
   readonly #awaited: (() => void)[] = []
-  /** Those who wait for its new process. */
-  readonly #restarts: { resolve(): void; reject(reason: unknown): void }[] = []
 
   constructor(
     link: Link,
@@ -90,6 +65,7 @@ export class EngineQueue {
     settings: QueueSettings,
   ) {
     this.#link = link
+    this.#process = new ProcessState(name)
     this.number = number
     this.name = name
     this.info = info
@@ -108,13 +84,21 @@ export class EngineQueue {
 
   /** Prepares its first process. Rejects with the error of `setup`. */
   start(): Promise<void> {
-    const ready = this.#whenReady()
+    const ready = this.#process.whenReady()
     this.#prepare()
     return ready
   }
 
   get isGone(): boolean {
-    return this.#isGone
+    return this.#process.isGone
+  }
+
+  get loss(): Error | null {
+    return this.#process.loss
+  }
+
+  get replacement(): Replacement | null {
+    return this.#process.replacement
   }
 
   /** Milliseconds that its jobs will probably take. */
@@ -142,7 +126,7 @@ export class EngineQueue {
 
   /** Asks for jobs as long as there is room. Called when there may be new ones. */
   offer(): void {
-    if (!this.#isReady || this.#isClosing || this.#sent.size >= MOST) return
+    if (!this.#process.isReady || this.#process.isClosing || this.#sent.size >= MOST) return
     const { exceeded } = this.lifetime
     if (exceeded !== null && this.#sent.size === 0) this.#replace(`because of ${exceeded}`)
     let refused = 0
@@ -174,7 +158,7 @@ export class EngineQueue {
       for (const message of this.#introductions.messagesFor(job.uses))
         this.#link.send({ ...message, engine: this.number })
     this.lifetime.count(job.calls)
-    this.#hadCalls ||= job.kind === KIND.CALL
+    this.#process.hadCalls ||= job.kind === KIND.CALL
     this.#jobs.add(task, job)
     this.#link.send({ kind: job.kind, task, body: job.body, frames: job.frames, engine: this.number })
   }
@@ -186,7 +170,7 @@ export class EngineQueue {
 
   /** Has its host stop reading what it prints, or go on. */
   pause(isPaused: boolean): void {
-    if (this.protocol >= PROTOCOL && !this.#isGone)
+    if (this.protocol >= PROTOCOL && !this.#process.isGone)
       this.#link.send({ kind: KIND.PAUSE, task: 0, body: String(isPaused), engine: this.number })
   }
 
@@ -203,14 +187,14 @@ export class EngineQueue {
 
   /** Interrupts what runs, whoever wants it. */
   interrupt(): void {
-    if (this.#sent.size === 0 || !this.#isReady) return
+    if (this.#sent.size === 0 || !this.#process.isReady) return
     for (const sent of this.#sent.values()) sent.isExposed = true
     this.#link.send({ kind: KIND.INTERRUPT, task: 0, body: 'null', engine: this.number })
   }
 
   /** While its process is replaced, there may be jobs that wait for the new one. */
   get #isIdle(): boolean {
-    return this.#sent.size === 0 && (this.#isReady || this.#isGone)
+    return this.#sent.size === 0 && (this.#process.isReady || this.#process.isGone)
   }
 
   /** Resolves when it has nothing to do. */
@@ -239,23 +223,16 @@ export class EngineQueue {
   /** Resolves when the new process is ready. */
   restart(): Promise<void> {
     this.#replace('by restart()')
-    return this.#whenReady()
+    return this.#process.whenReady()
   }
 
   #replace(reason: string): void {
-    this.#isReady = false
-    this.#restartReason = reason
+    this.#process.restarting(reason)
     this.#link.send({ kind: KIND.RESTART, task: 0, body: 'null', engine: this.number })
   }
 
-  #whenReady(): Promise<void> {
-    return new Promise((resolve, reject) => {
-      this.#restarts.push({ resolve, reject })
-    })
-  }
-
   async close(): Promise<void> {
-    this.#isClosing = true
+    this.#process.isClosing = true
     await this.#link.stop(this.number)
   }
 
@@ -288,30 +265,23 @@ export class EngineQueue {
   }
 
   #ready(): void {
-    this.#isReady = true
-    this.#failedSetups = 0
-    for (const { resolve } of this.#restarts.splice(0)) resolve()
+    this.#process.ready()
     this.offer()
     this.#tellIdle()
   }
 
   /** A process that is not prepared gets no tasks. */
   #setupFailed(error: Error): void {
-    if (this.#isClosing || this.#restartReason !== null) return
-    if (this.replacement !== null && ++this.#failedSetups < SETUP_TRIES) {
-      if (!(error instanceof EngineDied)) this.#replace(this.replacement.reason)
-      return
-    }
-    this.loss = new Error(`The setup of ${this.name} failed: ${error.message}`, { cause: error })
-    for (const { reject } of this.#restarts.splice(0)) reject(error)
-    // Not while its host reports a death
-    queueMicrotask(() => void this.close())
+    if (this.#process.isEnding) return
+    // Not at once, because its host may be reporting a death
+    if (!this.#process.setupFailed(error)) queueMicrotask(() => void this.close())
+    else if (!(error instanceof EngineDied)) this.#replace('after its setup failed')
   }
 
   #answered(message: Incoming): void {
     const sent = this.#jobs.take(message.task)
     if (sent === undefined) return
-    if (this.#isReady) this.lifetime.measure(this.statistics.memory)
+    if (this.#process.isReady) this.lifetime.measure(this.statistics.memory)
     this.#settle(sent, message)
     this.#jobs.watch()
     this.offer()
@@ -337,32 +307,16 @@ export class EngineQueue {
   }
 
   #died(cause: DeathBody): void {
-    const death = this.#isClosing ? { problem: CLOSED, ...cause } : cause
-    this.#isReady = false
-    this.#isGone = death.final
-    if (death.final && !this.#isClosing)
-      this.loss ??= new EngineDied(death.begun === null ? 'its connection' : 'its start', this.name, death)
     this.#introductions.clear()
     this.lifetime.reset()
-    if (!this.#isClosing && this.#restartReason === null) this.statistics.died++
-    const how =
-      death.signal === null ? `ended with exit code ${death.exitCode}` : `was ended by ${death.signal}`
-    this.replacement = {
-      reason: this.#restartReason ?? `after its process ${how}`,
-      hadCalls: this.#hadCalls,
-      death,
-    }
-    const begun = new Set(death.begun ?? this.#sent.keys())
-    const lost = [...this.#sent.keys()].map((task) => [task, this.#jobs.take(task)] as const)
-    for (const [task, sent] of lost.reverse()) if (sent) this.#bury(sent, begun.has(task), death)
-    this.#restartReason = null
-    if (death.final) this.#leave(death)
+    if (!this.#process.isEnding) this.statistics.died++
+    this.#process.died(cause, (death) => {
+      const begun = new Set(death.begun ?? this.#sent.keys())
+      const lost = [...this.#sent.keys()].map((task) => [task, this.#jobs.take(task)] as const)
+      for (const [task, sent] of lost.reverse()) if (sent) this.#bury(sent, begun.has(task), death)
+    })
+    if (cause.final) for (const work of [...this.#works]) work.left()
     this.#tellIdle()
-  }
-
-  #leave(death: DeathBody): void {
-    for (const work of [...this.#works]) work.left()
-    for (const { reject } of this.#restarts.splice(0)) reject(new EngineDied('its restart', this.name, death))
   }
 
   #bury({ job, reason }: Sent<EngineQueue>, hasBegun: boolean, death: DeathBody): void {

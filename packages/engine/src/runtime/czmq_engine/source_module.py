@@ -29,20 +29,15 @@ def run_source(text: str, file: str, module: ModuleType, variables: dict[str, An
     if not defined:
         raise TypeError('python() needs an expression that is a function, or source with a def or class')
     compile(tree, file, 'exec', dont_inherit=True)  # raises what is wrong with it as a file
-    stars = StarImports()
     table = symtable.symtable(text, file, 'exec')
-    expanded = stars.visit(ast.parse(text, file))
-    own = stars.names | {each.get_name() for each in table.get_symbols() if is_bound(each)}
+    own = {each.get_name() for each in table.get_symbols() if each.is_assigned() or each.is_imported()}
     own -= {name for each in tree.body if isinstance(each, ast.Global) for name in each.names}
     if uses_variables(tree, set(global_names(table)) - own, variables):
-        run_enclosed(expanded, file, module, own, variables)
+        stars = StarImports()
+        run_enclosed(stars.visit(tree), file, module, own | stars.names, variables)
     else:
         exec(compile(tree, file, 'exec', dont_inherit=True), vars(module))
     return getattr(module, defined[-1])
-
-
-def is_bound(symbol: symtable.Symbol) -> bool:
-    return symbol.is_assigned() or symbol.is_imported()
 
 
 def global_names(table: symtable.SymbolTable) -> Iterator[str]:
@@ -57,6 +52,10 @@ def uses_variables(tree: ast.Module, free: set[str], variables: dict[str, Any]) 
     # A lone function has no globals of its own to look for
     if len(body) == 1 and free & {'globals', 'eval', 'exec'}:
         return True
+    if any(isinstance(each, ast.alias) and each.name == '*' for each in ast.walk(tree)):
+        # Any other free name may come from that import
+        declared = {name for each in ast.walk(tree) if isinstance(each, ast.Global) for name in each.names}
+        return any(name in variables or name in declared for name in free if not name.startswith('__'))
     return any(name in variables or not hasattr(builtins, name) for name in free if not name.startswith('__'))
 
 
@@ -90,13 +89,10 @@ class StarImports(ast.NodeTransformer):
         if node.names[0].name != '*' or node.level:
             return node
         found: dict[str, Any] = {}
-        with suppress(ImportError):  # the source may catch it, or extend sys.path first
-            exec(f'from {node.module} import *', {}, found)
+        exec(f'from {node.module} import *', {}, found)
         self.names.update(found)
-        node.names = [ast.alias(name, None) for name in found or ['__name__']]
-        if not found:
-            node.names[0].asname = '__unused__'
-        return node
+        node.names = [ast.alias(name, None) for name in found]
+        return node if found else ast.Pass()
 
 
 class Nonlocals(ast.NodeTransformer):

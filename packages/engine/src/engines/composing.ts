@@ -3,7 +3,7 @@
 import { encode } from '../message/encode.ts'
 import { KIND } from '../message/message.ts'
 import { copied } from '../message/snapshot.ts'
-import type { Origin } from '../schedule/errors.ts'
+import { type Origin, originOfCall } from '../schedule/errors.ts'
 import type { TaskOptions } from '../schedule/options.ts'
 import type { TaskParts } from '../schedule/task.ts'
 import { type AnyFunction, bound, checkNamedLast, type KnownFunction } from '../tasks/known.ts'
@@ -20,15 +20,17 @@ const PLACES: Readonly<Record<string, readonly string[]>> = {
 /**
  * The call of a function.
  *
+ * @param caller the method that the program has called
  * @throws TypeError if the function or an argument cannot travel
  */
 export function taskOf(
   task: AnyFunction,
   args: readonly unknown[],
   options: TaskOptions,
-  origin: Origin,
+  caller: AnyFunction,
 ): TaskParts {
   const uses = knownFunction(task)
+  const origin = originOfCall(uses, caller)
   const frames: Uint8Array[] = []
   const body = `[${uses.id},${JSON.stringify(encodeArguments(args, frames))}]`
   // A task may wait, or run again: the program can change its arrays meanwhile

@@ -1,7 +1,7 @@
 import { type InspectOptions, inspect } from 'node:util'
 import type { EngineInfo } from '../message/message.ts'
 import type { EngineQueue } from '../schedule/engine-queue.ts'
-import { originOf } from '../schedule/errors.ts'
+import { originOf, withAwaiters } from '../schedule/errors.ts'
 import { checkTaskOptions, combined, type TaskOptions } from '../schedule/options.ts'
 import { Pool } from '../schedule/pool.ts'
 import { TaskQueue } from '../schedule/queue.ts'
@@ -187,8 +187,12 @@ export class Engine implements Calls, AsyncDisposable {
 
   async run<F extends AnyFunction>(task: F, ...args: Parameters<F>): Promise<Result<F>> {
     this.#checkAlive()
-    const parts = taskOf(task, args, this.#options, originOf(this.run))
-    return (await this.#own.queue.run(new Task(parts))) as Result<F>
+    const parts = taskOf(task, args, this.#options, this.run)
+    try {
+      return (await this.#own.queue.run(new Task(parts))) as Result<F>
+    } catch (error) {
+      throw withAwaiters(error)
+    }
   }
 
   /** The items of a generator that runs in this engine. See {@link Engines.stream}. */

@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os'
 import { type InspectOptions, inspect } from 'node:util'
-import { type Origin, originOf } from '../schedule/errors.ts'
+import { type Origin, originOf, withAwaiters } from '../schedule/errors.ts'
 import { canRun, noEngine } from '../schedule/languages.ts'
 import { MapRun } from '../schedule/map.ts'
 import { checkNames, type OptionNames } from '../schedule/option-names.ts'
@@ -194,8 +194,12 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
    * @returns what it returns; rejects with a {@link TaskError} if it throws
    */
   async run<F extends AnyFunction>(task: F, ...args: Parameters<F>): Promise<Result<F>> {
-    const parts = taskOf(task, args, this.#options, originOf(this.run))
-    return (await this.#own.queue.run(new Task(parts))) as Result<F>
+    const parts = taskOf(task, args, this.#options, this.run)
+    try {
+      return (await this.#own.queue.run(new Task(parts))) as Result<F>
+    } catch (error) {
+      throw withAwaiters(error)
+    }
   }
 
   /**

@@ -61,9 +61,9 @@ export class EngineProcess {
 
   write(pieces: readonly Uint8Array[]): void {
     const pipe = this.#pipe(MESSAGES)
-    pipe?.cork()
+    if (pieces.length > 1) pipe?.cork()
     for (const piece of pieces) pipe?.write(piece)
-    pipe?.uncork()
+    if (pieces.length > 1) pipe?.uncork()
   }
 
   /** The engine exits when it has read all messages. */

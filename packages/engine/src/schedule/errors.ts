@@ -64,6 +64,7 @@ export interface Origin {
 /** Stacks are taken for so many tasks at once: one costs half as much as all else that is done for a short task. */
 const MOST_STACKS = 100
 const UNKNOWN: Origin = {}
+const NO_CALLERS = ' by the program'
 let open = 0
 
 /** @param above the function whose callers are meant */
@@ -72,6 +73,28 @@ export function originOf(above: (...args: never[]) => unknown): Origin {
   const origin: Origin = {}
   Error.captureStackTrace(origin, above)
   return origin
+}
+
+/** Milliseconds below which a function is so short that taking a stack would be a large part of its call. */
+const SHORT = 0.1
+const calls = new WeakMap<object, number>()
+
+/** The same for a call of a function. Of a short one, only the first calls have their stack taken in advance. */
+export function originOfCall(uses: { usual: number | null }, above: (...args: never[]) => unknown): Origin {
+  if (uses.usual === null || uses.usual > SHORT) return originOf(above)
+  const count = calls.get(uses) ?? 0
+  if (count === MOST_STACKS) return UNKNOWN
+  calls.set(uses, count + 1)
+  return originOf(above)
+}
+
+/** Gives the error of a task without an origin the functions that await it, which V8 knows without any cost in advance. */
+export function withAwaiters(error: unknown): unknown {
+  if (!(error instanceof TaskError) || !error.stack?.endsWith(NO_CALLERS)) return error
+  const { stack = '' } = new Error()
+  const awaiters = stack.split('\n').filter((line) => /^\s+at async /.test(line))
+  error.stack = error.stack.slice(0, -NO_CALLERS.length) + callersOf({ stack: awaiters.join('\n') })
+  return error
 }
 
 /** Counts the tasks without a result. */
@@ -84,7 +107,7 @@ const OWN_FRAME = /[/\\](?:packages[/\\]engine[/\\]src|@czmq[/\\]engine[/\\]dist
 
 function callersOf({ stack = '' }: Origin): string {
   const lines = stack.split('\n').filter((line) => /^\s+at /.test(line) && !OWN_FRAME.test(line))
-  return lines.length > 0 ? `\n${lines.join('\n')}` : ' by the program'
+  return lines.length > 0 ? `\n${lines.join('\n')}` : NO_CALLERS
 }
 
 /** An error whose stack shows where the program has called the task, instead of functions of this package. */

@@ -1,4 +1,4 @@
-import { deepEqual, equal, match, ok, rejects, throws } from 'node:assert/strict'
+import { deepEqual, equal, fail, match, ok, rejects, throws } from 'node:assert/strict'
 import { runInThisContext } from 'node:vm'
 import {
   type AnyFunction,
@@ -110,6 +110,18 @@ for (const language of ['node', 'python'] as const)
       deepEqual(await engines().map(join, [1]).toArray(), ['1'])
       throws(() => engines().map(join, [1], { args: 5 as never }), /args must be an array/)
       throws(() => engines().map(join, [1], { args: [1, Symbol()] }), /args\[1\] is a symbol/)
+    })
+
+    it('an error names the caller, also after many short calls', async function caller() {
+      const parse =
+        language === 'node' ? (text: string) => JSON.parse(text) : python<Loose>('__import__("json").loads')
+      for (const _ of numbers(300)) await engines().run(parse, '1')
+      try {
+        await engines().run(parse, '{')
+        fail('it did not throw')
+      } catch (error) {
+        match(String((error as Error).stack), /in the engine \S+, called\n +at .*caller/)
+      }
     })
 
     it('starmap spreads each item, and fails one that is not a list', async () => {

@@ -18,9 +18,7 @@ STATUS = 24
 LOADED, IMPORTING, ITEM = range(26, 29)
 PROTOCOL = 2
 
-HEAD = struct.Struct('<5d')  # number of frames, kind, task, time, engine
-HEAD_OF_ONE = struct.Struct('<6d')  # the same, and the size of the only frame
-SIZE = struct.Struct('<d')
+HEAD_OF_ONE = struct.Struct('<6d')  # number of frames, kind, task, time, engine, size of the first frame
 PRIVATE = 3, 4, 5  # descriptors of messages, answers and control records
 RECORD = struct.Struct('<2d')  # in the control pipe: kind, task
 

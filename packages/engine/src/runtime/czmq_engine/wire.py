@@ -12,11 +12,9 @@ from threading import get_ident
 
 from .protocol import (
     ERROR,
-    HEAD,
     HEAD_OF_ONE,
     LARGE,
     OUTPUT,
-    SIZE,
     VALUE,
     VALUES,
 )
@@ -37,13 +35,12 @@ class Reader:
 
     def receive(self) -> Message:
         """Returns the next message. The first of its frames is None, because that is the body."""
-        count, kind, task, _, _ = HEAD.unpack(self.exactly(HEAD.size))
+        count, kind, task, _, _, size = HEAD_OF_ONE.unpack(self.exactly(HEAD_OF_ONE.size))
         if count == 1.0:
-            (size,) = SIZE.unpack(self.exactly(8))
             return kind, task, self.exactly(int(size)).decode(), []
-        sizes = struct.unpack(f'<{int(count)}d', self.exactly(8 * int(count)))
-        body = self.exactly(int(sizes[0])).decode() if sizes else ''
-        return kind, task, body, [None, *map(self.frame, sizes[1:])]
+        sizes = struct.unpack(f'<{int(count) - 1}d', self.exactly(8 * (int(count) - 1)))
+        body = self.exactly(int(size)).decode()
+        return kind, task, body, [None, *map(self.frame, sizes)]
 
     def exactly(self, size: int) -> bytes:
         data = self.read(size)

@@ -9,7 +9,7 @@ import { hrefOf } from '../route.ts'
 /** The metrics have one entry for all calls of these kinds. */
 const SHARED: Record<string, string> = {
   '(object)': 'Objects by reference',
-  '(unknown)': 'Introspection and unknown methods',
+  '(unknown)': 'Unknown methods',
 }
 
 const idOf = ({ interface: name, method }: MethodRow): string => `${name} ${method}`

@@ -48,6 +48,7 @@ describe('the data of the dashboard', () => {
     const failing = bed.context.connect<{ run(text: string): void }>(address, 'com.foo.z')
     await Promise.allSettled(Array.from({ length: 96 }, () => failing.run('a secret argument')))
     await open()
+    await (await fetch(`${gateway.url}call/com.foo.z/$meta`)).text()
     assert.deepEqual(
       (await rows()).map(({ name, state, note, hasMetrics }) => [name, state, note, hasMetrics]),
       [

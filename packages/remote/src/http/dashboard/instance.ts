@@ -97,13 +97,7 @@ export class Instance {
 
   #count(all: readonly MethodMetrics[]): void {
     const now = performance.now()
-    const tabled = this.#record.data?.[TABLES]
-    // The dashboard's own calls are no load
-    this.methods = this.#exposure
-      .metricsOf(this.#record, all)
-      .filter(
-        (each) => each.interface !== METRICS && !(each.interface === tabled && each.method === 'tables'),
-      )
+    this.methods = this.#exposure.metricsOf(this.#record, all).filter((each) => !this.#isOwnCall(each))
     this.series.add(now, sumOf(this.methods))
     const series = new Map(
       now < this.detailedUntil ? this.methods.map((each) => [each, this.seriesOf(each)]) : [],
@@ -113,6 +107,12 @@ export class Instance {
       each.add(now, sumOf([method]))
       this.#methodSeries.set(idOf(method), each)
     }
+  }
+
+  /** The dashboard's own calls are no load, and a service that refuses them is not failing. */
+  #isOwnCall({ interface: name, method }: MethodMetrics): boolean {
+    if (name === METRICS || method === 'introspect') return true
+    return method === 'tables' && name === this.#record.data?.[TABLES]
   }
 
   /** The series of a method; an empty one if it has none. */

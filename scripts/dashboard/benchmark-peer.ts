@@ -15,7 +15,7 @@ async function services(count: number): Promise<string> {
     const about = { service: `/worker/${index}`, metadata: [`rack-${index % 20}`], metrics: true }
     const daemon = await Daemon.start({ address: 'tcp://127.0.0.1:*', nameserver, ...about })
     daemon.provide('com.foo.worker', object)
-    await using client = new Context()
+    await using client = new Context({ timeout: 60_000, connectTimeout: 60_000 })
     const proxy = client.connect<typeof object>(daemon.address, 'com.foo.worker')
     await Promise.all([daemon.registered, ...METHODS.map(async (each) => proxy[each]?.())])
   }

@@ -84,11 +84,20 @@ address_listen (const char *host, int port)
     int descriptor = size? s_open (address.any.sa_family): -EINVAL;
     if (descriptor < 0)
         return descriptor;
-    if (port < 0)
-        unlink (host);                  //  As with libzmq, the file of an earlier listener is replaced
-    else
+    if (port >= 0) {
         s_set (descriptor, SOL_SOCKET, SO_REUSEADDR, 1);
+        s_set (descriptor, SOL_SOCKET, SO_KEEPALIVE, 1);    //  Peers before ZMTP 3.0 get no heartbeats
+    }
     return bind (descriptor, &address.any, size) == 0 && listen (descriptor, SOMAXCONN) == 0? descriptor: s_give_up (descriptor);
+}
+
+//  If nothing listens at a local port, the system may choose that port for this end, too, and TCP connects the socket to itself.
+static bool
+s_is_own (int descriptor, const address_t *target, socklen_t size)
+{
+    address_t own;
+    memset (&own, 0, sizeof (own));
+    return target->any.sa_family != AF_UNIX && getsockname (descriptor, &own.any, &size) == 0 && memcmp (&own, target, size) == 0;
 }
 
 int
@@ -99,7 +108,14 @@ address_connect (const char *host, int port)
     int descriptor = size? s_open (address.any.sa_family): -EINVAL;
     if (descriptor < 0)
         return descriptor;
-    return connect (descriptor, &address.any, size) == 0 || errno == EINPROGRESS? descriptor: s_give_up (descriptor);
+    if (connect (descriptor, &address.any, size) != 0 && errno != EINPROGRESS)
+        return s_give_up (descriptor);
+    if (!s_is_own (descriptor, &address, size))
+        return descriptor;
+    //  A reset frees the port at once
+    setsockopt (descriptor, SOL_SOCKET, SO_LINGER, &(struct linger) { 1, 0 }, sizeof (struct linger));
+    errno = ECONNREFUSED;
+    return s_give_up (descriptor);
 }
 
 int

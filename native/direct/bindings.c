@@ -1,6 +1,6 @@
 //  Direct sockets for JavaScript; see direct.h.
 //
-//      directSockets ()        the functions, which packages/remote/src/transport/direct/native.ts describes; only on Linux
+//      directSockets ()        the functions, which src/direct/reactor.ts describes; only on Linux
 
 #include "../addon.h"
 #include <stddef.h>
@@ -206,6 +206,14 @@ s_read (napi_env env, napi_callback_info info)
     return s_number (env, size);
 }
 
+static napi_value
+s_waited (napi_env env, napi_callback_info info)
+{
+    call_t call;
+    CHECK (s_arguments (env, info, &call));
+    return s_number (env, (int64_t) call.socket->waited);
+}
+
 static bool
 s_write_locked (direct_t *socket, struct iovec *parts, size_t count)
 {
@@ -308,6 +316,7 @@ static const export_t s_functions [] = {
     { "port", s_port },
     { "peer", s_peer },
     { "read", s_read },
+    { "waited", s_waited },
     { "write", s_write },
     { "writeParts", s_write_parts },
     { "flush", s_flush },

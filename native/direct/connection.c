@@ -4,6 +4,7 @@
 #if defined (__linux__)
 #include "direct.h"
 #include <errno.h>
+#include <string.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <uv.h>
@@ -153,9 +154,41 @@ s_receive (direct_t *self, uint8_t *target, size_t size)
     return (size_t) count;
 }
 
+void
+connection_note_arrival (direct_t *self, uint64_t now)
+{
+    size_t count = self->arrival_count;
+    if (self->input.size == 0 || (count > 0 && self->arrivals [count - 1].position == self->received))
+        return;
+    if (count == MOST_ARRIVALS) {       //  Of each pair, the later one is true for both
+        count /= 2;
+        for (size_t index = 0; index < count; index++)
+            self->arrivals [index] = self->arrivals [2 * index + 1];
+    }
+    self->arrivals [count] = (arrival_t) { self->received, now };
+    self->arrival_count = count + 1;
+}
+
+//  Limits a read to bytes that have arrived together, and sets how long they have waited.
+static size_t
+s_limit_to_arrival (direct_t *self, size_t size)
+{
+    self->waited = 0;
+    if (self->arrival_count == 0)
+        return size;
+    uint64_t left = self->arrivals [0].position - (self->received - self->input.size);
+    uint64_t waited = wakeup_now () - self->arrivals [0].time;
+    self->waited = waited > 0? waited: 1;
+    if (left > size)
+        return size;
+    memmove (self->arrivals, self->arrivals + 1, --self->arrival_count * sizeof (arrival_t));
+    return (size_t) left;
+}
+
 ssize_t
 connection_read (direct_t *self, uint8_t *target, size_t size)
 {
+    size = s_limit_to_arrival (self, size);
     size_t count = queue_take (&self->input, target, size);
     if (count < size)
         count += s_receive (self, target + count, size - count);

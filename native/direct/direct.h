@@ -1,4 +1,4 @@
-//  Direct sockets: TCP and IPC sockets that JavaScript reads and writes in its own thread. @czmq/remote speaks ZMTP on them, and
+//  Direct sockets: TCP and IPC sockets that JavaScript reads and writes in its own thread. src/direct speaks ZMTP on them, and
 //  docs/internals/remote.md says why. Linux only.
 //
 //      bindings.c      the functions for JavaScript
@@ -40,6 +40,14 @@ typedef struct {
     uint8_t opening [128];              //  Our greeting and READY
 } settings_t;
 
+//  The input up to this position had arrived at this time.
+typedef struct {
+    uint64_t position;
+    uint64_t time;
+} arrival_t;
+
+enum { MOST_ARRIVALS = 64 };
+
 //  A notifier is an eventfd by which the I/O thread wakes one thread of JavaScript.
 typedef enum { NOTIFIER, LISTENER, CONNECTION } direct_kind_t;
 
@@ -62,10 +70,14 @@ struct direct_s {
     queue_t output;
     uint64_t received;                  //  Bytes
     uint64_t sent;
+    arrival_t arrivals [MOST_ARRIVALS]; //  Of the input that was read ahead, the oldest first
+    size_t arrival_count;
+    uint64_t waited;                    //  Milliseconds, at least, for the bytes of the last read. Only JavaScript uses it.
     uint8_t peer_version [12];          //  The peer's greeting, up to the minor version
     size_t greeted;                     //  Bytes of the opening that were written
     int error;                          //  Why nothing can be sent any more
     bool input_ended;
+    bool is_awaited;                    //  It is in the set of wakeup.c
     bool blocked;                       //  The system takes no more output
     size_t taken;                       //  Bytes that JavaScript has read since the last tick
     bool keeps_up;                      //  Since then it has read all that had arrived, or a lot
@@ -130,7 +142,12 @@ void
 void
     connection_greet (direct_t *self);
 
-//  Returns the number of bytes, which is less than `size` if no more have arrived; -errno at the end.
+//  Notes that the input which was read ahead has arrived by now.
+void
+    connection_note_arrival (direct_t *self, uint64_t now);
+
+//  Returns the number of bytes, or -errno at the end. It is less than `size` if no more have arrived, or if the next bytes have arrived
+//  later: then `waited` is above 0.
 ssize_t
     connection_read (direct_t *self, uint8_t *target, size_t size);
 
@@ -205,6 +222,10 @@ bool
 //  Has the thread continue when a connection is ready for what it waits for. The caller has the lock of the connection.
 void
     wakeup_await (direct_t *self);
+
+//  Undoes that, before the descriptor is closed.
+void
+    wakeup_forget (direct_t *self);
 
 //  Has the thread send output that is held back, in case JavaScript does not get to it.
 void

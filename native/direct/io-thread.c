@@ -83,6 +83,9 @@ s_destroy (direct_t *self)
             s_sockets [index]->notifier = NULL;
     s_sockets [self->descriptor] = NULL;
     s_served -= self->kind != NOTIFIER;
+    //  A child process may have a copy of the descriptor, which would keep it in the sets
+    wakeup_watch (s_inputs, EPOLL_CTL_DEL, self->descriptor, 0);
+    wakeup_forget (self);
     close (self->descriptor);
     queue_take (&self->input, NULL, SIZE_MAX);
     queue_take (&self->output, NULL, SIZE_MAX);
@@ -212,6 +215,7 @@ s_tick (uint64_t now)
             pthread_mutex_lock (&self->lock);
             self->keeps_up = false;
             self->taken = 0;
+            connection_note_arrival (self, now);
             connection_beat (self, now);
             pthread_mutex_unlock (&self->lock);
         }

@@ -32,9 +32,17 @@ void
 wakeup_await (direct_t *self)
 {
     uint32_t events = (self->blocked? EPOLLOUT: 0) | (self->reads_ahead && wakeup_wants_input (self)? EPOLLIN: 0);
+    self->is_awaited |= events != 0;
     if (events && !wakeup_watch (s_awaited, EPOLL_CTL_MOD, self->descriptor, events | EPOLLONESHOT))
         if (!wakeup_watch (s_awaited, EPOLL_CTL_ADD, self->descriptor, events | EPOLLONESHOT))
             shutdown (self->descriptor, SHUT_RDWR);
+}
+
+void
+wakeup_forget (direct_t *self)
+{
+    if (self->is_awaited)
+        wakeup_watch (s_awaited, EPOLL_CTL_DEL, self->descriptor, 0);
 }
 
 void

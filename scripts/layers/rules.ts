@@ -3,8 +3,8 @@ import { posix } from 'node:path'
 import { isUnordered, type Order, orderProblem } from './order.ts'
 import type { Source, Violation } from './source.ts'
 
-/** What packages may import: neither of them has anything that users could not have. */
-const PUBLIC_NAMES = ['czmq', 'czmq/text', 'czmq/v5-compat']
+/** What packages may import. Only `czmq/direct` is not meant for users. */
+const PUBLIC_NAMES = ['czmq', 'czmq/direct', 'czmq/text', 'czmq/v5-compat']
 
 /** The wrapper of the native library is the business of src/raw alone. */
 const nativeWord = /koffi/i

@@ -9,6 +9,7 @@ import ts from 'typescript'
 const PROJECT = join(import.meta.dirname, '../..')
 const ENTRIES = [
   'czmq',
+  'czmq/direct',
   'czmq/draft',
   'czmq/text',
   '@czmq/remote',

@@ -6,6 +6,7 @@
 
 export { Context } from './client/context.ts'
 export type { ConnectOptions, ContextOptions, LocateOptions } from './client/context-options.ts'
+export type { ClientHook, OutgoingCall } from './client/instances.ts'
 export type { Balance } from './client/load-balancing.ts'
 export { oneway } from './client/oneway.ts'
 export {
@@ -24,7 +25,6 @@ export {
   uriOf,
 } from './client/proxy.ts'
 export type { Answer, AttributeNames, Received, Remote, Sent } from './client/remote-types.ts'
-export type { ClientHook, OutgoingCall } from './client/service-route.ts'
 export {
   AccessDenied,
   BadRequest,
@@ -123,3 +123,4 @@ export { seal } from './session/seal.ts'
 export type { ServerSecurity } from './transport/curve.ts'
 export type { DiscoveryOptions } from './transport/discovery.ts'
 export type { Heartbeat } from './transport/heartbeat.ts'
+export type { Transport } from './transport/server-socket.ts'

@@ -113,7 +113,12 @@ await bundle({
 })
 // The command and the second name of the draft sockets stand on index.js as every program does.
 await bundle({
-  entryPoints: { cli: 'src/cli/main.ts', draft: 'src/draft.ts', 'v5-compat': 'src/v5-compat.ts' },
+  entryPoints: {
+    cli: 'src/cli/main.ts',
+    direct: 'src/direct.ts',
+    draft: 'src/draft.ts',
+    'v5-compat': 'src/v5-compat.ts',
+  },
   outdir: folder,
   format: 'esm',
   plugins: [publicFace],

@@ -27,6 +27,7 @@ export function runSanitized(machine, addon) {
       'scripts/test.mjs',
       '--mocha-only',
       'test/native/addon.test.ts',
+      'test/direct/connection.test.ts',
       'packages/remote/test/transport/direct/sockets.test.ts',
     ],
     env,

@@ -37,6 +37,12 @@ export function unfit(has: (name: string) => boolean): string | null {
 
 /** The error that names everything that was tried, and the one command that helps. */
 export function notFound(failures: readonly Failure[], chosen: string | undefined): CzmqError {
+  const full = failures.find(({ reason }) => /EMFILE|too many open files/i.test(reason))
+  if (full)
+    return new CzmqError(
+      'EMFILE',
+      'The CZMQ library could not be loaded: this process has reached its limit of open files (EMFILE)',
+    )
   const lines = failures.map(({ path, reason }) => `  ${path}: ${wrongArchitecture(path) ?? reason}`)
   const only = chosen ? '\nCZMQ_LIBRARY is set, so nothing else was tried.' : ''
   return new CzmqError(

@@ -11,6 +11,8 @@ import type { Route } from '../session/route.ts'
 import { checkNameservers, splitKey } from '../transport/curve.ts'
 import { heartbeatOf } from '../transport/heartbeat.ts'
 import { outOfReach, reaches } from '../transport/network-scope.ts'
+import type { Transport } from '../transport/server-socket.ts'
+import { transportTo } from '../transport/sockets.ts'
 import { parseUri, uriAt, uriOfName } from '../transport/uri.ts'
 import { firstToAnswer, usable } from './address-selection.ts'
 import { Channel } from './channel.ts'
@@ -24,14 +26,16 @@ import {
   type LocateOptions,
 } from './context-options.ts'
 import { InstanceGroup } from './instance-group.ts'
+import type { ClientHook, Instances } from './instances.ts'
 import { CONNECT_TIMEOUT, Introductions } from './introductions.ts'
 import { LazyRoute } from './lazy-route.ts'
 import { Locator } from './locator.ts'
 import { NameWatch } from './name-watch.ts'
 import { answers, Nameservers } from './nameservers.ts'
+import { Outbox } from './outbox.ts'
 import { makeProxy } from './proxy.ts'
 import type { Remote } from './remote-types.ts'
-import { type ClientHook, type Instances, ServiceRoute } from './service-route.ts'
+import { ServiceRoute } from './service-route.ts'
 import { ZeroJson10Route } from './zerojson10-route.ts'
 
 const ADDRESS = /^(tcp:\/\/.+:\d+|(ipc|inproc):\/\/.+)$/s
@@ -59,6 +63,8 @@ export class Context {
   readonly #locators = new Map<string, Locator>()
   #certificate: Identity | undefined
   #closed = false
+  #closing: Promise<void> | null = null
+  readonly #outbox = new Outbox()
   readonly #token: ClientToken
   readonly #introductions: Introductions
 
@@ -146,9 +152,11 @@ export class Context {
     const instances: Instances = {
       pick: () => channel,
       hooks: this.#hooks,
+      outbox: this.#outbox,
       label: `at ${endpoint}`,
       uri: uriAt(name, endpoint, options.key ?? key),
       several: options.elsewhere === true,
+      isImpatient: options.elsewhere === true,
     }
     const { wants } = options
     return makeProxy(new ServiceRoute(name, instances), { timeout, wants }) as Remote<T>
@@ -181,7 +189,7 @@ export class Context {
     if ('address' in place) return this.connect<T>(place.address, place.interface)
     if (place.interface !== undefined) interfaceName(place.interface)
     const locator = this.#locatorAt(place.nameservers)
-    const route = new LazyRoute(uri, async () => {
+    const route = new LazyRoute({ uri, outbox: this.#outbox }, async () => {
       const { name, of } = await locator.meaning(place)
       return this.#locate(locator, name, of)
     })
@@ -229,7 +237,7 @@ export class Context {
 
   /** Peers can have us make proxies of whatever they name. */
   #forgetIdle(): void {
-    for (const [id, each] of this.#channels) if (each.isIdle) this.#channels.delete(id)
+    for (const [id, each] of this.#channels) if (each.isIdle && !each.isDraining) this.#channels.delete(id)
   }
 
   /** One that was forgotten is used after all. */
@@ -261,6 +269,7 @@ export class Context {
       find: () => locator.find(name, { ...options, ...(balance && { balance }) }),
       balance,
       hooks: this.#hooks,
+      outbox: this.#outbox,
       cache: this.#options.cache,
       uri: () => uriOfName(name, options, locator.nameservers.places),
     })
@@ -269,7 +278,9 @@ export class Context {
       new ServiceRoute(name, await group.instancesFor(name, patience))
     // While nobody answers nobody knows whether calls have to stay with one of them: the first call finds out, in the time that it has
     const later = (): Promise<Route> => route(Number.POSITIVE_INFINITY)
-    return route(PATIENCE).catch(() => new LazyRoute(group.uri, later, `${name} ${group.label}`))
+    return route(PATIENCE).catch(
+      () => new LazyRoute({ uri: group.uri, label: `${name} ${group.label}`, outbox: this.#outbox }, later),
+    )
   }
 
   /** The token that is sent with all calls to identify the caller; null if there is none. */
@@ -377,6 +388,13 @@ export class Context {
     }
   }
 
+  /** The transport that connections to an address use. It depends on the address, the options and the platform. */
+  transportTo(address: string): Transport {
+    const { endpoint, key } = splitKey(address)
+    const { context, heartbeat } = this.#options
+    return transportTo(endpoint, { key, context, heartbeat: heartbeatOf(heartbeat) })
+  }
+
   /** The addresses of the nameservers, including discovered ones, in the order in which they are asked. */
   get nameservers(): readonly string[] {
     return this.#locator.nameservers.places
@@ -387,8 +405,21 @@ export class Context {
     return this.connect<NameserverApi>(this.#locator.nameservers.first, NAMESERVER)
   }
 
-  /** Ends all connections; calls in flight are lost. Further calls do nothing. */
-  async close(): Promise<void> {
+  /**
+   * Ends all connections; calls in flight are lost. One-way calls are delivered first, for at most `timeout`; if that fails, the process emits a
+   * `DeliveryWarning`. Further calls do nothing.
+   */
+  close(): Promise<void> {
+    this.#closing ??= this.#close()
+    return this.#closing
+  }
+
+  async #close(): Promise<void> {
+    const confirm = (): void => {
+      for (const each of this.#channels.values()) each.confirmCasts(this.#outbox)
+    }
+    confirm()
+    if (!this.#outbox.isEmpty) await this.#outbox.drain(this.#options.timeout ?? 5000, confirm)
     this.#closed = true
     if (!this.#isSibling) this.#locator.nameservers.close()
     for (const each of this.#locators.values()) each.nameservers.close()

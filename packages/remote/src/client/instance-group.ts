@@ -1,15 +1,19 @@
 import { ServiceNotAvailable } from '../common/errors.ts'
 import { outsideCalls } from '../interface/call-context.ts'
+import { isInterrupted } from '../session/interruption.ts'
 import type { Channel } from './channel.ts'
+import type { ClientHook, Instances } from './instances.ts'
 import { limited } from './lazy-route.ts'
 import { type Balance, choose, measure } from './load-balancing.ts'
 import type { Found } from './locator.ts'
-import type { ClientHook, Instances } from './service-route.ts'
+import type { Outbox } from './outbox.ts'
 
 /** So many milliseconds a call waits for a nameserver that may know somebody better. */
 const PATIENCE = 2500
 /** So long an instance may take to answer while others are there. */
 const PING = 5000
+/** Milliseconds between two lookups while calls wait for an instance, and while an instance is failing. */
+const [WHILE_WAITING, WHILE_FAILING] = [200, 1000]
 
 interface Located {
   channels: Channel[]
@@ -24,6 +28,7 @@ export interface InstanceGroupOptions {
   find: () => Promise<Found>
   balance: Balance | undefined
   hooks: readonly ClientHook[]
+  outbox: Outbox
   /** So many milliseconds what was found is used. */
   cache: number | undefined
   uri: () => string
@@ -36,6 +41,7 @@ export interface InstanceGroupOptions {
  */
 export class InstanceGroup implements Instances {
   readonly hooks: readonly ClientHook[]
+  readonly outbox: Outbox
   readonly label = '(located)'
   readonly several = true
   readonly #find: () => Promise<Found>
@@ -45,10 +51,11 @@ export class InstanceGroup implements Instances {
   #located: Located = { channels: [], endpoints: new Set(), at: 0 }
   #refreshing: Promise<void> | null = null
 
-  constructor({ find, balance = 'leastPending', hooks, cache = 5000, uri }: InstanceGroupOptions) {
+  constructor({ find, balance = 'leastPending', hooks, outbox, cache = 5000, uri }: InstanceGroupOptions) {
     this.#find = find
     this.#balance = balance
     this.hooks = hooks
+    this.outbox = outbox
     this.#cache = cache
     this.#uri = uri
   }
@@ -74,16 +81,31 @@ export class InstanceGroup implements Instances {
     return this.#located.channels.some((each) => each !== channel && !each.failing)
   }
 
+  findsOthers(channel: Channel): boolean {
+    if (this.hasOthers(channel)) return true
+    this.#refreshAfter(WHILE_WAITING)
+    return false
+  }
+
+  /** Whether an instance is no longer listed, and another one is. If not, it looks again soon. */
+  isReplaced(channel: Channel): boolean {
+    this.#refreshAfter(WHILE_WAITING)
+    return !this.#located.endpoints.has(channel.endpoint) && this.hasOthers(channel)
+  }
+
+  #refreshAfter(age: number): void {
+    if (Date.now() - this.#located.at <= age) return
+    this.#located.at = Date.now()
+    this.refresh().catch(() => undefined)
+  }
+
   /** What is known goes on being used when no nameserver answers. */
   pick(tried: ReadonlySet<Channel>): Channel | null | Promise<Channel | null> {
-    const { channels, at } = this.#located
+    const { channels } = this.#located
     const left = tried.size > 0 ? channels.filter((each) => !tried.has(each)) : channels
     // Others may have come in the place of those that do not answer
     if (left.every((each) => each.failing)) return this.#pickAnew(tried)
-    if (Date.now() - at > this.#cache) {
-      this.#located.at = Date.now()
-      this.refresh().catch(() => undefined)
-    }
+    this.#refreshAfter(left.some((each) => each.failing) ? Math.min(WHILE_FAILING, this.#cache) : this.#cache)
     return choose(left, this.#balance)
   }
 
@@ -120,11 +142,13 @@ export class InstanceGroup implements Instances {
       if (!channel || tried.has(channel)) throw problem
       tried.add(channel)
       try {
-        const hurried = this.hasOthers(channel)
-        await channel.link.ping(hurried ? Math.min(PING, patience) : patience, { hurried })
+        const timeout = this.hasOthers(channel) ? Math.min(PING, patience) : patience
+        await channel.link.ping(timeout, { hurried: () => this.findsOthers(channel) })
         return channel.meta(name)?.session ? new Sticky(this, channel) : this
       } catch (error) {
         problem = error
+        // The instance was shutting down: its successor may be anywhere
+        if (isInterrupted(error)) tried.delete(channel)
       }
     }
   }
@@ -144,6 +168,14 @@ class Sticky implements Instances {
 
   get hooks(): readonly ClientHook[] {
     return this.#group.hooks
+  }
+
+  get outbox(): Outbox {
+    return this.#group.outbox
+  }
+
+  findsOthers(channel: Channel): boolean {
+    return this.#group.isReplaced(channel)
   }
 
   get label(): string {

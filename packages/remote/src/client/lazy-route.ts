@@ -4,6 +4,7 @@ import { outsideCalls } from '../interface/call-context.ts'
 import type { Introspection } from '../interface/introspection.ts'
 import type { Arguments } from '../interface/invoke.ts'
 import type { CallOptions, Route, Sent } from '../session/route.ts'
+import type { Outbox } from './outbox.ts'
 
 const TIMEOUT = 5000
 
@@ -12,10 +13,15 @@ export class LazyRoute implements Route {
   readonly label: string
   readonly uri: string
   readonly #find: () => Promise<Route>
+  readonly #outbox: Outbox
   #finding: Promise<Route> | null = null
   #found: Route | null = null
 
-  constructor(uri: string, find: () => Promise<Route>, label: string = uri) {
+  constructor(
+    { uri, label = uri, outbox }: { uri: string; label?: string; outbox: Outbox },
+    find: () => Promise<Route>,
+  ) {
+    this.#outbox = outbox
     this.label = label
     this.uri = uri
     this.#find = find
@@ -63,12 +69,7 @@ export class LazyRoute implements Route {
 
   cast(method: string, args: Arguments, options: CallOptions): void {
     if (this.#found) this.#found.cast(method, args, options)
-    // Nobody learns what goes wrong with calls that go one way
-    else
-      this.#route().then(
-        (route) => route.cast(method, args, options),
-        () => undefined,
-      )
+    else this.#outbox.add(this.#route().then((route) => route.cast(method, args, options)))
   }
 
   ping(options: CallOptions): Promise<number> {
@@ -95,7 +96,7 @@ export async function limited<Value>(
   const over = new Promise<never>((_, reject) => {
     stop = () => reject(new Cancelled('The call was cancelled', { cause: signal?.reason }))
     const late = (): void =>
-      reject(new ServiceNotAvailable(`The service could not be reached within ${timeout} ms`))
+      reject(new ServiceNotAvailable(`The service could not be reached within ${Math.round(timeout)} ms`))
     timer = after(timeout, late)
     if (signal?.aborted) stop()
     else signal?.addEventListener('abort', stop, { once: true })

@@ -5,42 +5,15 @@ import type { Introspection } from '../interface/introspection.ts'
 import type { Arguments } from '../interface/invoke.ts'
 import { isCallingTraced, traceCall } from '../interface/tracing.ts'
 import { asCalled, isRefusal } from '../protocol/error-codec.ts'
+import { isInterrupted } from '../session/interruption.ts'
 import type { Link } from '../session/link.ts'
 import type { Batch, Call } from '../session/outgoing-call.ts'
 import { sessionExpired } from '../session/pending-calls.ts'
-import type { CallOptions, Route, Sent } from '../session/route.ts'
+import type { BatchOptions, CallOptions, Route, Sent } from '../session/route.ts'
 import type { Channel } from './channel.ts'
+import type { Instances, OutgoingCall } from './instances.ts'
 import { limited } from './lazy-route.ts'
 import { callOf, LinkRoute } from './link-route.ts'
-
-/** A call of an interface as hooks of a client see it. */
-export interface OutgoingCall {
-  readonly interface: string
-  readonly method: string
-  readonly args: Arguments
-  readonly options: CallOptions
-}
-
-/** A hook that wraps every call of a client. `next` runs the next hook, or makes the call. */
-export type ClientHook = (call: OutgoingCall, next: () => Promise<unknown>) => Promise<unknown>
-
-/** Where a call goes. */
-export interface Instances {
-  /** The channel for the next call; not one of `tried`, if there are others. Null when there is none. */
-  pick(tried: ReadonlySet<Channel>): Channel | null | Promise<Channel | null>
-  /** What is done around every call. */
-  readonly hooks: readonly ClientHook[]
-  /** What a proxy is called. */
-  readonly label: string
-  /** By which others find the same. */
-  readonly uri: string
-  /** Whether there may be more than one. */
-  readonly several: boolean
-  /** Whether others than this one are known that have not failed. */
-  hasOthers?(channel: Channel): boolean
-  /** Whether the interface has sessions, where that is known before there is a connection. */
-  readonly inSession?: boolean
-}
 
 const RETRIES = 2
 const NONE: ReadonlySet<Channel> = new Set()
@@ -126,9 +99,13 @@ export class ServiceRoute implements Route {
     const call = callOf(this.#target, method, args, options)
     call.idempotent = options.idempotent ?? this.#isIdempotent(channel, method)
     call.elsewhere = this.#instances.several
-    call.hurried = this.#instances.hasOthers?.(channel)
+    if (!channel.connected) call.hurried = () => this.#isHurried(channel, options)
     call.inSession = this.#isInSession(channel)
     return call
+  }
+
+  #isHurried(channel: Channel, { retries }: CallOptions): boolean {
+    return (retries === 0 && channel.isDraining) || this.#instances.findsOthers?.(channel) === true
   }
 
   /** Whether the interface keeps something for us. Throws {@link SessionExpired} when it did, and that is gone: once. */
@@ -188,15 +165,18 @@ export class ServiceRoute implements Route {
     return link.call(this.#callOf(channel, request), request.batch).result
   }
 
-  /** Tries others when nothing was done, or when it may be done twice. */
+  /** Tries again when nothing was done, or when it may be done twice: at other instances first, then at a successor. */
   async #again(error: unknown, first: Channel, request: Request): Promise<unknown> {
     if (error instanceof SessionExpired) this.#isCalledIn(first)
     const { options, deadline } = request
     const tried = new Set([first])
     let [last, channel] = [error, first]
-    for (let left = options.retries ?? RETRIES; left > 0 && this.#mayRetry(last, channel, request); left--) {
+    for (let left = options.retries ?? RETRIES; left > 0 && this.#mayRetry(last, channel, request); ) {
+      const isMoved = isInterrupted(last) && !this.#instances.isImpatient
+      // A call that was not made because its daemon went away has not used an attempt
+      if (!isMoved || last instanceof ConnectionLost) left--
       let next = await this.#instances.pick(tried)
-      if ((!next || tried.has(next)) && (await roomIn(last, request))) {
+      if ((!next || tried.has(next)) && (isMoved || (await roomIn(last, request)))) {
         tried.clear()
         next = await this.#instances.pick(tried)
       }
@@ -236,17 +216,26 @@ export class ServiceRoute implements Route {
 
   cast(method: string, args: Arguments, options: CallOptions): void {
     const picked = this.#instances.pick(NONE)
-    // Nobody is there any more who could be told what cannot be sent
     if (picked instanceof Promise)
-      picked.then((channel) => this.#cast(channel, method, args, options)).catch(() => undefined)
+      this.#instances.outbox.add(picked.then((each) => this.#cast(each, method, args, options)))
     else this.#cast(picked, method, args, options)
   }
 
-  /** Before there is a connection it is a call whose answer nobody reads. */
+  /** Without a connection it is a one-way batch, which the daemon confirms before it makes the call. So it can be sent again, like any call. */
   #cast(channel: Channel | null, method: string, args: Arguments, options: CallOptions): void {
-    if (!channel) return
-    const made = callOf(this.#target, method, args, options)
-    if (!channel.link.cast(made)) channel.link.call(made).result.catch(() => undefined)
+    const { outbox } = this.#instances
+    if (!channel) {
+      outbox.add(Promise.reject(this.#nobody()))
+      return
+    }
+    const { link } = channel
+    if (channel.isUsable && link.cast(callOf(this.#target, method, args, options))) return
+    const once: BatchOptions = { ...options, oneway: true, idempotent: false }
+    const request = { ...requestOf('', [], once), batch: { calls: [{ method, args }], stop: false } }
+    const call = callOf(this.#target, '', [], once)
+    call.hurried = () => this.#isHurried(channel, options)
+    call.recover = (error) => this.#again(error, channel, request)
+    outbox.add(link.start(call, request.batch).result)
   }
 
   async ping({ timeout = 5000 }: CallOptions): Promise<number> {

@@ -1,9 +1,8 @@
-import { connect } from 'node:net'
-import { type NetworkScope, resolveElsewhere } from '../transport/network-scope.ts'
+import { type NetworkScope, resolve } from '../transport/network-scope.ts'
+import { probe } from '../transport/probe.ts'
 
 /** Milliseconds after which a service that has not answered is taken to be alive. */
 const PATIENCE = 1000
-const TCP = /^tcp:\/\/\[?([^\]]+?)\]?:(\d+)$/
 
 /**
  * Whether a service has exited without a BYE, so that its name is free: nothing listens at its addresses any more. The system answers that
@@ -12,24 +11,27 @@ const TCP = /^tcp:\/\/\[?([^\]]+?)\]?:(\d+)$/
  * @param asker - Where the client is that asks. It learns nothing of what only this machine reaches.
  */
 export async function hasGone(addresses: readonly string[], asker: NetworkScope): Promise<boolean> {
-  const look = async (address: string): Promise<boolean> =>
-    isRefused(asker === 'anywhere' ? await resolveElsewhere(address) : address)
-  const found = await Promise.all(addresses.map((each) => look(each).catch(() => false)))
+  const found = await Promise.all(addresses.map((each) => isRefused(each, asker).catch(() => false)))
   return found.length > 0 && found.every((each) => each)
 }
 
-function isRefused(address: string): Promise<boolean> {
-  const [, host, port] = TCP.exec(address) ?? []
-  const path = /^ipc:\/\/(\/.+)$/s.exec(address)?.[1]
-  if (host === undefined && path === undefined) return Promise.resolve(false)
-  return new Promise((resolve) => {
-    const socket = connect(path === undefined ? { host: host ?? '', port: Number(port) } : { path })
-    const found = (refused: boolean): void => {
+async function isRefused(address: string, asker: NetworkScope): Promise<boolean> {
+  // A relative path means something else in this process
+  if (/^ipc:\/\/[^/]/.test(address)) return false
+  const codes = await Promise.all((await resolve(address, asker)).map(codeOf))
+  // A name may have an address of IPv6, although the machine has no IPv6
+  const usable = codes.filter((each) => each !== 'EADDRNOTAVAIL' && each !== 'EAFNOSUPPORT')
+  return usable.length > 0 && usable.every((each) => each === 'ECONNREFUSED')
+}
+
+/** Why connecting fails; undefined if it succeeds, or if that is unknown. */
+function codeOf(endpoint: string): Promise<string | undefined> {
+  return new Promise((found) => {
+    const socket = probe(endpoint, (reason) => found(reason?.code))
+    if (!socket) found(undefined)
+    socket?.setTimeout(PATIENCE, () => {
       socket.destroy()
-      resolve(refused)
-    }
-    socket.setTimeout(PATIENCE, () => found(false))
-    socket.once('connect', () => found(false))
-    socket.once('error', (error: NodeJS.ErrnoException) => found(error.code === 'ECONNREFUSED'))
+      found(undefined)
+    })
   })
 }

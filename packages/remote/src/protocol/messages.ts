@@ -34,6 +34,15 @@ export interface Packet {
   attachments: Buffer[]
 }
 
+/** How long a message has waited at its receiver, in milliseconds. */
+export interface Delay {
+  readonly waited: number
+  /** The estimated time for the other messages that wait. */
+  readonly backlog: number
+  /** Set by the receiver if the message is a call that it does not make. */
+  isSkipped: boolean
+}
+
 /** The version of messages that belong to a session; others are 1.0. */
 export const VERSION = '2.0'
 /** So many may be in one message. */
@@ -101,6 +110,13 @@ export function commandIn(frame: Buffer | undefined): Command | undefined {
   return command?.length === frame.length ? command : undefined
 }
 
+/** The command of a message that has its return address. */
+export function commandOf(frames: readonly Buffer[]): Command | undefined {
+  for (let index = 0; index < frames.length; index++)
+    if (frames[index]?.length === 0) return commandIn(frames[index + 1])
+  return undefined
+}
+
 /**
  * The message in frames.
  *
@@ -121,6 +137,15 @@ export function parseHeader(json: Buffer | undefined): Header {
   if (typeof header !== 'object' || header === null || Array.isArray(header))
     throw new BadRequest('The header is not a JSON object')
   return header as Header
+}
+
+/** {@link parseHeader}, but empty for what is not a header. */
+export function headerOrEmpty(json: Buffer | undefined): Header {
+  try {
+    return parseHeader(json)
+  } catch {
+    return {}
+  }
 }
 
 /** @throws {@link BadRequest} for what is no JSON in UTF-8, {@link TooLarge}; `what` is its name in the message. */

@@ -16,6 +16,8 @@ export class Session {
   address: Buffer[] | null
   /** That of its connection. */
   load: Load
+  /** Whether the client makes its calls elsewhere when it is told that the daemon shuts down. */
+  moves = false
   /** Whether it was heard since the last look. */
   heard = true
   /** When its connection was lost, as `Date.now()` counts. */

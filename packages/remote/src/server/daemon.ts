@@ -14,7 +14,7 @@ import { checkForms, checkNameservers, checkReachable, isLocal, publicKeyOf } fr
 import { LARGEST_FRAME, MOST_VALUES } from '../transport/fragmentation.ts'
 import { HEARTBEAT, heartbeatOf } from '../transport/heartbeat.ts'
 import type { NetworkScope } from '../transport/network-scope.ts'
-import type { ServerSocket } from '../transport/server-socket.ts'
+import type { ServerSocket, Transport } from '../transport/server-socket.ts'
 import { bindServerSocket } from '../transport/sockets.ts'
 import { uriAt } from '../transport/uri.ts'
 import { CertificateUsers, listed } from './certificate-users.ts'
@@ -104,7 +104,7 @@ export class Daemon {
     if (rules.given) provider.use(ruling(rules))
     const interval = heartbeatOf(options.heartbeat).interval || HEARTBEAT.interval
     this.#sweeper = setInterval(() => this.#reception.sweep(), interval).unref()
-    this.#served = socket.serve((messages) => this.#reception.receive(messages))
+    this.#served = socket.serve(this.#reception.receive)
     this.#registration = options.nameserver === undefined ? null : new Registration(this, options)
   }
 
@@ -178,6 +178,11 @@ export class Daemon {
   /** The first of {@link addresses}. */
   get address(): string {
     return this.#socket.addresses[0] ?? ''
+  }
+
+  /** The transport that it uses. It depends on the addresses, the options and the platform. */
+  get transport(): Transport {
+    return this.#socket.transport
   }
 
   /** The option `legacyAddress`, with the actual port. */
@@ -267,8 +272,9 @@ export class Daemon {
   }
 
   /**
-   * Shuts down gracefully: it unregisters from the nameserver, refuses new calls with {@link Moved}, gives running calls the
-   * time of `grace` to finish, notifies clients, and disposes of the instances that it created. Further calls do nothing.
+   * Shuts down gracefully: it stops listening, unregisters from the nameserver, and tells clients to make new calls at its
+   * successor; calls that still arrive are refused with {@link Moved}. It gives running calls the time of `grace` to finish, and
+   * disposes of the instances that it created. Further calls do nothing.
    *
    * @returns Resolves when the shutdown is complete. Inside a call of this daemon, it resolves when all other calls have
    *   finished, and the shutdown completes after that call has replied.
@@ -284,14 +290,14 @@ export class Daemon {
   async #closeIn({ correlationId }: CallContext, closing: Promise<void>): Promise<void> {
     // A method that has not returned its promise yet does not count as running
     await Promise.resolve()
-    const { closers } = this.#reception
+    const { closers } = this.#reception.shutdown
     await (closers.runs(correlationId) ? Promise.race([closing, closers.wait(correlationId)]) : closing)
   }
 
   async #close(): Promise<void> {
-    this.#reception.refuseCalls()
+    this.#reception.shutdown.begin()
     await this.#registration?.end()
-    await this.#reception.finish(this.#options.grace ?? 5000)
+    await this.#reception.shutdown.finish(this.#options.grace ?? 5000)
     clearInterval(this.#sweeper)
     await this.#introductions.close()
     this.#reception.end()

@@ -2,7 +2,14 @@ import type { Identity, Context as SocketContext } from 'czmq'
 import { Context } from '../client/context.ts'
 import { call } from '../client/proxy.ts'
 import type { Remote } from '../client/remote-types.ts'
-import { Cancelled, ConnectionLost, ServiceNotAvailable, Timeout } from '../common/errors.ts'
+import {
+  Cancelled,
+  ConnectionLost,
+  Moved,
+  NameTaken,
+  ServiceNotAvailable,
+  Timeout,
+} from '../common/errors.ts'
 import { LEASE, LONGEST_LEASE, type NameData, type NameserverApi } from '../services/nameserver-api.ts'
 import { publicKeyOf } from '../transport/curve.ts'
 import type { DiscoveryOptions } from '../transport/discovery.ts'
@@ -51,6 +58,8 @@ interface Registered {
 const CONNECT_TIMEOUT = 5000
 /** After a failure it is tried again so many milliseconds later, then after twice as many, up to when it renews anyway. */
 const FIRST_PAUSE = 100
+/** The longest pause while another service has the name: that may be a predecessor, and clients wait from the moment it ends. */
+const WHILE_TAKEN = 500
 
 /** Keeps a daemon's names at the nameservers, until it ends. */
 export class Registration {
@@ -133,7 +142,10 @@ export class Registration {
     for (const each of problems) if (areAll || !isUnreachable(each)) this.#warn(each)
     clearTimeout(this.#again)
     this.#again = setTimeout(() => this.changed(), this.#pause).unref()
-    this.#pause = Math.min(2 * this.#pause, this.#lease / 3)
+    const longest = problems.some((each) => each instanceof NameTaken)
+      ? WHILE_TAKEN
+      : Number.POSITIVE_INFINITY
+    this.#pause = Math.min(2 * this.#pause, longest, this.#lease / 3)
   }
 
   #warn(problem: unknown): void {
@@ -205,5 +217,5 @@ function legacyOf(bound: string, { advertise = [], legacyAdvertise }: Registrati
 
 /** Whether a nameserver was not reached. */
 function isUnreachable(problem: unknown): boolean {
-  return [ServiceNotAvailable, ConnectionLost, Timeout].some((each) => problem instanceof each)
+  return [ServiceNotAvailable, ConnectionLost, Timeout, Moved].some((each) => problem instanceof each)
 }

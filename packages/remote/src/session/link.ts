@@ -21,6 +21,7 @@ import { ofOwnCall } from '../protocol/error-codec.ts'
 import { packFailure } from '../protocol/error-message.ts'
 import {
   type Command,
+  type Delay,
   type Frame,
   type Header,
   type Packet,
@@ -28,7 +29,8 @@ import {
   type Send,
   sizeOf,
 } from '../protocol/messages.ts'
-import { FragmentReceiver, FragmentSender } from '../transport/fragmentation.ts'
+import { FragmentReceiver } from '../transport/fragment-receiver.ts'
+import { FragmentSender } from '../transport/fragment-sender.ts'
 import type { NetworkScope } from '../transport/network-scope.ts'
 import { CallWriter, markAgain } from './call-writer.ts'
 import type { Load } from './connection-load.ts'
@@ -107,6 +109,8 @@ export class Link implements ReferencePort {
   #drops = { sent: 0, received: 0 }
   /** Runs when answers have come since the other side was told: one for all of them. */
   #telling: NodeJS.Timeout | undefined
+  /** The id of the first call after the last one-way call; 0 once a response has shown that the peer has read that. */
+  #lastCast = 0
   #ended = false
 
   constructor({ host, caller, stub, token, where, reach, introductions, ...options }: LinkOptions) {
@@ -115,7 +119,7 @@ export class Link implements ReferencePort {
       (id) => this.calls.notDone(id),
       (id) => this.calls.progressed(id),
     )
-    this.#window = new SendWindow(options.mostUnread, () => this.#allRead())
+    this.#window = new SendWindow(options.mostUnread, () => this.allRead())
     const send: Send = (frames) => {
       const sent = this.#outgoing.send(frames)
       if (sent) this.#window.add(frames)
@@ -135,7 +139,7 @@ export class Link implements ReferencePort {
     this.#releases = new Releases(
       send,
       () => this.calls.nextId,
-      () => this.#allRead(),
+      () => this.allRead(),
     )
     this.running = new RunningCalls({
       host,
@@ -154,18 +158,34 @@ export class Link implements ReferencePort {
     return this.calls.size
   }
 
+  /** Whether one-way calls may not have arrived yet. */
+  get hasUnconfirmedCasts(): boolean {
+    return this.#lastCast > 0
+  }
+
+  /** The peer's HELLO, or its reply to ours, has arrived. */
+  greeted({ smallParts }: Header): void {
+    this.#outgoing.line.takesSmallParts = smallParts === true
+  }
+
   get ended(): boolean {
     return this.#ended
   }
 
   /** Calls what the other end has; with `batch`, many times in one message. */
   call(call: Call, batch?: Batch): Made {
-    const id = this.calls.newId()
+    const id = this.calls.nextId
     try {
-      return { id, result: this.#startInTurn(id, this.#write(id, call, batch), call) }
+      return this.start(call, batch)
     } catch (error) {
       return { id, result: call.recover?.(error) ?? Promise.reject(error as Error) }
     }
+  }
+
+  /** {@link call}, but it throws at once for arguments that cannot be sent. */
+  start(call: Call, batch?: Batch): Made {
+    const id = this.calls.newId()
+    return { id, result: this.#startInTurn(id, this.#write(id, call, batch), call) }
   }
 
   #write(id: number, call: Call, batch: Batch | undefined): Frame[] {
@@ -208,7 +228,7 @@ export class Link implements ReferencePort {
   }
 
   /** Resolves when the other end has read what was sent until now. */
-  #allRead(): Promise<unknown> {
+  allRead(): Promise<unknown> {
     const id = this.calls.newId()
     // When the connection is lost for too long nobody need know any more
     const limits = { timeout: Number.POSITIVE_INFINITY, idempotent: false }
@@ -219,6 +239,7 @@ export class Link implements ReferencePort {
   /** Calls without an answer. */
   cast(call: Call): boolean {
     const frames = this.#writer.call(call, undefined)
+    this.#lastCast = this.calls.nextId
     if (!this.#window.isAwaited) return this.#send(frames)
     // Nobody is told when too much waits, nor when the other end is not there
     this.#window.wait(() => this.#send(frames), sizeOf(frames))
@@ -226,9 +247,9 @@ export class Link implements ReferencePort {
   }
 
   /** A message has come. Throws what is to be told to the sender. */
-  receive(message: Packet): void {
+  receive(message: Packet, delay?: Delay): void {
     try {
-      this.#take(this.parts.complete(message))
+      this.#take(this.parts.complete(message), delay)
     } catch (error) {
       if (!this.#failWaiting(message, error)) throw error
     }
@@ -243,7 +264,7 @@ export class Link implements ReferencePort {
     return true
   }
 
-  #take(packet: Packet): void {
+  #take(packet: Packet, delay: Delay | undefined): void {
     const { command, header } = packet
     switch (command) {
       case 'PART':
@@ -258,7 +279,7 @@ export class Link implements ReferencePort {
       case 'CALL':
       case 'CAST':
       case 'BATCH':
-        this.running.receive(packet)
+        this.running.receive(packet, delay)
         return
       case 'OK':
       case 'FAIL':
@@ -286,7 +307,6 @@ export class Link implements ReferencePort {
         return
       case 'HELLO':
       case 'BYE':
-        undefined
         return
     }
   }
@@ -301,6 +321,7 @@ export class Link implements ReferencePort {
     const pending = this.calls.take(packet.header.id)
     if (!pending) return
     this.#telling ??= this.#tellSoon()
+    if (pending.id >= this.#lastCast && this.#outgoing.isIdle) this.#lastCast = 0
     settle(pending, packet, this.table)
   }
 

@@ -11,6 +11,7 @@ import { NumberedTable } from '../common/numbered-table.ts'
 import { after, isForEver } from '../common/timer.ts'
 import { asCalled, copyOf } from '../protocol/error-codec.ts'
 import type { Frame, Send } from '../protocol/messages.ts'
+import { markInterrupted } from './interruption.ts'
 import type { SentReferences } from './reference-table.ts'
 import { Reply } from './reply.ts'
 
@@ -27,10 +28,12 @@ export interface Pending {
   readonly frames: Frame[]
   readonly idempotent: boolean
   readonly elsewhere: boolean
-  readonly hurried: boolean
+  readonly hurried: (() => boolean) | undefined
   /** Whether it means something in the session alone in which it was made. */
   readonly inSession: boolean
   sent: boolean
+  /** When it was made, as `performance.now()` counts. */
+  readonly since: number
   /** When nobody waits any more, as `performance.now()` counts. */
   deadline: number
   readonly timeout: number
@@ -52,8 +55,8 @@ export interface CallLimits {
   idempotent: boolean
   /** Whether others can be called instead, so that it need not wait for a lost connection. */
   elsewhere?: boolean | undefined
-  /** Whether others are there that answer, so that it need not even wait long for a new one. */
-  hurried?: boolean | undefined
+  /** Is asked from time to time while no connection can be made: whether the call should fail now, because others will answer it. */
+  hurried?: (() => boolean) | undefined
   /** Whether it means something in the session alone in which it is made. */
   inSession?: boolean | undefined
   /** What is done about a failure instead of telling it. */
@@ -69,6 +72,10 @@ export interface CallLimits {
 
 /** The calls of one end of a connection that wait for answers. They outlive a connection that comes back. */
 export class PendingCalls {
+  /** Whether the peer is shutting down, so that failed calls may be made again at its successor. */
+  isRetired = false
+  /** Why there is no connection, if that is known. */
+  reason: () => Error | undefined = () => undefined
   readonly #calls = new NumberedTable<Pending>()
   /** All calls up to this id are settled. */
   #settled = 0
@@ -127,7 +134,7 @@ export class PendingCalls {
       const {
         idempotent,
         elsewhere = false,
-        hurried = false,
+        hurried,
         inSession = false,
         timeout,
         signal,
@@ -137,6 +144,7 @@ export class PendingCalls {
         references,
         isHeld = false,
       } = limits
+      const since = performance.now()
       const pending: Pending = {
         id,
         frames,
@@ -145,10 +153,14 @@ export class PendingCalls {
         hurried,
         inSession,
         sent: false,
-        deadline: isForEver(timeout) ? Number.POSITIVE_INFINITY : performance.now() + timeout,
+        since,
+        deadline: isForEver(timeout) ? Number.POSITIVE_INFINITY : since + timeout,
         timeout,
         resolve,
-        reject: (error) => resolve(recover ? recovered(error, recover, references) : asCalled(error)),
+        reject: (error) => {
+          if (this.isRetired) markInterrupted(error)
+          resolve(recover ? recovered(error, recover, references) : asCalled(error))
+        },
         annotated,
         ahead,
         signal,
@@ -208,10 +220,10 @@ export class PendingCalls {
   }
 
   #late(pending: Pending): void {
-    const text = `within ${pending.timeout} ms`
+    const text = `within ${Math.round(pending.timeout)} ms`
     const error = pending.sent
       ? new Timeout(`There was no reply ${text}`)
-      : new ServiceNotAvailable(`The service could not be reached ${text}`)
+      : unavailable(`The service could not be reached ${text}`, this.reason())
     this.#giveUp(pending, error)
   }
 
@@ -251,20 +263,26 @@ export class PendingCalls {
   /** The connection is away for too long: fails calls that may have been done, and may not be done twice or elsewhere. */
   giveUp(): void {
     for (const each of this.#calls.inOrder()) {
-      if (!each.sent && each.elsewhere) this.#fail(each, new ServiceNotAvailable('The connection was lost'))
+      if (!each.sent && each.elsewhere)
+        this.#fail(each, markInterrupted(new ServiceNotAvailable('The connection was lost')))
       if (each.sent && (each.elsewhere || !each.idempotent))
-        this.#fail(each, new ConnectionLost('The connection was lost while the call was in flight'))
+        this.#fail(
+          each,
+          markInterrupted(new ConnectionLost('The connection was lost while the call was in flight')),
+        )
     }
   }
 
   /** Fails calls that were never sent, and which others will answer sooner. */
-  giveUpHurried(error: RemoteError): void {
-    for (const each of this.#calls.inOrder()) if (!each.sent && each.hurried) this.#fail(each, error)
+  giveUpHurried(error: () => RemoteError): void {
+    for (const each of this.#calls.inOrder())
+      if (!each.sent && each.hurried?.()) this.#fail(each, markInterrupted(error()))
   }
 
-  /** Fails calls that were never sent. */
-  giveUpUnsent(error: RemoteError): void {
-    for (const each of this.#calls.inOrder()) if (!each.sent) this.#fail(each, copyOf(error))
+  /** Fails calls that were never sent, and were made before this time. */
+  giveUpUnsent(before: number, error: () => RemoteError): void {
+    for (const each of this.#calls.inOrder())
+      if (!each.sent && each.since <= before) this.#fail(each, error())
   }
 
   /** The other side has forgotten everything: what may not be done twice is lost. */
@@ -294,6 +312,13 @@ function recovered(
   references: SentReferences | undefined,
 ): Promise<unknown> {
   return references ? references.scope.runInAsyncScope(recover, undefined, error) : recover(error)
+}
+
+/** The error for a call that was not made, with the reason why there is no connection. */
+export function unavailable(text: string, cause: Error | undefined): ServiceNotAvailable {
+  return cause
+    ? new ServiceNotAvailable(`${text}: ${cause.message}`, { cause })
+    : new ServiceNotAvailable(text)
 }
 
 /** What is told of the state that a service had for us. */

@@ -8,10 +8,11 @@ import { AUTH } from '../interface/call-extensions.ts'
 import { traceIn } from '../interface/trace-context.ts'
 import { isServingTraced, traceServing } from '../interface/tracing.ts'
 import { Decoder } from '../protocol/decoder.ts'
-import type { Header, Packet, Send } from '../protocol/messages.ts'
+import type { Delay, Header, Packet, Send } from '../protocol/messages.ts'
 import { type Maker, makeBatch } from './batch.ts'
 import type { Load } from './connection-load.ts'
 import { type Host, IncomingCall, invokeObject, type Task, type Traits } from './incoming-call.ts'
+import { refusalAfter } from './overload.ts'
 import type { ReferenceTable } from './reference-table.ts'
 import { hasMethods, Responses } from './responses.ts'
 import type { SendWindow } from './send-window.ts'
@@ -114,7 +115,7 @@ export class RunningCalls {
   }
 
   /** CALL, CAST or BATCH has come. */
-  receive({ command, header, attachments }: Packet): void {
+  receive({ command, header, attachments }: Packet, delay?: Delay): void {
     const { id } = header
     this.acknowledge(header)
     if (command === 'CAST') {
@@ -125,14 +126,14 @@ export class RunningCalls {
     this.#latest = Math.max(this.#latest, id)
     const isRunning = this.#running.get(id) !== undefined
     if (header.again === true ? this.#responses.again(id, isRunning) : isRunning) return
-    const refusal = this.#refusal()
+    const refusal = this.#refusal() ?? (delay && refusalAfter(delay, header.ttl))
     if (refusal) {
       if (this.#isUnheard()) return
       this.decline(header)
       this.#responses.fail(id, refusal)
       return
     }
-    const context = this.#context(header, attachments)
+    const context = this.#context(header, attachments, delay?.waited)
     this.#start(id, { header, attachments, context, isRead: false }, command === 'BATCH')
   }
 
@@ -157,9 +158,10 @@ export class RunningCalls {
     return this.#refused > MOST_REFUSED
   }
 
-  #context({ id: given, ttl, extensions }: Header, attachments: Buffer[]): CallContext {
+  #context({ id: given, ttl, extensions }: Header, attachments: Buffer[], waited: number = 0): CallContext {
     const id = isId(given) ? given : undefined
-    const deadline = typeof ttl === 'number' ? Date.now() + ttl : Number.POSITIVE_INFINITY
+    const deadline =
+      typeof ttl === 'number' ? Date.now() + ttl - Math.floor(waited) : Number.POSITIVE_INFINITY
     const [caller, store, { draining }] = [this.#caller, this.#store, this.#host]
     if (extensions === undefined) return new CallContext({ id, caller, store, draining, deadline })
     const along = (extensions ?? {}) as Header
@@ -179,7 +181,8 @@ export class RunningCalls {
   }
 
   #cast(header: Header, attachments: Buffer[]): void {
-    if (this.#refusal()) {
+    // Also while the daemon drains: the caller would not learn of a refusal
+    if (this.#load.running >= this.#host.maxInFlight) {
       this.decline(header)
       return
     }

@@ -16,24 +16,32 @@ export interface ClientSocketOptions {
   reach: NetworkScope
 }
 
-/** What a connection tells. */
-export interface ClientSocketEvents {
-  /** Messages can be sent: from now on they reach somebody, or are lost with the connection. */
-  ready(connection: ClientSocket): void
-  received(connection: ClientSocket, frames: Buffer[]): void
-  /** It broke; all that had come was told before. */
-  lost(connection: ClientSocket): void
-  /** Nobody was there; it is tried again. */
-  failed(connection: ClientSocket): void
-  /** There will be none: the daemon does not let us in, or we may not go there. */
-  refused(connection: ClientSocket, error: RemoteError): void
+/** One attempt to connect. */
+export interface Attempt {
+  /** The endpoint, with an IP address in the place of a host name. */
+  target: string
+  /** Whether an earlier attempt has failed. Then a socket takes more time, to find out why. */
+  isRetry: boolean
 }
 
-/** One connection to a daemon. It is not used again after it has broken. */
+/** What a socket reports; nothing after `close`, `ended` or `refused`. */
+export interface ClientSocketEvents {
+  /**
+   * Messages can be sent: from now on they reach the peer, or are lost with the connection.
+   *
+   * @param isProven - False if the peer may not speak ZMTP at all: any bytes pass as ZMTP 1.0.
+   */
+  ready(isProven: boolean): void
+  received(frames: Buffer[]): void
+  /** It could not connect, or it broke after all its messages were received. */
+  ended(reason: Error): void
+  /** Another attempt would fail as well: the daemon rejects this client, or an option is invalid. */
+  refused(error: Error): void
+}
+
+/** One attempt to connect to a daemon, and the connection that results from it. */
 export interface ClientSocket {
-  /** Whether a peer has closed connections during their handshake, as it does for a wrong key. */
-  readonly turnedAway: boolean
-  /** Begins to connect. */
+  /** Begins to connect; throws if that fails at once. */
   begin(): void
   /** Returns whether the message was accepted for sending. */
   send(frames: Frame[]): boolean
@@ -43,8 +51,6 @@ export interface ClientSocket {
   close(): void
 }
 
-/** Milliseconds between two attempts to connect. */
-export const RETRY = 100
 /** Milliseconds within which the last messages are sent. */
 export const LINGER = 250
 /** Errors of a process that can open no more files or sockets. */
@@ -64,4 +70,20 @@ export function mechanismMismatch({ endpoint, key }: ClientSocketOptions): Remot
       ? `${endpoint} has a certificate, so its key is needed: ${endpoint}#<key>`
       : `${endpoint} has no certificate, although it is to have a key`,
   )
+}
+
+/** The reason of an attempt that has failed with an error of the system. */
+export function systemFailure(code: string, target: string): Error {
+  return Object.assign(new Error(`connect ${code} ${target}`), { code })
+}
+
+/** The reason of a connection that has ended before the daemon replied. A wrong key has this effect. */
+export function handshakeFailure({ key }: ClientSocketOptions): Error {
+  const hint =
+    key === undefined
+      ? 'Another kind of server may listen there, or a forwarder without a service behind it'
+      : 'Check the public key after "#" in its address'
+  return Object.assign(new Error(`there was no reply, although the connection was accepted. ${hint}`), {
+    code: 'EPROTO',
+  })
 }

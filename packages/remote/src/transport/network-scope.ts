@@ -41,16 +41,26 @@ export function isLoopback(address: string): boolean {
 
 const TCP = /^tcp:\/\/(?:\[([^\]]+)\]|([^[\]:]+)):(\d+)$/
 
+/** Whether {@link resolve} would return the endpoint as it is. libzmq interprets unusual forms itself. */
+export function isResolved(endpoint: string, reach: NetworkScope): boolean {
+  const [, , name] = TCP.exec(endpoint) ?? []
+  return reach !== 'anywhere' && (name === undefined || isIP(name) !== 0 || !/^[a-z\d][\w.-]*$/i.test(name))
+}
+
 /**
- * The endpoint with the network address that its name stands for now: a name can be made to lead to this machine, also after it was
- * looked at.
+ * An endpoint for each network address that its host name has now, IPv4 first.
  *
- * @throws {@link AccessDenied} (rejects with) when it does; what `lookup` of `node:dns` rejects with.
+ * @param reach - Where the peer is that has named the endpoint. A name can be made to lead to this machine at any time, so each lookup is checked.
+ * @throws {@link AccessDenied} (rejects with) if a peer elsewhere has named this machine; what `lookup` of `node:dns` rejects with.
  */
-export async function resolveElsewhere(endpoint: string): Promise<string> {
-  const [, six, four = '', port] = TCP.exec(endpoint) ?? []
-  const { address } = await lookup(six ?? four, { family: six === undefined ? 4 : 6 })
-  if (port === undefined || isLoopback(address))
-    throw new AccessDenied(`${endpoint} leads to this machine, and was named by who is elsewhere`)
-  return `tcp://${six === undefined ? address : `[${address}]`}:${port}`
+export async function resolve(endpoint: string, reach: NetworkScope): Promise<string[]> {
+  if (isResolved(endpoint, reach)) return [endpoint]
+  const [, six, name = six, port] = TCP.exec(endpoint) ?? []
+  const found = name === undefined ? [] : await lookup(name, { all: true })
+  if (name === undefined || (reach === 'anywhere' && found.some(({ address }) => isLoopback(address))))
+    throw new AccessDenied(`${endpoint} leads to this machine, and was named by a peer on another one`)
+  const hosts = found
+    .sort((one, other) => one.family - other.family)
+    .map(({ address, family }) => (family === 6 ? `[${address}]` : address))
+  return [...new Set(hosts)].map((host) => `tcp://${host}:${port}`)
 }

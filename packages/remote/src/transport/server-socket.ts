@@ -17,8 +17,16 @@ export interface Incoming {
   key: string | null
 }
 
-/** What messages are received with: all that have come, in their order. */
-export type Received = (messages: readonly Incoming[]) => void
+/**
+ * Receives messages in their order.
+ *
+ * @param hasMore - Whether more may have arrived that are read next.
+ * @param waited - The least number of milliseconds that they have waited before they were read.
+ */
+export type Received = (messages: readonly Incoming[], hasMore: boolean, waited: number) => void
+
+/** What carries the messages: direct sockets, or libzmq's I/O thread. Both speak ZeroMQ's protocol. */
+export type Transport = 'direct' | 'libzmq'
 
 /** How the socket of a daemon is made. */
 export interface ServerSocketOptions extends ServerSecurity {
@@ -58,6 +66,11 @@ export abstract class ServerSocket {
     const [where = null, ...others] = new Set(places.map((each) => scopeOf([each])))
     this.#where = others.length > 0 || where === 'anywhere' ? null : where
   }
+
+  abstract readonly transport: Transport
+
+  /** Accepts no more connections, if the transport can do that. Resolves when peers that have just connected have sent their first message. */
+  abstract stopListening(): Promise<void>
 
   /** Receives messages until it is closed. */
   abstract serve(received: Received): Promise<void>

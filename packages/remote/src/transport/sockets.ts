@@ -1,48 +1,78 @@
 /** Chooses between direct sockets and libzmq. Both speak ZMTP, so each end chooses by itself. */
 
+import { setTimeout } from 'node:timers/promises'
 import { context as sharedContext } from 'czmq'
-import type { ClientSocket, ClientSocketEvents, ClientSocketOptions } from './client-socket.ts'
+import { type Endpoint, isAvailable, localEndpoints, remoteEndpoint, TICK } from 'czmq/direct'
+import type { Attempt, ClientSocket, ClientSocketEvents, ClientSocketOptions } from './client-socket.ts'
 import { checkUnsecured } from './curve.ts'
 import { DirectClientSocket } from './direct/client.ts'
-import { localEndpoints, remoteEndpoint } from './direct/endpoint.ts'
-import { findReactor, type Reactor } from './direct/native.ts'
 import { DirectServerSocket } from './direct/server.ts'
+import { withFreePaths } from './ipc-path.ts'
 import { LibzmqClientSocket } from './libzmq/client.ts'
 import { LibzmqServerSocket } from './libzmq/server.ts'
-import type { ServerSocket, ServerSocketOptions } from './server-socket.ts'
+import type { ServerSocket, ServerSocketOptions, Transport } from './server-socket.ts'
 
 const LARGEST_INT = 2 ** 31 - 1
-/** Milliseconds between two ticks of the standby thread, which sends the heartbeats of direct sockets. */
-const TICK = 50
+/** Pauses in milliseconds while a port is in use: libzmq closes a listener a moment after its socket. */
+const BIND_PAUSES = [2, 10, 40, 150]
+
+type Choice = Pick<ClientSocketOptions, 'context' | 'heartbeat'>
 
 const isOffOrAtLeast = (time: number, least: number): boolean => time === 0 || time >= least
 
-/** Null if the program has configured something that only libzmq provides. */
-function reactorFor({ context, heartbeat }: ClientSocketOptions | ServerSocketOptions): Reactor | null {
-  if (context || sharedContext.ipv6 || sharedContext.maxMessageSize !== LARGEST_INT) return null
-  const { interval, timeout } = heartbeat
-  return isOffOrAtLeast(interval, TICK) && isOffOrAtLeast(timeout, 3 * TICK) ? findReactor() : null
+/** False if the program has configured something that only libzmq provides. */
+function allowsDirect({ context, heartbeat }: Choice): boolean {
+  if (context || sharedContext.ipv6 || sharedContext.maxMessageSize !== LARGEST_INT) return false
+  return (
+    isOffOrAtLeast(heartbeat.interval, TICK) && isOffOrAtLeast(heartbeat.timeout, 3 * TICK) && isAvailable()
+  )
+}
+
+function directEndpoint(target: string, options: Choice & { key: string | undefined }): Endpoint | null {
+  const endpoint = options.key === undefined ? remoteEndpoint(target) : null
+  return endpoint && allowsDirect(options) ? endpoint : null
+}
+
+/** The transport that a client uses for an endpoint. */
+export function transportTo(endpoint: string, options: Choice & { key: string | undefined }): Transport {
+  return directEndpoint(endpoint, options) ? 'direct' : 'libzmq'
 }
 
 /** A client's socket, which has not begun to connect. */
-export function createClientSocket(options: ClientSocketOptions, events: ClientSocketEvents): ClientSocket {
-  const endpoint = options.key === undefined ? remoteEndpoint(options.endpoint) : null
-  const reactor = endpoint && reactorFor(options)
-  return reactor
-    ? new DirectClientSocket({ reactor, endpoint }, options, events)
-    : new LibzmqClientSocket(options, events)
+export function createClientSocket(
+  attempt: Attempt,
+  options: ClientSocketOptions,
+  events: ClientSocketEvents,
+): ClientSocket {
+  const endpoint = directEndpoint(attempt.target, options)
+  return endpoint
+    ? new DirectClientSocket({ ...attempt, endpoint }, options, events)
+    : new LibzmqClientSocket(attempt, options, events)
 }
 
-/** Binds a daemon's socket. If a direct socket cannot be bound, czmq tries: it waits for a port that libzmq is closing, and explains errors. */
+/** Binds a daemon's socket. The options alone decide on the transport. */
 export async function bindServerSocket(options: ServerSocketOptions): Promise<ServerSocket> {
-  return bindDirectly(options) ?? LibzmqServerSocket.listen(options)
+  const { addresses, certificate, legacyAddress } = options
+  const all = legacyAddress === undefined ? addresses : [...addresses, legacyAddress]
+  if (certificate === undefined) checkUnsecured(all, options)
+  const isPlain = certificate === undefined && legacyAddress === undefined
+  const endpoints = isPlain && allowsDirect(options) ? localEndpoints(addresses) : null
+  return withFreePaths(all, () =>
+    endpoints ? bindDirectly(endpoints, options) : LibzmqServerSocket.listen(options),
+  )
 }
 
-function bindDirectly(options: ServerSocketOptions): ServerSocket | null {
-  const { addresses, certificate, legacyAddress } = options
-  if (certificate !== undefined || legacyAddress !== undefined) return null
-  checkUnsecured(addresses, options)
-  const endpoints = localEndpoints(addresses)
-  const reactor = endpoints && reactorFor(options)
-  return reactor && DirectServerSocket.listen(reactor, endpoints, options)
+async function bindDirectly(
+  endpoints: readonly Endpoint[],
+  options: ServerSocketOptions,
+): Promise<ServerSocket> {
+  for (const pause of BIND_PAUSES) {
+    try {
+      return DirectServerSocket.listen(endpoints, options)
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE') throw error
+      await setTimeout(pause)
+    }
+  }
+  return DirectServerSocket.listen(endpoints, options)
 }

@@ -4,7 +4,8 @@ import { type AddressInfo, connect, createServer, type Server } from 'node:net'
 import { Transform } from 'node:stream'
 import { Cancelled, call, NAMESERVER, Nameserver, type NameserverApi, TooLarge } from '../../src/index.ts'
 import { type Frame, MOST_ATTACHMENTS, type Packet, pack, unpack } from '../../src/protocol/messages.ts'
-import { FragmentReceiver, FragmentSender } from '../../src/transport/fragmentation.ts'
+import { FragmentReceiver } from '../../src/transport/fragment-receiver.ts'
+import { FragmentSender } from '../../src/transport/fragment-sender.ts'
 import { portOf } from '../helpers/cable.ts'
 import { deferred, opened, until } from '../helpers/opened.ts'
 
@@ -237,7 +238,7 @@ describe('large frames', () => {
     ]
     for (const each of wrong) assert.throws(() => received(each), { name: 'BadRequest' })
     assert.throws(() => received([part({ ...first, size: 2 ** 52 }), call([0])]), TooLarge)
-    assert.throws(() => received([part({ ...first, size: 11 }), call([0])], 10), TooLarge)
+    assert.throws(() => received([part({ ...first, size: 11 }, 11), call([0])], 10), TooLarge)
     const endless = Array.from({ length: 10_002 }, () => part({ at: 0, size: 1 }))
     assert.throws(() => received([...endless, call([0])]), TooLarge)
     assert.equal(received([part(first), part(first, 2), call([0])])?.attachments[0]?.length, 2)

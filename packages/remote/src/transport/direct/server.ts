@@ -1,6 +1,8 @@
 import { randomInt } from 'node:crypto'
-import { addressed, type Frame } from '../../protocol/messages.ts'
-import { heartbeatOptions } from '../heartbeat.ts'
+import { clearTimeout, setTimeout } from 'node:timers'
+import { setTimeout as pause } from 'node:timers/promises'
+import { type Connection, type Endpoint, type Listener, listen, type Peer } from 'czmq/direct'
+import { addressed, commandOf, type Frame } from '../../protocol/messages.ts'
 import {
   type FlushMarker,
   LINGER,
@@ -9,88 +11,149 @@ import {
   ServerSocket,
   type ServerSocketOptions,
 } from '../server-socket.ts'
-import { ROUTER, VERSION_SIZE } from '../zmtp/handshake.ts'
-import { acceptFrom } from './accept.ts'
-import { Connection } from './connection.ts'
-import { type Endpoint, formatEndpoint } from './endpoint.ts'
-import type { NativeSocket, Reactor } from './native.ts'
+import { directOptions } from './options.ts'
+
+/** Milliseconds that a peer waits for the end of an earlier connection with its identity. That end may not have arrived or been read yet. */
+const IDENTITY_WAIT = 500
+/** Milliseconds within which a peer that has connected is expected to send its first message. */
+const FIRST_MESSAGE = 250
+
+/** A connection whose handshake is over. */
+interface Route {
+  readonly connection: Connection
+  readonly id: Buffer
+  readonly isRequester: boolean
+  hasSent: boolean
+  /** Its messages, while an earlier connection has its identity. */
+  held: Buffer[][] | null
+  /** The connection that waits for its identity. */
+  successor: { route: Route; timer: NodeJS.Timeout } | null
+}
 
 /** A daemon's direct sockets. Like a ROUTER, it puts the routing id of the peer before each message. */
 export class DirectServerSocket extends ServerSocket {
-  readonly #reactor: Reactor
-  readonly #listeners: NativeSocket[]
-  readonly #largest: number
+  readonly transport = 'direct'
+  readonly #listeners: readonly Listener[]
   /** All of them, also during their handshake. */
   readonly #connections = new Set<Connection>()
-  readonly #routes = new Map<string | number, Connection>()
-  readonly #onClose: (() => void)[] = []
+  /** Those that have sent no message yet, with the times at which they were accepted. */
+  readonly #silent = new Map<Connection, number>()
+  readonly #routes = new Map<string | number, Route>()
+  #received: Received = () => undefined
+  #onClose: (() => void) | undefined
   #lastId = randomInt(2 ** 30)
 
-  private constructor(reactor: Reactor, listeners: Map<NativeSocket, string>, largest: number) {
-    super([...listeners.values()], null)
-    this.#reactor = reactor
-    this.#listeners = [...listeners.keys()]
-    this.#largest = largest
+  private constructor(listeners: readonly Listener[]) {
+    super(
+      listeners.map((each) => each.address),
+      null,
+    )
+    this.#listeners = listeners
   }
 
-  /** Listens at all endpoints, or at none: then it returns null. */
-  static listen(
-    reactor: Reactor,
-    endpoints: readonly Endpoint[],
-    options: ServerSocketOptions,
-  ): DirectServerSocket | null {
-    const { native, notifier } = reactor
-    const settings = { linger: LINGER, awaited: VERSION_SIZE, ...heartbeatOptions(options.heartbeat) }
-    const listeners = new Map<NativeSocket, string>()
-    for (const endpoint of endpoints) {
-      const listener = native.listen(notifier, endpoint.host, endpoint.port, ROUTER.opening, settings)
-      if (typeof listener === 'number') {
-        for (const each of listeners.keys()) native.close(each, 0)
-        return null
-      }
-      listeners.set(listener, formatEndpoint({ ...endpoint, port: native.port(listener) }))
+  /** Listens at all endpoints, or throws and listens at none. */
+  static listen(endpoints: readonly Endpoint[], options: ServerSocketOptions): DirectServerSocket {
+    const isValid = (frames: readonly Buffer[]): boolean => commandOf(frames) !== undefined
+    const settings = { ...directOptions(options.heartbeat, LINGER, largestFrame(options)), isValid }
+    const listeners = new Map<Endpoint, Listener>()
+    try {
+      // Ports first: a path stays behind, and could not be bound by another attempt
+      for (const each of [...endpoints].sort((one, other) => other.port - one.port))
+        listeners.set(each, listen(each, settings))
+    } catch (error) {
+      for (const each of listeners.values()) each.close()
+      throw error
     }
-    return new DirectServerSocket(reactor, listeners, largestFrame(options))
+    return new DirectServerSocket(endpoints.flatMap((each) => listeners.get(each) ?? []))
   }
 
   serve(received: Received): Promise<void> {
-    for (const listener of this.#listeners)
-      this.#onClose.push(acceptFrom(this.#reactor, listener, (socket) => this.#open(socket, received)))
-    return new Promise((resolve) => this.#onClose.push(resolve))
+    this.#received = received
+    for (const each of this.#listeners) each.serve((connection) => this.#open(connection))
+    return new Promise((resolve) => {
+      this.#onClose = resolve
+    })
   }
 
-  #open(socket: NativeSocket, received: Received): void {
-    let id: Buffer | null = null
-    const connection: Connection = new Connection(this.#reactor, socket, {
-      role: ROUTER,
-      largest: this.#largest,
-      ready: (identity) => {
-        id = this.#addRoute(connection, identity)
-        if (id && this.needsPeers) this.peers.set(id, this.#reactor.native.peer(socket))
+  async stopListening(): Promise<void> {
+    for (const each of this.#listeners) each.finish()
+    while ([...this.#silent.values()].some((since) => performance.now() - since < FIRST_MESSAGE))
+      await pause(2)
+  }
+
+  #open(connection: Connection): void {
+    let route: Route | null = null
+    connection.start({
+      ready: (peer) => {
+        route = this.#addRoute(connection, peer)
       },
-      received: (messages) => {
-        const sender = id
-        if (sender) received(messages.map((frames) => ({ frames: withSender(sender, frames), key: null })))
-      },
-      ended: () => {
-        this.#connections.delete(connection)
-        if (id) this.#routes.delete(keyOf(id))
-      },
+      received: (messages, waited) => route && this.#deliver(route, messages, waited),
+      ended: () => this.#remove(connection, route),
     })
     this.#connections.add(connection)
+    this.#silent.set(connection, performance.now())
     connection.receive()
   }
 
-  /** Returns the routing id. If another peer has it, the new one is disconnected. */
-  #addRoute(connection: Connection, identity: string): Buffer | null {
-    const id = identity === '' ? this.#newId() : Buffer.from(identity, 'latin1')
-    if (this.#routes.has(keyOf(id))) {
-      this.#connections.delete(connection)
-      connection.close()
-      return null
+  #deliver(route: Route, messages: Buffer[][], waited: number): void {
+    if (route.held) {
+      for (const each of messages) route.held.push(each)
+      return
     }
-    this.#routes.set(keyOf(id), connection)
-    return id
+    if (!route.hasSent && messages.length > 0) {
+      route.hasSent = true
+      this.#silent.delete(route.connection)
+    }
+    const incoming = messages.map((frames) => ({ frames: withSender(route.id, frames), key: null }))
+    this.#received(incoming, waited > 0, waited)
+  }
+
+  #addRoute(connection: Connection, { identity, type }: Peer): Route {
+    const id = identity === '' ? this.#newId() : Buffer.from(identity, 'latin1')
+    const route: Route = {
+      connection,
+      id,
+      isRequester: type === 'REQ',
+      hasSent: false,
+      held: null,
+      successor: null,
+    }
+    if (this.needsPeers) this.peers.set(id, connection.peerAddress)
+    const earlier = this.#routes.get(keyOf(id))
+    if (!earlier) {
+      this.#routes.set(keyOf(id), route)
+      return route
+    }
+    this.#refuseSuccessor(earlier)
+    route.held = []
+    earlier.successor = { route, timer: setTimeout(() => this.#refuseIfAlive(earlier), IDENTITY_WAIT) }
+    return route
+  }
+
+  #refuseIfAlive(route: Route): void {
+    // This thread may have been busy. The first read may get the last messages, and the second one the end
+    route.connection.receive()
+    route.connection.receive()
+    this.#refuseSuccessor(route)
+  }
+
+  #refuseSuccessor(earlier: Route): void {
+    const route = takeSuccessor(earlier)
+    route?.connection.close()
+    if (route) this.#remove(route.connection, route)
+  }
+
+  #remove(connection: Connection, route: Route | null): void {
+    this.#connections.delete(connection)
+    this.#silent.delete(connection)
+    if (!route || route.held) return
+    this.#routes.delete(keyOf(route.id))
+    const next = takeSuccessor(route)
+    if (!next) return
+    const messages = next.held ?? []
+    next.held = null
+    if (this.#connections.has(next.connection)) this.#routes.set(keyOf(next.id), next)
+    this.#deliver(next, messages, 0)
   }
 
   /** In libzmq's form: a zero, and a number of four bytes. */
@@ -102,8 +165,10 @@ export class DirectServerSocket extends ServerSocket {
     return id
   }
 
+  /** A REQ that has asked again would take the reply to a request of its earlier connection for the new one. */
   #routeTo(id: Frame | undefined): Connection | undefined {
-    return Buffer.isBuffer(id) ? this.#routes.get(keyOf(id)) : undefined
+    const route = Buffer.isBuffer(id) ? this.#routes.get(keyOf(id)) : undefined
+    return route?.isRequester && route.hasSent && route.id !== id ? undefined : route?.connection
   }
 
   send(frames: Frame[]): boolean {
@@ -116,12 +181,21 @@ export class DirectServerSocket extends ServerSocket {
   }
 
   close(): void {
-    for (const each of this.#onClose.splice(0)) each()
-    for (const each of this.#listeners.splice(0)) this.#reactor.native.close(each, 0)
+    this.#onClose?.()
+    for (const each of this.#listeners) each.close()
+    for (const each of this.#routes.values()) takeSuccessor(each)
     for (const each of this.#connections) each.close(LINGER)
     this.#connections.clear()
+    this.#silent.clear()
     this.#routes.clear()
   }
+}
+
+function takeSuccessor(route: Route): Route | undefined {
+  const { successor } = route
+  route.successor = null
+  clearTimeout(successor?.timer)
+  return successor?.route
 }
 
 /** Spreading would allocate a second, larger array for each message. */

@@ -1,145 +1,166 @@
-import { setTimeout } from 'node:timers/promises'
+import type { Socket } from 'node:net'
+import { setImmediate } from 'node:timers'
 import { Dealer, type Observer } from 'czmq'
-import { AccessDenied, type RemoteError } from '../../common/errors.ts'
 import type { Frame } from '../../protocol/messages.ts'
 import {
+  type Attempt,
   type ClientSocket,
   type ClientSocketEvents,
   type ClientSocketOptions,
+  handshakeFailure,
   LINGER,
   mechanismMismatch,
-  RETRY,
   rejectedKey,
 } from '../client-socket.ts'
 import { isIpv6, secureClient } from '../curve.ts'
 import { heartbeatOptions } from '../heartbeat.ts'
-import { resolveElsewhere } from '../network-scope.ts'
+import { probe } from '../probe.ts'
+
+/** The connector makes the next attempt. With -1, libzmq would not report the failure, and would drop unread messages. */
+const NEVER = 2 ** 29
+const LOOPBACK = /^tcp:\/\/(127\.0\.0\.1|\[::1\]):\d+$/
 
 /**
  * A DEALER of libzmq. When it breaks, its socket is read until it is empty: the event `disconnect` can overtake the last messages, which are
  * valid. The socket must not be `immediate`: libzmq 4.3.4 then drops unread messages when the connection ends, and one of six BYE messages of daemons
  * was lost. So nothing is sent before the event `handshake`, and the socket is not used again when the connection breaks.
+ *
+ * libzmq does not report why it cannot connect. So a {@link probe} follows a failure, and precedes each further attempt.
  */
 export class LibzmqClientSocket implements ClientSocket {
+  readonly #attempt: Attempt
   readonly #options: ClientSocketOptions
   readonly #events: ClientSocketEvents
-  readonly #dealer: Dealer
+  #probe: Socket | null = null
+  #dealer: Dealer | null = null
   #observer: Observer | null = null
-  /** Whether it has come about: until then libzmq tries on by itself. */
   #ready = false
   #closed = false
-  turnedAway = false
 
-  constructor(options: ClientSocketOptions, events: ClientSocketEvents) {
-    const { context, heartbeat } = options
+  constructor(attempt: Attempt, options: ClientSocketOptions, events: ClientSocketEvents) {
+    this.#attempt = attempt
     this.#options = options
     this.#events = events
-    this.#dealer = new Dealer({
+  }
+
+  begin(): void {
+    const { target, isRetry } = this.#attempt
+    if (isRetry) this.#probe = probe(target, (reason) => (reason ? this.#end(reason) : this.#connectProbed()))
+    if (!this.#probe) this.#connect(withSource(target))
+  }
+
+  #connectProbed(): void {
+    try {
+      if (!this.#closed) this.#connect(this.#attempt.target)
+    } catch (error) {
+      this.#end(error as Error)
+    }
+  }
+
+  #connect(endpoint: string): void {
+    const { context, heartbeat, key, certificate } = this.#options
+    const dealer = new Dealer({
       context,
-      ...(isIpv6(options.endpoint) && { ipv6: true }),
+      ...(isIpv6(endpoint) && { ipv6: true }),
       linger: 0,
+      reconnectInterval: NEVER,
       sendHighWaterMark: 0,
       receiveHighWaterMark: 0,
       ...heartbeatOptions(heartbeat),
     })
-  }
-
-  begin(): void {
-    const { endpoint, key, certificate, reach } = this.#options
-    secureClient(this.#dealer, key, certificate)
+    this.#dealer = dealer
+    secureClient(dealer, key, certificate)
     const isInside = endpoint.startsWith('inproc:')
-    if (!isInside) this.#observe()
-    if (reach === 'anywhere') void this.#connectAway(endpoint)
-    else this.#dealer.connect(endpoint)
-    void this.#receiveAll()
+    if (!isInside) this.#observe(dealer.events)
+    dealer.connect(endpoint)
+    void this.#receiveAll(dealer)
     // Inside the process there are no events
     if (isInside) this.#becomeReady()
   }
 
-  /** Names are looked up here, or else one could lead to what is known on this machine alone. */
-  async #connectAway(endpoint: string): Promise<void> {
-    while (!this.#closed) {
-      try {
-        const address = await resolveElsewhere(endpoint)
-        if (!this.#closed) this.#dealer.connect(address)
-        return
-      } catch (error) {
-        if (error instanceof AccessDenied) {
-          this.#refused(error)
-          return
-        }
-      }
-      // As libzmq does with names that it does not find
-      await setTimeout(RETRY, undefined, { ref: false })
-    }
-  }
-
-  #observe(): void {
-    this.#observer = this.#dealer.events
-    this.#observer.on('handshake', () => this.#becomeReady())
-    this.#observer.on('disconnect', () => {
-      if (this.#ready) setImmediate(() => this.#drained())
+  #observe(observer: Observer): void {
+    this.#observer = observer
+    let isAccepted = false
+    observer.on('connect', () => {
+      isAccepted = true
     })
-    this.#observer.on('connect:retry', () => {
-      if (!this.#closed) this.#events.failed(this)
+    observer.on('handshake', () => this.#becomeReady())
+    observer.on('disconnect', () => setImmediate(() => this.#drained()))
+    observer.on('connect:retry', () => {
+      if (!isAccepted) this.#explain()
     })
-    this.#observer.on('handshake:error:auth', () => this.#refused(rejectedKey(this.#options)))
-    this.#observer.on('handshake:error:protocol', ({ error }) => {
+    observer.on('handshake:error:auth', () => this.#refused(rejectedKey(this.#options)))
+    observer.on('handshake:error:protocol', ({ error }) => {
       if (error.code === 'ERR_ZMTP_MECHANISM_MISMATCH') this.#refused(mechanismMismatch(this.#options))
     })
-    this.#observer.on('handshake:error:other', () => {
-      this.turnedAway = true
-    })
   }
 
-  #refused(error: RemoteError): void {
-    if (!this.#closed) this.#events.refused(this, error)
+  #explain(): void {
+    const { target } = this.#attempt
+    const end = (reason: Error | null): void =>
+      this.#end(reason ?? new Error(`libzmq could not connect to ${target}`))
+    this.#probe = this.#closed ? null : probe(target, end)
+    if (!this.#probe) end(null)
+  }
+
+  #end(reason: Error): void {
+    if (!this.#closed) this.#events.ended(reason)
+  }
+
+  #refused(error: Error): void {
+    if (!this.#closed) this.#events.refused(error)
   }
 
   #becomeReady(): void {
     if (this.#ready || this.#closed) return
     this.#ready = true
-    this.#events.ready(this)
+    this.#events.ready(true)
   }
 
-  /** What has come before the connection broke counts. */
+  /** What has arrived before the connection broke counts. */
   #drained(): void {
     if (this.#closed) return
-    if (this.#dealer.readable) setImmediate(() => this.#drained())
-    else this.#events.lost(this)
+    if (this.#dealer?.readable) setImmediate(() => this.#drained())
+    else this.#end(handshakeFailure(this.#options))
   }
 
-  async #receiveAll(): Promise<void> {
+  async #receiveAll(dealer: Dealer): Promise<void> {
     try {
-      await this.#dealer.consume((messages) => {
-        for (const frames of messages) this.#received(frames)
+      await dealer.consume((messages) => {
+        for (const frames of messages) if (this.#ready && !this.#closed) this.#events.received(frames)
       })
-    } catch {
-      if (!this.#closed) this.#events.lost(this)
+    } catch (error) {
+      this.#end(error as Error)
     }
-  }
-
-  #received(frames: Buffer[]): void {
-    if (!this.#closed) this.#events.received(this, frames)
   }
 
   send(frames: Frame[]): boolean {
     try {
-      return !this.#closed && this.#dealer.trySend(frames)
+      return !this.#closed && this.#dealer?.trySend(frames) === true
     } catch {
       return false
     }
   }
 
   endWith(frames: Frame[]): void {
-    if (this.send(frames)) this.#dealer.linger = LINGER
+    if (this.#dealer && this.send(frames)) this.#dealer.linger = LINGER
     this.close()
   }
 
   close(): void {
     if (this.#closed) return
     this.#closed = true
+    this.#probe?.destroy()
     this.#observer?.close()
-    this.#dealer.close()
+    this.#dealer?.close()
   }
+}
+
+/**
+ * A socket that has connected to itself keeps its port for a minute after it is closed, so the daemon could not start. With a source address, libzmq
+ * sets SO_REUSEADDR, and on Linux the port stays free for the daemon.
+ */
+function withSource(target: string): string {
+  const host = process.platform === 'linux' ? LOOPBACK.exec(target)?.[1] : undefined
+  return host === undefined ? target : target.replace('//', `//${host}:0;`)
 }

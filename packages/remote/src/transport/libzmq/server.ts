@@ -21,6 +21,7 @@ const HELLO = Buffer.from('HELLO')
 
 /** A daemon's ROUTER of libzmq. */
 export class LibzmqServerSocket extends ServerSocket {
+  readonly transport = 'libzmq'
   readonly #router: Router
   readonly #own: Context | null
   readonly #hasKeys: boolean
@@ -57,6 +58,11 @@ export class LibzmqServerSocket extends ServerSocket {
     }
   }
 
+  /** libzmq cannot close a listener without the connections that it has accepted. The daemon turns new clients away instead. */
+  stopListening(): Promise<void> {
+    return Promise.resolve()
+  }
+
   /** Hands out messages until it is closed. */
   async serve(received: Received): Promise<void> {
     while (!this.#router.closed) {
@@ -69,7 +75,13 @@ export class LibzmqServerSocket extends ServerSocket {
   }
 
   #plainly(received: Received): Promise<void> {
-    return this.#router.consume((messages) => received(messages.map((frames) => ({ frames, key: null }))))
+    return this.#router.consume((messages) =>
+      received(
+        messages.map((frames) => ({ frames, key: null })),
+        messages.length >= AT_ONCE,
+        0,
+      ),
+    )
   }
 
   /** What libzmq knows of who has sent a message takes longer to receive. */
@@ -84,7 +96,7 @@ export class LibzmqServerSocket extends ServerSocket {
         if (this.#hasKeys) this.#admit(frames, message.metadata('User-Id') || null, messages)
         else messages.push({ frames, key: null })
       } while (messages.length < AT_ONCE && !this.#router.closed && this.#router.readable)
-      received(messages)
+      received(messages, messages.length >= AT_ONCE, 0)
     }
   }
 
@@ -146,6 +158,10 @@ function routerOf(options: ServerSocketOptions, context: Context | undefined): R
     ...([...addresses, legacyAddress].some(isIpv6) && { ipv6: true }),
     linger: LINGER,
     mandatory: true,
+    // A peer that connects again with its identity would be ignored until its old connection was read. With keys, no peer may take another's place
+    handover: options.certificate === undefined,
+    // Peers before ZMTP 3.0, and those at `legacyAddress`, get no heartbeats
+    tcpKeepalive: 1,
     // Calls in flight and credits limit what is on its way; a client that reads nothing must not hold up others
     sendHighWaterMark: 0,
     receiveHighWaterMark: 0,

@@ -4,24 +4,21 @@ import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { Worker } from 'node:worker_threads'
-import { Dealer, library, Router, context as shared } from 'czmq'
+import { Dealer, Router, context as shared } from 'czmq'
 import fc from 'fast-check'
-import { DirectClientSocket } from '../../../src/transport/direct/client.ts'
-import { Connection } from '../../../src/transport/direct/connection.ts'
-import { formatEndpoint, localEndpoints, remoteEndpoint } from '../../../src/transport/direct/endpoint.ts'
-import { findReactor } from '../../../src/transport/direct/native.ts'
-import { DirectServerSocket } from '../../../src/transport/direct/server.ts'
+import { command, DEALER, ROUTER } from '../../../../../src/direct/zmtp/handshake.ts'
+import { encodeParts } from '../../../../../src/direct/zmtp/encoder.ts'
+import { Connector } from '../../../src/transport/connector.ts'
 import { heartbeatOptions } from '../../../src/transport/heartbeat.ts'
 import type { ServerSocketOptions } from '../../../src/transport/server-socket.ts'
-import { bindServerSocket, createClientSocket } from '../../../src/transport/sockets.ts'
-import { encodeParts } from '../../../src/transport/zmtp/encoder.ts'
-import { command, DEALER, ROUTER } from '../../../src/transport/zmtp/handshake.ts'
+import { bindServerSocket, transportTo } from '../../../src/transport/sockets.ts'
 import { block } from '../../helpers/block.ts'
 import { portOf } from '../../helpers/cable.ts'
 import { freshFolder } from '../../helpers/folder.ts'
 import { opened, until } from '../../helpers/opened.ts'
 import { Program } from '../../helpers/programs.ts'
-import { asBuffers, bytesOf, message, OPENINGS } from '../../helpers/zmtp.ts'
+import { asBuffers, bytesOf, message, OPENINGS } from '../../../../../test/helpers/zmtp.ts'
+import { hasDirectSockets } from '../../helpers/transports.ts'
 
 const TCP = 'tcp://127.0.0.1:*'
 const NONE = { interval: 0, timeout: 0 }
@@ -35,9 +32,7 @@ const MESSAGES = [
   Array<string>(9000).fill('many frames'),
   ['last'],
 ]
-const isSupported =
-  process.platform === 'linux' && process.env.CZMQ_EVENT_LOOP !== 'poll' && library.addon !== null
-const suite = isSupported ? describe : describe.skip
+const suite = hasDirectSockets ? describe : describe.skip
 
 /** Waits without letting the event loop run. */
 function busyUntil(condition: () => boolean): void {
@@ -51,7 +46,7 @@ suite('direct sockets', () => {
   async function echoServer(address = TCP, options: Partial<ServerSocketOptions> = {}) {
     const defaults = { legacyAddress: undefined, heartbeat: NONE, maxMessageSize: -1, context: undefined }
     const socket = also(await bindServerSocket({ addresses: [address], ...defaults, ...options }))
-    assert.equal(socket instanceof DirectServerSocket, options.context === undefined)
+    assert.equal(socket.transport, options.context ? 'libzmq' : 'direct')
     void socket.serve((messages) => {
       for (const { frames } of messages) socket.send(frames)
     })
@@ -61,7 +56,7 @@ suite('direct sockets', () => {
   function client(endpoint: string, heartbeat = NONE) {
     const events: string[] = []
     const messages: Buffer[][] = []
-    const socket = createClientSocket(
+    const socket = new Connector(
       {
         endpoint,
         key: undefined,
@@ -72,14 +67,15 @@ suite('direct sockets', () => {
       },
       {
         ready: () => events.push('ready'),
-        received: (_, frames) => messages.push(frames),
+        received: (frames) => messages.push(frames),
         lost: () => events.push('lost'),
         failed: () => events.push('failed'),
         refused: () => events.push('refused'),
       },
     )
-    assert.ok(also(socket) instanceof DirectClientSocket)
-    socket.begin()
+    also({ close: () => socket.stop() })
+    assert.equal(transportTo(endpoint, { key: undefined, context: undefined, heartbeat }), 'direct')
+    socket.start()
     return { socket, events, messages, ready: () => until(() => events.includes('ready')) }
   }
 
@@ -233,10 +229,10 @@ suite('direct sockets', () => {
     }
   })
 
-  it("repeat the context of a PING, and disconnect after the peer's time to live", async () => {
-    const peer = plainPeer(await echoServer(), DEALER.opening, command('PING', '\0\x02abc'))
+  it("repeat the context of each PING, and disconnect after the peer's time to live", async () => {
+    const peer = plainPeer(await echoServer(), DEALER.opening, ...['a', 'b', 'c'].map((each) => command('PING', `\0\x02${each}`)))
     await until(() => peer.socket.closed)
-    assert.ok(peer.bytes.includes(command('PONG', 'abc')))
+    for (const each of ['a', 'b', 'c']) assert.ok(peer.bytes.includes(command('PONG', each)), each)
   })
 
   it('disconnect a peer whose frame exceeds the limit', async () => {
@@ -246,25 +242,6 @@ suite('direct sockets', () => {
       bytesOf('\x02\0\0\0\0\x01\0\0\0'),
     )
     await until(() => peer.socket.closed)
-  })
-
-  it('disconnect a peer that does not finish its handshake in time', async () => {
-    const { address } = await plainServer(ROUTER.opening.subarray(0, 70))
-    const reactor = findReactor()
-    const settings = { ...heartbeatOptions(NONE), linger: 0, awaited: 0 }
-    const socket = reactor?.native.connect(
-      reactor.notifier,
-      '127.0.0.1',
-      portOf(address),
-      DEALER.opening,
-      settings,
-    )
-    assert.ok(reactor && typeof socket === 'object')
-    const first = await new Promise((resolve) => {
-      const listeners = { ready: resolve, received: resolve, ended: resolve }
-      also(new Connection(reactor, socket, { role: DEALER, largest: -1, handshakeTimeout: 50, ...listeners }))
-    })
-    assert.match(String(first), /handshake has timed out/)
   })
 
   it('leave a routing id to the peer that had it first', async () => {
@@ -346,25 +323,5 @@ suite('direct sockets', () => {
     await once(worker, 'message')
     await worker.terminate()
     await lost
-  })
-
-  it('leave unusual and invalid endpoints to libzmq', () => {
-    for (const each of [
-      'inproc://a',
-      'ipc://@a',
-      'ipc://*',
-      `ipc://${'a'.repeat(108)}`,
-      'tcp://127.0.0.1:65536',
-      'tcp://lo;127.0.0.1:1',
-    ])
-      assert.deepEqual([remoteEndpoint(each), localEndpoints([TCP, each])], [null, null], each)
-    assert.deepEqual(
-      [localEndpoints(['tcp://lo:1']), localEndpoints([TCP, 'tcp://[::1]:1']), remoteEndpoint('tcp://*:1')],
-      [null, null, null],
-    )
-    assert.deepEqual(localEndpoints(['tcp://[0:0::1]:1', 'ipc://a'])?.map(formatEndpoint), [
-      'tcp://[::1]:1',
-      'ipc://a',
-    ])
   })
 })

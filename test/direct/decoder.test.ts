@@ -1,19 +1,21 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
-import { MOST_FRAMES, ZmtpDecoder } from '../../../src/transport/zmtp/decoder.ts'
-import { encodeInto, encodeParts } from '../../../src/transport/zmtp/encoder.ts'
-import { command, DEALER, ProtocolError, ROUTER } from '../../../src/transport/zmtp/handshake.ts'
-import { asBuffers, bytesOf, message, OPENINGS } from '../../helpers/zmtp.ts'
+import { ZmtpDecoder } from '../../src/direct/zmtp/decoder.ts'
+import { encodeInto, encodeParts } from '../../src/direct/zmtp/encoder.ts'
+import { command, DEALER, ProtocolError, ROUTER } from '../../src/direct/zmtp/handshake.ts'
+import { asBuffers, bytesOf, message, OPENINGS } from '../helpers/zmtp.ts'
 
 const RUNS = { numRuns: 200, seed: 37 }
 const pieces = fc.array(fc.oneof(fc.integer({ min: 1, max: 12 }), fc.integer({ min: 1, max: 70_000 })), {
   minLength: 1,
 })
+const MOST_FRAMES = 20_000
+const limits = (largestFrame: number) => ({ largestFrame, usualFrame: 3 * 2 ** 20 + 1024, mostFrames: MOST_FRAMES })
 const GREETING = DEALER.opening.subarray(0, 64)
 
 function decode(parts: Uint8Array[], sizes = [Number.POSITIVE_INFINITY], largest = 100_000) {
   const bytes = Buffer.concat(parts)
-  const decoder = new ZmtpDecoder(ROUTER, largest)
+  const decoder = new ZmtpDecoder(ROUTER, limits(largest))
   let error: ProtocolError | null = null
   try {
     for (let at = 0, turn = 0; at < bytes.length; turn++) {
@@ -33,7 +35,7 @@ describe('the decoder of ZMTP', () => {
   it('allocates a huge frame as it arrives, not when it is announced', () => {
     const frame = Buffer.alloc(30 * 2 ** 20, 'eleven byte')
     const bytes = Buffer.concat([DEALER.opening, ...encodeParts([frame], 3)])
-    const decoder = new ZmtpDecoder(ROUTER, -1)
+    const decoder = new ZmtpDecoder(ROUTER, limits(-1))
     decoder.push(bytes, 0, 1000)
     assert.ok(decoder.partial && decoder.partial.length < 4 * 2 ** 20)
     decoder.push(bytes, 1000, bytes.length)
@@ -108,9 +110,9 @@ describe('the decoder of ZMTP', () => {
 
   it('finds a PING between two frames, and ends its time to live with the next', () => {
     const start = [DEALER.opening, bytesOf('\x01\x01a'), command('PING', '\0\x1eabc')]
-    assert.deepEqual(decode(start).ping, { timeToLive: 3000, context: 'abc' })
-    const { ping, messages } = decode([...start, bytesOf('\0\x01b')])
-    assert.deepEqual([ping?.timeToLive, messages], [0, [asBuffers(['a', 'b'])]])
+    assert.deepEqual(decode(start).pings, [{ timeToLive: 3000, context: 'abc' }])
+    const { pings, messages } = decode([...start, bytesOf('\0\x01b')])
+    assert.deepEqual([pings[0]?.timeToLive, messages], [0, [asBuffers(['a', 'b'])]])
   })
 
   it('accepts a frame at the limit, and refuses a larger one by its header', () => {

@@ -1,5 +1,7 @@
-import type { Frame } from '../../protocol/messages.ts'
 import { LONG, MORE, type Version } from './handshake.ts'
+
+/** A frame that is sent. */
+export type Frame = Uint8Array | string
 
 const LONGEST_HEADER = 10
 /** Up to this length, a loop copies text faster than a call of `Buffer#write`. */

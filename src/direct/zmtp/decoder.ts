@@ -1,6 +1,4 @@
 import { constants } from 'node:buffer'
-import { MOST_ATTACHMENTS } from '../../protocol/messages.ts'
-import { LARGEST_FRAME } from '../fragmentation.ts'
 import {
   COMMAND,
   checkedIdentity,
@@ -23,12 +21,20 @@ const LARGEST_COMMAND = 65_536
 /** Frames from this size on have memory of their own, because programs get them without a copy. */
 const OWN_MEMORY = 16_384
 /**
- * The memory of a frame that is larger than those of sessions grows by this factor as its bytes arrive. V8 counts memory that was never written,
+ * The memory of a frame that is larger than usual grows by this factor as its bytes arrive. V8 counts memory that was never written,
  * too, so a peer could otherwise cause a full garbage collection with each header.
  */
 const GROWTH = 8
-/** Further frames of a message are discarded. Enough remain for the message to be refused as too large. */
-export const MOST_FRAMES: number = 2 * MOST_ATTACHMENTS
+
+/** The limits for what a peer sends. */
+export interface DecoderLimits {
+  /** The maximum size of a frame in bytes; -1 means no limit. */
+  largestFrame: number
+  /** Up to this size, the memory for a frame is allocated at once. */
+  usualFrame: number
+  /** Further frames of a message are discarded. */
+  mostFrames: number
+}
 
 type BufferClass = new (memory: ArrayBufferLike, offset: number, size: number) => Buffer
 /** The class of Node's Buffers. It makes a view without the checks of `subarray`. */
@@ -41,12 +47,15 @@ export class ZmtpDecoder {
   identity: string | null = null
   /** Complete messages, for the caller to take. */
   messages: Buffer[][] = []
-  /** The latest PING, for the caller to take. Whatever follows it ends its time to live. */
-  ping: Ping | null = null
+  /** The socket type that the peer has named. */
+  peerType: string | undefined
+  /** PINGs, for the caller to take. Whatever follows one ends its time to live. */
+  readonly pings: Ping[] = []
   /** A frame that has arrived in part. The caller may write to it from {@link filled} on, and then calls {@link advance}. */
   partial: Buffer | null = null
   filled = 0
   readonly #role: Role
+  readonly #limits: DecoderLimits
   readonly #largest: number
   /** An incomplete greeting or header. */
   #rest = EMPTY
@@ -57,10 +66,10 @@ export class ZmtpDecoder {
   #flags = 0
   #size = 0
 
-  /** @param largest - The maximum size of a frame in bytes; -1 means no limit. */
-  constructor(role: Role, largest: number) {
+  constructor(role: Role, limits: DecoderLimits) {
     this.#role = role
-    this.#largest = largest < 0 ? constants.MAX_LENGTH : largest
+    this.#limits = limits
+    this.#largest = limits.largestFrame < 0 ? constants.MAX_LENGTH : limits.largestFrame
   }
 
   /**
@@ -83,7 +92,7 @@ export class ZmtpDecoder {
 
   #parse(bytes: Buffer, start: number, end: number): void {
     for (let at = start; at < end; ) {
-      if (this.ping) this.ping.timeToLive = 0
+      if (this.pings.length > 0) (this.pings.at(-1) as Ping).timeToLive = 0
       const next = this.#step(bytes, at, end)
       if (next < 0) {
         this.#rest = Buffer.from(bytes.subarray(at, end))
@@ -145,7 +154,7 @@ export class ZmtpDecoder {
     const largest = this.identity === null || this.#flags & COMMAND ? LARGEST_COMMAND : this.#largest
     if (size < 0 || size > largest) throw new ProtocolError(`A frame has ${size} bytes`)
     if (size >= OWN_MEMORY || at + size > end) {
-      this.partial = allocate(Math.min(size, LARGEST_FRAME))
+      this.partial = allocate(Math.min(size, this.#limits.usualFrame))
       return at
     }
     this.#take(size === 0 ? EMPTY : new FastBuffer(this.#memory, this.#offset + at, size))
@@ -156,7 +165,7 @@ export class ZmtpDecoder {
     if (this.identity === null) this.identity = this.#identityIn(frame)
     else if (this.#flags & COMMAND) this.#command(frame)
     else {
-      if (this.#frames.length < MOST_FRAMES) this.#frames.push(frame)
+      if (this.#frames.length < this.#limits.mostFrames) this.#frames.push(frame)
       if (this.#flags & MORE) return
       this.messages.push(this.#frames)
       this.#frames = []
@@ -164,15 +173,16 @@ export class ZmtpDecoder {
   }
 
   #identityIn(frame: Buffer): string {
-    return this.greeting?.version === 3
-      ? parseReady(frame, this.#role)
-      : checkedIdentity(frame.toString('latin1'))
+    if (this.greeting?.version !== 3) return checkedIdentity(frame.toString('latin1'))
+    const { identity, type } = parseReady(frame, this.#role)
+    this.peerType = type
+    return identity
   }
 
   /** libzmq sends commands between the frames of a message, too. Unknown ones are ignored. */
   #command(frame: Buffer): void {
     const { name, data } = parseCommand(frame)
-    if (name === 'PING') this.ping = parsePing(data)
+    if (name === 'PING') this.pings.push(parsePing(data))
   }
 }
 

@@ -92,11 +92,11 @@ export function parseCommand(frame: Buffer): { name: string; data: Buffer } {
 }
 
 /**
- * Returns the identity in a peer's first command.
+ * Returns the identity and the socket type in a peer's first command.
  *
  * @throws {@link ProtocolError} unless that is the READY of a compatible socket type.
  */
-export function parseReady(frame: Buffer, { peers }: Role): string {
+export function parseReady(frame: Buffer, { peers }: Role): { identity: string; type: string | undefined } {
   const { name, data } = parseCommand(frame)
   if (name === 'ERROR') throw new ProtocolError('The peer has rejected the connection', 'denied')
   if (name !== 'READY') throw new ProtocolError('The first command is not READY')
@@ -104,7 +104,7 @@ export function parseReady(frame: Buffer, { peers }: Role): string {
   const type = properties.get('socket-type')
   // libzmq accepts a peer that names no type
   if (type !== undefined && !peers.includes(type)) throw new ProtocolError('The socket type is incompatible')
-  return checkedIdentity(properties.get('identity') ?? '')
+  return { identity: checkedIdentity(properties.get('identity') ?? ''), type }
 }
 
 /** @throws {@link ProtocolError} if it is too long. */

@@ -1,15 +1,17 @@
-/** The direct sockets of czmq's addon (`native/direct/direct.h`). They are not a public API of czmq: both packages always have the same version. */
+/** The direct sockets of the addon (`native/direct/direct.h`), and their place in the event loop. */
 
 import { AsyncResource } from 'node:async_hooks'
-import { library } from 'czmq'
-import type { HeartbeatOptions } from '../heartbeat.ts'
+import { library } from '../index.ts'
 
 declare const brand: unique symbol
 /** A connection, a listener or a notifier. It must not be used after it is closed. */
 export type NativeSocket = { readonly [brand]: 'socket' }
 
 /** The settings of a connection; times are in milliseconds. */
-export interface Settings extends HeartbeatOptions {
+export interface Settings {
+  heartbeatInterval: number
+  heartbeatTimeout: number
+  heartbeatTimeToLive: number
   /** For unsent messages, if the thread or the process ends while the connection is open. */
   linger: number
   /** The number of bytes of the peer's greeting that must arrive before all of ours is sent. */
@@ -40,6 +42,8 @@ interface Functions {
   peer(socket: NativeSocket): string
   /** Returns the number of bytes, or -errno at the end. If the buffer is full, more may wait although the descriptor is not readable. */
   read(socket: NativeSocket, target: Buffer, offset: number): number
+  /** The least number of milliseconds that the bytes of the last `read` have waited. If it is above 0, more may wait. */
+  waited(socket: NativeSocket): number
   /** Sends or queues a whole message. True if it is held back until `flush`, or for 5 ms. */
   write(socket: NativeSocket, bytes: Buffer, size: number): boolean
   writeParts(socket: NativeSocket, parts: Uint8Array[]): boolean

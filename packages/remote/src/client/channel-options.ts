@@ -1,0 +1,16 @@
+import type { ClientHandshake } from '../protocol/handshake.ts'
+import type { LinkOptions } from '../session/link.ts'
+import type { ClientSocketOptions } from '../transport/client-socket.ts'
+import type { Introductions } from './introductions.ts'
+
+/** How connections are made; times are in milliseconds. */
+export interface ChannelOptions extends ClientSocketOptions {
+  connectTimeout: number
+  /** How long calls that may not be made twice wait for a lost connection to be restored. */
+  patience: number
+  /** How long a session waits for it. */
+  linger: number
+  token?: LinkOptions['token']
+  introductions: Introductions
+  handshake: ClientHandshake | undefined
+}

@@ -1,0 +1,41 @@
+import { AccessDenied } from '../common/errors.ts'
+import { Draining } from '../interface/draining.ts'
+import type { Send } from '../protocol/messages.ts'
+import { Load } from '../session/connection-load.ts'
+import type { Host } from '../session/incoming-call.ts'
+import { Link } from '../session/link.ts'
+import { scopeOf } from '../transport/network-scope.ts'
+import type { ChannelOptions } from './channel-options.ts'
+import { stubFor } from './stubs.ts'
+
+/** A client answers only calls of what it has sent by reference. */
+const HOST: Omit<Host, 'stacks'> = {
+  invoke: () => {
+    throw new AccessDenied('A client provides no interfaces')
+  },
+  around: (_, next) => next(),
+  hasHooks: () => false,
+  traits: () => ({ oneway: false, idempotent: false }),
+  maxInFlight: 16_384,
+  draining: new Draining(),
+}
+
+/** A client's end of a session. */
+export function clientLink({ key, token, introductions, endpoint }: ChannelOptions, send: Send): Link {
+  const where = scopeOf([endpoint])
+  return new Link({
+    send,
+    // As at a daemon, other machines see no paths and no code
+    host: { ...HOST, stacks: where !== 'anywhere' },
+    caller: { key: key ?? null, token: null, address: null },
+    stub: stubFor,
+    token,
+    where,
+    reach: where,
+    introductions,
+    largest: -1,
+    mostValues: -1,
+    mostUnread: -1,
+    load: new Load(),
+  })
+}

@@ -1,0 +1,46 @@
+import { after } from '../common/timer.ts'
+
+/** The one-way calls of a context that have not arrived yet. Their callers cannot wait for them, so closing the context does. */
+export class Outbox {
+  readonly #waiting = new Set<Promise<void>>()
+  /** Why calls have failed since the context began to close; null before that. */
+  #failures: unknown[] | null = null
+
+  get isEmpty(): boolean {
+    return this.#waiting.size === 0
+  }
+
+  /** Adds a promise that resolves when a call has arrived. */
+  add(delivery: Promise<unknown>): void {
+    const settled: Promise<void> = delivery
+      .catch((error: unknown) => this.#failures?.push(error))
+      .then(() => void this.#waiting.delete(settled))
+    this.#waiting.add(settled)
+  }
+
+  /** Waits for at most so many milliseconds, and warns if calls may not have arrived. `confirm` may add more once the others have arrived. */
+  async drain(timeout: number, confirm: () => void): Promise<void> {
+    const failures: unknown[] = []
+    this.#failures = failures
+    let timer: NodeJS.Timeout | undefined
+    const late = new Promise<void>((resolve) => {
+      timer = after(timeout, resolve)
+    })
+    await Promise.race([
+      this.#settled()
+        .then(confirm)
+        .then(() => this.#settled()),
+      late,
+    ])
+    clearTimeout(timer)
+    if (failures.length === 0 && this.isEmpty) return
+    const why = failures.length > 0 ? String(failures[0]) : `they were not confirmed within ${timeout} ms`
+    process.emitWarning(`A context was closed, and one-way calls may not have arrived: ${why}`, {
+      type: 'DeliveryWarning',
+    })
+  }
+
+  async #settled(): Promise<void> {
+    while (!this.isEmpty) await Promise.all(this.#waiting)
+  }
+}

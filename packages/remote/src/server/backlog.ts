@@ -1,0 +1,124 @@
+// Not the global one: fake timers in a program's tests must not stop its daemon
+import { setImmediate } from 'node:timers'
+import { commandOf, type Delay, sizeOf } from '../protocol/messages.ts'
+import type { Incoming } from '../transport/server-socket.ts'
+import { Cancellations } from './cancellations.ts'
+import { ConnectionQueues } from './connection-queues.ts'
+
+/** Milliseconds of work after which the sockets are read again, so that the times of arrival are known. */
+const SLICE = 10
+/** The number of messages in the first slice. Methods may work after an `await`, so only a whole slice shows what they cost. */
+const FIRST_QUOTA = 16
+/** Milliseconds for which calls wait while more is read, among which may be their CANCEL. */
+const LOOK_AHEAD = 250
+/** Beyond these limits, nothing more is read until some messages are handled. */
+const [MOST_MESSAGES, MOST_BYTES] = [32_768, 64 * 2 ** 20]
+
+/** Handles a message; `delay` is undefined if it has not waited. */
+type Handle = (message: Incoming, delay: Delay | undefined) => void
+
+/**
+ * The messages that a daemon has read, and not handled yet. While the daemon keeps up, they are handled at once. Otherwise it alternates between reading
+ * all that has arrived and a slice of work. So it knows how long each call has waited, and which calls were cancelled.
+ */
+export class Backlog {
+  readonly cancellations: Cancellations = new Cancellations()
+  readonly #handle: Handle
+  readonly #queues = new ConnectionQueues()
+  /** Whether a slice is scheduled. Then new messages wait, too. */
+  #isBehind = false
+  #hasMore = false
+  /** When the last slice began, and how many messages it has handled, without those that it skipped. */
+  #slice = { start: 0, handled: 0 }
+  #quota = FIRST_QUOTA
+  /** Milliseconds for a message in the last slices. The least is the estimate, so that one long call does not look like overload. */
+  #costs = [0, 0, 0]
+
+  constructor(handle: Handle) {
+    this.#handle = handle
+  }
+
+  /** Takes the messages of one read. */
+  add(messages: readonly Incoming[], hasMore: boolean, waited: number): void {
+    const now = performance.now()
+    this.cancellations.note(messages)
+    const looksAhead = hasMore && (this.#isBehind || waited > 0 || messages.some(isCall))
+    const handled = this.#isBehind || looksAhead ? 0 : this.#handleAtOnce(messages, now)
+    this.#hasMore ||= looksAhead
+    if (looksAhead) this.#fallBehind(now)
+    if (!this.#isBehind) this.cancellations.clear()
+    for (let index = handled; index < messages.length; index++) {
+      const message = messages[index] as Incoming
+      this.#queues.push({ message, arrived: now - waited, size: sizeOf(message.frames) })
+    }
+    while (this.#queues.length > MOST_MESSAGES || this.#queues.bytes > MOST_BYTES)
+      this.#handleNext(performance.now())
+  }
+
+  /** Returns how many it has handled. */
+  #handleAtOnce(messages: readonly Incoming[], start: number): number {
+    for (let count = 0; count < messages.length; ) {
+      this.#handle(messages[count++] as Incoming, undefined)
+      if (performance.now() - start <= SLICE) continue
+      this.#fallBehind(performance.now())
+      return count
+    }
+    return messages.length
+  }
+
+  #fallBehind(now: number): void {
+    if (this.#isBehind) return
+    this.#isBehind = true
+    this.#slice = { start: now, handled: 0 }
+    this.#quota = FIRST_QUOTA
+    this.#costs = [0, 0, 0]
+    setImmediate(() => this.#turn())
+  }
+
+  #turn(): void {
+    const start = performance.now()
+    const looksAhead = this.#hasMore && start - this.#slice.start < LOOK_AHEAD
+    this.#hasMore = false
+    this.#isBehind = looksAhead || this.#queues.length > 0
+    if (!this.#isBehind) {
+      this.cancellations.clear()
+      return
+    }
+    setImmediate(() => this.#turn())
+    if (looksAhead) return
+    this.#measure(start)
+    for (let now = start; this.#hasRoom(now); now = performance.now()) this.#handleNext(now)
+  }
+
+  #measure(now: number): void {
+    const { start, handled } = this.#slice
+    this.#slice = { start: now, handled: 0 }
+    if (handled === 0) return
+    const cost = (now - start) / handled
+    this.#costs = [...this.#costs.slice(1), cost]
+    this.#quota = Math.min(4 * this.#quota, Math.ceil(SLICE / cost))
+  }
+
+  #hasRoom(now: number): boolean {
+    return this.#queues.length > 0 && this.#slice.handled < this.#quota && now - this.#slice.start <= SLICE
+  }
+
+  #handleNext(now: number): void {
+    const next = this.#queues.shift()
+    if (!next) return
+    const backlog = this.#queues.length * Math.min(...this.#costs)
+    const delay: Delay = { waited: now - next.arrived, backlog, isSkipped: false }
+    this.#handle(next.message, delay)
+    if (!this.cancellations.forget(next.message) && !delay.isSkipped) this.#slice.handled++
+  }
+
+  /** Handles all messages that wait. */
+  flush(): void {
+    while (this.#queues.length > 0) this.#handleNext(performance.now())
+  }
+}
+
+function isCall({ frames }: Incoming): boolean {
+  const command = commandOf(frames)
+  return command === 'CALL' || command === 'BATCH'
+}

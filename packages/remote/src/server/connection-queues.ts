@@ -1,0 +1,59 @@
+import type { Incoming } from '../transport/server-socket.ts'
+
+/** A message that waits. */
+export interface Waiting {
+  readonly message: Incoming
+  /** As `performance.now()` counts. */
+  readonly arrived: number
+  readonly size: number
+}
+
+/** A first-in, first-out queue. `Array#shift` copies long arrays. */
+class Fifo<Item> {
+  #front: Item[] = []
+  #back: Item[] = []
+
+  get length(): number {
+    return this.#front.length + this.#back.length
+  }
+
+  push(item: Item): void {
+    this.#back.push(item)
+  }
+
+  shift(): Item | undefined {
+    if (this.#front.length === 0) [this.#front, this.#back] = [this.#back.reverse(), this.#front]
+    return this.#front.pop()
+  }
+}
+
+/** A queue for each connection. They take turns, so a client with many calls does not hold up the others. */
+export class ConnectionQueues {
+  length = 0
+  bytes = 0
+  readonly #byId = new Map<string, Fifo<Waiting>>()
+  readonly #turns = new Fifo<{ id: string; queue: Fifo<Waiting> }>()
+
+  push(waiting: Waiting): void {
+    const id = waiting.message.frames[0]?.toString('latin1') ?? ''
+    const queue = this.#byId.get(id) ?? new Fifo()
+    if (queue.length === 0) {
+      this.#byId.set(id, queue)
+      this.#turns.push({ id, queue })
+    }
+    queue.push(waiting)
+    this.length++
+    this.bytes += waiting.size
+  }
+
+  shift(): Waiting | undefined {
+    const turn = this.#turns.shift()
+    const waiting = turn?.queue.shift()
+    if (!turn || !waiting) return undefined
+    if (turn.queue.length > 0) this.#turns.push(turn)
+    else this.#byId.delete(turn.id)
+    this.length--
+    this.bytes -= waiting.size
+    return waiting
+  }
+}

@@ -1,0 +1,76 @@
+import { BadRequest, RemoteError } from '../common/errors.ts'
+import { addressed, type Frame, type Header, headerOrEmpty, pack } from '../protocol/messages.ts'
+import type { Loads } from '../session/connection-load.ts'
+import { AT_ONCE, type Incoming, type ServerSocket } from '../transport/server-socket.ts'
+
+/** So many messages outside of sessions a connection may have sent that are not read here: no honest client has as many calls in flight. */
+const MOST_BEHIND = 20_000
+/** Nor is it the one to blame who has sent less than this part of the burst. */
+const LARGE_PART = 8
+
+/** The traffic outside of sessions. Peers there cannot be asked what they have read, so those that send too much or read too little are ignored. */
+export class SessionlessTraffic {
+  readonly #socket: ServerSocket
+  readonly #loads: Loads
+  readonly #maxUnread: number
+  /** A burst ends when everything was read that had arrived. */
+  #burst = { number: 0, messages: 0 }
+  /** The connection that has sent too much of the burst: what else it sends is not even looked at. */
+  #flooder: Buffer | null = null
+
+  constructor(socket: ServerSocket, loads: Loads, maxUnread: number) {
+    this.#socket = socket
+    this.#loads = loads
+    this.#maxUnread = maxUnread
+  }
+
+  /** The messages of one read, without those of a connection that floods the daemon. */
+  heard(messages: readonly Incoming[], hasMore: boolean): readonly Incoming[] {
+    if (messages.length < AT_ONCE && !hasMore) {
+      this.#burst = { number: this.#burst.number + 1, messages: 0 }
+      this.#flooder = null
+    }
+    this.#burst.messages += messages.length
+    const flooder = this.#flooder
+    return flooder ? messages.filter(({ frames: [id] }) => !id?.equals(flooder)) : messages
+  }
+
+  /** Replies that a message is refused. */
+  refuse(address: Buffer[], body: Buffer[], error: unknown): void {
+    const { id } = headerOrEmpty(body[1])
+    const known = error instanceof RemoteError ? error : new BadRequest('The message is malformed')
+    const header: Header = { ...(typeof id === 'number' && { id }), code: known.code, error: known.message }
+    this.tell(address, pack('FAIL', header))
+  }
+
+  /** Sends what answers no call that was made; not to a peer that leaves too much unread. */
+  tell(address: Buffer[], frames: Frame[]): boolean {
+    return !this.#loads.of(address).sessionless.isOver(this.#maxUnread) && this.send(address, frames)
+  }
+
+  send(address: Buffer[], frames: Frame[]): boolean {
+    const { sessionless } = this.#loads.of(address)
+    const { wantsMarker } = sessionless
+    const marker = wantsMarker ? this.#socket.sendMarked(address, frames) : null
+    const sent = wantsMarker ? marker !== null : this.#socket.send(addressed(address, frames))
+    if (sent) sessionless.sent(frames, marker)
+    return sent
+  }
+
+  /**
+   * Whether a peer is not answered any more: it leaves too much unread, or sends faster than is read here. libzmq takes in whatever arrives, so what is
+   * too much has to be discarded quickly.
+   */
+  isIgnored(address: Buffer[]): boolean {
+    return this.floods(address) || this.#loads.of(address).sessionless.isOver(this.#maxUnread)
+  }
+
+  /** Counts a message, and returns whether its connection has sent too many. */
+  floods(address: Buffer[]): boolean {
+    const load = this.#loads.of(address)
+    const { number, messages } = this.#burst
+    if (!load.floods(number, Math.max(MOST_BEHIND, messages / LARGE_PART))) return false
+    if (load.sessions === 0) this.#flooder = address[0] ?? null
+    return true
+  }
+}

@@ -1,0 +1,238 @@
+// Not the global ones: fake timers in a program's tests must not stop its connections
+import { clearTimeout, setTimeout } from 'node:timers'
+import { AccessDenied } from '../common/errors.ts'
+import type { Frame } from '../protocol/messages.ts'
+import {
+  type ClientSocket,
+  type ClientSocketEvents,
+  type ClientSocketOptions,
+  FULL,
+  systemFailure,
+} from './client-socket.ts'
+import { isResolved, resolve } from './network-scope.ts'
+import { createClientSocket } from './sockets.ts'
+
+/** Milliseconds that an address has before the next address of the same name is tried, too. */
+const HEAD_START = 250
+/** Milliseconds without a result until the name is looked up again. The attempts continue, because the line may be slow. */
+const ROUND = 2000
+/** Milliseconds after which an attempt is given up. */
+const ATTEMPT = 10_000
+const [FIRST_PAUSE, LONGEST_PAUSE] = [100, 1000]
+
+/** Milliseconds until the next round after so many have failed. They vary, so that the clients of a daemon do not all connect at once. */
+export function pauseAfter(failures: number): number {
+  return Math.min(FIRST_PAUSE * 1.5 ** (failures - 1), LONGEST_PAUSE) * (0.8 + 0.4 * Math.random())
+}
+
+/** What a {@link Connector} reports. */
+export interface ConnectorEvents extends Pick<ClientSocketEvents, 'ready' | 'received' | 'refused'> {
+  /** No address could be reached. It is tried again. */
+  failed(): void
+  /**
+   * The connection broke. The connector waits for `start` or `retry`.
+   *
+   * @param wasEcho - Whether the socket had connected to itself, so that nothing has reached a daemon.
+   */
+  lost(wasEcho: boolean): void
+}
+
+/** Connects to an endpoint with either transport. In each round it looks up the name and tries each address; the first that is ready wins. */
+export class Connector {
+  /** Why the last attempt failed. */
+  reason: Error | undefined
+  readonly #options: ClientSocketOptions
+  readonly #events: ConnectorEvents
+  /** With the times at which they began. */
+  readonly #attempts = new Map<ClientSocket, number>()
+  #latest: ClientSocket | null = null
+  #connection: ClientSocket | null = null
+  /** The addresses of this round that were not tried yet. */
+  #targets: string[] = []
+  #lookup: Promise<unknown> | null = null
+  #timer: NodeJS.Timeout | undefined
+  #failures = 0
+  #hasRoundReason = false
+  /** The header of the connection's first message, until a message has arrived. */
+  #greeting: Frame | null | undefined
+  #isActive = false
+
+  constructor(options: ClientSocketOptions, events: ConnectorEvents) {
+    this.#options = options
+    this.#events = events
+  }
+
+  /** Whether it is connected, or trying to connect. */
+  get isActive(): boolean {
+    return this.#isActive
+  }
+
+  /** Connects now. Throws if the process cannot open a socket, or if an option is invalid. */
+  start(): void {
+    this.stop()
+    this.#isActive = true
+    this.#failures = 0
+    try {
+      this.#beginRound()
+    } catch (error) {
+      this.stop()
+      throw error
+    }
+  }
+
+  /** Gives up the connection, and connects again after a pause. */
+  retry(reason: Error | undefined): void {
+    this.stop()
+    this.#isActive = true
+    this.reason = reason
+    this.#later(pauseAfter(++this.#failures), () => this.#beginRound())
+  }
+
+  #later(time: number, action: () => void): void {
+    clearTimeout(this.#timer)
+    this.#timer = setTimeout(() => this.#guarded(action), time)
+  }
+
+  /** No caller is there to catch. */
+  #guarded(action: () => void): void {
+    try {
+      action()
+    } catch (error) {
+      if (FULL.has((error as NodeJS.ErrnoException).code)) this.#roundFailed(error as Error)
+      else this.#refuse(error as Error)
+    }
+  }
+
+  #beginRound(): void {
+    const { endpoint, reach } = this.#options
+    for (const [each, since] of this.#attempts) if (performance.now() - since > ATTEMPT) this.#drop(each)
+    this.#hasRoundReason = false
+    if (isResolved(endpoint, reach)) this.#try([endpoint])
+    else this.#lookUp()
+  }
+
+  #lookUp(): void {
+    const lookup: Promise<unknown> = resolve(this.#options.endpoint, this.#options.reach).then(
+      (targets) => lookup === this.#lookup && this.#guarded(() => this.#try(targets)),
+      (error: Error) => {
+        if (lookup !== this.#lookup) return
+        if (error instanceof AccessDenied) this.#refuse(error)
+        else this.#roundFailed(error)
+      },
+    )
+    this.#lookup = lookup
+  }
+
+  #try([target = '', ...others]: readonly string[]): void {
+    this.#targets = others
+    if (others.length > 0) this.#later(HEAD_START, () => this.#try(others))
+    else this.#later(ROUND, () => this.#silent(target))
+    const socket: ClientSocket = createClientSocket({ target, isRetry: this.#failures > 0 }, this.#options, {
+      ready: (isProven) => this.#won(socket, isProven),
+      received: (frames) => this.#received(frames),
+      ended: (reason) => this.#ended(socket, reason),
+      refused: (error) => this.#refuse(error),
+    })
+    this.#attempts.set(socket, performance.now())
+    this.#latest = socket
+    try {
+      socket.begin()
+    } catch (error) {
+      const { code, syscall } = error as NodeJS.ErrnoException
+      if (syscall === 'connect' && !FULL.has(code)) {
+        // The call that needs this connection is not pending yet
+        this.#later(0, () => this.#ended(socket, error as Error))
+        return
+      }
+      this.#drop(socket)
+      throw error
+    }
+  }
+
+  #silent(target: string): void {
+    if (!this.#hasRoundReason) this.reason = systemFailure('ETIMEDOUT', target)
+    this.#events.failed()
+    if (this.#isActive) this.#beginRound()
+  }
+
+  #won(socket: ClientSocket, isProven: boolean): void {
+    this.#attempts.delete(socket)
+    this.#stopTrying()
+    this.#connection = socket
+    this.#greeting = undefined
+    this.reason = undefined
+    this.#events.ready(isProven)
+  }
+
+  /** libzmq does not notice that a socket has connected to itself, because a DEALER accepts a DEALER. */
+  #received(frames: Buffer[]): void {
+    const greeting = this.#greeting
+    this.#greeting = null
+    if (typeof greeting !== 'string' || greeting !== frames[2]?.toString()) this.#events.received(frames)
+    else this.#lose(systemFailure('ECONNREFUSED', this.#options.endpoint), true)
+  }
+
+  #lose(reason: Error, wasEcho: boolean): void {
+    this.stop()
+    this.reason = reason
+    this.#events.lost(wasEcho)
+  }
+
+  #ended(socket: ClientSocket, reason: Error): void {
+    if (socket === this.#connection) {
+      this.#lose(reason, false)
+      return
+    }
+    this.#drop(socket)
+    // Later addresses of a name, such as those of IPv6, often fail for a reason that helps less
+    if (!this.#hasRoundReason) this.reason = reason
+    this.#hasRoundReason = true
+    if (socket !== this.#latest) return
+    if (this.#targets.length > 0) this.#guarded(() => this.#try(this.#targets))
+    else this.#roundFailed(this.reason)
+  }
+
+  #roundFailed(reason: Error | undefined): void {
+    this.reason = reason
+    this.#latest = null
+    this.#later(pauseAfter(++this.#failures), () => this.#beginRound())
+    this.#events.failed()
+  }
+
+  #refuse(error: Error): void {
+    this.stop()
+    this.#events.refused(error)
+  }
+
+  #drop(socket: ClientSocket): void {
+    this.#attempts.delete(socket)
+    socket.close()
+  }
+
+  /** Returns whether the message was accepted for sending. */
+  send(frames: Frame[]): boolean {
+    if (this.#greeting === undefined) this.#greeting = frames[2]
+    return this.#connection?.send(frames) === true
+  }
+
+  /** Sends a last message if there is a connection, and stops. */
+  endWith(frames: Frame[]): void {
+    this.#connection?.endWith(frames)
+    this.stop()
+  }
+
+  #stopTrying(): void {
+    clearTimeout(this.#timer)
+    this.#lookup = null
+    this.#latest = null
+    for (const each of this.#attempts.keys()) this.#drop(each)
+  }
+
+  /** Closes the connection, and gives up all attempts. */
+  stop(): void {
+    this.#isActive = false
+    this.#stopTrying()
+    this.#connection?.close()
+    this.#connection = null
+  }
+}

@@ -1,0 +1,10 @@
+import type { DirectOptions } from 'czmq/direct'
+import { MOST_ATTACHMENTS } from '../../protocol/messages.ts'
+import { LARGEST_FRAME } from '../fragmentation.ts'
+import { type Heartbeat, heartbeatOptions } from '../heartbeat.ts'
+
+/** The options of direct sockets. Of a message with too many frames, enough remain for it to be refused as too large. */
+export function directOptions(heartbeat: Heartbeat, linger: number, largestFrame: number): DirectOptions {
+  const limits = { largestFrame, usualFrame: LARGEST_FRAME, mostFrames: 2 * MOST_ATTACHMENTS }
+  return { linger, ...limits, ...heartbeatOptions(heartbeat) }
+}

@@ -1,0 +1,81 @@
+/** libzmq removes whatever is at the path of an `ipc://` address. For both transports, only a socket at which nothing listens is removed. */
+
+import { createHash } from 'node:crypto'
+import { lstat, realpath, unlink } from 'node:fs/promises'
+import { createServer, type Server } from 'node:net'
+import { basename, dirname, join } from 'node:path'
+import { setTimeout } from 'node:timers/promises'
+import { CzmqError, type ErrorCode } from 'czmq'
+import { pathOf, probe } from './probe.ts'
+
+const PAUSE = 20
+/** How often a path that is in use is checked: libzmq closes a listener a moment after its socket. */
+const CHECKS = 10
+/** How often the lock of a path is requested. */
+const REQUESTS = 250
+
+/**
+ * Frees the paths among the addresses, and binds. On Linux, no other daemon does so at the same time.
+ *
+ * @throws {@link CzmqError} (rejects with) `EADDRINUSE` if a process listens at a path, or another kind of file is there; `EACCES`.
+ */
+export async function withFreePaths<Bound>(
+  addresses: readonly string[],
+  bind: () => Promise<Bound>,
+): Promise<Bound> {
+  const paths = [...new Set(addresses.flatMap((each) => pathOf(each) ?? []))].sort()
+  const locks: Server[] = []
+  try {
+    for (const path of paths) {
+      const held = await lock(path)
+      if (held) locks.push(held)
+      await removeStale(path)
+    }
+    return await bind()
+  } finally {
+    for (const each of locks) each.close()
+  }
+}
+
+/** An abstract socket name is a lock that ends with its process. Null if there is none to be had; the check of the path still applies. */
+async function lock(path: string): Promise<Server | null> {
+  const folder = process.platform === 'linux' ? await realpath(dirname(path)).catch(() => null) : null
+  if (folder === null) return null
+  const digest = createHash('sha256')
+    .update(join(folder, basename(path)))
+    .digest('hex')
+  for (let left = REQUESTS; left > 0; left--) {
+    const server = createServer((peer) => peer.destroy())
+    const error = await new Promise<NodeJS.ErrnoException | null>((resolve) => {
+      server
+        .once('error', resolve)
+        .listen({ path: `\0czmq-remote:${digest}`, exclusive: true }, () => resolve(null))
+    })
+    if (error?.code !== 'EADDRINUSE') return error ? null : server
+    await setTimeout(PAUSE)
+  }
+  return null
+}
+
+async function removeStale(path: string): Promise<void> {
+  const address = `ipc://${path}`
+  const refusal = (code: string, why: string): CzmqError =>
+    new CzmqError(code as ErrorCode, `Cannot listen at ${address}: ${why} (${code})`, {
+      syscall: 'bind',
+      address,
+    })
+  for (let left = CHECKS; left > 0; left--) {
+    const file = await lstat(path).catch(() => null)
+    if (!file) return
+    if (!file.isSocket()) throw refusal('EADDRINUSE', 'a file that is not a socket has this path')
+    const code = await new Promise<string | undefined>((resolve) =>
+      probe(address, (reason) => resolve(reason?.code)),
+    )
+    // If it cannot be removed, binding reports that
+    if (code === 'ECONNREFUSED' || code === 'ENOENT') return unlink(path).catch(() => undefined)
+    if (code !== undefined && code !== 'EAGAIN')
+      throw refusal(code, 'it is unknown whether a process listens there')
+    await setTimeout(PAUSE)
+  }
+  throw refusal('EADDRINUSE', 'a process listens there')
+}

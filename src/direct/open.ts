@@ -1,0 +1,74 @@
+import { getSystemErrorName } from 'node:util'
+import { CzmqError, type ErrorCode } from '../index.ts'
+import { Connection, type ConnectionLimits } from './connection.ts'
+import { type Endpoint, formatEndpoint } from './endpoint.ts'
+import { Listener } from './listener.ts'
+import { findReactor, type NativeSocket, type Reactor, type Settings } from './reactor.ts'
+import { DEALER, ROUTER, VERSION_SIZE } from './zmtp/handshake.ts'
+
+/** Milliseconds between two ticks of the addon's thread, which sends the heartbeats (`native/direct/io-thread.c`). */
+export const TICK = 50
+
+/** The settings and limits of a connection, or of all connections of a listener. */
+export type DirectOptions = Omit<Settings, 'awaited'> & ConnectionLimits
+
+/** Whether this thread can have direct sockets. */
+export function isAvailable(): boolean {
+  return findReactor() !== null
+}
+
+/**
+ * Begins to connect a DEALER to an IP address or a path. Fresh.
+ *
+ * @param greeting - `'eager'` sends the greeting and READY at once, which saves two round trips. Peers before ZMTP 3.0 need `'stepwise'`, and
+ *   libzmq with CURVE would otherwise disconnect before it has named its mechanism.
+ * @throws {@link CzmqError} with the error of the system.
+ */
+export function connect(
+  endpoint: Endpoint,
+  options: DirectOptions,
+  greeting: 'eager' | 'stepwise',
+): Connection {
+  const reactor = requireReactor()
+  const settings = { ...options, awaited: greeting === 'eager' ? 0 : VERSION_SIZE + 1 }
+  const socket = reactor.native.connect(
+    reactor.notifier,
+    endpoint.host,
+    endpoint.port,
+    DEALER.opening,
+    settings,
+  )
+  return new Connection(reactor, checked(socket, 'connect', endpoint), DEALER, options)
+}
+
+/**
+ * Listens as a ROUTER. A path must not exist yet. Fresh.
+ *
+ * @throws {@link CzmqError} with the error of the system.
+ */
+export function listen(endpoint: Endpoint, options: DirectOptions): Listener {
+  const reactor = requireReactor()
+  const settings = { ...options, awaited: VERSION_SIZE }
+  const opened = reactor.native.listen(
+    reactor.notifier,
+    endpoint.host,
+    endpoint.port,
+    ROUTER.opening,
+    settings,
+  )
+  const socket = checked(opened, 'bind', endpoint)
+  const address = formatEndpoint({ ...endpoint, port: reactor.native.port(socket) })
+  return new Listener(reactor, socket, address, options)
+}
+
+function requireReactor(): Reactor {
+  const reactor = findReactor()
+  if (!reactor) throw new CzmqError('ENOTSUP', 'Direct sockets need Linux and the addon')
+  return reactor
+}
+
+function checked(socket: NativeSocket | number, syscall: string, endpoint: Endpoint): NativeSocket {
+  if (typeof socket !== 'number') return socket
+  const [code, address] = [getSystemErrorName(socket) as ErrorCode, formatEndpoint(endpoint)]
+  throw new CzmqError(code, `${syscall} ${code} ${address}`, { errno: -socket, syscall, address })
+}

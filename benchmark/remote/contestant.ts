@@ -12,6 +12,8 @@ export interface Client {
   size(bytes: Uint8Array): Promise<number>
   /** {@link add} by one of many proxies. */
   adders?(count: number): ((a: number, b: number) => Promise<number>)[]
+  /** One call that computes for {@link WORK_TIME}; resolves to the service's resident memory in bytes, or rejects after `timeout`. */
+  work?(timeout: number): Promise<number>
   close(): unknown
 }
 
@@ -21,6 +23,9 @@ export interface Contestant {
   serve(address: string): Promise<string>
   connect(address: string): Promise<Client>
 }
+
+/** Milliseconds that a call of `work` computes. */
+export const WORK_TIME = 2
 
 /** So many proxies there are. */
 export const PROXIES = 1000

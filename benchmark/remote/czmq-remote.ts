@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { setImmediate as turn } from 'node:timers/promises'
 import type * as Remote from '@czmq/remote'
-import { type Client, type Contestant, load, PROXIES } from './contestant.ts'
+import { type Client, type Contestant, load, PROXIES, WORK_TIME } from './contestant.ts'
 
 interface Bench {
   add(a: number, b: number): number
@@ -9,10 +9,11 @@ interface Bench {
   fired(count: number): Promise<void>
   count(to: number): Generator<number>
   size(bytes: Uint8Array): number
+  work(): number
 }
 
 /** Another build can be compared: CZMQ_REMOTE=/path/to/index.js */
-const { batch, Context, Daemon, oneway } = await load<typeof Remote>(
+const { batch, call, Context, Daemon, oneway } = await load<typeof Remote>(
   process.env.CZMQ_REMOTE ?? '@czmq/remote',
 )
 
@@ -35,6 +36,12 @@ function makeBench(): Bench {
       for (let each = 0; each < to; each++) yield each
     },
     size: (bytes) => bytes.length,
+    work() {
+      const end = performance.now() + WORK_TIME
+      const memory = process.memoryUsage.rss()
+      while (performance.now() < end);
+      return memory
+    },
   }
 }
 
@@ -76,6 +83,10 @@ class RemoteClient implements Client {
 
   size(bytes: Uint8Array): Promise<number> {
     return this.#bench.size(bytes)
+  }
+
+  work(timeout: number): Promise<number> {
+    return call(this.#bench, { timeout }).work()
   }
 
   adders(count: number): ((a: number, b: number) => Promise<number>)[] {

@@ -1,6 +1,7 @@
 import { median } from '../measure.ts'
 import type { Client, Contestant } from './contestant.ts'
 import { PROXIES } from './contestant.ts'
+import { CAPACITY, DEADLINE, FACTOR, type Outcome, overload } from './overload.ts'
 
 /** What is measured: how often, and the work. Answers null where a contestant cannot do it. */
 export interface Measurement {
@@ -77,6 +78,20 @@ const attachments = (transport: 'tcp' | 'ipc'): Measurement => ({
   }),
 })
 
+/** A row that shows a figure of an overloaded service. The table divides the count by what `run` returns. */
+const overloaded = (title: string, unit: string, figure: (outcome: Outcome) => number): Measurement => ({
+  title: `${FACTOR} times the load that a service can serve: ${title}`,
+  unit,
+  count: 15_000,
+  transport: 'tcp',
+  async run(contestant, address, count) {
+    const client = await contestant.connect(address)
+    const outcome = client.work && (await overload(client.work.bind(client), count))
+    await client.close()
+    return outcome ? count / Math.max(figure(outcome), 1e-6) : null
+  },
+})
+
 /** By name. */
 export const measurements: Record<string, Measurement> = {
   sequential: {
@@ -142,6 +157,8 @@ export const measurements: Record<string, Measurement> = {
         count,
       ),
   },
+  overload: overloaded(`completed within ${DEADLINE} ms`, '% of its capacity', ({ completed }) => (100 * completed) / CAPACITY),
+  'overload-memory': overloaded('its highest resident memory', 'MiB', ({ memory }) => memory / MIB),
   proxies: {
     title: `${PROXIES} proxies of one daemon, ${IN_FLIGHT} calls in flight`,
     unit: 'calls/s',

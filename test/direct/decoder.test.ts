@@ -27,8 +27,8 @@ function decode(parts: Uint8Array[], sizes = [Number.POSITIVE_INFINITY], largest
     if (!(thrown instanceof ProtocolError)) throw thrown
     error = thrown
   }
-  const { identity, messages, ping } = decoder
-  return { identity, messages, ping, fault: error?.kind }
+  const { identity, messages, pings } = decoder
+  return { identity, messages, pings, fault: error?.kind }
 }
 
 describe('the decoder of ZMTP', () => {
@@ -64,7 +64,7 @@ describe('the decoder of ZMTP', () => {
           assert.deepEqual(found, {
             identity: 'me',
             messages: sent.map(asBuffers),
-            ping: null,
+            pings: [],
             fault: undefined,
           })
         },

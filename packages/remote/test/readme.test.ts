@@ -174,6 +174,13 @@ describe('the manual of @czmq/remote', () => {
     assert.equal(await program.exit(), 0)
   })
 
+  it('shows a trace with the right parents in the SDK of OpenTelemetry', async () => {
+    const [, printed = ''] = /innermost spans:\n\n```text\n(.*?)\n```/s.exec(manual) ?? []
+    const program = run('opentelemetry')
+    for (const line of printed.split('\n')) assert.equal(await program.says(), line)
+    assert.equal(await program.exit(), 0)
+  })
+
   it('shows how all of that is secured', async () => {
     const program = run('secure')
     assert.equal(await program.says(), 'hello Ada')

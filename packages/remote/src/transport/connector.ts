@@ -126,7 +126,8 @@ export class Connector {
   #try([target = '', ...others]: readonly string[]): void {
     this.#targets = others
     if (others.length > 0) this.#later(HEAD_START, () => this.#try(others))
-    else this.#later(ROUND, () => this.#silent(target))
+    // In two steps: if this thread was busy, the result is read first
+    else this.#later(ROUND - HEAD_START, () => this.#later(HEAD_START, () => this.#silent(target)))
     const socket: ClientSocket = createClientSocket({ target, isRetry: this.#failures > 0 }, this.#options, {
       ready: (isProven) => this.#won(socket, isProven),
       received: (frames) => this.#received(frames),

@@ -510,7 +510,7 @@ describe('a nameserver', () => {
     await service('/com/foo/who/2')
     oneway(who).note(circle)
     await setImmediate()
-    await ping(com.nameserver())
+    await ping(who)
     await setImmediate()
     process.off('unhandledRejection', note)
     assert.deepEqual(rejections, [])

@@ -1,0 +1,23 @@
+import assert from 'node:assert/strict'
+import { type Frame, pack } from '../../src/protocol/messages.ts'
+import { FragmentSender } from '../../src/transport/fragment-sender.ts'
+
+describe('frames of less than 1 MiB', () => {
+  const photo = pack('CALL', { id: 1, interface: 'a.b' }, [Buffer.alloc(900_000)])
+
+  it('are sent in small parts, in their order, until the line has shown its speed, and again after it broke', () => {
+    const sent: Frame[][] = []
+    const sender = new FragmentSender((frames) => sent.push(frames) > 0)
+    const largest = (): number => Math.max(...sent.splice(0).flat().map((each) => each.length))
+    sender.send(photo)
+    sender.send(pack('CALL', { id: 2, interface: 'a.b' }))
+    assert.deepEqual(sent.slice(-3).map(([, command]) => command), ['PART', 'CALL', 'CALL'])
+    assert.equal(largest(), 16_384)
+    while (!sender.isIdle) sender.taken()
+    sender.send(photo)
+    assert.ok(largest() > 100_000)
+    sender.reset()
+    sender.send(photo)
+    assert.equal(largest(), 16_384)
+  })
+})

@@ -1,0 +1,181 @@
+import assert from 'node:assert/strict'
+import { once } from 'node:events'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { type AddressInfo, createServer, type Socket } from 'node:net'
+import { Certificate } from 'czmq'
+import { type RemoteError, call, current, Nameserver, oneway, ping } from '../src/index.ts'
+import { pauseAfter } from '../src/transport/connector.ts'
+import { probe } from '../src/transport/probe.ts'
+import { freshFolder } from './helpers/folder.ts'
+import { Forwarder } from './helpers/forwarder.ts'
+import { deferred, opened, until } from './helpers/opened.ts'
+import { TRANSPORTS } from './helpers/transports.ts'
+
+interface Who {
+  who(): string
+  wait(): Promise<string>
+  note(value: unknown): void
+}
+
+const withPaths = process.platform === 'win32' ? it.skip : it
+
+for (const { name, options } of TRANSPORTS)
+  describe(`either transport (${name})`, () => {
+    const { also, context, daemon } = opened()
+    const folder = freshFolder()
+
+    async function serve(who: string, more: Parameters<typeof daemon>[0] = {}) {
+      const service = await daemon({ ...options, grace: 60_000, ...more })
+      const gate = deferred()
+      const notes: unknown[] = []
+      also({ close: () => gate.resolve() })
+      service.provide('test.who', {
+        who: () => who,
+        wait: () => gate.promise.then(() => who),
+        note: (value: unknown) => void notes.push(value),
+      })
+      await service.registered
+      return { service, gate, notes }
+    }
+
+    const connect = (address: string, more: Parameters<typeof context>[0] = {}) =>
+      context({ ...options, ...more }).connect<Who>(address, 'test.who')
+
+    /** The error of a call, once an attempt has failed: a busy machine may need longer for that than the call waits. */
+    async function failureAt(address: string): Promise<RemoteError> {
+      for (let connectTimeout = 60; ; connectTimeout *= 2) {
+        const error = await connect(address, { connectTimeout }).who().then(assert.fail, (each: RemoteError) => each)
+        if (error.cause || error.name !== 'ServiceNotAvailable') return error
+      }
+    }
+
+    async function plainServer(serving: (socket: Socket) => void): Promise<string> {
+      const server = also(createServer((socket) => serving(socket.on('error', () => undefined))))
+      await once(server.listen(0, '127.0.0.1'), 'listening')
+      return `tcp://127.0.0.1:${(server.address() as AddressInfo).port}`
+    }
+
+    it('is shown to the program', async () => {
+      const { service } = await serve('one', { heartbeat: { timeout: 8000 } })
+      assert.deepEqual([service.transport, context(options).transportTo(service.address)], [name, name])
+    })
+
+    withPaths('names the reason why it cannot connect', async () => {
+      assert.match((await failureAt(`ipc://${folder()}/missing`)).message, /No service responds at .*ENOENT/)
+      const { message } = await failureAt(await plainServer((socket) => socket.destroy()))
+      assert.match(message, /a forwarder without a service/)
+      assert.doesNotMatch(message, /key/)
+    })
+
+    it('does not count calls as sent to a web server, or to itself', async () => {
+      const page = `HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\n\r\n${'Bad request. '.repeat(9)}`
+      const web = await plainServer((socket) => socket.once('data', () => socket.end(page)))
+      // A connection to itself returns whatever is sent
+      const echo = await plainServer((socket) => socket.pipe(socket))
+      for (const each of [web, echo]) assert.equal((await failureAt(each)).name, 'ServiceNotAvailable')
+    })
+
+    withPaths('gives each call its own connectTimeout', async () => {
+      const proxy = connect(`ipc://${folder()}/missing`, { connectTimeout: 200 })
+      const first = assert.rejects(async () => proxy.who(), { name: 'ServiceNotAvailable' })
+      await assert.rejects(async () => call(proxy, { timeout: 100 }).who(), /within 100 ms/)
+      const start = performance.now()
+      await assert.rejects(async () => proxy.who(), { name: 'ServiceNotAvailable' })
+      assert.ok(performance.now() - start >= 199)
+      await first
+    })
+
+    withPaths('replaces only a stale socket at a path', async () => {
+      const address = `ipc://${folder()}/socket`
+      const results = await Promise.allSettled([serve('one', { address }), serve('one', { address })])
+      const refusals = results.flatMap((each) => (each.status === 'rejected' ? [each.reason.code] : []))
+      assert.deepEqual([refusals, await connect(address).who()], [['EADDRINUSE'], 'one'])
+      for (const each of results) if (each.status === 'fulfilled') await each.value.service.close()
+      await serve('two', { address })
+      assert.equal(await connect(address).who(), 'two')
+      writeFileSync(`${folder()}/file`, 'a novel')
+      await assert.rejects(serve('three', { address: `ipc://${folder()}/file` }), { code: 'EADDRINUSE' })
+      assert.equal(readFileSync(`${folder()}/file`, 'utf8'), 'a novel')
+    })
+
+    it('makes new calls at the successor behind the same address while a daemon drains', async () => {
+      const [old, next] = [await serve('old'), await serve('new')]
+      const forwarder = also(new Forwarder())
+      forwarder.backends = [old.service.address, old.service.address, next.service.address]
+      const proxy = connect(await forwarder.start())
+      const running = proxy.wait()
+      await ping(proxy)
+      const closing = old.service.close()
+      assert.equal(await proxy.who(), 'new')
+      if (name === 'direct') {
+        const reason = await new Promise((resolve) => probe(old.service.address, (error) => resolve(error?.code)))
+        assert.equal(reason, 'ECONNREFUSED')
+      }
+      old.gate.resolve()
+      assert.equal(await running, 'old')
+      await closing
+    })
+
+    it('finds the successor of its only service while a call waits', async () => {
+      const { address: nameserver } = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', ...options }))
+      const old = await serve('old', { nameserver, service: '/who' })
+      const com = context({ ...options, nameserver })
+      const proxy = await com.locate<Who>('test.who')
+      await old.service.close()
+      const waiting = proxy.who()
+      assert.deepEqual(await com.lookup('test.who'), [])
+      await serve('new', { nameserver, service: '/who' })
+      assert.equal(await waiting, 'new')
+    })
+
+    it('delivers one-way calls before a context closes, the first and large ones, too', async () => {
+      const { address: nameserver } = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', ...options }))
+      const { service, notes } = await serve('one', { nameserver })
+      for (const uri of [service.uriOf('test.who'), 'name:test.who']) {
+        const com = context({ ...options, nameserver })
+        for (const each of [1, 2]) oneway(com.proxy<Who>(uri)).note(each)
+        await com.close()
+      }
+      const com = context(options)
+      const proxy = com.connect<Who>(service.address, 'test.who')
+      await ping(proxy)
+      oneway(proxy).note(Buffer.alloc(3_000_000))
+      await com.close()
+      assert.deepEqual([notes.slice(0, 4), (notes[4] as Buffer).length], [[1, 2, 1, 2], 3_000_000])
+    })
+
+    withPaths('warns if a context closes with one-way calls that cannot be delivered', async () => {
+      const com = context({ ...options, connectTimeout: 20 })
+      const warned = once(process, 'warning')
+      oneway(com.connect<Who>(`ipc://${folder()}/missing`, 'test.who')).note(1)
+      await com.close()
+      assert.equal(((await warned)[0] as Error).name, 'DeliveryWarning')
+    })
+  })
+
+describe('a client', () => {
+  const { also, context, daemon } = opened()
+
+  it('without a certificate keeps its key and its session when the connection is restored', async () => {
+    const certificate = Certificate.generate()
+    const service = await daemon({ certificate })
+    const forwarder = also(new Forwarder())
+    forwarder.backends = [service.address]
+    service.provide('test.key', {
+      async key() {
+        if (!current().session.has('cut')) forwarder.cut()
+        current().session.set('cut', true)
+        await until(() => forwarder.connections > 1)
+        return current().caller.key
+      },
+    })
+    const address = `${await forwarder.start()}#${certificate.publicKey}`
+    const proxy = context({ patience: 60_000 }).connect<{ key(): Promise<string> }>(address, 'test.key')
+    assert.equal(await proxy.key(), await proxy.key())
+  })
+
+  it('waits longer after each failed attempt, up to about a second', () => {
+    const [first = 0, fourth = 0, last = 0] = [1, 4, 5000].map(pauseAfter)
+    assert.ok(first <= 120 && fourth > 2 * first && last >= 800 && last <= 1200)
+  })
+})

@@ -157,7 +157,11 @@ export const measurements: Record<string, Measurement> = {
         count,
       ),
   },
-  overload: overloaded(`completed within ${DEADLINE} ms`, '% of its capacity', ({ completed }) => (100 * completed) / CAPACITY),
+  overload: overloaded(
+    `completed within ${DEADLINE} ms`,
+    '% of its capacity',
+    ({ completed }) => (100 * completed) / CAPACITY,
+  ),
   'overload-memory': overloaded('its highest resident memory', 'MiB', ({ memory }) => memory / MIB),
   proxies: {
     title: `${PROXIES} proxies of one daemon, ${IN_FLIGHT} calls in flight`,

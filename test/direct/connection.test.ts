@@ -28,7 +28,10 @@ suite('a direct connection', () => {
   })
 
   /** A listener, and a function that connects to it with `node:net`. */
-  function serve(options: Partial<DirectOptions>, received: (text: string, waited: number) => void = () => undefined) {
+  function serve(
+    options: Partial<DirectOptions>,
+    received: (text: string, waited: number) => void = () => undefined,
+  ) {
     const listener = listen({ kind: 'ipv4', host: '127.0.0.1', port: 0 }, { ...OPTIONS, ...options })
     closables.push(listener)
     listener.serve((connection) => {
@@ -45,7 +48,10 @@ suite('a direct connection', () => {
     return async (bytes: Buffer): Promise<Socket> => {
       const peer = dial(Number(/\d+$/.exec(listener.address)), '127.0.0.1').setNoDelay()
       closables.push({ close: () => peer.destroy() })
-      await once(peer.on('error', () => undefined), 'connect')
+      await once(
+        peer.on('error', () => undefined),
+        'connect',
+      )
       peer.resume().write(bytes)
       return peer
     }
@@ -57,7 +63,10 @@ suite('a direct connection', () => {
     const request = `GET /health HTTP/1.1\r\nHost: 127.0.0.1\r\nUser-Agent: ${'probe '.repeat(60)}\r\n\r\n`
     const dropped = await Promise.all([DEALER.opening.subarray(0, 70), bytesOf(request)].map(connect))
     await Promise.all(dropped.map((each) => new Promise((resolve) => each.once('close', resolve))))
-    assert.deepEqual(kept.map((each) => each.closed), [false, false])
+    assert.deepEqual(
+      kept.map((each) => each.closed),
+      [false, false],
+    )
   })
 
   it('reports how long each message has waited while JavaScript was busy', async () => {

@@ -10,7 +10,11 @@ const pieces = fc.array(fc.oneof(fc.integer({ min: 1, max: 12 }), fc.integer({ m
   minLength: 1,
 })
 const MOST_FRAMES = 20_000
-const limits = (largestFrame: number) => ({ largestFrame, usualFrame: 3 * 2 ** 20 + 1024, mostFrames: MOST_FRAMES })
+const limits = (largestFrame: number) => ({
+  largestFrame,
+  usualFrame: 3 * 2 ** 20 + 1024,
+  mostFrames: MOST_FRAMES,
+})
 const GREETING = DEALER.opening.subarray(0, 64)
 
 function decode(parts: Uint8Array[], sizes = [Number.POSITIVE_INFINITY], largest = 100_000) {

@@ -157,7 +157,9 @@ for (const transport of ['tcp://127.0.0.1:*', 'inproc://calls'] as const) {
         await stock.fail()
       }
       await assert.rejects(asks, ({ stack = '' }: Error) =>
-        /^RemoteError: this is wrong\n( +at .*node:internal.*\n)* +at async asks .*\n {2}thrown remotely:\n/s.test(stack),
+        /^RemoteError: this is wrong\n( +at .*node:internal.*\n)* +at async asks .*\n {2}thrown remotely:\n/s.test(
+          stack,
+        ),
       )
     })
 

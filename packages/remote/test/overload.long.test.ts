@@ -53,7 +53,10 @@ for (const { name, options } of TRANSPORTS)
       return { address, busy, hold }
     }
 
-    for (const [what, count, data] of [['large', 12, new Uint8Array(400_000)], ['many', 2000, 1]] as const)
+    for (const [what, count, data] of [
+      ['large', 12, new Uint8Array(400_000)],
+      ['many', 2000, 1],
+    ] as const)
       it(`makes no call that has timed out meanwhile: ${what}`, async () => {
         const { busy, hold } = await start()
         const release = await hold()
@@ -78,7 +81,14 @@ for (const { name, options } of TRANSPORTS)
       const calls: Promise<string>[] = []
       for (const start = performance.now(); calls.length < 1500; await sleep(5))
         while (calls.length < (performance.now() - start) / 2)
-          calls.push(call(busy, { timeout: 1000 }).work().then(() => 'done', (error: RemoteError) => error.name))
+          calls.push(
+            call(busy, { timeout: 1000 })
+              .work()
+              .then(
+                () => 'done',
+                (error: RemoteError) => error.name,
+              ),
+          )
       const outcomes = await Promise.all(calls)
       const [done, made] = [outcomes.filter((each) => each === 'done').length, await busy.saved()]
       assert.ok(outcomes.includes('Busy') && done >= 0.8 * made, `${done} of ${made}`)
@@ -91,7 +101,10 @@ for (const { name, options } of TRANSPORTS)
         const socket = also(new Request({ routingId: 'till', linger: 0 }))
         const greeted = new Promise((resolve) => socket.events.on('handshake', resolve))
         socket.connect(address)
-        await socket.send(['CALL', JSON.stringify({ interface: 'test.busy', method: 'echo', args: { text } })])
+        await socket.send([
+          'CALL',
+          JSON.stringify({ interface: 'test.busy', method: 'echo', args: { text } }),
+        ])
         await greeted
         return socket
       }

@@ -22,15 +22,24 @@ describe('three instances that are restarted in turn under constant calls', func
       it(`lose no call and make none twice, ${way}, ${isSecured ? 'with' : 'without'} CURVE`, async () => {
         const certificate = isSecured ? Certificate.generate() : undefined
         const key = certificate ? `#${certificate.publicKey}` : ''
-        const names = way.includes('nameserver') && also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', certificate }))
+        const names =
+          way.includes('nameserver') &&
+          also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', certificate }))
         const located = names ? { nameserver: names.address + key } : {}
         const booked: number[] = []
         const forwarder = also(new Forwarder())
         const daemons: Daemon[] = []
 
         async function start(index: number): Promise<void> {
-          const started = await daemon({ certificate, service: `/ledger/${index}`, grace: 60_000, ...located })
-          started.provide('test.ledger', { book: (entry: number) => sleep(entry % 5, booked.push(entry) && entry) })
+          const started = await daemon({
+            certificate,
+            service: `/ledger/${index}`,
+            grace: 60_000,
+            ...located,
+          })
+          started.provide('test.ledger', {
+            book: (entry: number) => sleep(entry % 5, booked.push(entry) && entry),
+          })
           await started.registered
           daemons[index] = started
           forwarder.backends = daemons.map((each) => each.address)
@@ -43,7 +52,9 @@ describe('three instances that are restarted in turn under constant calls', func
 
         async function callConstantly(): Promise<void> {
           const com = context(located)
-          const ledger = names ? await com.locate<Ledger>('test.ledger') : com.connect<Ledger>(address, 'test.ledger')
+          const ledger = names
+            ? await com.locate<Ledger>('test.ledger')
+            : com.connect<Ledger>(address, 'test.ledger')
           while (!isOver) {
             oneway(ledger).book(made++)
             const entry = made++

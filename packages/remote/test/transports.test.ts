@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { type AddressInfo, createServer, type Socket } from 'node:net'
 import { Certificate } from 'czmq'
-import { type RemoteError, call, current, Nameserver, oneway, ping } from '../src/index.ts'
+import { call, current, Nameserver, oneway, ping, type RemoteError } from '../src/index.ts'
 import { pauseAfter } from '../src/transport/connector.ts'
 import { probe } from '../src/transport/probe.ts'
 import { freshFolder } from './helpers/folder.ts'
@@ -44,7 +44,9 @@ for (const { name, options } of TRANSPORTS)
     /** The error of a call, once an attempt has failed: a busy machine may need longer for that than the call waits. */
     async function failureAt(address: string): Promise<RemoteError> {
       for (let connectTimeout = 60; ; connectTimeout *= 2) {
-        const error = await connect(address, { connectTimeout }).who().then(assert.fail, (each: RemoteError) => each)
+        const error = await connect(address, { connectTimeout })
+          .who()
+          .then(assert.fail, (each: RemoteError) => each)
         if (error.cause || error.name !== 'ServiceNotAvailable') return error
       }
     }
@@ -108,7 +110,9 @@ for (const { name, options } of TRANSPORTS)
       const closing = old.service.close()
       assert.equal(await proxy.who(), 'new')
       if (name === 'direct') {
-        const reason = await new Promise((resolve) => probe(old.service.address, (error) => resolve(error?.code)))
+        const reason = await new Promise((resolve) =>
+          probe(old.service.address, (error) => resolve(error?.code)),
+        )
         assert.equal(reason, 'ECONNREFUSED')
       }
       old.gate.resolve()
@@ -117,7 +121,9 @@ for (const { name, options } of TRANSPORTS)
     })
 
     it('finds the successor of its only service while a call waits', async () => {
-      const { address: nameserver } = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', ...options }))
+      const { address: nameserver } = also(
+        await Nameserver.start({ address: 'tcp://127.0.0.1:*', ...options }),
+      )
       const old = await serve('old', { nameserver, service: '/who' })
       const com = context({ ...options, nameserver })
       const proxy = await com.locate<Who>('test.who')
@@ -129,7 +135,9 @@ for (const { name, options } of TRANSPORTS)
     })
 
     it('delivers one-way calls before a context closes, the first and large ones, too', async () => {
-      const { address: nameserver } = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', ...options }))
+      const { address: nameserver } = also(
+        await Nameserver.start({ address: 'tcp://127.0.0.1:*', ...options }),
+      )
       const { service, notes } = await serve('one', { nameserver })
       for (const uri of [service.uriOf('test.who'), 'name:test.who']) {
         const com = context({ ...options, nameserver })

@@ -222,7 +222,12 @@ export class Reception {
     const session = resumed ?? this.#newSession(header.session_id, address, key)
     const about = { code: 0, session_id: session.id, boot, service, resumed: resumed !== undefined }
     const { draining } = this.shutdown
-    const answer = { ...about, meta: this.#provider.meta(), smallParts: true, ...(draining.begun && { draining: true }) }
+    const answer = {
+      ...about,
+      meta: this.#provider.meta(),
+      smallParts: true,
+      ...(draining.begun && { draining: true }),
+    }
     session.moves = header.moves === true
     session.link.greeted(header)
     if (!resumed && this.#admission) {

@@ -22,7 +22,10 @@ export class Forwarder {
       return
     }
     const far = connect({ port: portOf(backend), host: '127.0.0.1', noDelay: true })
-    for (const [one, other] of [[near, far], [far, near]] as const) {
+    for (const [one, other] of [
+      [near, far],
+      [far, near],
+    ] as const) {
       this.#ends.add(one)
       one.on('error', () => other.destroy()).on('close', () => this.#ends.delete(one))
       one.pipe(other)

@@ -8,10 +8,19 @@ describe('frames of less than 1 MiB', () => {
   it('are sent in small parts, in their order, until the line has shown its speed, and again after it broke', () => {
     const sent: Frame[][] = []
     const sender = new FragmentSender((frames) => sent.push(frames) > 0)
-    const largest = (): number => Math.max(...sent.splice(0).flat().map((each) => each.length))
+    const largest = (): number =>
+      Math.max(
+        ...sent
+          .splice(0)
+          .flat()
+          .map((each) => each.length),
+      )
     sender.send(photo)
     sender.send(pack('CALL', { id: 2, interface: 'a.b' }))
-    assert.deepEqual(sent.slice(-3).map(([, command]) => command), ['PART', 'CALL', 'CALL'])
+    assert.deepEqual(
+      sent.slice(-3).map(([, command]) => command),
+      ['PART', 'CALL', 'CALL'],
+    )
     assert.equal(largest(), 16_384)
     while (!sender.isIdle) sender.taken()
     sender.send(photo)

@@ -6,8 +6,16 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { Worker } from 'node:worker_threads'
 import { Dealer, Router, context as shared } from 'czmq'
 import fc from 'fast-check'
-import { command, DEALER, ROUTER } from '../../../../../src/direct/zmtp/handshake.ts'
-import { encodeParts } from '../../../../../src/direct/zmtp/encoder.ts'
+import {
+  asBuffers,
+  bytesOf,
+  command,
+  DEALER,
+  encodeParts,
+  message,
+  OPENINGS,
+  ROUTER,
+} from '../../../../../test/helpers/zmtp.ts'
 import { Connector } from '../../../src/transport/connector.ts'
 import { heartbeatOptions } from '../../../src/transport/heartbeat.ts'
 import type { ServerSocketOptions } from '../../../src/transport/server-socket.ts'
@@ -17,7 +25,6 @@ import { portOf } from '../../helpers/cable.ts'
 import { freshFolder } from '../../helpers/folder.ts'
 import { opened, until } from '../../helpers/opened.ts'
 import { Program } from '../../helpers/programs.ts'
-import { asBuffers, bytesOf, message, OPENINGS } from '../../../../../test/helpers/zmtp.ts'
 import { hasDirectSockets } from '../../helpers/transports.ts'
 
 const TCP = 'tcp://127.0.0.1:*'
@@ -230,7 +237,11 @@ suite('direct sockets', () => {
   })
 
   it("repeat the context of each PING, and disconnect after the peer's time to live", async () => {
-    const peer = plainPeer(await echoServer(), DEALER.opening, ...['a', 'b', 'c'].map((each) => command('PING', `\0\x02${each}`)))
+    const peer = plainPeer(
+      await echoServer(),
+      DEALER.opening,
+      ...['a', 'b', 'c'].map((each) => command('PING', `\0\x02${each}`)),
+    )
     await until(() => peer.socket.closed)
     for (const each of ['a', 'b', 'c']) assert.ok(peer.bytes.includes(command('PONG', each)), each)
   })

@@ -67,6 +67,6 @@ const own = new Module(__filename)
 own.filename = __filename
 module.exports = { ...(own.require ? own : module).require(\`\${__dirname}/${name}.js\`) }
 // Compilers need not make up a default export
-Object.defineProperty(module.exports, '__esModule', { value: true })
+Object.defineProperty(module.exports, '__esModule', { value: true, enumerable: false })
 `
 }

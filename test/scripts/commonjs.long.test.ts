@@ -12,6 +12,7 @@ const ENTRIES = [
   'czmq/direct',
   'czmq/draft',
   'czmq/text',
+  'czmq/v5-compat',
   '@czmq/remote',
   '@czmq/remote/http',
   '@czmq/remote/pyro',

@@ -3,7 +3,7 @@
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { SetupError } from '../../setup/machine.mjs'
+import { run, SetupError } from '../../setup/machine.mjs'
 import { isNative } from './install.mjs'
 import { npmProgram } from './isolation.mjs'
 
@@ -11,17 +11,10 @@ import { npmProgram } from './isolation.mjs'
 
 const options = ['--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error', '--prefer-offline']
 /** Debian's Python, which has the package python3-jupyter-client. */
-const notebook = `child_process.execFileSync('/usr/bin/python3', ['notebook.py', process.execPath], { stdio: 'inherit' })`
+const python = '/usr/bin/python3'
 const installedNames = `fs.readdirSync('node_modules', { recursive: true })
   .filter((path) => /(^|\\/)zeromq\\/package.json$/.test(path))
   .map((path) => require('./node_modules/' + path).name).join()`
-
-/** @type {[what: string, args: string[], printed: RegExp][]} */
-const programs = [
-  ['zeromq is czmq', ['-p', installedNames], /^czmq\n$/],
-  ['zerorpc', ['zerorpc.cjs'], /^hello Ada 1 2 3$/m],
-  ['tslab as a kernel of Jupyter', ['-e', notebook], /^the answer is 42\nheartbeat True$/m],
-]
 
 /**
  * @param {import('../../setup/machine.mjs').Machine} machine
@@ -35,11 +28,12 @@ export function* tryDependents(machine, world, packed) {
     cpSync(join(machine.project, 'test/package/dependents'), folder, { recursive: true })
     replaceZeromq(join(folder, 'package.json'), packed)
     world(folder, [npmProgram(machine), 'install', ...options])
-    for (const [what, args, printed] of programs) {
-      const output = world(folder, args)
-      if (!printed.test(output)) throw new SetupError(`${what} printed:\n${output}`)
-      yield `in place of zeromq.js: ${what}: fine`
-    }
+    yield expect('zeromq is czmq', world(folder, ['-p', installedNames]), /^czmq\n$/)
+    yield expect('zerorpc', world(folder, ['zerorpc.cjs']), /^hello Ada 1 2 3$/m)
+    // Jupyter itself needs the system's libzmq, so a cell prints which library the kernel has
+    const notebook = run(machine, python, [join(folder, 'notebook.py'), process.execPath])
+    const output = notebook.ok ? notebook.output : notebook.problem
+    yield expect('tslab as a kernel of Jupyter', output, /^42 with the package\nheartbeat True$/m)
   } finally {
     rmSync(folder, { recursive: true })
   }
@@ -55,4 +49,14 @@ function replaceZeromq(manifest, packed) {
   )
   overrides.zeromq = `file:${packed.find(({ name }) => name === 'czmq')?.file}`
   writeFileSync(manifest, JSON.stringify({ ...JSON.parse(readFileSync(manifest, 'utf8')), overrides }))
+}
+
+/**
+ * @param {string} what
+ * @param {string} output
+ * @param {RegExp} printed
+ */
+function expect(what, output, printed) {
+  if (!printed.test(output)) throw new SetupError(`${what} printed:\n${output}`)
+  return `in place of zeromq.js: ${what}: fine`
 }

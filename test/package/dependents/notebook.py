@@ -1,6 +1,7 @@
 """Starts tslab as a kernel of Jupyter, runs two cells, and shuts it down: notebook.py NODE"""
 
 import json
+import os
 import sys
 from pathlib import Path
 
@@ -8,7 +9,13 @@ from jupyter_client.kernelspec import KernelSpecManager
 from jupyter_client.manager import KernelManager
 
 TIMEOUT = 120
+CELLS = [
+    "const answer: number = 6 * 7",
+    'console.log(`${answer} with the ${require("zeromq").library.origin}`)',
+]
 
+os.chdir(Path(__file__).parent)
+os.environ.pop("CZMQ_LIBRARY", None)
 kernel = Path("kernels/tslab")
 kernel.mkdir(parents=True)
 command = [sys.argv[1], "node_modules/tslab/bin/tslab", "kernel", "--config-path", "{connection_file}"]
@@ -21,7 +28,7 @@ client = manager.client()
 try:
     client.start_channels()
     client.wait_for_ready(timeout=TIMEOUT)
-    for cell in ["const answer: number = 6 * 7", "console.log(`the answer is ${answer}`)"]:
+    for cell in CELLS:
         client.execute_interactive(cell, timeout=TIMEOUT)
     print("heartbeat", client.hb_channel.is_beating())
 finally:

@@ -20,12 +20,17 @@ export interface Operation {
 /** A class as a value. */
 export type Constructor = new (...args: never[]) => object
 
-/** `C` is raw by contract; what crashes there is its caller's business. */
-const RAW = 'C'
+/**
+ * `C` is raw by contract; what crashes there is its caller's business. The API of version 5 calls only the sockets, and
+ * reports failures as `error` events, which throw without a listener.
+ */
+const NOT_WALKED = ['C', 'v5']
 
 /** Everything that can be done, in a fixed order. */
 export function operations(): Operation[] {
-  return Object.entries(czmq).flatMap(([name, value]) => (name === RAW ? [] : operationsOf(name, value)))
+  return Object.entries(czmq).flatMap(([name, value]) =>
+    NOT_WALKED.includes(name) ? [] : operationsOf(name, value),
+  )
 }
 
 /** The exported classes by name; those in an object as `types.Message`. */
@@ -33,7 +38,7 @@ export function classes(): Map<string, Constructor> {
   const found = new Map<string, Constructor>()
   for (const [name, value] of Object.entries(czmq)) {
     if (isClass(value)) found.set(name, value)
-    else if (isNamespace(value) && name !== RAW) {
+    else if (isNamespace(value) && !NOT_WALKED.includes(name)) {
       for (const [inner, each] of Object.entries(value))
         if (isClass(each)) found.set(`${name}.${inner}`, each)
     }
@@ -44,7 +49,8 @@ export function classes(): Map<string, Constructor> {
 /** The namespaces that make handles, by name. */
 export function namespaces(): Map<string, Record<string, unknown>> {
   const found = Object.entries(czmq).filter(
-    ([name, value]) => name !== RAW && isNamespace(value) && isFunction(Reflect.get(value, 'new')),
+    ([name, value]) =>
+      !NOT_WALKED.includes(name) && isNamespace(value) && isFunction(Reflect.get(value, 'new')),
   )
   return new Map(found) as Map<string, Record<string, unknown>>
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { AsyncLocalStorage } from 'node:async_hooks'
-import { Busy, type Context, expose, oneway } from '../src/index.ts'
+import { Busy, batch, type Context, expose, oneway } from '../src/index.ts'
 import { deferred, opened } from './helpers/opened.ts'
 import { TRANSPORTS } from './helpers/transports.ts'
 
@@ -98,6 +98,16 @@ for (const { name, options } of TRANSPORTS)
       }
       assert.equal(await closed.promise, 'rows')
       assert.equal(await (await proxy.later()).ask(), 'later')
+    })
+
+    it('are those of its own call in each stream of a batch', async () => {
+      function* rows(): Generator<string> {
+        yield read()
+      }
+      const { service, proxy } = await serve({ one: rows, two: rows })
+      service.use((call, next) => store.run(call.method, next))
+      const streams = await batch(proxy, (each) => [each.one(), each.two()])
+      assert.deepEqual(await Promise.all(streams.map(all)), [['one'], ['two']])
     })
 
     it('are empty in the methods of a daemon that a request has started', async () => {

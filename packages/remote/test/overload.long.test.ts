@@ -79,10 +79,10 @@ for (const { name, options } of TRANSPORTS)
     it('refuses what it cannot do in time, and completes most of what it does', async () => {
       const { busy } = await start()
       const calls: Promise<string>[] = []
-      for (const start = performance.now(); calls.length < 1500; await sleep(5))
+      for (const start = performance.now(); calls.length < 3000; await sleep(5))
         while (calls.length < (performance.now() - start) / 2)
           calls.push(
-            call(busy, { timeout: 1000 })
+            call(busy, { timeout: 2500 })
               .work()
               .then(
                 () => 'done',

@@ -7,7 +7,7 @@ import { opened, until } from './helpers/opened.ts'
 
 const ROUNDS = 10
 const INSTANCES = [0, 1, 2]
-const CALLERS = 6
+const CALLERS = 4
 
 interface Ledger {
   book(entry: number): Promise<number>

@@ -149,6 +149,7 @@ for (const { name, options } of TRANSPORTS)
       await ping(proxy)
       oneway(proxy).note(Buffer.alloc(3_000_000))
       await com.close()
+      oneway(proxy).note('too late')
       assert.deepEqual([notes.slice(0, 4), (notes[4] as Buffer).length], [[1, 2, 1, 2], 3_000_000])
     })
 

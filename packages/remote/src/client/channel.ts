@@ -69,6 +69,10 @@ export class Channel {
     return this.#retired.size > 0
   }
 
+  get isClosed(): boolean {
+    return this.#closed
+  }
+
   /** Whether it has no session that takes calls. */
   get isIdle(): boolean {
     return this.#current === null

@@ -224,7 +224,8 @@ export class ServiceRoute implements Route {
   /** Without a connection it is a one-way batch, which the daemon confirms before it makes the call. So it can be sent again, like any call. */
   #cast(channel: Channel | null, method: string, args: Arguments, options: CallOptions): void {
     const { outbox } = this.#instances
-    if (!channel) {
+    // As with any lost one-way call, the caller gets no error
+    if (!channel || channel.isClosed) {
       outbox.add(Promise.reject(this.#nobody()))
       return
     }

@@ -3,7 +3,7 @@ import { isThenable } from '../common/thenable.ts'
 import { errorToJson, type Stacks, textOf } from '../protocol/error-codec.ts'
 import type { Header } from '../protocol/messages.ts'
 import type { Task, Traits } from './incoming-call.ts'
-import { canTravel } from './reference-table.ts'
+import { canTravel, keepScope } from './reference-table.ts'
 
 /** How a call of a batch has ended. */
 type Entry = { value: unknown } | { failure: object }
@@ -70,11 +70,13 @@ function makeEntry(
     // It is encoded with the whole answer
     return { failure: errorToJson(error, maker.host.stacks, orText) }
   }
+  const succeeded = (value: unknown): Entry => {
+    keepScope(value, context.scope)
+    return { value }
+  }
   try {
     const result = maker.make(task)
-    return isThenable(result)
-      ? Promise.resolve(result).then((value) => ({ value }), failed)
-      : { value: result }
+    return isThenable(result) ? Promise.resolve(result).then(succeeded, failed) : succeeded(result)
   } catch (error) {
     return failed(error)
   }

@@ -1,12 +1,5 @@
 import type { Activity } from '../common/closers.ts'
-import {
-  BadRequest,
-  Busy,
-  CODES,
-  ConnectionLost,
-  type RemoteError,
-  ServiceNotAvailable,
-} from '../common/errors.ts'
+import { Busy, ConnectionLost, type RemoteError, ServiceNotAvailable } from '../common/errors.ts'
 import {
   type CallContext,
   type Caller,
@@ -15,7 +8,6 @@ import {
   release,
   type Store,
 } from '../interface/call-context.ts'
-import { Decoder } from '../protocol/decoder.ts'
 import { Encoder } from '../protocol/encoder.ts'
 import { ofOwnCall } from '../protocol/error-codec.ts'
 import { packFailure } from '../protocol/error-message.ts'
@@ -34,6 +26,7 @@ import { FragmentSender } from '../transport/fragment-sender.ts'
 import type { NetworkScope } from '../transport/network-scope.ts'
 import { CallWriter, markAgain } from './call-writer.ts'
 import type { Load } from './connection-load.ts'
+import { Dispatcher } from './dispatcher.ts'
 import { introductionOf } from './forwarding.ts'
 import type { Host } from './incoming-call.ts'
 import type { Batch, Call, Made, Target } from './outgoing-call.ts'
@@ -94,8 +87,7 @@ export class Link implements ReferencePort {
   /** Attachments of a message that is to come. */
   readonly parts: FragmentReceiver
   readonly #send: Send
-  /** Sends past what waits. */
-  readonly #sendFirst: Send
+  readonly #dispatcher: Dispatcher
   readonly #outgoing: FragmentSender
   readonly #window: SendWindow
   readonly #host: Host
@@ -105,8 +97,8 @@ export class Link implements ReferencePort {
   readonly #reach: NetworkScope
   readonly #introductions: ProxyFactory
   readonly #releases: Releases
-  /** The numbers of the last message of ours that says what is not used any more, and of the other end's. */
-  #drops = { sent: 0, received: 0 }
+  /** The number of our last DROP. */
+  #lastDrop = 0
   /** Runs when answers have come since the other side was told: one for all of them. */
   #telling: NodeJS.Timeout | undefined
   /** The id of the first call after the last one-way call; 0 once a response has shown that the peer has read that. */
@@ -126,7 +118,6 @@ export class Link implements ReferencePort {
       return sent
     }
     this.#send = send
-    this.#sendFirst = options.send
     this.parts = new FragmentReceiver(options.largest, options.mostValues)
     this.#host = host
     this.#stub = stub
@@ -150,6 +141,17 @@ export class Link implements ReferencePort {
       window: this.#window,
       load: options.load,
       scopeOf: ({ object, within }) => this.calls.scopeOf(within, object) ?? this.table.scopeOf(object),
+    })
+    this.#dispatcher = new Dispatcher({
+      calls: this.calls,
+      running: this.running,
+      table: this.table,
+      incoming: this.parts,
+      outgoing: this.#outgoing,
+      window: this.#window,
+      sendFirst: options.send,
+      emit: (command, header) => this.emit(command, header),
+      answered: (packet) => this.#answered(packet),
     })
   }
 
@@ -246,69 +248,9 @@ export class Link implements ReferencePort {
     return true
   }
 
-  /** A message has come. Throws what is to be told to the sender. */
+  /** A message has arrived. Throws what is to be told to the sender. */
   receive(message: Packet, delay?: Delay): void {
-    try {
-      this.#take(this.parts.complete(message), delay)
-    } catch (error) {
-      if (!this.#failWaiting(message, error)) throw error
-    }
-  }
-
-  /** What cannot be read is told to who waits for it here; false when nobody does. */
-  #failWaiting({ command, header }: Packet, error: unknown): boolean {
-    if (command === 'OK' || command === 'FAIL') this.calls.take(header.id)?.reject(error)
-    else if (command === 'ITEM' || command === 'END')
-      this.table.inflows.get(header.id as number)?.leave(error as Error)
-    else return false
-    return true
-  }
-
-  #take(packet: Packet, delay: Delay | undefined): void {
-    const { command, header } = packet
-    switch (command) {
-      case 'PART':
-        if (header.taken === true) {
-          this.#outgoing.taken()
-          return
-        }
-        this.parts.add(packet)
-        if (typeof header.answers === 'number') this.calls.progressed(header.answers)
-        this.#sendFirst(pack('PART', { taken: true }))
-        return
-      case 'CALL':
-      case 'CAST':
-      case 'BATCH':
-        this.running.receive(packet, delay)
-        return
-      case 'OK':
-      case 'FAIL':
-        this.#answered(packet)
-        return
-      case 'CANCEL':
-        this.#cancelled(header)
-        return
-      case 'NEXT':
-        this.#next(header)
-        return
-      case 'ITEM':
-        this.#items(packet)
-        return
-      case 'END':
-        this.table.inflows.get(header.id as number)?.ended(header, this.#decoder(packet))
-        return
-      case 'PING':
-        this.running.acknowledge(header)
-        if (typeof header.id === 'number')
-          this.#whenRead(() => this.emit('OK', { id: header.id, code: 0, result: null }))
-        return
-      case 'DROP':
-        this.#dropped(header)
-        return
-      case 'HELLO':
-      case 'BYE':
-        return
-    }
+    this.#dispatcher.receive(message, delay)
   }
 
   /** A call has come that was given up meanwhile. */
@@ -323,46 +265,6 @@ export class Link implements ReferencePort {
     this.#telling ??= this.#tellSoon()
     if (pending.id >= this.#lastCast && this.#outgoing.isIdle) this.#lastCast = 0
     settle(pending, packet, this.table)
-  }
-
-  #cancelled({ id, stream }: Header): void {
-    if (stream === undefined) this.running.cancel(id)
-    else this.table.outflows.get(stream as number)?.cancel()
-  }
-
-  /** It can come again after a connection has broken; references are counted. */
-  #dropped({ refs, seq }: Header): void {
-    if (typeof seq === 'number') {
-      if (seq <= this.#drops.received) return
-      this.#drops.received = seq
-    }
-    this.table.dropped(refs)
-  }
-
-  /** Who asks for a stream that is not there any more must not wait for it. */
-  #next(header: Header): void {
-    const outflow = this.table.outflows.get(header.id as number)
-    this.#whenRead(() => {
-      if (outflow) outflow.next(header)
-      else this.emit('END', { id: header.id, code: CODES.GONE, error: 'The stream has ended' })
-    })
-  }
-
-  /** Answers the other end when it has room for that. */
-  #whenRead(answer: () => void): void {
-    if (this.#window.isFull) this.#window.wait(answer)
-    else answer()
-  }
-
-  #items(packet: Packet): void {
-    const { id, values } = packet.header
-    if (!Array.isArray(values)) throw new BadRequest('The items of a stream are not an array')
-    this.table.inflows.get(id as number)?.items(packet.header, values, this.#decoder(packet))
-  }
-
-  #decoder({ attachments }: Packet): (json: unknown) => unknown {
-    const decoder = new Decoder(attachments, this.table)
-    return (json) => decoder.decode(json)
   }
 
   /** {@link StreamPort} */
@@ -385,7 +287,7 @@ export class Link implements ReferencePort {
   }
 
   drop(id: number, count: number): void {
-    if (!this.#ended) this.emit('DROP', { refs: [[id, count]], seq: ++this.#drops.sent })
+    if (!this.#ended) this.emit('DROP', { refs: [[id, count]], seq: ++this.#lastDrop })
   }
 
   stub(id: number, kind: 'function' | 'object'): object {
@@ -441,7 +343,8 @@ export class Link implements ReferencePort {
     this.calls.restart()
     this.table.clear()
     this.#releases.clear()
-    this.#drops = { sent: 0, received: 0 }
+    this.#lastDrop = 0
+    this.#dispatcher.lastDrop = 0
     this.flush()
   }
 

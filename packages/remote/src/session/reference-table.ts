@@ -57,6 +57,14 @@ interface Origin {
 
 const origins = new WeakMap<object, Origin>()
 
+/** The stores with which results were made that are not sent yet. One response to a batch has the results of many calls. */
+const resultScopes = new WeakMap<object, Scope>()
+
+/** Has a result keep these stores if it is sent by reference. */
+export function keepScope(result: unknown, scope: Scope | undefined): void {
+  if (scope && Object(result) === result) resultScopes.set(result as object, scope)
+}
+
 /** Ids are never those of another connection: who has an old one is told so. */
 const firstId = (): number => randomInt(2 ** 47)
 
@@ -140,6 +148,13 @@ export class ReferenceTable implements References {
   }
 
   send(value: object): unknown {
+    const scope = this.#lent ? resultScopes.get(value) : undefined
+    if (!scope) return this.#reference(value)
+    resultScopes.delete(value)
+    return scope.runInAsyncScope(() => this.#reference(value))
+  }
+
+  #reference(value: object): unknown {
     const origin = origins.get(value)
     if (origin?.table === this) return { yours: origin.id }
     if (typeof value === 'function') return { function: this.export(value) }

@@ -1,0 +1,140 @@
+import { BadRequest, CODES } from '../common/errors.ts'
+import { Decoder } from '../protocol/decoder.ts'
+import { type Command, type Delay, type Header, type Packet, pack, type Send } from '../protocol/messages.ts'
+import type { FragmentReceiver } from '../transport/fragment-receiver.ts'
+import type { FragmentSender } from '../transport/fragment-sender.ts'
+import type { PendingCalls } from './pending-calls.ts'
+import type { ReferenceTable } from './reference-table.ts'
+import type { RunningCalls } from './running-calls.ts'
+import type { SendWindow } from './send-window.ts'
+
+/** The parts of a link that messages are for. */
+interface LinkParts {
+  calls: PendingCalls
+  running: RunningCalls
+  table: ReferenceTable
+  incoming: FragmentReceiver
+  outgoing: FragmentSender
+  window: SendWindow
+  /** Sends past what waits. */
+  sendFirst: Send
+  emit(command: Command, header: Header): void
+  /** A response has arrived. */
+  answered(packet: Packet): void
+}
+
+/** Hands each message of a session to the part of its link that it is for. */
+export class Dispatcher {
+  /** The number of the peer's last DROP. */
+  lastDrop = 0
+  readonly #link: LinkParts
+
+  constructor(link: LinkParts) {
+    this.#link = link
+  }
+
+  /** A message has come. Throws what is to be told to the sender. */
+  receive(message: Packet, delay?: Delay): void {
+    try {
+      this.#take(this.#link.incoming.complete(message), delay)
+    } catch (error) {
+      if (!this.#failWaiting(message, error)) throw error
+    }
+  }
+
+  /** What cannot be read is told to who waits for it here; false when nobody does. */
+  #failWaiting({ command, header }: Packet, error: unknown): boolean {
+    if (command === 'OK' || command === 'FAIL') this.#link.calls.take(header.id)?.reject(error)
+    else if (command === 'ITEM' || command === 'END')
+      this.#link.table.inflows.get(header.id as number)?.leave(error as Error)
+    else return false
+    return true
+  }
+
+  #take(packet: Packet, delay: Delay | undefined): void {
+    const { command, header } = packet
+    switch (command) {
+      case 'PART':
+        if (header.taken === true) {
+          this.#link.outgoing.taken()
+          return
+        }
+        this.#link.incoming.add(packet)
+        if (typeof header.answers === 'number') this.#link.calls.progressed(header.answers)
+        this.#link.sendFirst(pack('PART', { taken: true }))
+        return
+      case 'CALL':
+      case 'CAST':
+      case 'BATCH':
+        this.#link.running.receive(packet, delay)
+        return
+      case 'OK':
+      case 'FAIL':
+        this.#link.answered(packet)
+        return
+      case 'CANCEL':
+        this.#cancelled(header)
+        return
+      case 'NEXT':
+        this.#next(header)
+        return
+      case 'ITEM':
+        this.#items(packet)
+        return
+      case 'END':
+        this.#link.table.inflows.get(header.id as number)?.ended(header, this.#decoder(packet))
+        return
+      case 'PING':
+        this.#link.running.acknowledge(header)
+        if (typeof header.id === 'number')
+          this.#whenRead(() => this.#link.emit('OK', { id: header.id, code: 0, result: null }))
+        return
+      case 'DROP':
+        this.#dropped(header)
+        return
+      case 'HELLO':
+      case 'BYE':
+        return
+    }
+  }
+
+  #cancelled({ id, stream }: Header): void {
+    if (stream === undefined) this.#link.running.cancel(id)
+    else this.#link.table.outflows.get(stream as number)?.cancel()
+  }
+
+  /** It can come again after a connection has broken; references are counted. */
+  #dropped({ refs, seq }: Header): void {
+    if (typeof seq === 'number') {
+      if (seq <= this.lastDrop) return
+      this.lastDrop = seq
+    }
+    this.#link.table.dropped(refs)
+  }
+
+  /** Who asks for a stream that is not there any more must not wait for it. */
+  #next(header: Header): void {
+    const outflow = this.#link.table.outflows.get(header.id as number)
+    this.#whenRead(() => {
+      if (outflow) outflow.next(header)
+      else this.#link.emit('END', { id: header.id, code: CODES.GONE, error: 'The stream has ended' })
+    })
+  }
+
+  /** Answers the other end when it has room for that. */
+  #whenRead(answer: () => void): void {
+    if (this.#link.window.isFull) this.#link.window.wait(answer)
+    else answer()
+  }
+
+  #items(packet: Packet): void {
+    const { id, values } = packet.header
+    if (!Array.isArray(values)) throw new BadRequest('The items of a stream are not an array')
+    this.#link.table.inflows.get(id as number)?.items(packet.header, values, this.#decoder(packet))
+  }
+
+  #decoder({ attachments }: Packet): (json: unknown) => unknown {
+    const decoder = new Decoder(attachments, this.#link.table)
+    return (json) => decoder.decode(json)
+  }
+}

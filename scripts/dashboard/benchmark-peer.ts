@@ -1,5 +1,5 @@
-// The programs of the dashboard's benchmark: `services COUNT` or `gateway NAMESERVER`. Each prints its address, replies to
-// each line of its input with its CPU time in milliseconds, and ends with its input.
+// The programs of the dashboard's benchmark: `nameserver`, `services NAMESERVER FIRST LAST` and `gateway NAMESERVER`.
+// Each prints an address, replies to each line of its input with its CPU time in milliseconds, and ends with its input.
 
 import { createInterface } from 'node:readline'
 import { Context, Daemon, Nameserver } from '@czmq/remote'
@@ -7,11 +7,10 @@ import { HttpGateway } from '@czmq/remote/http'
 
 const METHODS = ['create', 'read', 'update', 'remove', 'list']
 
-/** A nameserver, and daemons with a port each, whose methods have all been called. */
-async function services(count: number): Promise<string> {
-  const { address: nameserver } = await Nameserver.start({ address: 'tcp://127.0.0.1:*' })
+/** Daemons with a port each, whose methods have all been called. */
+async function services(nameserver: string, first: number, last: number): Promise<string> {
   const object = Object.fromEntries(METHODS.map((each) => [each, () => each]))
-  for (let index = 1; index <= count; index++) {
+  for (let index = first; index <= last; index++) {
     const about = { service: `/worker/${index}`, metadata: [`rack-${index % 20}`], metrics: true }
     const daemon = await Daemon.start({ address: 'tcp://127.0.0.1:*', nameserver, ...about })
     daemon.provide('com.foo.worker', object)
@@ -26,8 +25,10 @@ async function gateway(nameserver: string): Promise<string> {
   return (await HttpGateway.start({ context: new Context({ nameserver }) })).url
 }
 
-const [role, argument = ''] = process.argv.slice(2)
-console.log(await (role === 'services' ? services(Number(argument)) : gateway(argument)))
+const [role, nameserver = '', first, last] = process.argv.slice(2)
+if (role === 'nameserver') console.log((await Nameserver.start({ address: 'tcp://127.0.0.1:*' })).address)
+else if (role === 'services') console.log(await services(nameserver, Number(first), Number(last)))
+else console.log(await gateway(nameserver))
 for await (const _ of createInterface({ input: process.stdin })) {
   const { user, system } = process.cpuUsage()
   console.log((user + system) / 1000)

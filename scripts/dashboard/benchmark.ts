@@ -13,6 +13,7 @@ if (!Number.isInteger(count) || count < 1)
   throw new RangeError('The number of instances must be a positive integer')
 /** Milliseconds before CPU time is measured, and for which it is. */
 const [SETTLING, PERIOD] = [9000, 21_000]
+const PER_PROCESS = 125
 
 interface Peer extends Disposable {
   readonly address: string
@@ -42,8 +43,13 @@ async function start(...args: string[]): Promise<Peer> {
 }
 
 console.error(`Starting ${whole(count)} daemons; the measurements take about a minute`)
-using services = await start('services', String(count))
-using gateway = await start('gateway', services.address)
+using names = await start('nameserver')
+const starting = Array.from({ length: Math.ceil(count / PER_PROCESS) }, (_, index) => {
+  const [first, last] = [index * PER_PROCESS + 1, Math.min(count, (index + 1) * PER_PROCESS)]
+  return start('services', names.address, String(first), String(last))
+})
+const services = await Promise.all(starting)
+using gateway = await start('gateway', names.address)
 const browser = await launchBrowser()
 const { page } = await openPage(browser)
 /** The page's clock when a condition has become true. */
@@ -80,5 +86,6 @@ const rows = [
   ['the gateway with one viewer', viewed],
   ['the gateway without viewers', await gateway.load(PERIOD / 3)],
 ]
+for (const each of services) each[Symbol.dispose]()
 console.log(table([`${whole(count)} instances`, 'Result'], rows))
 console.log(`\nLoad average: ${loadavg()[0]?.toFixed(1)}`)

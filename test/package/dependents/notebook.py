@@ -10,19 +10,19 @@ from jupyter_client.manager import KernelManager
 
 TIMEOUT = 120
 CELLS = [
-    "const answer: number = 6 * 7",
+    'const answer: number = 6 * 7',
     'console.log(`${answer} with the ${require("zeromq").library.origin}`)',
 ]
 
 os.chdir(Path(__file__).parent)
-os.environ.pop("CZMQ_LIBRARY", None)
-kernel = Path("kernels/tslab")
+os.environ.pop('CZMQ_LIBRARY', None)
+kernel = Path('kernels/tslab')
 kernel.mkdir(parents=True)
-command = [sys.argv[1], "node_modules/tslab/bin/tslab", "kernel", "--config-path", "{connection_file}"]
-specification = {"argv": command, "display_name": "tslab", "language": "typescript"}
-(kernel / "kernel.json").write_text(json.dumps(specification))
+command = [sys.argv[1], 'node_modules/tslab/bin/tslab', 'kernel', '--config-path', '{connection_file}']
+specification = {'argv': command, 'display_name': 'tslab', 'language': 'typescript'}
+(kernel / 'kernel.json').write_text(json.dumps(specification))
 
-manager = KernelManager(kernel_name="tslab", kernel_spec_manager=KernelSpecManager(kernel_dirs=["kernels"]))
+manager = KernelManager(kernel_name='tslab', kernel_spec_manager=KernelSpecManager(kernel_dirs=['kernels']))
 manager.start_kernel()
 client = manager.client()
 try:
@@ -30,7 +30,7 @@ try:
     client.wait_for_ready(timeout=TIMEOUT)
     for cell in CELLS:
         client.execute_interactive(cell, timeout=TIMEOUT)
-    print("heartbeat", client.hb_channel.is_beating())
+    print('heartbeat', client.hb_channel.is_beating())
 finally:
     client.stop_channels()
     manager.shutdown_kernel()

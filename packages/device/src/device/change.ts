@@ -66,9 +66,11 @@ export class Change {
   /** Confirms the commit that waits for it. If none is known, an empty change is committed, which confirms one on most devices. */
   async #confirm(before: string | null): Promise<void> {
     const connection = this.#connection
-    const { accept, session } = this.#configuration
+    const { accept, session, unconfirmed, confirmsInMode } = this.#configuration
     const waiting = connection.unconfirmed
-    const name = waiting?.name ?? (await this.#findUnconfirmed())
+    // Another session may have committed, unless the commit ends with its session
+    const other = () => (unconfirmed !== undefined || confirmsInMode ? this.#findUnconfirmed() : this.#name)
+    const name = waiting?.name ?? (await other())
     if (accept === undefined || name === undefined) return this.#edit([], waiting?.before ?? before)
     this.#name = name
     await (session === undefined ? this.#enter() : this.#toStart())

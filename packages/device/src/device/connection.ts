@@ -1,12 +1,10 @@
 import { Keyring } from '../session/keyring.ts'
 import type { Rule } from '../session/machine.ts'
-import { observed } from '../session/observed.ts'
 import { Observer } from '../session/observer.ts'
 import { Redactor } from '../session/redact.ts'
 import { hasLine } from '../session/refusal.ts'
-import { type Output, type RefusedStep, Session } from '../session/session.ts'
+import type { Output, RefusedStep, Session } from '../session/session.ts'
 import { Ended } from '../session/terminal.ts'
-import { transcoded } from '../session/transcoded.ts'
 import { type Encoding, encodingOf } from '../target/encoding.ts'
 import {
   AuthenticationFailed,
@@ -20,22 +18,18 @@ import {
 import type { Destination, Route } from '../target/place.ts'
 import { nameOf } from '../target/url.ts'
 import type { Channel, Request } from '../transport/channel.ts'
-import { Replay } from '../transport/replay.ts'
 import { Continuity } from './continuity.ts'
 import { detect } from './detect.ts'
 import { DriverChoice, type Profile } from './driver-choice.ts'
-import { type Guard, guarded } from './guard.ts'
+import type { Guard } from './guard.ts'
 import { endOfLogin, silentProgram } from './login-failures.ts'
 import type { CommandOptions, DeviceOptions } from './options.ts'
 import { OwnRules } from './own-rules.ts'
-import { CommandFailed, type Platform, Reply } from './reply.ts'
-import { channelsOf, type TransportContext, transportOf } from './transport-of.ts'
+import { CommandFailed, failureOf, type Platform, Reply } from './reply.ts'
+import { sessionOf } from './session-of.ts'
+import { channelsOf, type TransportContext } from './transport-of.ts'
 
 const INCOMPLETE = 'The command is not complete: a quote, a bracket or a block in it is not closed'
-/** A line that says why a command has failed. */
-const REASON = /^ *%|error|fail|invalid|MINOR|MAJOR/i
-/** Programs of local:// that are shells. Without a name, it is the user's. */
-const SHELL = /^(\S*\/)?(ba|da|a|k|z|fi|t?c)?sh( |$)|^$/
 /** In the mode `config`, these commands are not lines of a configuration. */
 const SHOWING = /^\s*(do|run|sh(ow?)?|dis(p\w*)?|more|get|info|compare)\s/
 
@@ -97,7 +91,7 @@ export class Connection {
 
   /** Opens a session, whatever the last one was in. */
   begin(): Promise<Session> {
-    this.#continuity.forget()
+    if (this.mode === null) this.#continuity.forget()
     return this.open()
   }
 
@@ -128,9 +122,12 @@ export class Connection {
   }
 
   async #logIn(signal: AbortSignal): Promise<Session> {
-    const { session, replay } = this.#newSession()
+    const parts = { behaviour: this.profile.behaviour, observer: this.observer, guard: () => this.guard() }
+    const { session, replay } = sessionOf(this.#route, this.#context(), parts)
     this.#session = session
     this.reached = null
+    // The device has rolled back with the session
+    if (this.profile.configuration?.confirmsInMode) this.unconfirmed = null
     try {
       await session.logIn(signal, this.#rules())
       if (!this.#choice.isFinal) {
@@ -150,25 +147,6 @@ export class Connection {
         error instanceof Timeout && session.screen === '' && this.#to.address.protocol === 'local'
       throw await this.#failed(session, isSilent ? silentProgram(this.#to.address.host) : error, false)
     }
-  }
-
-  #newSession(): { session: Session; replay: Replay | null } {
-    const { connectTimeout, settle } = this.#options
-    const parts = { keyring: this.#keyring, redactor: this.#redactor, connectTimeout, settle }
-    const transport = transportOf(this.#route, this.#context())
-    const replay = transport instanceof Replay ? transport : null
-    const { protocol, host } = this.#to.address
-    const notes = protocol === 'telnet' ? ['telnet, not encrypted'] : []
-    // A transcript has the text, not the device's bytes
-    const seen = observed(replay ?? transcoded(transport, this.#encoding), this.observer, notes)
-    const session: Session = new Session({
-      ...parts,
-      transport: guarded(seen, () => this.guard()),
-      behaviour: this.profile.behaviour,
-      isShell: () => replay?.isShell ?? (protocol === 'local' && session.mode === null && SHELL.test(host)),
-      onState: (state) => this.observer.state(state),
-    })
-    return { session, replay }
   }
 
   #context(): TransportContext {
@@ -292,11 +270,7 @@ export class Connection {
    */
   refusal(reply: Reply, replies: readonly Reply[] = []): CommandFailed {
     const hidden = Reply.hidden(reply)
-    const reason = reply.status === null ? '' : ` with exit status ${reply.status}`
-    const lines = hidden.text.slice(-4000).trim().split('\n')
-    const last = (reply.status === null && lines.findLast((line) => REASON.test(line))) || lines.at(-1)
-    const message = `${JSON.stringify(hidden.command)} failed${reason}${last ? `: ${last}` : ''}`
-    return new CommandFailed(message, {
+    return new CommandFailed(failureOf(hidden), {
       ...this.#about(this.#session, true),
       reply: hidden,
       replies: replies.map(Reply.hidden),

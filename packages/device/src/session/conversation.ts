@@ -6,7 +6,7 @@ import { type End, Exchange, type ExchangeParts, LEAVING } from './exchange.ts'
 import { learnPrompt } from './learn.ts'
 import type { Rules } from './machine.ts'
 import { leadOf, outputOf } from './output.ts'
-import { Prompts } from './prompts.ts'
+import { Prompts, RENEWED } from './prompts.ts'
 import { type Dialect, dialectOfPrompt, dialectOfReply, shellPrompt } from './shell-prompt.ts'
 import { Ended, type Limits, type Terminal } from './terminal.ts'
 
@@ -126,8 +126,11 @@ export class Conversation {
   async interrupt(rules: Rules, limits: Limits): Promise<void> {
     const { terminal, dialogue } = this.#options
     terminal.screen.clear()
-    terminal.type(INTERRUPT)
-    const find = (line: string) => (this.#shell.read(line) === null ? null : { value: null, quiet: 0 })
+    // Without its editor, zsh notices the interrupt only at the end of a line
+    const isZsh = this.#dialect === 'zsh'
+    terminal.type(isZsh ? `${INTERRUPT}\r` : INTERRUPT)
+    const found = { value: null, quiet: isZsh ? RENEWED : 0 }
+    const find = (line: string) => (this.#shell.read(line) === null ? null : found)
     await dialogue.until({ line: () => terminal.screen.waiting, find }, rules, limits)
   }
 
@@ -164,13 +167,15 @@ export class Conversation {
     const lines = exchange.lines(end)
     const logs = this.prompts.isShell ? [] : this.#behaviour.logs
     if (end === null) return outputOf(lines, { command, logs })
-    const last = lines.pop() ?? ''
+    const { isAnswered } = this.#options.dialogue
+    // The return behind an answer of one key gets a prompt of its own
+    const first = isAnswered ? lines.findIndex((line) => this.#shell.isIn(line)) : -1
+    const [last = ''] = lines.splice(first)
     // Output without a line break at its end stands before the prompt
     if (isShellEnd(end))
       return outputOf(this.#dialect === 'fish' ? lines : [...lines, this.#shell.cut(last)], { command, logs })
     if (typeof end === 'object' && end.before !== undefined)
       return outputOf([...lines, end.before], { command, logs })
-    const { isAnswered } = this.#options.dialogue
     return outputOf(lines, { command, logs, prompt: this.prompts.last ?? undefined, isAnswered })
   }
 }

@@ -92,9 +92,9 @@ export class Exchange {
   }
 
   #find(line: string): Finding<End> | null {
-    const { shell, prompts, newPrompt } = this.#parts
+    const { shell, prompts, newPrompt, dialogue } = this.#parts
     const state = shell.read(line)
-    if (state !== null) return { value: { shell: state }, quiet: 0 }
+    if (state !== null) return { value: { shell: state }, quiet: dialogue.isAnswered ? RENEWED : 0 }
     if (line.trim() === '') return null
     if (this.#isRetyped(line)) return { value: 'retyped', quiet: UNSURE }
     if (newPrompt === 'soon') return { value: 'new', quiet: endsLikePrompt(line) ? RENEWED : UNLIKELY }

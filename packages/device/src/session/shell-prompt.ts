@@ -90,7 +90,7 @@ export function shellPrompt(): ShellPrompt {
     },
     isIn: (line) => anywhere.test(line),
     cut(line) {
-      const at = line.lastIndexOf(`${id}:`)
+      const at = line.indexOf(`${id}:`)
       return at < 0 ? line : line.slice(0, at).replace(/_$/, '')
     },
   }

@@ -61,7 +61,8 @@ function secretFor(question: string, hop: string): string {
     throw new SecretMissing(
       `The password of ${hop} has expired: the host asks for a new one. Change it by hand.`,
     )
-  if (/pass(word|code)|response/i.test(question)) return 'password'
+  if (/pass(word|code)|response/i.test(question) && !/\by(es)?\/no?\b|\bchange\b.*\?/i.test(question))
+    return 'password'
   if (/\bPIN\b/.test(question)) return 'pin'
   throw new SecretMissing(
     `The host asks ${JSON.stringify(question)}, which is not a known prompt for a secret`,

@@ -42,6 +42,8 @@ describe('devices that an agent drives', () => {
         end: (talk) => {
           talk.prompt = 'sw7#'
         },
+        show: ({ say }, what) => say(what === 'version' ? 'Cisco IOS Software\r\n' : 'enable secret word\r\nend\r\n'),
+        write: ({ say }) => say('The flash is busy\r\n'),
         login: async ({ ask, say }) => say(`${(await ask('Password for the licence: ')).length} letters\r\n`),
       },
     })
@@ -58,6 +60,13 @@ describe('devices that an agent drives', () => {
     await names.close()
     await box.stop()
     remove()
+  })
+
+  it('are detected, backed up and saved', async () => {
+    equal(await sw7.detect(), 'cisco-ios')
+    equal(await sw7.backup(), 'enable secret word\nend')
+    equal(await sw7.backup({ secrets: 'hide' }), 'enable secret <hidden>\nend')
+    await rejects(sw7.save(), CommandFailed)
   })
 
   it('run commands for other programs', async () => {

@@ -44,6 +44,13 @@ describeWith('frr', HAS_FRR, 'the configuration of a router with FRRouting', () 
     )
   })
 
+  it('is backed up, and its driver is detected', async () => {
+    equal(await sw1.detect(), 'frr')
+    const backup = await sw1.backup()
+    match(backup, /^!\nfrr version [\s\S]*\nenable password zebrapw\n[\s\S]*\nend$/)
+    equal(await sw1.backup({ secrets: 'hide' }), backup.replace(/(?<=password )zebra.*/g, '<hidden>'))
+  })
+
   it('stops at a refused line, and tells what came before it', async () => {
     await rejects(
       sw1.configure('ip route 10.8.0.0/16 Null0\nbogus\nip route 10.7.0.0/16 Null0'),

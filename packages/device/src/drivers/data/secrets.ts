@@ -10,11 +10,11 @@ const NAME = String.raw`[\w.-]{0,40}(?:${WORDS}|community|pass|hash|prv|pin)[\w.
 const QUOTED = String.raw`"(?:\\[^]|[^"\\]){0,65536}"|'[^'\n]*'`
 /** How a secret is stored, between the keyword and the secret. */
 const KIND = String.raw`(?: (?:\d{1,2}|ENC|ascii|ascii-text|hex|hexadecimal|cipher|ciphertext|plaintext|simple|plain|encrypted|clear|hash|md5|sha\d*|irreversible-cipher|secret|set-key|value)(?= \S)){0,4}`
-/** Lines that have a keyword and no secret. */
-const HARMLESS = String.raw`(?<!\b(?:crypto|ssh) |\bpublic[ -]|\bauthorized-|\btrusted-|\bhost-|^ *(?:description|remark) .{0,200})key(?! chain | \d{1,2} *\{?$)`
-const KEYWORD = String.raw`(?:${WORDS.replace('|key|', `|${HARMLESS}|`)}|[-_]pass|(?:key|secret|password)[-_](?:string|hash|value|text|data|hex)|(?:key|passwd|password|secret)\d|wep\w*|cipher|ciphertext|securityname)`
+/** The word "key", except in lines that have no secret behind it. */
+const KEY = String.raw`key(?<!(?:\b(?:crypto|ssh) |\bpublic[ -]|\bauthorized-|\btrusted-|\bhost-|^ {0,64}(?:description|remark) .{0,200})key)(?! chain | \d{1,2} *\{?$)`
+const KEYWORD = String.raw`(?:passw(?:or)?d|passphrase|passcode|pwd|secret|(?<![a-z\d])psk|phash|${KEY}|token|credentials?|[-_]pass|(?:key|secret|password)[-_](?:string|hash|value|text|data|hex)|(?:key|passwd|password|secret)\d|wep\w*|cipher|ciphertext|securityname)`
 /** Behind these words, `password` is the topic of a setting. */
-const SETTING = String.raw`(?! +(?:\{|(?:encryption|strength-check|min(?:imum)?-length|policy|recovery|expir\w+|complexity)\b))`
+const SETTING = String.raw`(?! {1,64}(?:\{|(?:encryption|strength-check|min(?:imum)?-length|policy|recovery|expir\w+|complexity)\b))`
 /** Communities of BGP are no secrets. */
 const BGP = String.raw`(?<!\b(?:set|match|then|from|add|delete|apply|policy-options|send|ip|bgp) )community(?! +(?:\[|\{|\d+:\d|add |set |delete |\S+ members ))`
 
@@ -26,12 +26,12 @@ export const secrets: readonly RegExp[] = [
   // RouterOS continues a line behind a backslash, also inside a value
   String.raw`((?<![\w.-])${NAME}=(?:\\\n *)?)(?!(?:yes|no)\s)(?:${QUOTED}|(?:\\\n *|[^\s\\]|\\.){1,4096})`,
   String.raw`(:\/\/[^\s:@/]{0,100}:)[^\s/]{1,200}(?=@)`,
-  String.raw`(${KEYWORD}(?<![<=]\S{0,80})${SETTING}${KIND}:? +)(?!<hidden>;?$)(?:(?:${QUOTED})(?=[\s;]|$)|\S.*?(?=;? *(?:## SECRET-DATA)?$))`,
-  String.raw`((?:(?<![\w-])(?:(?:ro|rw|trap-|snmp-|read-|write-)?${BGP}|(?:ro|rw)?community(?:6|-name|-string|-map)|trap-group)|snmp community)(?: (?:read|write|create|name|string|simple|[078])(?= \S)){0,3} +)(?:${QUOTED}|[^\s;]+)`,
+  String.raw`(${KEYWORD}(?<![<=]\S{0,80})${SETTING}${KIND}:? {1,64})(?!<hidden>;?$)(?:(?:${QUOTED})(?=[\s;]|$)|\S(?:.*[^\s;])?)`,
+  String.raw`((?:(?<![\w-])(?:(?:ro|rw|trap-|snmp-|read-|write-)?${BGP}|(?:ro|rw|snmp-)?community(?:6|-name|-string|-map)|trap-group)|snmp community)(?: (?:read|write|create|name|string|simple|[078])(?= \S)){0,3} +)(?:${QUOTED}|[^\s;]+)`,
   String.raw`(^ *snmp-server host (?!.* community )\S+(?: (?:vrf \S+|traps?|informs?|version (?:v?1|v?2c?|3 \w+))){0,4} +)(?!use-vrf |source-interface |filter-vrf )\S+`,
-  String.raw`((?:\bauth|\bauthentication(?:-mode)?|\bv3 .{0,40}) (?:hmac-)?(?:md5|sha[\w-]*|text|simple|plain)${KIND} +|\bpriv(?:acy)?(?:-mode)? (?=.* localized|3?des|aes))(?!key-chain |\{)\S.*`,
+  String.raw`((?:\bauth|\bauthentication(?:-mode)?|\bv3 .{0,40}) (?:hmac-)?(?:md5|sha[\w-]*|text|simple|plain)${KIND} +|\bpriv(?:acy)?(?:-mode)? (?=.{0,200} localized|3?des|aes))(?!key-chain |\{)\S.*`,
   String.raw`(^ *(?:standby|vrrp|ip nhrp|glbp)(?: \d+)? authentication +|^ {4,}authentication (?=\S+$))(?!md5 |text |message-digest|\{)\S.*`,
-  String.raw`(^[^"\n]*)".*"(?=; ## SECRET-DATA)`,
+  String.raw`(^[^"\n]*)".{0,65536}"(?=; ## SECRET-DATA)`,
   // Hashes and ciphers that say what they are
   String.raw`( ENC )\S+|(?<=[\s"'>=])(?:\$(?:\d[a-z]?|c|h|y|sha\d+)\$|%\^%#|%@%@|%\$%\$|-AQ==)[^\s"'<]+`,
 ].map((source) => new RegExp(source, 'gim'))

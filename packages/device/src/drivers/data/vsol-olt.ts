@@ -9,6 +9,7 @@ export const vsolOlt: DriverData = {
   modes: ladder,
   start: 'privileged',
   refusals: ciscoLikeRefusals,
+  logs: [/^\d{4}\/\d\d\/\d\d \d\d:\d\d:\d\d {2,}\S/],
   checks: [fileCommands],
   configuration: {
     show: 'show running-config',
@@ -17,6 +18,6 @@ export const vsolOlt: DriverData = {
     refusals: [/^% /],
     diff: false,
   },
-  backup: { mode: 'config', commands: ['show running-config'], volatile: [/^Current configuration:/] },
+  backup: { mode: 'config', commands: ['show running-config'], volatile: [/^Current configuration:/], secrets: [/(\b(?:admin|user)_control enable \S+ )\S+/] },
   detect: { command: 'show version', output: /^ *Olt Device Model: +V\d/m },
 }

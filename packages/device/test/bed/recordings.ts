@@ -1,0 +1,105 @@
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { parse } from 'yaml'
+import type { Script } from './scripted.ts'
+
+/** A session that somebody has recorded at a real device. Texts are bytes, as Latin-1. */
+export interface Recording {
+  readonly name: string
+  /** The platform, as the recording's project calls it. */
+  readonly platform: string
+  readonly prompt: string
+  /** By command: what the device sent between the echo and the next prompt, page by page. */
+  readonly replies: ReadonlyMap<string, readonly string[]>
+}
+
+/** Commands that only read. Others need the state in which they were recorded. */
+const READING = /^(show|display|get|more|cat|about|\/export|\/system .*print)\b/
+const ESCAPES: Readonly<Record<string, string>> = { a: '\x07', b: '\b', e: '\x1b', n: '\n', r: '\r', t: '\t' }
+/** Sessions that were recorded without a terminal have no prompt. */
+const PROMPTS: Readonly<Record<string, string>> = { routeros: '[ops@router] > ', junos: 'ops@router> ' }
+
+/** The simulations of Oxidized and the telnet sessions of scrapli in a folder. */
+export function recordingsIn(folder: string): Recording[] {
+  return readdirSync(folder, { recursive: true, encoding: 'utf8' })
+    .sort()
+    .flatMap((name) => {
+      const read = () => parse(readFileSync(join(folder, name), 'utf8'), { uniqueKeys: false })
+      if (/dummy/.test(name)) return []
+      if (name.endsWith('simulation.yaml')) return ofOxidized(name, read())
+      return /get_config.*-telnet\]\.yaml$/.test(name) ? ofScrapli(name, read()) : []
+    })
+    .filter(({ replies }) => replies.size > 0)
+}
+
+type Commands = Readonly<Record<string, unknown>>
+
+function ofOxidized(name: string, { commands }: { commands: Commands | Commands[] }): Recording {
+  const unescaped = (text: unknown) =>
+    Buffer.from(String(text ?? ''))
+      .toString('latin1')
+      .replace(/\\(x\w\w|.)/g, (_, code: string) =>
+        code.length > 1 ? String.fromCharCode(Number.parseInt(code.slice(1), 16)) : (ESCAPES[code] ?? code),
+      )
+  const steps = [commands].flat().flatMap((each) => Object.entries(each))
+  const platform = /([a-z\d]+)#/.exec(name)?.[1] ?? ''
+  return recordingOf(name, platform, steps.map(([typed, reply]) => [typed, unescaped(reply)]))
+}
+
+interface Interaction {
+  channel_output: string
+  expected_channel_input: string | null
+}
+
+function ofScrapli(name: string, sessions: Record<string, { interactions: Interaction[] }>): Recording {
+  const all = Object.values(sessions)[0]?.interactions ?? []
+  // A command, then its echo and a return, then its output
+  const steps = all.map(({ expected_channel_input: typed }, at): [string, string] => [
+    `${typed}\n`,
+    `${typed}${all[at + 2]?.channel_output ?? ''}`,
+  ])
+  return recordingOf(name, /\[(\w+)/.exec(name)?.[1] ?? '', steps)
+}
+
+function recordingOf(name: string, platform: string, steps: readonly [typed: string, reply: string][]): Recording {
+  const replies = new Map<string, string[]>()
+  let pages: string[] = []
+  for (const [typed, reply] of steps) {
+    const command = typed.trim()
+    if (typed !== ' ') pages = []
+    if (READING.test(command)) replies.set(command, pages)
+    const isEchoed = command !== '' && reply.startsWith(command.slice(0, 20))
+    // A message behind a pager arrived while the recorder waited
+    pages.push(reply.slice(isEchoed ? reply.indexOf('\n') + 1 : 0).replace(/(?<=--More-- \0).*/s, ''))
+  }
+  let prompt = PROMPTS[platform] ?? 'router#'
+  for (const each of replies.values()) {
+    const last = each.pop() ?? ''
+    const end = last.lastIndexOf('\n') + 1
+    const isPrompt = /^(<[\w-]+|[^<]*)[>#$] ?$/.test(last.slice(end))
+    if (isPrompt) prompt = last.slice(end).replace(/.*[\b]/, '')
+    each.push(isPrompt ? last.slice(0, end) : `${last}\n`)
+  }
+  return { name, platform, prompt, replies }
+}
+
+/** The recorded command that is this one, perhaps with filters or options behind it. */
+export function recordedAs({ replies }: Recording, command: string): string | undefined {
+  if (replies.has(command)) return command
+  return [...replies.keys()].find((each) => each.startsWith(`${command} `) && !/\| (i|grep) \S\S/.test(each))
+}
+
+/** A device that plays a recording, and prints nothing for other commands. */
+export function playing(recording: Recording): Script {
+  return {
+    prompt: recording.prompt,
+    reply: async (line, console) => {
+      if (line === 'end') console.prompt = console.prompt.replace('(config)', '')
+      if (line === 'configure terminal') console.prompt = recording.prompt
+      const pages = recording.replies.get(recordedAs(recording, line) ?? '') ?? []
+      for (const page of pages.slice(0, -1)) await console.key(page)
+      console.write(pages.at(-1) ?? '')
+      return undefined
+    },
+  }
+}

@@ -1,0 +1,193 @@
+import { deepEqual, equal, rejects } from 'node:assert/strict'
+import type { ConfigureOptions } from '../../src/index.ts'
+import { fixed, type Script, together, withScript } from '../bed/scripted.ts'
+
+/** A platform as its maker's documentation describes it. */
+interface Platform {
+  driver: string
+  prompt: string
+  prompts: Record<string, string>
+  /** What it says to the line `bogus`, to a commit that fails, and to commands that succeed. */
+  refusal: string
+  failure: string
+  outputs?: Record<string, string>
+  /** What is typed: before the lines, to commit and leave, and to discard and leave. */
+  enter: string[]
+  commit: string[]
+  discard: string[]
+  /** The same with `confirm: 5`, and for `configure([])` after it. */
+  confirm?: [string[], string[]]
+}
+
+const mdCli = (place: string) => `\n${place}\nA:ops@pe# `
+const platforms: Record<string, Platform> = {
+  'IOS XR': {
+    driver: 'cisco_xr',
+    prompt: 'RP/0/RP0/CPU0:pe#',
+    prompts: { configure: 'RP/0/RP0/CPU0:pe(config)#', end: 'RP/0/RP0/CPU0:pe#', abort: 'RP/0/RP0/CPU0:pe#' },
+    refusal: "% Invalid input detected at '^' marker.",
+    failure: '% Failed to commit one or more configuration items.\nAll changes\nwere\nreverted.',
+    enter: ['configure terminal'],
+    commit: ['commit', 'end'],
+    discard: ['abort'],
+    confirm: [['commit confirmed minutes 5'], ['commit', 'end']],
+  },
+  EOS: {
+    driver: 'arista_eos',
+    prompt: 'leaf#',
+    prompts: { 'configure session': 'leaf(config-s-czmq-1)#', abort: 'leaf#', commit: 'leaf#' },
+    refusal: '% Invalid input',
+    failure: '% The session cannot be committed',
+    enter: ['configure session NAME'],
+    commit: ['commit'],
+    discard: ['abort'],
+    confirm: [['commit timer 00:05:00'], ['configure session NAME commit']],
+  },
+  'PAN-OS': {
+    driver: 'panos',
+    prompt: 'ops@fw> ',
+    prompts: { configure: '[edit]\nops@fw# ', exit: 'ops@fw> ' },
+    refusal: 'Invalid syntax.',
+    failure: 'Commit job 7 is in progress\n..55%\nrule web is invalid',
+    outputs: { check: 'no', commit: '..100%\nConfiguration committed successfully\nWarning: old content' },
+    enter: ['configure', 'check pending-changes'],
+    commit: ['commit', 'exit'],
+    discard: ['revert config', 'exit'],
+  },
+  'the MD-CLI, by the name of the classic one': {
+    driver: 'nokia_sros',
+    prompt: mdCli('[/]'),
+    prompts: { 'edit-config': mdCli('(ex)[/]'), line: mdCli('*(ex)[/configure]'), exit: mdCli('(ex)[/]'), 'quit-config': mdCli('[/]') },
+    refusal: "MINOR: CLI #2069: Operation not allowed",
+    failure: 'MINOR: MGMT_CORE #224: Entry does not exist',
+    enter: ['edit-config exclusive'],
+    commit: ['commit', 'exit all', 'quit-config'],
+    discard: ['exit all', 'discard', 'exit all', 'quit-config'],
+    confirm: [['commit confirmed 5'], ['commit confirmed accept', 'exit all', 'quit-config']],
+  },
+  VyOS: {
+    driver: 'vyos',
+    prompt: 'ops@gw:~$ ',
+    prompts: { configure: '[edit]\nops@gw# ', exit: 'ops@gw:~$ ' },
+    refusal: '  Configuration path: [bogus] is not valid\n  Set failed',
+    failure: '[[interfaces ethernet eth9]] failed\nCommit failed',
+    enter: ['configure'],
+    commit: ['commit', 'exit'],
+    discard: ['discard', 'exit'],
+    confirm: [['commit-confirm 5', 'exit'], ['configure', 'confirm', 'exit']],
+  },
+  'VRP 8': {
+    driver: 'huawei',
+    prompt: '<ce>',
+    prompts: { 'system-view': '[~ce]', line: '[*ce]', return: '<ce>' },
+    refusal: "Error: Unrecognized command found at '^' position.",
+    failure: 'Error: The address is in use.',
+    enter: ['system-view'],
+    commit: ['commit', 'return'],
+    discard: ['clear configuration candidate', 'return'],
+    confirm: [['commit trial 300'], ['commit', 'return']],
+  },
+}
+
+type Calls = readonly (readonly [lines: string[], options: ConfigureOptions, error?: RegExp])[]
+
+/** Resolves to what is typed for the calls, after which the device is in its first mode. */
+function typedFor(script: Script, driver: string, calls: Calls): Promise<string[]> {
+  return withScript(script, { driver }, async ({ host, typed }) => {
+    await host.open()
+    const { mode } = host
+    typed.length = 0
+    for (const [lines, options, error] of calls)
+      await (error ? rejects(host.configure(lines, options), error) : host.configure(lines, options))
+    equal(host.mode, mode)
+    return typed.map((line) => line.replace(/czmq-\w+/, 'NAME'))
+  })
+}
+
+function scriptOf({ prompt, prompts, outputs, refusal, failure }: Platform, isFailing = false): Script {
+  const { commit: _, ...staying } = prompts
+  const all = { ...outputs, bogus: refusal, ...(isFailing && { commit: failure }) }
+  const script = fixed(prompt, all, isFailing ? staying : prompts)
+  // A commit of a session by its name does not enter it
+  return { ...script, reply: (line, console) => (/^configure session \S+ commit/.test(line) ? '' : script.reply?.(line, console)) }
+}
+
+describe('a candidate configuration is committed, confirmed and discarded:', () =>
+  together(platforms, async (platform) => {
+    const { driver, enter, commit, discard, confirm } = platform
+    const typed = (calls: Calls, isFailing = false) => typedFor(scriptOf(platform, isFailing), driver, calls)
+    deepEqual(await typed([[['line 1', 'end'], {}]]), [...enter, 'line 1', ...commit])
+    const refused = await typed([[['line 1', 'bogus', 'line 2'], { onError: 'discard' }, /CommandFailed: "bogus"/]])
+    deepEqual(refused, [...enter, 'line 1', 'bogus', ...discard])
+    const failed = await typed([[['line 1'], {}, /CommandFailed: "commit"/]], true)
+    deepEqual(failed, [...enter, 'line 1', 'commit', ...discard])
+    if (confirm === undefined) deepEqual(await typed([[['line 1'], { confirm: 5 }, /InvalidDriver/]]), [])
+    else deepEqual(await typed([[['line 1'], { confirm: 5 }], [[], {}]]), [...enter, 'line 1', ...confirm.flat()])
+  }))
+
+describe('configure', () => {
+  const ladder = { 'configure terminal': 'sw(config)#', end: 'sw#' }
+
+  it('does without a session on an EOS that has none, unless one is needed', async () => {
+    const script = fixed('sw#', {}, ladder)
+    const entered = ['configure session NAME', 'configure terminal']
+    deepEqual(await typedFor(script, 'eos', [[['line 1'], {}]]), [...entered, 'line 1', 'end'])
+    deepEqual(await typedFor(script, 'eos', [[['line 1'], { confirm: 5 }, /no candidate/]]), [...entered, 'end'])
+  })
+
+  it('confirms a commit of another program on EOS', async () => {
+    const script = fixed('sw#', { show: '  Name    State\n  early   completed\n  late    pendingCommitTimer' })
+    equal((await typedFor(script, 'eos', [[[], {}]])).at(-1), 'configure session late commit')
+  })
+
+  it('does not save what is not confirmed', async () =>
+    deepEqual(await typedFor(fixed('sw#'), 'eos', [[['line 1'], { confirm: 5, save: true }, /TypeError/]]), []))
+
+  it('leaves all tables of FortiOS after a refusal', async () => {
+    const levels = ['fw # ', 'fw (policy) # ', 'fw (sub) # ']
+    let level = 0
+    const reply: Script['reply'] = (line, console) => {
+      level += line.startsWith('config ') ? 1 : line === 'end' ? -1 : 0
+      console.prompt = levels[level] ?? ''
+      return line === 'bogus' ? 'Command fail. Return code -61' : ''
+    }
+    const lines = ['config policy', 'config sub', 'bogus']
+    const typed = await typedFor({ prompt: 'fw # ', reply }, 'fortios', [[lines, { save: true }, /CommandFailed/]])
+    deepEqual(typed, [...lines, 'end', 'end'])
+  })
+
+  it('does not take the text of a banner for a refusal, a question or a prompt', async () => {
+    const banner = ['banner motd @', '% Invalid users, keep out', 'sw(config)#', 'Password:', '@']
+    const script = fixed('sw#', {}, ladder)
+    const reply: Script['reply'] = async (line, console) => {
+      if (line === banner[0]) while ((await console.ask()) !== '@') await console.stall('')
+      return script.reply?.(line, console)
+    }
+    deepEqual(await typedFor({ ...script, reply }, 'ios', [[banner, {}]]), ['configure terminal', ...banner, 'end'])
+  })
+})
+
+describe('a save has to report success:', () => {
+  const saves: Record<string, [prompt: string, command: string, success: string, failure: string]> = {
+    cisco_ios: ['r#', 'write memory', 'Building configuration...\n[OK]', 'Building configuration...'],
+    cisco_nxos: ['r#', 'copy running-config startup-config', 'Copy complete.', 'Configuration update aborted'],
+    cisco_asa: ['r#', 'write memory', 'Cryptochecksum: 1\n[OK]', '%Error writing disk0:/.private\n[FAILED]'],
+    arista_eos: ['r#', 'write memory', 'Copy completed successfully.', '% Error copying (No space left)'],
+    aruba_aoscx: ['r#', 'write memory', 'Copying configuration: [Success]', 'Copying configuration: [Failure]'],
+    hp_procurve: ['r#', 'write memory', '', 'Unable to write to flash'],
+    hp_comware: ['<r>', 'save force', 'Saved the configuration successfully.', 'The disk is full.'],
+    huawei: ['<r>', 'save', 'Save the configuration successfully.', 'Error: The system is busy.'],
+    nokia_sros: ['A:r# ', 'admin save', 'Saving configuration ... OK\nCompleted.', 'MINOR: CLI Could not access'],
+  }
+  const cases = Object.fromEntries(Object.entries(saves).map(([driver, rest]) => [driver, [driver, ...rest] as const]))
+  together(cases, async ([driver, prompt, command, success, failure]) => {
+    await withScript(fixed(prompt, { [command]: success }), { driver }, async ({ host, typed }) => {
+      await host.save()
+      equal(typed.at(-1), command)
+    })
+    await withScript(fixed(prompt, { [command]: failure }), { driver }, async ({ host }) => {
+      await rejects(host.save(), { name: 'CommandFailed' })
+      equal((await host.run(command)).ok, false)
+    })
+  })
+})

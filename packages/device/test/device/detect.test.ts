@@ -1,0 +1,64 @@
+import { deepEqual, equal } from 'node:assert/strict'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { device } from '../../src/index.ts'
+import { testFolder } from '../bed/folder.ts'
+import { fixed, together, withScript } from '../bed/scripted.ts'
+
+const IOS = 'Cisco IOS Software, C2960 Software, Version 15.0(2)'
+const ASA = 'Cisco Adaptive Security Appliance Software Version 9.8(4)'
+
+describe('detect names the driver, with commands that read:', () => {
+  const cases: Record<string, [driver: string, outputs: Record<string, string>]> = {
+    'IOS XR is not IOS': ['cisco-xr', { 'show version': 'Cisco IOS XR Software, Version 7.3.2' }],
+    'Threat Defense is not an ASA': ['cisco-ftd', { 'show version': `Model   : Cisco Threat Defense\n${ASA}` }],
+    'a later command': ['huawei-vrp', { 'display version': 'Huawei Versatile Routing Platform Software' }],
+    'an unknown device': ['common', { 'show version': 'Acme OS 1, compatible with Cisco IOS Software' }],
+    'two that fit': ['common', { 'show version': `${IOS}\nFRRouting 8.4` }],
+  }
+  together(cases, ([driver, outputs]) =>
+    withScript(fixed('r1#', outputs), {}, async ({ host, typed }) => {
+      equal(await host.detect(), driver)
+      deepEqual(typed.filter((line) => !/^(show |display |get |$)/.test(line)), [])
+    }),
+  )
+
+  it('a shell', async () => {
+    await using host = device({ url: 'local:///bin/sh', driver: 'autodetect' })
+    equal(await host.detect(), 'linux')
+    equal((await host.run('false')).status, 1)
+  })
+})
+
+describe('the platform autodetect', () => {
+  const { path, remove } = testFolder()
+  after(remove)
+  const router = fixed('r1#', { 'show version': IOS, 'show running-config': 'hostname r1\nend' })
+  const replayed = (file: string) => device({ url: `replay://${file}`, driver: 'autodetect' })
+
+  it('goes on with the driver that fits, in the same session and in its transcript', async () => {
+    const file = join(path, 'new.txt')
+    await withScript(router, { driver: 'autodetect' }, async ({ host, typed }) => {
+      host.record(file)
+      equal(await host.backup(), 'hostname r1\nend')
+      deepEqual(typed.slice(0, 3), ['', 'show version', 'terminal length 0'])
+      equal(host.mode, 'privileged')
+    })
+    await using again = replayed(file)
+    equal(await again.backup(), 'hostname r1\nend')
+  })
+
+  it('plays a transcript without a detection as common', async () => {
+    const file = join(path, 'old.txt')
+    await withScript(router, {}, async ({ host }) => {
+      host.record(file)
+      await host('show version')
+    })
+    const untitled = join(path, 'untitled.txt')
+    writeFileSync(untitled, readFileSync(file, 'utf8').replace(/^===.*\n/, ''))
+    for (const each of [file, untitled]) {
+      await using again = replayed(each)
+      deepEqual([await again('show version'), again.mode], [IOS, 'exec'])
+    }
+  })
+})

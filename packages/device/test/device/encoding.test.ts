@@ -1,0 +1,48 @@
+import { deepEqual, equal, rejects, throws } from 'node:assert/strict'
+import fc from 'fast-check'
+import { device } from '../../src/index.ts'
+import { encodingOf } from '../../src/target/encoding.ts'
+import { withScript } from '../bed/scripted.ts'
+
+describe('the encoding of a device', () => {
+  const texts = [
+    ['gbk', '上海', '\xc9\xcf\xba\xa3'],
+    ['latin-1', 'Zürich', 'Z\xfcrich'],
+    ['shift_jis', '表', '\x95\\'],
+  ] as const
+  for (const [encoding, text, bytes] of texts)
+    it(`is used in both directions: ${encoding}`, () =>
+      withScript({ prompt: 'sw#', reply: (line) => line.slice(5) }, { encoding }, async ({ host, typed }) => {
+        equal(await host(`echo ${text}`), text)
+        equal(typed.at(-1), `echo ${bytes}`)
+      }))
+
+  it('shows a byte that is not text as an escape', () =>
+    withScript({ prompt: 'sw#', reply: (line) => line && 'K\xf6ln \xc3\xa9' }, {}, async ({ host }) =>
+      equal(await host('show'), 'K\\xf6ln é'),
+    ))
+
+  it('sends nothing of a command or a configuration with a character that it does not have', () =>
+    withScript({ prompt: 'sw#' }, { encoding: 'latin1', driver: 'ios' }, async ({ host, typed }) => {
+      await rejects(host('echo 上'), { name: 'InvalidTemplate', delivered: false })
+      await rejects(host.configure(['vlan 2', 'name 上']), { name: 'InvalidTemplate' })
+      deepEqual(typed, [])
+    }))
+
+  it('has to be one for terminals', () => {
+    for (const encoding of ['klingon', 'utf-16le'])
+      throws(() => device({ url: 'telnet://127.0.0.1', encoding }), { name: 'InvalidUrl' })
+  })
+
+  it('gives the same text however the bytes are divided', () => {
+    const same = (name: string, bytes: Uint8Array, cut: number) => {
+      const encoding = encodingOf(name)
+      const all = Buffer.concat([bytes, Buffer.from('\r\n\r\n')])
+      const first = encoding.decode(all.subarray(0, cut))
+      const second = encoding.decode(Buffer.concat([first.rest, all.subarray(cut)]))
+      equal(first.text + second.text, encoding.decode(all).text)
+    }
+    const names = fc.constantFrom('utf-8', 'gbk', 'big5')
+    fc.assert(fc.property(names, fc.uint8Array({ maxLength: 8 }), fc.nat(8), same), { seed: 3, numRuns: 300 })
+  })
+})

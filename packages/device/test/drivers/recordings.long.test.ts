@@ -1,0 +1,92 @@
+import { deepEqual, doesNotMatch, equal, ok } from 'node:assert/strict'
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import xterm from '@xterm/headless'
+import { detect } from '../../src/device/detect.ts'
+import { backupOf, findDriver, isDriverName } from '../../src/drivers/registry.ts'
+import { playing, type Recording, recordedAs, recordingsIn } from '../bed/recordings.ts'
+import { together, withScript } from '../bed/scripted.ts'
+
+/**
+ * A folder with sessions recorded at real devices: `spec/model/data` of Oxidized, and replay sessions of scrapli_cfg. They are no
+ * package, so the tests are skipped without.
+ */
+const { DEVICE_RECORDINGS, NTC_TEMPLATES_TESTS } = process.env
+/** Platforms whose name is not one of a driver's. */
+const DRIVERS: Readonly<Record<string, string>> = {
+  apcaos: 'apc-aos',
+  arubainstant: 'aruba-instant',
+  firelinuxos: 'cisco-ftd',
+  fortigate: 'fortios',
+  h3c: 'comware',
+}
+/** What recorders have put in place of secrets, and hashes. */
+const SECRET = /^(?!.*(Serial|Cryptochecksum|ssh-rsa)).*(AAAAAAAAAABBBB|PASSREMOVED|CMNTREMOVED|SECR3T|PASSW0RD|\$\d[a-z]?\$)/m
+
+const textOf = (lines: readonly string[]) => lines.map((line) => line.replace(/\s+/g, ' ').trim()).filter(Boolean)
+
+/** What xterm.js shows of a reply. A pager that follows a wrapped line has a row of its own, which is not compared. */
+async function shown({ replies }: Recording, command: string): Promise<string[]> {
+  const bytes = (replies.get(command) ?? []).join('').replace(/.\[7mlines [\d-]+ .\[m.\[K\r.\[K/g, '')
+  const terminal = new xterm.Terminal({ cols: 200, scrollback: bytes.split('\n').length + Math.ceil(bytes.length / 200), convertEol: true, allowProposedApi: true })
+  await new Promise<void>((resolve) => terminal.write(Buffer.from(bytes, 'latin1'), resolve))
+  const { active } = terminal.buffer
+  const lines: string[] = []
+  for (let row = 0; row < active.length; row++) {
+    const line = active.getLine(row)
+    lines.push((line?.isWrapped ? lines.pop() : '') + (line?.translateToString() ?? ''))
+  }
+  terminal.dispose()
+  return textOf(lines)
+}
+
+async function check(recording: Recording): Promise<void> {
+  const driver = findDriver(DRIVERS[recording.platform] ?? recording.platform)
+  const script = playing(recording)
+  await withScript(script, {}, async ({ host }) => {
+    for (const command of recording.replies.keys())
+      deepEqual(textOf((await host.run(command)).text.split('\n')), await shown(recording, command), command)
+    const probe = recordedAs(recording, driver.detect?.command ?? '')
+    const hasVersion = probe !== undefined && (await shown(recording, probe)).length > 1
+    equal(await host.detect(), hasVersion ? driver.name : 'common')
+  })
+  const { commands = [], volatile = [] } = backupOf(driver) ?? {}
+  const command = commands.map((each) => recordedAs(recording, each)).find(Boolean)
+  if (command === undefined) return
+  const expected = (await shown(recording, command)).filter((line) => !volatile.some((each) => each.test(line)))
+  await withScript(script, { driver: driver.name }, async ({ host }) => {
+    const whole = await host.backup()
+    deepEqual(textOf(whole.split('\n')), expected)
+    const hidden = await host.backup({ secrets: 'hide' })
+    doesNotMatch(hidden, SECRET)
+    equal(hidden.split('\n').length, whole.split('\n').length)
+  })
+}
+
+describe('sessions that were recorded at real devices have their outputs, their driver and their backup:', () => {
+  if (DEVICE_RECORDINGS === undefined) return void it('DEVICE_RECORDINGS names no folder')
+  const recordings = recordingsIn(DEVICE_RECORDINGS)
+  it('there are some', () => ok(recordings.length > 0))
+  together(Object.fromEntries(recordings.map((each) => [each.name, each])), check)
+})
+
+describe('the outputs that ntc-templates has recorded', () => {
+  if (NTC_TEMPLATES_TESTS === undefined) return void it('NTC_TEMPLATES_TESTS names no folder')
+  it("lead to their platform's driver, or to common if it has none", async () => {
+    const folder = join(NTC_TEMPLATES_TESTS, 'tests')
+    const found = new Set<string>()
+    for (const file of readdirSync(folder, { recursive: true, encoding: 'utf8' })) {
+      const [, platform = '', command = ''] =
+        /^(\w+).((?:show|display)_version|get_system_status|show_system_info).[^/\\]*\.raw$/.exec(file) ?? []
+      if (command === '') continue
+      const text = readFileSync(join(folder, file), 'utf8').replaceAll('\r', '')
+      const reply = { status: null, isComplete: true, isRefused: false }
+      const run = async (typed: string) => ({ ...reply, text: typed === command.replaceAll('_', ' ') ? text : '' })
+      const driver = await detect(run, { mode: 'exec', prompt: 'r1#', isShell: false })
+      const own = isDriverName(platform) ? findDriver(platform) : null
+      if (driver !== (own?.detect === undefined ? 'common' : own.name)) found.add(`${file}: ${driver}`)
+      console.log('SEEN', platform, driver)
+    }
+    deepEqual([...found], [])
+  })
+})

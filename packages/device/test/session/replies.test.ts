@@ -1,0 +1,176 @@
+import { deepEqual, equal, rejects } from 'node:assert/strict'
+import { device, secret } from '../../src/index.ts'
+import { type Console, fixed, type Script, together, withScript } from '../bed/scripted.ts'
+
+const EVENT = '%OSPF-5-ADJCHG: Process 1, Nbr 192.0.2.7 on Vlan4 from FULL to DOWN, Dead timer expired'
+const LOG = `Jun  9 08:15:44.120: ${EVENT}`
+const LONG = `show interfaces ${'Ethernet1/1,'.repeat(8)}Ethernet2/2 counters`
+const output = (line: string) => (line.startsWith('show') ? `${line.length} letters` : undefined)
+
+describe('each command gets its own output, if its echo', () => {
+  const echoes: Record<string, (line: string, console: Console) => unknown> = {
+    'follows a message and another prompt': async (line, { stall, write }) => {
+      await stall(`\n${LOG}\ncore#`)
+      write(`${line}\n`)
+    },
+    'follows an unknown message and another prompt': async (line, { stall, write }) => {
+      await stall('\nsomebody shouts: who shows interfaces in the end\ncore#')
+      write(`${line}\n`)
+    },
+    'has a message inside': (line, { write }) => write(`${line.slice(0, 6)}\n${LOG}\n${line.slice(6)}\n`),
+    'has a message without line breaks inside': (line, { write }) =>
+      write(`${line.slice(0, 6)}${LOG}\n${line.slice(6)}\n`),
+    'begins again behind a message': (line, { write }) => write(`${line.slice(0, 6)}\n${LOG}\ncore#${line}\n`),
+    'is broken into lines': (line, { write }) => write(`${line.replace(/.{40}/g, '$&\n')}\n`),
+    'is broken as readline does it': (line, { write }) => write(`${line.replace(/.{40}/g, '$& \r')}\n`),
+    'shows only its end': (line, { write }) => write(line.length > 60 ? `\rcore#$${line.slice(-60)}\n` : `${line}\n`),
+    'has its end masked': (line, { write }) => write(`${line.replace(/(?<=^show ).*/, '******')}\n`),
+    'ends without a line feed': (line, { write }) => write(`${line}\x1b[24;0H\x1bE\x1b[24;1H`),
+  }
+  together(echoes, (echo) => {
+    const script: Script = {
+      prompt: 'core#',
+      echo: (line, console) => (line.startsWith('show') ? echo(line, console) : console.write(`${line}\n`)),
+      reply: output,
+    }
+    return withScript(script, { driver: 'cisco-ios' }, async ({ host }) => {
+      for (const line of ['show vlan', LONG, 'show ip arp']) equal(await host(line), output(line))
+    })
+  })
+})
+
+describe('an output is whole, and has nothing else, with', () => {
+  const paged = (before: string, pager: string, erase: string) => async (console: Console) => {
+    await console.key(`first\n${before}${pager}`)
+    return `${erase}rest`
+  }
+  const stalled = (before: string, behind: string) => async (console: Console) => {
+    await console.stall(`first\n${before}`)
+    return behind
+  }
+  const logged = (behind: string) => (console: Console) => {
+    console.write(`first\ncore#${behind}`)
+    return null
+  }
+  const cases: Record<string, [reply: (console: Console) => Promise<string> | null, second?: string]> = {
+    'a pager in a line': [paged('key abc ', '--More--', `${'\b'.repeat(8)}        ${'\b'.repeat(8)}`), 'key abc rest'],
+    'a pager with blanks in a line': [paged('ab', ' --More-- ', '\x1b[10D\x1b[K'), 'abrest'],
+    'a pager behind a wrapped line': [paged('ab', '\x1b[7mlines 1-23 \x1b[m', '\r\x1b[K'), 'abrest'],
+    'a pager that is not erased': [paged('ab', '<--- More --->', ''), 'abrest'],
+    'a pager whose end arrives late': [paged('', '--More--', ' or (q)uit\r\x1b[K'), 'rest'],
+    'a stall behind the word "more"': [stalled(' name lab (more', ' later)'), ' name lab (more later)'],
+    'a stall behind a colon': [stalled(':', ' Serial Number'), ': Serial Number'],
+    'a stall behind a range of lines': [stalled(' remark lines 1-4', ' only'), ' remark lines 1-4 only'],
+    'a stall behind what could be a prompt': [stalled('uplink#', '2'), 'uplink#2'],
+    'a numbered message behind the prompt': [logged(`\n000912: ${LOG}\n`)],
+    'a message that has no line break behind the prompt': [logged(`\n1w2d: ${EVENT}`)],
+    'a message in the line of the prompt': [logged(`2031 Jun  9 08:15:44 core ${EVENT}\n`)],
+    'a message between two prompts': [logged(`\n${LOG}\ncore#`)],
+    'a message inside': [async () => `first\n\n${LOG}\nsecond`, 'second'],
+  }
+  together(cases, ([reply, second]) => {
+    const script: Script = { prompt: 'core#', reply: (line, console) => (line === 'print' ? reply(console) : output(line)) }
+    return withScript(script, { driver: 'cisco-ios' }, async ({ host, typed }) => {
+      deepEqual((await host('print')).split('\n'), second === undefined ? ['first'] : ['first', second])
+      equal(await host('show vlan'), '9 letters')
+      equal(typed.at(-1), 'show vlan')
+    })
+  })
+})
+
+describe('a reply', () => {
+  it('keeps the messages in a file', () =>
+    withScript(fixed('core#', { more: `Crash report\n${LOG}` }), {}, async ({ host }) =>
+      equal(await host('more flash:last'), `Crash report\n${LOG}`),
+    ))
+
+  it('is not ended by the prompt for the return behind a single key', () => {
+    const reply: Script['reply'] = async (line, { key, stall }) => {
+      if (line === 'clear') await key('Sure? [confirm]')
+      await stall(line === 'clear' ? 'y\n' : '')
+      return output(line)
+    }
+    return withScript({ prompt: 'core#', reply }, {}, async ({ host }) => {
+      equal(await host('clear', { answers: [[/confirm/, 'y']] }), 'Sure? [confirm]y')
+      equal(await host('show vlan'), '9 letters')
+    })
+  })
+
+  it('is not ended by that prompt in a shell', async () => {
+    await using host = device('local:///bin/bash --norc')
+    equal(await host('read -s -n 1 -p "Sure? " key; echo "<$key>"', { answers: [[/Sure\? $/, 'y']] }).then((text) => text.endsWith('<y>')), true)
+    equal(await host('echo next'), 'next')
+  })
+
+  it('is a refusal if the device shows the line again, which is then erased', () => {
+    const reply: Script['reply'] = (line, { write }) => {
+      if (line !== 'bogus') return output(line)
+      write('Try again\n> bogus')
+      return null
+    }
+    return withScript({ prompt: '> ', reply }, {}, async ({ host }) => {
+      await rejects(host('bogus'), { name: 'CommandFailed', message: /Try again$/ })
+      equal(await host('show vlan'), '9 letters')
+    })
+  })
+
+  it('does not have the question of sudo', () => {
+    const reply: Script['reply'] = async (line, { ask }) =>
+      line === 'sudo id' && (await ask('[sudo] password for ops: ')) === 'word' ? 'root' : undefined
+    return withScript({ prompt: 'core#', reply }, { password: secret('word') }, async ({ host }) =>
+      equal(await host('sudo id'), 'root'),
+    )
+  })
+})
+
+describe('a prompt with another name is accepted:', () => {
+  const cases: Record<string, [driver: string, before: string, command: string, after: string, mode: string]> = {
+    'a context of a firewall': ['cisco-asa', 'fw/admin# ', 'changeto system', 'fw# ', 'privileged'],
+    'a name that ends with the old one': ['cisco-nxos', 'leaf# ', 'rollback x', 'new-leaf# ', 'privileged'],
+    'a name in brackets': ['huawei-vrp', '<old>', 'rollback x', '<branch>', 'exec'],
+    'no name': ['cisco-xr', 'RP/0/RP0/CPU0:pe#', 'go', 'RP/0/RP0/CPU0:(config-bgp-vrf)#', 'config'],
+    'a name from the command, without a driver': ['common', '[old]', 'sysname branch', '[branch]', 'exec'],
+    'a directory of PowerShell': ['common', 'PS C:\\Users\\ops> ', 'cd ..\\..', 'PS C:\\> ', 'exec'],
+  }
+  together(cases, ([driver, before, command, after, mode]) =>
+    withScript(fixed(before, { show: 'up' }, { [command]: after }), { driver }, async ({ host }) => {
+      deepEqual([await host(command), await host('show'), host.mode], ['', 'up', mode])
+    }),
+  )
+})
+
+describe('at a login, the password', () => {
+  const questions: Record<string, [question: string, driver: string, answer: string | null]> = {
+    'answers a question for it': ["ops@new-york's password: ", 'common', 'word'],
+    'does not answer an offer to change it': ['The password is old. Change now? [Y/N]:', 'huawei-vrp', 'N'],
+    'does not answer that offer before the device is detected': ['Change now? [Y/N]:', 'autodetect', 'N'],
+    'does not answer yes or no': ['Keep this password (yes/no):', 'common', null],
+    'is not the new password': ['Enter new password:', 'common', null],
+    'is not repeated': ['Retype password:', 'common', null],
+  }
+  together(questions, ([question, driver, answer]) => {
+    const place = { driver, password: secret('word'), options: answer === null ? { connectTimeout: 500 } : {} }
+    return withScript({ prompt: '<r1>', greet: ({ ask }) => ask(question) }, place, async ({ host, typed }) => {
+      await (answer === null ? rejects(host.open(), /Timeout|AuthenticationFailed/) : host.open())
+      equal(typed[0], answer ?? undefined)
+    })
+  })
+})
+
+describe('a login goes on', () => {
+  const keys: Record<string, [driver: string, prompt: string, question: string, key: string]> = {
+    'behind the banner of FortiOS': ['fortios', 'fw # ', "(Press 'a' to accept):", 'a'],
+    'without the licence of RouterOS': ['routeros', '[ops@r] > ', 'Do you want to see the software license? [Y/n]: ', 'n'],
+  }
+  together(keys, ([driver, prompt, question, wanted]) =>
+    withScript({ prompt, greet: async ({ key }) => equal(await key(question), wanted) }, { driver }, ({ host }) => host.open()),
+  )
+
+  it('at a console that needs several returns', () => {
+    const greet = async ({ key }: Console) => [await key(), await key(), await key()]
+    return withScript({ prompt: 'r1#', greet }, { options: { connectTimeout: 150 } }, ({ host }) => {
+      host.rules.set('wake', { when: 'silence', send: '', times: 50 })
+      return host.open()
+    })
+  })
+})

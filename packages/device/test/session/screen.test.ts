@@ -1,0 +1,46 @@
+import { deepEqual, equal } from 'node:assert/strict'
+import xterm from '@xterm/headless'
+import fc from 'fast-check'
+import { lines, Screen } from '../../src/session/screen.ts'
+
+const word = fc.stringMatching(/^[a-c ]{1,6}$/)
+const count = fc.constantFrom('', '1', '3', '12')
+const movement = fc.oneof(
+  fc.constantFrom('\r', '\b', '\r\n', '\r\r\n', '\x1bE', '\0', '\x07', '\x1b[K', '\x1b[1K', '\x1b[2K', '\x1b[J'),
+  fc.constantFrom('\x1b[7m', '\x1b[?25h', '\x1b]0;title\x07', '\x1b(B', '\x1b='),
+  fc.tuple(count, fc.constantFrom('C', 'D', 'G')).map(([times, kind]) => `\x1b[${times}${kind}`),
+)
+const sent = fc.array(fc.oneof(word, movement), { maxLength: 30 }).map((parts) => parts.join(''))
+const trimmed = (all: readonly string[]) => all.map((line) => line.trimEnd())
+
+describe('the screen', () => {
+  it('shows what xterm.js shows', async () => {
+    const terminal = new xterm.Terminal({ cols: 400, rows: 32, allowProposedApi: true })
+    const shown = async (text: string): Promise<string[]> => {
+      await new Promise<void>((resolve) => terminal.write(`\x1bc${text}`, resolve))
+      const { active } = terminal.buffer
+      return Array.from({ length: active.cursorY + 1 }, (_, row) => active.getLine(row)?.translateToString() ?? '')
+    }
+    const same = async (text: string) => deepEqual(trimmed(lines(text)), trimmed(await shown(text)))
+    await fc.assert(fc.asyncProperty(sent, same), { seed: 7, numRuns: 100 })
+    terminal.dispose()
+  })
+
+  it('shows the same however a text is divided', () => {
+    const same = (text: string, size: number) => {
+      const screen = new Screen()
+      for (let at = 0; at < text.length; at += size) screen.add(text.slice(at, at + size))
+      deepEqual(screen.lines, lines(text))
+    }
+    fc.assert(fc.property(sent, fc.integer({ min: 1, max: 5 }), same), { seed: 7, numRuns: 500 })
+  })
+
+  it('begins a line where a switch inserts one, or writes in another row', () => {
+    deepEqual(lines('one\x1b[1M\x1b[24;1H\x1b[1Ltwo'), ['one', 'two'])
+    deepEqual(lines('\x1b[3;1Hone\x1b[1;1H\x1b[3;4H!\x1b[4;3Htwo'), ['one!', '  two'])
+  })
+
+  it('keeps all of a long line in which the cursor goes back again and again', () => {
+    equal(lines('ab\b'.repeat(35_000))[0], `${'a'.repeat(35_000)}b`)
+  })
+})

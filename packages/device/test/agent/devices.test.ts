@@ -42,7 +42,8 @@ describe('devices that an agent drives', () => {
         end: (talk) => {
           talk.prompt = 'sw7#'
         },
-        show: ({ say }, what) => say(what === 'version' ? 'Cisco IOS Software\r\n' : 'enable secret word\r\nend\r\n'),
+        show: ({ say }, what) =>
+          say(what === 'version' ? 'Cisco IOS Software\r\n' : 'enable secret word\r\nend\r\n'),
         write: ({ say }) => say('The flash is busy\r\n'),
         login: async ({ ask, say }) => say(`${(await ask('Password for the licence: ')).length} letters\r\n`),
       },

@@ -43,7 +43,11 @@ function ofOxidized(name: string, { commands }: { commands: Commands | Commands[
       )
   const steps = [commands].flat().flatMap((each) => Object.entries(each))
   const platform = /([a-z\d]+)#/.exec(name)?.[1] ?? ''
-  return recordingOf(name, platform, steps.map(([typed, reply]) => [typed, unescaped(reply)]))
+  return recordingOf(
+    name,
+    platform,
+    steps.map(([typed, reply]) => [typed, unescaped(reply)]),
+  )
 }
 
 interface Interaction {
@@ -61,7 +65,11 @@ function ofScrapli(name: string, sessions: Record<string, { interactions: Intera
   return recordingOf(name, /\[(\w+)/.exec(name)?.[1] ?? '', steps)
 }
 
-function recordingOf(name: string, platform: string, steps: readonly [typed: string, reply: string][]): Recording {
+function recordingOf(
+  name: string,
+  platform: string,
+  steps: readonly [typed: string, reply: string][],
+): Recording {
   const replies = new Map<string, string[]>()
   let pages: string[] = []
   for (const [typed, reply] of steps) {

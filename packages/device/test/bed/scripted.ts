@@ -122,7 +122,10 @@ export function fixed(
 }
 
 /** Tests of cases that mostly wait, which therefore run at the same time. */
-export function together<Case>(cases: Readonly<Record<string, Case>>, check: (each: Case) => Promise<unknown>): void {
+export function together<Case>(
+  cases: Readonly<Record<string, Case>>,
+  check: (each: Case) => Promise<unknown>,
+): void {
   let running: Map<string, Promise<unknown>> | undefined
   for (const name of Object.keys(cases))
     it(name, async () => {

@@ -4,7 +4,8 @@ import { hideSecrets } from '../../src/device/backup.ts'
 import { backupOf, findDriver } from '../../src/drivers/registry.ts'
 import { fixed, withScript } from '../bed/scripted.ts'
 
-const HEAD = 'Building configuration...\n\nCurrent configuration : 99 bytes\n!\n! Last configuration change at 09:00\n'
+const HEAD =
+  'Building configuration...\n\nCurrent configuration : 99 bytes\n!\n! Last configuration change at 09:00\n'
 const BODY = 'hostname r1\nenable secret 5 Xyzzy\nend'
 const ios = (running: string) => fixed('r1#', { 'show running-config': running })
 
@@ -20,12 +21,20 @@ describe('a backup', () => {
   for (const [name, output] of Object.entries(failures))
     it(`rejects, without secrets in the error, if it is ${name}`, () =>
       withScript(ios(output), { driver: 'ios' }, ({ host }) =>
-        rejects(host.backup(), (error: Error) => error.name === 'CommandFailed' && !inspect(error).includes('Xyzzy')),
+        rejects(
+          host.backup(),
+          (error: Error) => error.name === 'CommandFailed' && !inspect(error).includes('Xyzzy'),
+        ),
       ))
 
   it('uses the next command if a version does not know the first', () => {
-    const script = fixed('[ops@r] > ', { '/export show-sensitive': 'expected end of command', '/export': '/ip dns' })
-    return withScript(script, { driver: 'routeros' }, async ({ host }) => equal(await host.backup(), '/ip dns'))
+    const script = fixed('[ops@r] > ', {
+      '/export show-sensitive': 'expected end of command',
+      '/export': '/ip dns',
+    })
+    return withScript(script, { driver: 'routeros' }, async ({ host }) =>
+      equal(await host.backup(), '/ip dns'),
+    )
   })
 
   it('needs a driver that knows the command', () =>
@@ -94,18 +103,27 @@ describe('hiding secrets', () => {
       deepEqual([hidden[0], hidden.at(-1), hidden.length], ['first', 'last', line.split('\n').length + 2])
     })
 
-  it('leaves other lines as they are', () => deepEqual(hideSecrets(harmless.join('\n'), {}), harmless.join('\n')))
+  it('leaves other lines as they are', () =>
+    deepEqual(hideSecrets(harmless.join('\n'), {}), harmless.join('\n')))
 
   it('masks a name only where it is a community', () => {
     const hide = (driver: string, text: string) => hideSecrets(text, backupOf(findDriver(driver)) ?? {})
-    const fortios = 'config system snmp community\n edit 1\n  set name "a"\n next\nend\nconfig x\n  set name "b"\nend'
+    const fortios =
+      'config system snmp community\n edit 1\n  set name "a"\n next\nend\nconfig x\n  set name "b"\nend'
     equal(hide('fortios', fortios), fortios.replace('"a"', '<hidden>'))
     const routeros = '/snmp community\nadd name=a\n/user\nadd name=b'
     equal(hide('routeros', routeros), routeros.replace('=a', '=<hidden>'))
   })
 
   it('takes linear time', () => {
-    for (const [start, part] of [['key x', ' '], ['', 'key '], ['', 'password "'], ['community', ' '], ['', 'priv '], ['', '<key>']] as const) {
+    for (const [start, part] of [
+      ['key x', ' '],
+      ['', 'key '],
+      ['', 'password "'],
+      ['community', ' '],
+      ['', 'priv '],
+      ['', '<key>'],
+    ] as const) {
       const before = process.cpuUsage()
       hideSecrets(`${start}${part.repeat(100_000 / part.length)}y`, {})
       ok(process.cpuUsage(before).user < 1_500_000, start + part)

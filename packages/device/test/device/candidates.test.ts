@@ -57,8 +57,13 @@ const platforms: Record<string, Platform> = {
   'the MD-CLI, by the name of the classic one': {
     driver: 'nokia_sros',
     prompt: mdCli('[/]'),
-    prompts: { 'edit-config': mdCli('(ex)[/]'), line: mdCli('*(ex)[/configure]'), exit: mdCli('(ex)[/]'), 'quit-config': mdCli('[/]') },
-    refusal: "MINOR: CLI #2069: Operation not allowed",
+    prompts: {
+      'edit-config': mdCli('(ex)[/]'),
+      line: mdCli('*(ex)[/configure]'),
+      exit: mdCli('(ex)[/]'),
+      'quit-config': mdCli('[/]'),
+    },
+    refusal: 'MINOR: CLI #2069: Operation not allowed',
     failure: 'MINOR: MGMT_CORE #224: Entry does not exist',
     enter: ['edit-config exclusive'],
     commit: ['commit', 'exit all', 'quit-config'],
@@ -74,7 +79,10 @@ const platforms: Record<string, Platform> = {
     enter: ['configure'],
     commit: ['commit', 'exit'],
     discard: ['discard', 'exit'],
-    confirm: [['commit-confirm 5', 'exit'], ['configure', 'confirm', 'exit']],
+    confirm: [
+      ['commit-confirm 5', 'exit'],
+      ['configure', 'confirm', 'exit'],
+    ],
   },
   'VRP 8': {
     driver: 'huawei',
@@ -109,7 +117,11 @@ function scriptOf({ prompt, prompts, outputs, refusal, failure }: Platform, isFa
   const all = { ...outputs, bogus: refusal, ...(isFailing && { commit: failure }) }
   const script = fixed(prompt, all, isFailing ? staying : prompts)
   // A commit of a session by its name does not enter it
-  return { ...script, reply: (line, console) => (/^configure session \S+ commit/.test(line) ? '' : script.reply?.(line, console)) }
+  return {
+    ...script,
+    reply: (line, console) =>
+      /^configure session \S+ commit/.test(line) ? '' : script.reply?.(line, console),
+  }
 }
 
 describe('a candidate configuration is committed, confirmed and discarded:', () =>
@@ -117,12 +129,21 @@ describe('a candidate configuration is committed, confirmed and discarded:', () 
     const { driver, enter, commit, discard, confirm } = platform
     const typed = (calls: Calls, isFailing = false) => typedFor(scriptOf(platform, isFailing), driver, calls)
     deepEqual(await typed([[['line 1', 'end'], {}]]), [...enter, 'line 1', ...commit])
-    const refused = await typed([[['line 1', 'bogus', 'line 2'], { onError: 'discard' }, /CommandFailed: "bogus"/]])
+    const refused = await typed([
+      [['line 1', 'bogus', 'line 2'], { onError: 'discard' }, /CommandFailed: "bogus"/],
+    ])
     deepEqual(refused, [...enter, 'line 1', 'bogus', ...discard])
     const failed = await typed([[['line 1'], {}, /CommandFailed: "commit"/]], true)
     deepEqual(failed, [...enter, 'line 1', 'commit', ...discard])
     if (confirm === undefined) deepEqual(await typed([[['line 1'], { confirm: 5 }, /InvalidDriver/]]), [])
-    else deepEqual(await typed([[['line 1'], { confirm: 5 }], [[], {}]]), [...enter, 'line 1', ...confirm.flat()])
+    else
+      deepEqual(
+        await typed([
+          [['line 1'], { confirm: 5 }],
+          [[], {}],
+        ]),
+        [...enter, 'line 1', ...confirm.flat()],
+      )
   }))
 
 describe('configure', () => {
@@ -132,16 +153,24 @@ describe('configure', () => {
     const script = fixed('sw#', {}, ladder)
     const entered = ['configure session NAME', 'configure terminal']
     deepEqual(await typedFor(script, 'eos', [[['line 1'], {}]]), [...entered, 'line 1', 'end'])
-    deepEqual(await typedFor(script, 'eos', [[['line 1'], { confirm: 5 }, /no candidate/]]), [...entered, 'end'])
+    deepEqual(await typedFor(script, 'eos', [[['line 1'], { confirm: 5 }, /no candidate/]]), [
+      ...entered,
+      'end',
+    ])
   })
 
   it('confirms a commit of another program on EOS', async () => {
-    const script = fixed('sw#', { show: '  Name    State\n  early   completed\n  late    pendingCommitTimer' })
+    const script = fixed('sw#', {
+      show: '  Name    State\n  early   completed\n  late    pendingCommitTimer',
+    })
     equal((await typedFor(script, 'eos', [[[], {}]])).at(-1), 'configure session late commit')
   })
 
   it('does not save what is not confirmed', async () =>
-    deepEqual(await typedFor(fixed('sw#'), 'eos', [[['line 1'], { confirm: 5, save: true }, /TypeError/]]), []))
+    deepEqual(
+      await typedFor(fixed('sw#'), 'eos', [[['line 1'], { confirm: 5, save: true }, /TypeError/]]),
+      [],
+    ))
 
   it('leaves all tables of FortiOS after a refusal', async () => {
     const levels = ['fw # ', 'fw (policy) # ', 'fw (sub) # ']
@@ -152,7 +181,9 @@ describe('configure', () => {
       return line === 'bogus' ? 'Command fail. Return code -61' : ''
     }
     const lines = ['config policy', 'config sub', 'bogus']
-    const typed = await typedFor({ prompt: 'fw # ', reply }, 'fortios', [[lines, { save: true }, /CommandFailed/]])
+    const typed = await typedFor({ prompt: 'fw # ', reply }, 'fortios', [
+      [lines, { save: true }, /CommandFailed/],
+    ])
     deepEqual(typed, [...lines, 'end', 'end'])
   })
 
@@ -163,23 +194,44 @@ describe('configure', () => {
       if (line === banner[0]) while ((await console.ask()) !== '@') await console.stall('')
       return script.reply?.(line, console)
     }
-    deepEqual(await typedFor({ ...script, reply }, 'ios', [[banner, {}]]), ['configure terminal', ...banner, 'end'])
+    deepEqual(await typedFor({ ...script, reply }, 'ios', [[banner, {}]]), [
+      'configure terminal',
+      ...banner,
+      'end',
+    ])
   })
 })
 
 describe('a save has to report success:', () => {
   const saves: Record<string, [prompt: string, command: string, success: string, failure: string]> = {
     cisco_ios: ['r#', 'write memory', 'Building configuration...\n[OK]', 'Building configuration...'],
-    cisco_nxos: ['r#', 'copy running-config startup-config', 'Copy complete.', 'Configuration update aborted'],
+    cisco_nxos: [
+      'r#',
+      'copy running-config startup-config',
+      'Copy complete.',
+      'Configuration update aborted',
+    ],
     cisco_asa: ['r#', 'write memory', 'Cryptochecksum: 1\n[OK]', '%Error writing disk0:/.private\n[FAILED]'],
     arista_eos: ['r#', 'write memory', 'Copy completed successfully.', '% Error copying (No space left)'],
-    aruba_aoscx: ['r#', 'write memory', 'Copying configuration: [Success]', 'Copying configuration: [Failure]'],
+    aruba_aoscx: [
+      'r#',
+      'write memory',
+      'Copying configuration: [Success]',
+      'Copying configuration: [Failure]',
+    ],
     hp_procurve: ['r#', 'write memory', '', 'Unable to write to flash'],
     hp_comware: ['<r>', 'save force', 'Saved the configuration successfully.', 'The disk is full.'],
     huawei: ['<r>', 'save', 'Save the configuration successfully.', 'Error: The system is busy.'],
-    nokia_sros: ['A:r# ', 'admin save', 'Saving configuration ... OK\nCompleted.', 'MINOR: CLI Could not access'],
+    nokia_sros: [
+      'A:r# ',
+      'admin save',
+      'Saving configuration ... OK\nCompleted.',
+      'MINOR: CLI Could not access',
+    ],
   }
-  const cases = Object.fromEntries(Object.entries(saves).map(([driver, rest]) => [driver, [driver, ...rest] as const]))
+  const cases = Object.fromEntries(
+    Object.entries(saves).map(([driver, rest]) => [driver, [driver, ...rest] as const]),
+  )
   together(cases, async ([driver, prompt, command, success, failure]) => {
     await withScript(fixed(prompt, { [command]: success }), { driver }, async ({ host, typed }) => {
       await host.save()

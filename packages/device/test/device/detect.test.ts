@@ -11,7 +11,10 @@ const ASA = 'Cisco Adaptive Security Appliance Software Version 9.8(4)'
 describe('detect names the driver, with commands that read:', () => {
   const cases: Record<string, [driver: string, outputs: Record<string, string>]> = {
     'IOS XR is not IOS': ['cisco-xr', { 'show version': 'Cisco IOS XR Software, Version 7.3.2' }],
-    'Threat Defense is not an ASA': ['cisco-ftd', { 'show version': `Model   : Cisco Threat Defense\n${ASA}` }],
+    'Threat Defense is not an ASA': [
+      'cisco-ftd',
+      { 'show version': `Model   : Cisco Threat Defense\n${ASA}` },
+    ],
     'a later command': ['huawei-vrp', { 'display version': 'Huawei Versatile Routing Platform Software' }],
     'an unknown device': ['common', { 'show version': 'Acme OS 1, compatible with Cisco IOS Software' }],
     'two that fit': ['common', { 'show version': `${IOS}\nFRRouting 8.4` }],
@@ -19,7 +22,10 @@ describe('detect names the driver, with commands that read:', () => {
   together(cases, ([driver, outputs]) =>
     withScript(fixed('r1#', outputs), {}, async ({ host, typed }) => {
       equal(await host.detect(), driver)
-      deepEqual(typed.filter((line) => !/^(show |display |get |$)/.test(line)), [])
+      deepEqual(
+        typed.filter((line) => !/^(show |display |get |$)/.test(line)),
+        [],
+      )
     }),
   )
 

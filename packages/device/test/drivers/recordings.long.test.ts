@@ -21,14 +21,21 @@ const DRIVERS: Readonly<Record<string, string>> = {
   h3c: 'comware',
 }
 /** What recorders have put in place of secrets, and hashes. */
-const SECRET = /^(?!.*(Serial|Cryptochecksum|ssh-rsa)).*(AAAAAAAAAABBBB|PASSREMOVED|CMNTREMOVED|SECR3T|PASSW0RD|\$\d[a-z]?\$)/m
+const SECRET =
+  /^(?!.*(Serial|Cryptochecksum|ssh-rsa)).*(AAAAAAAAAABBBB|PASSREMOVED|CMNTREMOVED|SECR3T|PASSW0RD|\$\d[a-z]?\$)/m
 
-const textOf = (lines: readonly string[]) => lines.map((line) => line.replace(/\s+/g, ' ').trim()).filter(Boolean)
+const textOf = (lines: readonly string[]) =>
+  lines.map((line) => line.replace(/\s+/g, ' ').trim()).filter(Boolean)
 
 /** What xterm.js shows of a reply. A pager that follows a wrapped line has a row of its own, which is not compared. */
 async function shown({ replies }: Recording, command: string): Promise<string[]> {
   const bytes = (replies.get(command) ?? []).join('').replace(/.\[7mlines [\d-]+ .\[m.\[K\r.\[K/g, '')
-  const terminal = new xterm.Terminal({ cols: 200, scrollback: bytes.split('\n').length + Math.ceil(bytes.length / 200), convertEol: true, allowProposedApi: true })
+  const terminal = new xterm.Terminal({
+    cols: 200,
+    scrollback: bytes.split('\n').length + Math.ceil(bytes.length / 200),
+    convertEol: true,
+    allowProposedApi: true,
+  })
   await new Promise<void>((resolve) => terminal.write(Buffer.from(bytes, 'latin1'), resolve))
   const { active } = terminal.buffer
   const lines: string[] = []
@@ -53,7 +60,9 @@ async function check(recording: Recording): Promise<void> {
   const { commands = [], volatile = [] } = backupOf(driver) ?? {}
   const command = commands.map((each) => recordedAs(recording, each)).find(Boolean)
   if (command === undefined) return
-  const expected = (await shown(recording, command)).filter((line) => !volatile.some((each) => each.test(line)))
+  const expected = (await shown(recording, command)).filter(
+    (line) => !volatile.some((each) => each.test(line)),
+  )
   await withScript(script, { driver: driver.name }, async ({ host }) => {
     const whole = await host.backup()
     deepEqual(textOf(whole.split('\n')), expected)
@@ -81,7 +90,10 @@ describe('the outputs that ntc-templates has recorded', () => {
       if (command === '') continue
       const text = readFileSync(join(folder, file), 'utf8').replaceAll('\r', '')
       const reply = { status: null, isComplete: true, isRefused: false }
-      const run = async (typed: string) => ({ ...reply, text: typed === command.replaceAll('_', ' ') ? text : '' })
+      const run = async (typed: string) => ({
+        ...reply,
+        text: typed === command.replaceAll('_', ' ') ? text : '',
+      })
       const driver = await detect(run, { mode: 'exec', prompt: 'r1#', isShell: false })
       const own = isDriverName(platform) ? findDriver(platform) : null
       if (driver !== (own?.detect === undefined ? 'common' : own.name)) found.add(`${file}: ${driver}`)

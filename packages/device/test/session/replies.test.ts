@@ -20,10 +20,12 @@ describe('each command gets its own output, if its echo', () => {
     'has a message inside': (line, { write }) => write(`${line.slice(0, 6)}\n${LOG}\n${line.slice(6)}\n`),
     'has a message without line breaks inside': (line, { write }) =>
       write(`${line.slice(0, 6)}${LOG}\n${line.slice(6)}\n`),
-    'begins again behind a message': (line, { write }) => write(`${line.slice(0, 6)}\n${LOG}\ncore#${line}\n`),
+    'begins again behind a message': (line, { write }) =>
+      write(`${line.slice(0, 6)}\n${LOG}\ncore#${line}\n`),
     'is broken into lines': (line, { write }) => write(`${line.replace(/.{40}/g, '$&\n')}\n`),
     'is broken as readline does it': (line, { write }) => write(`${line.replace(/.{40}/g, '$& \r')}\n`),
-    'shows only its end': (line, { write }) => write(line.length > 60 ? `\rcore#$${line.slice(-60)}\n` : `${line}\n`),
+    'shows only its end': (line, { write }) =>
+      write(line.length > 60 ? `\rcore#$${line.slice(-60)}\n` : `${line}\n`),
     'has its end masked': (line, { write }) => write(`${line.replace(/(?<=^show ).*/, '******')}\n`),
     'ends without a line feed': (line, { write }) => write(`${line}\x1b[24;0H\x1bE\x1b[24;1H`),
   }
@@ -53,7 +55,10 @@ describe('an output is whole, and has nothing else, with', () => {
     return null
   }
   const cases: Record<string, [reply: (console: Console) => Promise<string> | null, second?: string]> = {
-    'a pager in a line': [paged('key abc ', '--More--', `${'\b'.repeat(8)}        ${'\b'.repeat(8)}`), 'key abc rest'],
+    'a pager in a line': [
+      paged('key abc ', '--More--', `${'\b'.repeat(8)}        ${'\b'.repeat(8)}`),
+      'key abc rest',
+    ],
     'a pager with blanks in a line': [paged('ab', ' --More-- ', '\x1b[10D\x1b[K'), 'abrest'],
     'a pager behind a wrapped line': [paged('ab', '\x1b[7mlines 1-23 \x1b[m', '\r\x1b[K'), 'abrest'],
     'a pager that is not erased': [paged('ab', '<--- More --->', ''), 'abrest'],
@@ -69,7 +74,10 @@ describe('an output is whole, and has nothing else, with', () => {
     'a message inside': [async () => `first\n\n${LOG}\nsecond`, 'second'],
   }
   together(cases, ([reply, second]) => {
-    const script: Script = { prompt: 'core#', reply: (line, console) => (line === 'print' ? reply(console) : output(line)) }
+    const script: Script = {
+      prompt: 'core#',
+      reply: (line, console) => (line === 'print' ? reply(console) : output(line)),
+    }
     return withScript(script, { driver: 'cisco-ios' }, async ({ host, typed }) => {
       deepEqual((await host('print')).split('\n'), second === undefined ? ['first'] : ['first', second])
       equal(await host('show vlan'), '9 letters')
@@ -98,7 +106,12 @@ describe('a reply', () => {
 
   it('is not ended by that prompt in a shell', async () => {
     await using host = device('local:///bin/bash --norc')
-    equal(await host('read -s -n 1 -p "Sure? " key; echo "<$key>"', { answers: [[/Sure\? $/, 'y']] }).then((text) => text.endsWith('<y>')), true)
+    equal(
+      await host('read -s -n 1 -p "Sure? " key; echo "<$key>"', { answers: [[/Sure\? $/, 'y']] }).then(
+        (text) => text.endsWith('<y>'),
+      ),
+      true,
+    )
     equal(await host('echo next'), 'next')
   })
 
@@ -124,7 +137,10 @@ describe('a reply', () => {
 })
 
 describe('a prompt with another name is accepted:', () => {
-  const cases: Record<string, [driver: string, before: string, command: string, after: string, mode: string]> = {
+  const cases: Record<
+    string,
+    [driver: string, before: string, command: string, after: string, mode: string]
+  > = {
     'a context of a firewall': ['cisco-asa', 'fw/admin# ', 'changeto system', 'fw# ', 'privileged'],
     'a name that ends with the old one': ['cisco-nxos', 'leaf# ', 'rollback x', 'new-leaf# ', 'privileged'],
     'a name in brackets': ['huawei-vrp', '<old>', 'rollback x', '<branch>', 'exec'],
@@ -149,21 +165,38 @@ describe('at a login, the password', () => {
     'is not repeated': ['Retype password:', 'common', null],
   }
   together(questions, ([question, driver, answer]) => {
-    const place = { driver, password: secret('word'), options: answer === null ? { connectTimeout: 500 } : {} }
-    return withScript({ prompt: '<r1>', greet: ({ ask }) => ask(question) }, place, async ({ host, typed }) => {
-      await (answer === null ? rejects(host.open(), /Timeout|AuthenticationFailed/) : host.open())
-      equal(typed[0], answer ?? undefined)
-    })
+    const place = {
+      driver,
+      password: secret('word'),
+      options: answer === null ? { connectTimeout: 500 } : {},
+    }
+    return withScript(
+      { prompt: '<r1>', greet: ({ ask }) => ask(question) },
+      place,
+      async ({ host, typed }) => {
+        await (answer === null ? rejects(host.open(), /Timeout|AuthenticationFailed/) : host.open())
+        equal(typed[0], answer ?? undefined)
+      },
+    )
   })
 })
 
 describe('a login goes on', () => {
   const keys: Record<string, [driver: string, prompt: string, question: string, key: string]> = {
     'behind the banner of FortiOS': ['fortios', 'fw # ', "(Press 'a' to accept):", 'a'],
-    'without the licence of RouterOS': ['routeros', '[ops@r] > ', 'Do you want to see the software license? [Y/n]: ', 'n'],
+    'without the licence of RouterOS': [
+      'routeros',
+      '[ops@r] > ',
+      'Do you want to see the software license? [Y/n]: ',
+      'n',
+    ],
   }
   together(keys, ([driver, prompt, question, wanted]) =>
-    withScript({ prompt, greet: async ({ key }) => equal(await key(question), wanted) }, { driver }, ({ host }) => host.open()),
+    withScript(
+      { prompt, greet: async ({ key }) => equal(await key(question), wanted) },
+      { driver },
+      ({ host }) => host.open(),
+    ),
   )
 
   it('at a console that needs several returns', () => {

@@ -6,7 +6,19 @@ import { lines, Screen } from '../../src/session/screen.ts'
 const word = fc.stringMatching(/^[a-c ]{1,6}$/)
 const count = fc.constantFrom('', '1', '3', '12')
 const movement = fc.oneof(
-  fc.constantFrom('\r', '\b', '\r\n', '\r\r\n', '\x1bE', '\0', '\x07', '\x1b[K', '\x1b[1K', '\x1b[2K', '\x1b[J'),
+  fc.constantFrom(
+    '\r',
+    '\b',
+    '\r\n',
+    '\r\r\n',
+    '\x1bE',
+    '\0',
+    '\x07',
+    '\x1b[K',
+    '\x1b[1K',
+    '\x1b[2K',
+    '\x1b[J',
+  ),
   fc.constantFrom('\x1b[7m', '\x1b[?25h', '\x1b]0;title\x07', '\x1b(B', '\x1b='),
   fc.tuple(count, fc.constantFrom('C', 'D', 'G')).map(([times, kind]) => `\x1b[${times}${kind}`),
 )
@@ -19,7 +31,10 @@ describe('the screen', () => {
     const shown = async (text: string): Promise<string[]> => {
       await new Promise<void>((resolve) => terminal.write(`\x1bc${text}`, resolve))
       const { active } = terminal.buffer
-      return Array.from({ length: active.cursorY + 1 }, (_, row) => active.getLine(row)?.translateToString() ?? '')
+      return Array.from(
+        { length: active.cursorY + 1 },
+        (_, row) => active.getLine(row)?.translateToString() ?? '',
+      )
     }
     const same = async (text: string) => deepEqual(trimmed(lines(text)), trimmed(await shown(text)))
     await fc.assert(fc.asyncProperty(sent, same), { seed: 7, numRuns: 100 })

@@ -35,7 +35,9 @@ for (const [shell, title, file, text] of shells)
       mkdirSync(join(path, '.local/share/fish/generated_completions'), { recursive: true })
       mkdirSync(dirname(join(path, file)), { recursive: true })
       writeFileSync(join(path, file), `${text}\n`)
-      const host = device(`local:///usr/bin/env -i -C ${path} HOME=${path} TERM=dumb LANG=C.UTF-8 PATH=/usr/bin:/bin ${shell}`)
+      const host = device(
+        `local:///usr/bin/env -i -C ${path} HOME=${path} TERM=dumb LANG=C.UTF-8 PATH=/usr/bin:/bin ${shell}`,
+      )
       const replayed = device(`replay://${path}/transcript`)
       try {
         host.record(`${path}/transcript`)

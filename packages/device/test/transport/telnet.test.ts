@@ -23,9 +23,24 @@ const negotiations: readonly [string, number[], string, number[]][] = [
     [255, 251, 31, 255, 250, 31, 1, 254, 0, 200, 255, 240],
   ],
   ['nothing is confirmed twice', [255, 251, 1, 255, 251, 1], '', [255, 253, 1]],
-  ['an option is turned off and on again', [255, 251, 1, 255, 252, 1, 255, 251, 1], '', [255, 253, 1, 255, 254, 1, 255, 253, 1]],
-  ['our own option is turned off once', [255, 253, 3, 255, 254, 3, 255, 254, 3], '', [255, 251, 3, 255, 252, 3]],
-  ['a doubled byte 255 does not end a subnegotiation', [255, 250, 99, 255, 255, 240, 97, 255, 240, 98], 'b', []],
+  [
+    'an option is turned off and on again',
+    [255, 251, 1, 255, 252, 1, 255, 251, 1],
+    '',
+    [255, 253, 1, 255, 254, 1, 255, 253, 1],
+  ],
+  [
+    'our own option is turned off once',
+    [255, 253, 3, 255, 254, 3, 255, 254, 3],
+    '',
+    [255, 251, 3, 255, 252, 3],
+  ],
+  [
+    'a doubled byte 255 does not end a subnegotiation',
+    [255, 250, 99, 255, 255, 240, 97, 255, 240, 98],
+    'b',
+    [],
+  ],
   ['a doubled byte 255 is text', [255, 255], '\xff', []],
 ]
 

@@ -18,6 +18,11 @@ export const vsolOlt: DriverData = {
     refusals: [/^% /],
     diff: false,
   },
-  backup: { mode: 'config', commands: ['show running-config'], volatile: [/^Current configuration:/], secrets: [/(\b(?:admin|user)_control enable \S+ )\S+/] },
+  backup: {
+    mode: 'config',
+    commands: ['show running-config'],
+    volatile: [/^Current configuration:/],
+    secrets: [/(\b(?:admin|user)_control enable \S+ )\S+/],
+  },
   detect: { command: 'show version', output: /^ *Olt Device Model: +V\d/m },
 }

@@ -30,7 +30,7 @@ export async function backup(connection: Connection, options: BackupOptions): Pr
   if (reply.ok && isComplete(text, data)) return secrets === 'hide' ? hideSecrets(text, data) : text
   // The error may be printed or logged
   const parts = { ...Reply.partsOf(reply), text: hideSecrets(reply.text, data), ok: false }
-  const error = connection.refusal(new Reply(parts, parts.platform))
+  const error = connection.replies.refusal(new Reply(parts, parts.platform))
   if (reply.ok)
     error.message = `The configuration of ${connection.name} is incomplete: the output of ${JSON.stringify(reply.command)} ${text === '' ? 'is empty' : 'does not have its last line'}`
   throw Object.assign(error, { screen: hideSecrets(error.screen, data) })

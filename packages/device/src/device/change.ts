@@ -124,7 +124,7 @@ export class Change {
     const reply = await connection.run(pending, {})
     if (reply.text.search(changes) < 0) return
     // Otherwise changes of others would be committed or dropped with ours
-    const error = connection.refusal(reply)
+    const error = connection.replies.refusal(reply)
     error.message = `${connection.name} has uncommitted changes, so no line was sent. Commit or discard them first`
     throw error
   }
@@ -134,8 +134,9 @@ export class Change {
     // The text may have an "end" or an "exit" too many
     if (this.#connection.mode !== 'other') await this.#enter()
     const said = await this.#connection.run(line, this.#options)
-    const reply = this.#connection.asLine(said)
-    if (!reply.ok && this.#options.onError !== 'continue') throw this.#connection.refusal(reply, this.replies)
+    const reply = this.#connection.replies.asLine(said)
+    if (!reply.ok && this.#options.onError !== 'continue')
+      throw this.#connection.replies.refusal(reply, this.replies)
     this.replies.push(reply)
   }
 
@@ -164,8 +165,8 @@ export class Change {
   async #own(command: string): Promise<void> {
     const answers = [...(this.#options.answers ?? []), ...(this.#configuration.answers ?? [])]
     const said = await this.#connection.run(this.#filled(command), { ...this.#options, answers })
-    const reply = this.#connection.asLine(said)
-    if (!reply.ok) throw this.#connection.refusal(reply, this.replies)
+    const reply = this.#connection.replies.asLine(said)
+    if (!reply.ok) throw this.#connection.replies.refusal(reply, this.replies)
     this.replies.push(reply)
   }
 

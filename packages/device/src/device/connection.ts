@@ -2,12 +2,10 @@ import { Keyring } from '../session/keyring.ts'
 import type { Rule } from '../session/machine.ts'
 import { Observer } from '../session/observer.ts'
 import { Redactor } from '../session/redact.ts'
-import { hasLine } from '../session/refusal.ts'
-import type { Output, RefusedStep, Session } from '../session/session.ts'
+import type { RefusedStep, Session } from '../session/session.ts'
 import { Ended } from '../session/terminal.ts'
 import { type Encoding, encodingOf } from '../target/encoding.ts'
 import {
-  AuthenticationFailed,
   type Circumstances,
   ConnectionLost,
   DeviceError,
@@ -25,11 +23,11 @@ import type { Guard } from './guard.ts'
 import { endOfLogin, silentProgram } from './login-failures.ts'
 import type { CommandOptions, DeviceOptions } from './options.ts'
 import { OwnRules } from './own-rules.ts'
-import { CommandFailed, failureOf, type Platform, Reply } from './reply.ts'
+import { Replies } from './replies.ts'
+import type { Reply } from './reply.ts'
 import { sessionOf } from './session-of.ts'
 import { channelsOf, type TransportContext } from './transport-of.ts'
 
-const INCOMPLETE = 'The command is not complete: a quote, a bracket or a block in it is not closed'
 /** In the mode `config`, these commands are not lines of a configuration. */
 const SHOWING = /^\s*(do|run|sh(ow?)?|dis(p\w*)?|more|get|info|compare)\s/
 
@@ -52,6 +50,7 @@ export class Connection {
   readonly #redactor = new Redactor()
   readonly #hide = (text: string): string => this.#redactor.hideAll(text)
   readonly observer: Observer
+  readonly replies: Replies
   readonly #keyring: Keyring
   #session: Session | null = null
 
@@ -65,6 +64,12 @@ export class Connection {
     this.#encoding = encodingOf(to.encoding)
     const { user, host } = to.address
     this.observer = new Observer(this.#title(), user, this.#redactor)
+    this.replies = new Replies({
+      name: this.name,
+      hide: this.#hide,
+      profile: () => this.profile,
+      circumstances: () => this.#about(this.#session, true),
+    })
     this.#keyring = new Keyring(to.secrets, user === null ? host : `${user}@${host}`, this.#redactor)
   }
 
@@ -140,7 +145,7 @@ export class Connection {
       }
       const refused = await session.setUp(signal, this.#rules())
       this.reached = this.#to.hop
-      if (refused !== null) throw this.#refusedStep(refused)
+      if (refused !== null) throw this.replies.refusedStep(refused)
       return session
     } catch (error) {
       const isSilent =
@@ -236,8 +241,8 @@ export class Connection {
       const request = { maxOutput: this.#options.maxOutput, timeout: this.#options.timeout, ...options }
       const output = await session.run(command, this.#rules(), request)
       this.#continuity.note(session.mode === null ? null : session.position, command, output.status === 0)
-      const reply = this.#replyOf(command, output, performance.now() - start)
-      return isLine ? this.asLine(reply) : reply
+      const reply = this.replies.of(command, output, performance.now() - start)
+      return isLine ? this.replies.asLine(reply) : reply
     } catch (error) {
       throw await this.#failed(session, error, 'unknown')
     }
@@ -255,7 +260,7 @@ export class Connection {
       throw await this.#failed(session, error, 'unknown')
     }
     this.#continuity.note(session.position)
-    if (refused !== null) throw this.#refusedStep(refused)
+    if (refused !== null) throw this.replies.refusedStep(refused)
   }
 
   /** Runs `work`. If the session is lost meanwhile, only the state before it counts as lost. */
@@ -263,45 +268,8 @@ export class Connection {
     return this.#continuity.during(work, () => this.mode === null)
   }
 
-  /**
-   * The error for a reply that is not `ok`.
-   *
-   * @param replies those of the lines before it
-   */
-  refusal(reply: Reply, replies: readonly Reply[] = []): CommandFailed {
-    const hidden = Reply.hidden(reply)
-    return new CommandFailed(failureOf(hidden), {
-      ...this.#about(this.#session, true),
-      reply: hidden,
-      replies: replies.map(Reply.hidden),
-    })
-  }
-
-  /** The same reply to a line of a configuration, which a device has more ways to refuse. */
-  asLine(reply: Reply): Reply {
-    const isRefused = reply.ok && hasLine(reply.text.split('\n'), this.profile.configuration?.refusals ?? [])
-    return isRefused ? new Reply({ ...reply, ok: false }, this.#platform(), this.#hide) : reply
-  }
-
-  #refusedStep({ step, output }: RefusedStep): DeviceError {
-    const error = this.refusal(this.#replyOf(step.send, { ...output, isRefused: true }, 0))
-    if (step.secret === undefined) return error
-    const { name, stack, message, reply, replies, ...about } = error
-    return new AuthenticationFailed(message, about)
-  }
-
-  #platform(): Platform {
-    return { platforms: this.profile.names, hostname: this.name }
-  }
-
   #rules(): readonly Rule[] {
     return [...this.rules.values()]
-  }
-
-  #replyOf(command: string, { text, status, isComplete, isRefused }: Output, duration: number): Reply {
-    const ok = isComplete && !isRefused && (status ?? 0) === 0
-    const about = { command, text: isComplete ? text : INCOMPLETE, status, duration, ok }
-    return new Reply(about, this.#platform(), this.#hide)
   }
 
   /** After a failure nobody knows what the device would still send, so the session is closed. */

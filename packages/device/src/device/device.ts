@@ -113,7 +113,7 @@ export function device(target: Target | readonly Target[], options: DeviceOption
   const close = () => queue.run(() => connection.close())
   const call = async (command: string, about: CommandOptions = {}): Promise<string> => {
     const reply = await run(command, about)
-    if (!reply.ok) throw connection.refusal(reply)
+    if (!reply.ok) throw connection.replies.refusal(reply)
     return reply.text
   }
   const open = async () => {

@@ -8,6 +8,6 @@ export async function difference(connection: Connection, wanted: string): Promis
   const configuration = await configurationOf(connection)
   const { behaviour } = connection.profile
   const running = await inMode(connection, behaviour.start, () => connection.run(configuration.show, {}))
-  if (!running.ok) throw connection.refusal(running)
+  if (!running.ok) throw connection.replies.refusal(running)
   return diff(running.text, wanted, configuration)
 }

@@ -69,17 +69,6 @@ export class Reply {
   }
 }
 
-/** A line that says why a device has refused a command. */
-const REASON = /^ *%|error|fail|invalid|MINOR|MAJOR/i
-
-/** The message for a reply that is not `ok`. */
-export function failureOf({ command, status, text }: Reply): string {
-  const lines = text.slice(-4000).trim().split('\n')
-  const said = (status === null && lines.findLast((line) => REASON.test(line))) || lines.at(-1)
-  const reason = status === null ? '' : ` with exit status ${status}`
-  return `${JSON.stringify(command)} failed${reason}${said ? `: ${said}` : ''}`
-}
-
 /** The device refused a command, or its exit status is not 0. */
 export class CommandFailed extends DeviceError {
   readonly reply: Reply

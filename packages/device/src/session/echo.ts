@@ -113,12 +113,12 @@ function foundIn(line: string, letters: string): number {
 }
 
 /**
- * Other letters were written between those of the command, the line does not show the command, and no mark says that it has scrolled.
+ * Other letters were written between those of the command, the line does not show the command, and no mark says that it is scrolled or masked.
  * It shows that the device has got the command, but it may have output in it, so it is not dropped.
  */
 function isGarbled(shown: string, written: string, letters: string): boolean {
   const all = lettersOf(written)
-  return !lettersOf(shown).endsWith(letters) && !all.includes(letters) && !/[$<]/.test(all)
+  return !lettersOf(shown).endsWith(letters) && !all.includes(letters) && !/[$<*]/.test(all)
 }
 
 function isScrolled(line: string, letters: string): boolean {

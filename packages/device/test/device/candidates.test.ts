@@ -27,6 +27,7 @@ const platforms: Record<string, Platform> = {
     prompts: { configure: 'RP/0/RP0/CPU0:pe(config)#', end: 'RP/0/RP0/CPU0:pe#', abort: 'RP/0/RP0/CPU0:pe#' },
     refusal: "% Invalid input detected at '^' marker.",
     failure: '% Failed to commit one or more configuration items.\nAll changes\nwere\nreverted.',
+    outputs: { commit: '% Confirming commit for trial session.' },
     enter: ['configure terminal'],
     commit: ['commit', 'end'],
     discard: ['abort'],

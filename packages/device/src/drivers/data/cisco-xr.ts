@@ -26,7 +26,9 @@ export const ciscoXr: DriverData = {
     confirm: 'commit confirmed minutes %m',
     confirmsInMode: true,
     discard: 'abort',
-    refusals: [/^% ?(?!Warning|No (modifications|configuration changes)|Confirming commit|[A-Z][\w-]*-\d-)/],
+    refusals: [
+      /^%(?! ?(Warning|No (modifications|configuration changes)|Confirming commit|[A-Z][\w-]*-\d-))/,
+    ],
     grammar: { text: [/^banner [\w-]+ (\S)/] },
     diff: false,
   },

@@ -11,7 +11,7 @@ export const ciscoLikeRefusals: readonly RegExp[] = [
   ...refusals,
   /^%+ ?(Error|Failed|Failure|Bad|Cannot|Can't|Could not|Couldn't|Unable|Not (allowed|enough|permitted|authorized)|Insufficient|No such|Unavailable command|This command is not authorized)\b/i,
   // Not a message of the log, which has its severity between dashes
-  /^% ?(?![A-Z][\w-]*-\d-|Warning).*\b(failed|denied|rejected|aborted|timed out)\b/i,
+  /^%(?! ?([A-Z][\w-]*-\d-|Warning)).*\b(failed|denied|rejected|aborted|timed out)\b/i,
   /^(Command (rejected|authorization failed)|Syntax error while parsing)/,
 ]
 

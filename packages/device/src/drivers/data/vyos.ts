@@ -33,5 +33,5 @@ export const vyos: DriverData = {
     diff: false,
   },
   backup: { commands: ['show configuration commands | no-more', 'show configuration commands'] },
-  detect: { command: 'show version', output: /^Version: +VyOS /m },
+  detect: { command: 'show version', output: /^(Version: +VyOS |HW model: +EdgeRouter)/m },
 }

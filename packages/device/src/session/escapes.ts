@@ -4,7 +4,8 @@ export const SEQUENCE: string = [
   String.raw`${ESCAPE}\[([0-?]*)[ -/]*([@-~])`,
   String.raw`${ESCAPE}\][^\x07${ESCAPE}]*(?:\x07|${ESCAPE}\\)`,
   `${ESCAPE}[()*+#%][0-~]`,
-  String.raw`${ESCAPE}[0-Z\\^_\x60a-~]`,
+  // Not "_", with which the prompt of a shell begins behind an output that ends with an escape character
+  String.raw`${ESCAPE}[0-Z\\^\x60a-~]`,
 ].join('|')
 const INVISIBLE = new RegExp(String.raw`${SEQUENCE}|[\x00\x07]`, 'g')
 /** The beginning of a sequence whose end has not been received yet. */

@@ -13,6 +13,8 @@ export interface CommandOptions {
   terminal?: boolean
   /** What is typed, as soon as the output so far contains the text before it. */
   typed?: readonly (readonly [after: string, text: string])[]
+  /** Nothing is typed before this resolves. */
+  ready?: Promise<unknown>
 }
 
 export interface Ending {
@@ -31,7 +33,9 @@ export async function czmqDevice(args: readonly string[], options: CommandOption
   if (!terminal) child.stdin.end(input)
   const waiting = [...typed]
   let [out, err, seen] = ['', '', 0]
+  let isReady = options.ready === undefined
   const look = () => {
+    if (!isReady) return
     const [after, text] = waiting[0] ?? []
     if (after === undefined || !`${out}${err}`.slice(seen).includes(after)) return
     seen = `${out}${err}`.length
@@ -40,6 +44,10 @@ export async function czmqDevice(args: readonly string[], options: CommandOption
     else child.kill('SIGINT')
     look()
   }
+  void options.ready?.then(() => {
+    isReady = true
+    look()
+  })
   child.stdout.setEncoding('utf8').on('data', (piece: string) => {
     out += piece
     look()

@@ -13,9 +13,10 @@ describe('czmq-device run', () => {
   const env = { GATE_PASSWORD: 'lovelace' }
   let server: PasswordServer
   let box: Box
+  let onAsk = () => {}
   before(async () => {
     server = await startPasswordServer()
-    box = await startBox({ prompt: 'r1> ' })
+    box = await startBox({ prompt: 'r1> ', commands: { ask: () => onAsk() } })
     const lines = [
       'name,protocol,port,username,site',
       `r1,telnet,${box.port},,rome`,
@@ -133,7 +134,10 @@ describe('czmq-device run', () => {
 
   it('says what was left after Ctrl-C', async () => {
     const args = ['run', 'ask forever', '--limit', '1', '-i', hosts, '-f', 'site=rome']
-    const { out, code } = await czmqDevice(args, { terminal: true, typed: [['1 running', '\x03']] })
+    const ready = new Promise<void>((resolve) => {
+      onAsk = resolve
+    })
+    const { out, code } = await czmqDevice(args, { terminal: true, ready, typed: [['1 running', '\x03']] })
     match(out, /0 of 2 done, 0 failed, 1 running/)
     match(out, /Interrupted while the command was running: r1\r\nNot sent to: r2\r\n$/)
     equal(code, 130)

@@ -25,7 +25,7 @@ export async function sftpUpload(
 ): Promise<Copied> {
   const name = (await client.status(given))?.kind === 'folder' ? inFolder(given, source.name) : given
   const what = `${JSON.stringify(name)} cannot be written`
-  const handle = await client.open(what, name, FLAGS.write, HAS.permissions, source.mode)
+  const handle = await client.open(what, name, FLAGS.write, HAS.permissions, source.mode | 0o200)
   const pace = new Pace(client)
   const pending: Pending[] = []
   const confirm = async (most: () => number) => {

@@ -24,6 +24,7 @@ export class Wire {
   #unread = 0
   #isPaused = false
   #failure: Error | null = null
+  /** Called when something has happened; it ends the present wait if that is over. */
   #wake = () => {}
   readonly #cancel = () => this.#wake()
 
@@ -68,28 +69,24 @@ export class Wire {
     this.#isPaused = isPaused
   }
 
-  #checkSignal(): void {
-    if (this.#options.signal.aborted) throw new Cancelled('The signal was aborted during the transfer')
-  }
-
   /** @param allowance ms beyond the timeout */
   async #until(isDone: () => boolean, allowance = 0): Promise<void> {
-    this.#checkSignal()
-    const limit = Math.min(this.#options.timeout + allowance, 2 ** 31 - 1)
-    while (!isDone()) {
-      if (this.#failure !== null) throw this.#failure
+    const { signal, timeout } = this.#options
+    const isOver = () => isDone() || signal.aborted || this.#failure !== null
+    if (!isOver())
       await new Promise<void>((resolve, reject) => {
-        const timer = setTimeout(
-          () => reject(new Timeout(`The transfer made no progress for ${Math.round(limit)} ms`)),
-          limit,
-        )
+        const limit = Math.round(Math.min(timeout + allowance, 2 ** 31 - 1))
+        const timer = setTimeout(() => reject(new Timeout(`The transfer made no progress for ${limit} ms`)), limit)
         this.#wake = () => {
+          if (!isOver()) return void timer.refresh()
           clearTimeout(timer)
           resolve()
         }
+      }).finally(() => {
+        this.#wake = () => {}
       })
-      this.#checkSignal()
-    }
+    if (signal.aborted) throw new Cancelled('The signal was aborted during the transfer')
+    if (!isDone()) throw this.#failure
   }
 
   /** Whether bytes have arrived that are not read yet. */

@@ -24,6 +24,8 @@ export interface Way {
   through?: string | undefined
   /** The socket by which others use the connection, too. */
   socket?: string | undefined
+  /** It carries a file. */
+  isBulk?: boolean
 }
 
 /**
@@ -54,6 +56,8 @@ export async function sshConfig(target: SshOptions & SshHost, way: Way = {}): Pr
       ...own,
       'Host *',
       'ServerAliveInterval 30',
+      // These processors compute AES much faster than ssh's first choice
+      ...(way.isBulk && version >= 802 && process.arch === 'x64' ? ['Ciphers ^aes128-gcm@openssh.com'] : []),
       '',
     ].join('\n')
   const configured = target.legacy ? await resolveConfig(text([]), target) : null

@@ -9,6 +9,7 @@ export class Pipe extends Duplex {
   /** Why it has ended, if not as usual. */
   failure: DeviceError | null = null
   readonly #stream: Stream
+  readonly #unsent: Buffer[] = []
 
   constructor(stream: Stream) {
     super({ allowHalfOpen: false })
@@ -29,12 +30,18 @@ export class Pipe extends Duplex {
 
   override _read(): void {}
 
+  /** The package writes each packet in three parts, and each write to a socket is a system call and a segment. */
   override _write(bytes: Buffer, _encoding: string, done: () => void): void {
-    this.#stream.write(bytes)
+    if (this.#unsent.push(bytes) === 1) process.nextTick(() => this.#send())
     done()
   }
 
+  #send(): void {
+    if (this.#unsent.length > 0) this.#stream.write(Buffer.concat(this.#unsent.splice(0)))
+  }
+
   override _destroy(error: Error | null, done: (error: Error | null) => void): void {
+    this.#send()
     void this.#stream.close().finally(() => done(error))
   }
 }

@@ -179,6 +179,8 @@ const cases: readonly (readonly [string, string, string, string, string])[] = [
     'crypto pki certificate chain A| certificate 01|  3082|  quit',
     '! Left out, because it has to be created at the device: line 2, "crypto pki certificate chain A"',
   ],
+  ['keeps the administrator', 'nxos', 'username admin password 5 a role network-admin', '', ''],
+  ['keeps the control plane', 'eos', 'control-plane', '', ''],
   ['keeps the version', 'junos', 'set version 21.4R3', '', ''],
   [
     'reads lists, quotes and comments',

@@ -16,7 +16,7 @@ export const aristaEosGrammar: Grammar = {
   implied: [/^no shutdown$/, /^no (ip address|aaa root|enable password)$/],
   lasting: [
     /^interface (?!(Vlan|Loopback|Tunnel|Port-Channel|Vxlan|profile |defaults)|\S+\.\d+$)/i,
-    /^(vlan 1|system control-plane|management (console|ssh|telnet))$/,
+    /^(vlan 1|(system )?control-plane|management (console|ssh|telnet))$/,
   ],
   resets: [
     { line: /^vrf (forwarding )?\S+$/, lost: /^(ip address|ipv6 address|ip virtual-router address) / },

@@ -35,7 +35,7 @@ export const ciscoNxosGrammar: Grammar = {
     /^username \S+ password /,
   ],
   short: [...short, /^\d+(?= remark )/],
-  owners: [/^(ip address) (?!.* secondary\b)/, /^(username \S+) password /],
+  owners: [/^(ip address) (?!.* secondary\b)/, /^(username (?!admin )\S+) password /],
   definitions,
   ordered: [/^(ip|ipv6|mac) access-list /],
   appended,

@@ -93,8 +93,13 @@ function lineOf(row: Row, measurements: Measurements): string[] {
 
 async function main(): Promise<void> {
   const { values } = parseArgs({
-    options: { runs: { type: 'string', default: '3' }, backup: { type: 'boolean' } },
+    options: {
+      runs: { type: 'string', default: '3' },
+      backup: { type: 'boolean' },
+      files: { type: 'boolean' },
+    },
   })
+  if (values.files) return console.log(await transfers(Number(values.runs)))
   const { child, port } = await startRouter()
   try {
     const measurements = new Measurements(port, Number(values.runs))

@@ -76,7 +76,10 @@ export class Wire {
     if (!isOver())
       await new Promise<void>((resolve, reject) => {
         const limit = Math.round(Math.min(timeout + allowance, 2 ** 31 - 1))
-        const timer = setTimeout(() => reject(new Timeout(`The transfer made no progress for ${limit} ms`)), limit)
+        const timer = setTimeout(
+          () => reject(new Timeout(`The transfer made no progress for ${limit} ms`)),
+          limit,
+        )
         this.#wake = () => {
           if (!isOver()) return void timer.refresh()
           clearTimeout(timer)

@@ -48,7 +48,9 @@ export function openSsh(target: OpenSshTarget, socket?: string): SshProcess {
     about,
     legacy: target.legacy,
     prepare: async (config, through) => {
-      await writeFile(config, await sshConfig(target, { through, socket, isBulk: request !== undefined }), { mode: 0o600 })
+      await writeFile(config, await sshConfig(target, { through, socket, isBulk: request !== undefined }), {
+        mode: 0o600,
+      })
       const { environment, stop } = await answerQuestions(ask)
       const session = socket === undefined ? sessionOptions(request) : ['-N']
       const args = [...session, '-F', config, '--', address.host, ...(request ? [request.text] : [])]

@@ -1,10 +1,10 @@
-import { Gone } from '../common/errors.ts'
+import { Gone, type RemoteError } from '../common/errors.ts'
 import type { CallContext } from '../interface/call-context.ts'
 import { membersOf } from '../interface/expose.ts'
 import { Encoder } from '../protocol/encoder.ts'
 import { packFailure } from '../protocol/error-message.ts'
 import type { Send } from '../protocol/messages.ts'
-import { type Frame, type Header, packText } from '../protocol/messages.ts'
+import { type Frame, type Header, packText, quoted } from '../protocol/messages.ts'
 import { jsonOf } from '../protocol/small-json.ts'
 import { isElsewhere } from './forwarding.ts'
 import type { Host } from './incoming-call.ts'
@@ -111,6 +111,13 @@ export class Responses {
     if (this.#objects.size <= MOST_OBJECTS) return
     const [oldest] = this.#objects.keys()
     if (oldest !== undefined) this.#objects.delete(oldest)
+  }
+
+  /** Answers that a call is not made, without a stack or fields: an overloaded daemon sends this for most calls. */
+  refuse(id: number, { code, message, type }: RemoteError): void {
+    this.#send(
+      packText('OK', `{"id":${id},"code":${code},"error":${quoted(message)},"type":${quoted(type)}}`, []),
+    )
   }
 
   /** Answers why a call has failed; `keep` when it may not be made twice. */

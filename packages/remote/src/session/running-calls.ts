@@ -126,11 +126,13 @@ export class RunningCalls {
     this.#latest = Math.max(this.#latest, id)
     const isRunning = this.#running.get(id) !== undefined
     if (header.again === true ? this.#responses.again(id, isRunning) : isRunning) return
-    const refusal = this.#refusal() ?? (delay && refusalAfter(delay, header.ttl))
+    const late = delay && refusalAfter(delay, header.ttl)
+    const refusal = late ?? this.#refusal()
     if (refusal) {
       if (this.#isUnheard()) return
       this.decline(header)
-      this.#responses.fail(id, refusal)
+      if (late) this.#responses.refuse(id, late)
+      else this.#responses.fail(id, refusal)
       return
     }
     const context = this.#context(header, attachments, delay?.waited)

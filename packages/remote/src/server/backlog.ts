@@ -10,7 +10,7 @@ const SLICE = 10
 /** The number of messages in the first slice. Methods may work after an `await`, so only a whole slice shows what they cost. */
 const FIRST_QUOTA = 16
 /** Milliseconds for which calls wait while more is read, among which may be their CANCEL. */
-const LOOK_AHEAD = 250
+const LOOK_AHEAD = 1000
 /** Beyond these limits, nothing more is read until some messages are handled. */
 const [MOST_MESSAGES, MOST_BYTES] = [32_768, 64 * 2 ** 20]
 

@@ -12,6 +12,10 @@ import { basename, join } from 'node:path'
 /** The entries of czmq that zeromq.js has, too. Their default export is an object with all their exports. */
 export const WITH_DEFAULT = ['index', 'draft', 'v5-compat']
 
+const EXPORT = 'module.exports = { ...all }'
+/** Tools that compare the types with the exports must find `default` without running the file. */
+const EXPORT_WITH_DEFAULT = 'Object.assign(exports, all)\nexports.default = all.default'
+
 /**
  * @param {string} manifest the package.json
  * @param {string} folder its dist, with the ES modules and `types`
@@ -27,9 +31,9 @@ export function writeEntries(manifest, folder) {
   writeFileSync(join(folder, 'types/package.json'), '{ "type": "commonjs" }\n')
   admitKoffi(join(folder, 'types/raw/library/koffi.d.ts'))
   for (const name of new Set(names)) {
-    writeFileSync(join(folder, `${name}.cjs`), program(name))
     const from = `from './types/${typesOf(folder, name)}.js'\n`
     const hasDefault = owner === 'czmq' && WITH_DEFAULT.includes(name)
+    writeFileSync(join(folder, `${name}.cjs`), program(name, hasDefault ? EXPORT_WITH_DEFAULT : EXPORT))
     const text = `export * ${from}${hasDefault ? `export * as default ${from}` : ''}`
     for (const end of ['d.ts', 'd.cts']) writeFileSync(join(folder, `${name}.${end}`), text)
   }
@@ -57,15 +61,19 @@ export function typesOf(folder, name) {
   return existsSync(join(folder, `types/${name}.d.ts`)) ? name : `common/${name}`
 }
 
-/** @param {string} name */
-function program(name) {
+/**
+ * @param {string} name
+ * @param {string} exporting the statements that export `all`
+ */
+function program(name, exporting) {
   return `'use strict'
 const { Module } = process.getBuiltinModule('node:module')
 // The \`require\` of jest, and what its createRequire makes, cannot load ES modules, or load them anew for each test file. Bun has no other.
 const own = new Module(__filename)
 // Yarn's Plug'n'Play asks for it
 own.filename = __filename
-module.exports = { ...(own.require ? own : module).require(\`\${__dirname}/${name}.js\`) }
+const all = (own.require ? own : module).require(\`\${__dirname}/${name}.js\`)
+${exporting}
 // Compilers need not make up a default export
 Object.defineProperty(module.exports, '__esModule', { value: true, enumerable: false })
 `

@@ -12,7 +12,14 @@ import { EmitterSocket } from './socket.ts'
 
 export type { Callback } from './errors.ts'
 export { events } from './monitor.ts'
-export { type Option, type OptionProperties, type OptionValue, options } from './options.ts'
+export {
+  type FlagName,
+  type Option,
+  type OptionProperties,
+  type OptionValue,
+  options,
+  type TextName,
+} from './options.ts'
 export { createSocket, type EmitterSocket, Socket } from './socket.ts'
 export { type SocketType, types } from './state.ts'
 

@@ -46,8 +46,10 @@ export interface OptionProperties
     Record<TextName, string | Buffer | null>,
     Record<FlagName, number | boolean> {}
 
-type FlagName = 'curve_server' | 'plain_server'
-type TextName =
+/** The short names of options that are on or off. */
+export type FlagName = 'curve_server' | 'plain_server'
+/** The short names of options that are strings or bytes. */
+export type TextName =
   | `_${'un' | ''}subscribe`
   | `curve_${'public' | 'secret' | 'server'}key`
   | `plain_${'username' | 'password'}`

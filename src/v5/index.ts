@@ -13,13 +13,11 @@ import { EmitterSocket } from './socket.ts'
 export type { Callback } from './errors.ts'
 export { events } from './monitor.ts'
 export {
-  type FlagName,
   type Option,
-  type OptionProperties,
   type OptionValue,
   options,
-  type TextName,
 } from './options.ts'
+export type { OptionProperties } from './properties.ts'
 export { createSocket, type EmitterSocket, Socket } from './socket.ts'
 export { type SocketType, types } from './state.ts'
 
@@ -64,8 +62,16 @@ export class Context {
   }
 }
 
+/** A pair of CURVE keys, in Z85. */
+export interface Keypair {
+  /** The key that peers may know. */
+  public: string
+  /** The key that must stay secret. */
+  secret: string
+}
+
 /** Returns a new pair of CURVE keys, in Z85. */
-export function curveKeypair(): { public: string; secret: string } {
+export function curveKeypair(): Keypair {
   const { publicKey, secretKey } = curveKeyPair()
   return { public: publicKey, secret: secretKey }
 }

@@ -1,9 +1,10 @@
 import { invalidValue } from '../common/errors.ts'
 import type { Socket } from '../sockets/base/socket.ts'
 import * as zmq from './constants.ts'
+import type { OptionProperties } from './properties.ts'
 
 /** The numbers of the options that have a short name. Each is also a property of the sockets. */
-export const options = {
+export const options: Readonly<Record<keyof OptionProperties, number>> = {
   _fd: zmq.ZMQ_FD,
   _ioevents: zmq.ZMQ_EVENTS,
   _receiveMore: zmq.ZMQ_RCVMORE,
@@ -32,30 +33,13 @@ export const options = {
   recovery_ivl: zmq.ZMQ_RECOVERY_IVL,
   sndbuf: zmq.ZMQ_SNDBUF,
   zap_domain: zmq.ZMQ_ZAP_DOMAIN,
-} as const
+}
 
 /** An option: the number of a `ZMQ_…` constant, or a short name. */
-export type Option = number | keyof typeof options
+export type Option = number | keyof OptionProperties
 
 /** What an option can be set to. */
 export type OptionValue = number | boolean | string | Uint8Array | null
-
-/** The options with short names, as properties. */
-export interface OptionProperties
-  extends Record<Exclude<keyof typeof options, TextName | FlagName>, number>,
-    Record<TextName, string | Buffer | null>,
-    Record<FlagName, number | boolean> {}
-
-/** The short names of options that are on or off. */
-export type FlagName = 'curve_server' | 'plain_server'
-/** The short names of options that are strings or bytes. */
-export type TextName =
-  | `_${'un' | ''}subscribe`
-  | `curve_${'public' | 'secret' | 'server'}key`
-  | `plain_${'username' | 'password'}`
-  | 'identity'
-  | 'last_endpoint'
-  | 'zap_domain'
 
 const TEXT: readonly number[] = [
   ...[zmq.ZMQ_IDENTITY, zmq.ZMQ_LAST_ENDPOINT, zmq.ZMQ_TCP_ACCEPT_FILTER, zmq.ZMQ_ZAP_DOMAIN],

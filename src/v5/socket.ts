@@ -3,14 +3,8 @@ import { CzmqError, invalidType } from '../common/errors.ts'
 import { queueMicrotask } from '../common/timers.ts'
 import { ZMQ_SNDMORE, ZMQ_SUBSCRIBE, ZMQ_UNSUBSCRIBE } from './constants.ts'
 import { type Callback, withBareText } from './errors.ts'
-import {
-  getOption,
-  type Option,
-  type OptionProperties,
-  type OptionValue,
-  options,
-  setOption,
-} from './options.ts'
+import { getOption, type Option, type OptionValue, options, setOption } from './options.ts'
+import type { OptionProperties } from './properties.ts'
 import { type SocketType, State } from './state.ts'
 
 /** Not a private field, which an object cannot get by `Socket.call(this, type)`. */

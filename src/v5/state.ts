@@ -12,8 +12,7 @@ import * as zmq from './constants.ts'
 import { Reader } from './reader.ts'
 import { SendQueue } from './send-queue.ts'
 
-/** The numbers of the socket types, by their names. */
-export const types = {
+const NUMBERS = {
   pair: zmq.ZMQ_PAIR,
   pub: zmq.ZMQ_PUB,
   sub: zmq.ZMQ_SUB,
@@ -31,7 +30,24 @@ export const types = {
 } as const
 
 /** The name of a socket type. */
-export type SocketType = keyof typeof types
+export type SocketType =
+  | 'pair'
+  | 'pub'
+  | 'sub'
+  | 'req'
+  | 'rep'
+  | 'dealer'
+  | 'xreq'
+  | 'router'
+  | 'xrep'
+  | 'pull'
+  | 'push'
+  | 'xpub'
+  | 'xsub'
+  | 'stream'
+
+/** The numbers of the socket types, by their names. */
+export const types: Readonly<Record<SocketType, number>> = NUMBERS
 
 const LONGEST_DELAY = 2 ** 31 - 1
 
@@ -53,7 +69,7 @@ export class State {
   constructor(type: SocketType, emitter: EventEmitter) {
     if (typeof type !== 'string' || !Object.hasOwn(types, type))
       throw invalidValue('type', `must be one of ${Object.keys(types).join(', ')}`)
-    const socket: Socket = context.socket(types[type])
+    const socket: Socket = context.socket(NUMBERS[type])
     this.socket = socket
     this.#emitter = emitter
     this.queue = canSend(socket) ? new SendQueue(socket, emitter) : null

@@ -96,9 +96,10 @@ export class Daemon {
       linger,
       handshake,
     }
-    this.#reception = new Reception({ socket, provider, boot, service, introductions, ...limits })
     provider.provide(undefined, new About(this), {})
     this.#metrics = options.metrics === true ? this.#counted() : null
+    const refused = this.#metrics?.refused
+    this.#reception = new Reception({ socket, provider, refused, boot, service, introductions, ...limits })
     if (users) provider.use(users.hook)
     if (options.authentication) provider.use(authentication(options.authentication, provider))
     if (rules.given) provider.use(ruling(rules))

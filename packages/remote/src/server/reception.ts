@@ -33,6 +33,7 @@ import { ZeroJson10Calls } from './zerojson10-calls.ts'
 export interface ReceptionOptions {
   socket: ServerSocket
   provider: Provider
+  refused: Host['refused']
   boot: string
   service: string
   stacks: Stacks
@@ -267,6 +268,7 @@ export class Reception {
       invoke: (invocation) => provider.invoke(invocation, session.instances),
       around: (invocation, next) => provider.around(invocation, next),
       hasHooks: () => provider.hasHooks,
+      refused: this.#options.refused,
       traits: (name, method) => provider.traits(name, method),
       stacks: this.#options.stacks,
       maxInFlight: this.#options.maxInFlight,

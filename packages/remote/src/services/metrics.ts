@@ -2,6 +2,7 @@ import { CODES } from '../common/errors.ts'
 import { isPromise } from '../common/realms.ts'
 import { method, provides } from '../interface/expose.ts'
 import type { Hook, Invocation } from '../interface/invocation.ts'
+import type { Header } from '../protocol/messages.ts'
 
 /** The interface by which a daemon's metrics are read. */
 export const METRICS = 'org.czmq.metrics'
@@ -15,7 +16,7 @@ export const LATENCY_BUCKETS: readonly number[] = [
 export interface MethodMetrics {
   interface: string
   method: string
-  /** Completed calls, including failed ones. */
+  /** Completed calls, including failed ones and those that were refused for overload. */
   calls: number
   /** How many have failed, by code. */
   errors: Record<number, number>
@@ -65,6 +66,14 @@ export class Metrics {
     }
   }
 
+  /** Counts a call that was refused before the hooks, after it had waited so many milliseconds. @internal */
+  readonly refused = (header: Header, error: Error, waited: number): void => {
+    const name = (header.object ?? header.on) === undefined ? textOf(header.interface) : null
+    const counted = this.#of({ interface: name, method: textOf(header.method) })
+    counted.inFlight++
+    record(counted, performance.now() - waited, codeOf(error))
+  }
+
   async #later(counted: MethodMetrics, begin: number, result: Promise<unknown>): Promise<unknown> {
     try {
       const value = await result
@@ -77,7 +86,7 @@ export class Metrics {
   }
 
   /** Callers make up names of methods: those share an entry. */
-  #of({ interface: name, method: called }: Invocation): MethodMetrics {
+  #of({ interface: name, method: called }: Pick<Invocation, 'interface' | 'method'>): MethodMetrics {
     const known = name !== null && this.#isKnown(name, called)
     const labels = known ? [name, called] : [name === null ? '(object)' : '(unknown)', '']
     const id = labels.join(' ')
@@ -87,6 +96,10 @@ export class Metrics {
     this.#methods.set(id, made)
     return made
   }
+}
+
+function textOf(value: unknown): string {
+  return typeof value === 'string' ? value : ''
 }
 
 function newMetrics([name = '', called = '']: readonly string[]): MethodMetrics {

@@ -19,6 +19,8 @@ export interface Host {
   around(invocation: Invocation, next: () => unknown): unknown
   /** Whether {@link around} does more than call `next`. */
   hasHooks(): boolean
+  /** A call was refused for overload after it had waited so many milliseconds. Hooks do not see it. */
+  refused?: ((header: Header, error: Error, waited: number) => void) | undefined
   /** What is known of a method before it is called. */
   traits(interfaceName: string, method: string): Traits
   readonly stacks: Stacks

@@ -129,6 +129,8 @@ export class RunningCalls {
     const late = delay && refusalAfter(delay, header.ttl)
     const refusal = late ?? this.#refusal()
     if (refusal) {
+      // Callers of a daemon that shuts down go to others, so nothing has failed
+      if (!(refusal instanceof Moved)) this.#host.refused?.(header, refusal, delay?.waited ?? 0)
       if (this.#isUnheard()) return
       this.decline(header)
       if (late) this.#responses.refuse(id, late)

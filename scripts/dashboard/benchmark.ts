@@ -12,7 +12,9 @@ const count = Number(process.argv[2] ?? 1000)
 if (!Number.isInteger(count) || count < 1)
   throw new RangeError('The number of instances must be a positive integer')
 /** Milliseconds before CPU time is measured, and for which it is. */
-const [SETTLING, PERIOD] = [9000, 21_000]
+const [SETTLING, PERIOD] = [10_000, 20_000]
+/** Milliseconds within which the gateway closes its connections after the last viewer. */
+const LEAVING = 6000
 const PER_PROCESS = 125
 
 interface Peer extends Disposable {
@@ -49,6 +51,7 @@ const starting = Array.from({ length: Math.ceil(count / PER_PROCESS) }, (_, inde
   return start('services', names.address, String(first), String(last))
 })
 const services = await Promise.all(starting)
+console.error(`All are registered after ${whole(performance.now() / 1000)} s`)
 using gateway = await start('gateway', names.address)
 const browser = await launchBrowser()
 const { page } = await openPage(browser)
@@ -62,29 +65,34 @@ const when = async (condition: string): Promise<number> =>
 
 await page.goto(gateway.address)
 const first = await when(`document.querySelector('tbody tr')`)
-const all = await when(
-  `document.querySelector('.tile .value').textContent === '${whole(count)} of ${whole(count)}'`,
-)
+const HEALTHY = `document.querySelector('.tile .value').textContent`
+const all = await when(`${HEALTHY} === '${whole(count)} of ${whole(count)}'`)
 await page.evaluate(`
   window.longest = 0
   new PerformanceObserver((tasks) => (longest = Math.max(longest, ...tasks.getEntries().map((each) => each.duration))))
     .observe({ type: 'longtask' })`)
 await setTimeout(SETTLING)
+await page.evaluate('performance.clearResourceTimings()')
 const viewed = await gateway.load(PERIOD)
+// A gateway that was not asked, or did not reach its instances, would take little CPU time, too
+const requests = Number(await page.evaluate(`performance.getEntriesByType('resource').length`))
+const healthy = String(await page.evaluate(HEALTHY))
 await page.focus('.filter')
 const typed = await when('true')
 await page.keyboard.sendCharacter(`/worker/${count}`)
 const filtered = await when(`document.querySelectorAll('tbody tr').length === 1`)
 const longest = Number(await page.evaluate('longest'))
 await browser.close()
-await setTimeout(SETTLING)
+await setTimeout(LEAVING)
 const rows = [
   ['from opening the page to the first table', `${whole(first)} ms`],
   ['until all instances have replied', `${whole(all)} ms`],
   ['from typing a filter to its result', `${whole(filtered - typed)} ms`],
   ["the page's longest task afterwards", longest === 0 ? 'below 50 ms' : `${whole(longest)} ms`],
   ['the gateway with one viewer', viewed],
-  ['the gateway without viewers', await gateway.load(PERIOD / 3)],
+  [`requests of the page in these ${PERIOD / 1000} s`, whole(requests)],
+  ['healthy instances after them', healthy],
+  ['the gateway without viewers', await gateway.load(PERIOD / 4)],
 ]
 for (const each of services) each[Symbol.dispose]()
 console.log(table([`${whole(count)} instances`, 'Result'], rows))

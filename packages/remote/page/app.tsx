@@ -45,7 +45,7 @@ export function App(): VNode {
           </Notice>
         )}
         {!error && summary?.hasNameserver === false && (
-          <Notice>No nameserver responds, so instances may be missing from this page.</Notice>
+          <Notice>No nameserver responds and accepts the gateway, so instances may be missing.</Notice>
         )}
         {needsKey ? (
           <KeyForm refusal={error} entered={() => setAttempt(attempt + 1)} />

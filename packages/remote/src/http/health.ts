@@ -1,6 +1,5 @@
 import type { Context } from '../client/context.ts'
 import { call } from '../client/proxy.ts'
-import { AccessDenied } from '../common/errors.ts'
 import { PROBE_TIMEOUT } from './probe.ts'
 
 /** Milliseconds for which a result is used again: `/health` needs no key, so its callers must not load the nameservers. */
@@ -16,7 +15,7 @@ export class Health {
     this.#context = context
   }
 
-  /** Resolves to true as soon as one nameserver replies. Never rejects. */
+  /** Resolves to true as soon as one nameserver replies, and does not reject the gateway. Never rejects. */
   check(): Promise<boolean> {
     if (performance.now() < this.#until) return this.#result
     this.#until = Number.POSITIVE_INFINITY
@@ -29,12 +28,7 @@ export class Health {
   #ask(): Promise<boolean> {
     return new Promise((resolve) => {
       const asked = this.#context.tellAll(async (nameserver) => {
-        try {
-          await call(nameserver, { timeout: PROBE_TIMEOUT, retries: 0 }).stat()
-        } catch (error) {
-          // A refusal is a reply, too
-          if (!(error instanceof AccessDenied)) throw error
-        }
+        await call(nameserver, { timeout: PROBE_TIMEOUT, retries: 0 }).stat()
         resolve(true)
       })
       void asked.then(() => resolve(false))

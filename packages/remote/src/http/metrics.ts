@@ -2,7 +2,7 @@ import type { Context } from '../client/context.ts'
 import type { Exposure } from '../gateway/exposure.ts'
 import { METRICS } from '../services/metrics.ts'
 import { prometheusText, type ServiceMetrics } from '../services/prometheus.ts'
-import { probe } from './probe.ts'
+import { Prober } from './probe.ts'
 
 /**
  * The text of `/metrics`.
@@ -30,7 +30,7 @@ async function scrape(context: Context, exposure: Exposure): Promise<ServiceMetr
   )
   return Promise.all(
     records.map(async (record) => {
-      const { up, methods } = await probe(context, record)
+      const { up, methods } = await new Prober(context, record).probe()
       const shown = hasAll ? (methods ?? []) : exposure.metricsOf(record, methods ?? [])
       return { service: record.service, methods: shown, ...(up !== null && { up }) }
     }),

@@ -34,18 +34,31 @@ export async function proxyAt<T extends object>(
   return call(proxy, { timeout: PROBE_TIMEOUT, retries: 0 }) as Remote<T>
 }
 
-/** Never rejects. */
-export async function probe(context: Context, record: NameRecord): Promise<Probed> {
-  const hasMetrics = record.interfaces.includes(METRICS)
-  if (!hasMetrics && record.boot === '')
-    return { up: null, methods: null, reason: 'No daemon has registered it, so its protocol is unknown' }
-  try {
-    const proxy = await proxyAt<{ read(): unknown }>(context, record, METRICS)
-    if (hasMetrics) return checked(await proxy.read())
-    await ping(proxy)
-    return { up: true, methods: null }
-  } catch (error) {
-    return failed(error)
+/** Asks the instance of a record. It keeps its proxy while there are replies; after a failure, it chooses an address again. */
+export class Prober {
+  readonly #context: Context
+  readonly #record: NameRecord
+  #proxy: Remote<{ read(): unknown }> | null = null
+
+  constructor(context: Context, record: NameRecord) {
+    this.#context = context
+    this.#record = record
+  }
+
+  /** Never rejects. */
+  async probe(): Promise<Probed> {
+    const hasMetrics = this.#record.interfaces.includes(METRICS)
+    if (!hasMetrics && this.#record.boot === '')
+      return { up: null, methods: null, reason: 'No daemon has registered it, so its protocol is unknown' }
+    try {
+      this.#proxy ??= await proxyAt<{ read(): unknown }>(this.#context, this.#record, METRICS)
+      if (hasMetrics) return checked(await this.#proxy.read())
+      await ping(this.#proxy)
+      return { up: true, methods: null }
+    } catch (error) {
+      this.#proxy = null
+      return failed(error, hasMetrics)
+    }
   }
 }
 
@@ -59,7 +72,7 @@ export function isSilence(error: unknown): boolean {
   return [ServiceNotAvailable, ConnectionLost, Timeout].some((each) => error instanceof each)
 }
 
-function failed(error: unknown): Probed {
+function failed(error: unknown, hasMetrics: boolean): Probed {
   const reason = messageOf(error)
   const isOurs =
     !(error instanceof RemoteError) ||
@@ -67,7 +80,7 @@ function failed(error: unknown): Probed {
     FULL.has((error.cause as { code?: unknown } | undefined)?.code)
   if (isOurs) return { up: null, methods: null, reason }
   if (isSilence(error)) return { up: false, methods: null, reason }
-  return { up: true, methods: null, reason: `Its metrics cannot be read: ${reason}` }
+  return { up: true, methods: null, reason: hasMetrics ? `Its metrics cannot be read: ${reason}` : reason }
 }
 
 function checked(reply: unknown): Probed {

@@ -73,7 +73,8 @@ export class Routes {
     }
     // Probes of load balancers have no key, and a gateway that is busy is still healthy
     if (target.path.join('/') === 'health' && SAFE.includes(method)) {
-      if (!(await health.check())) throw new HttpFailure(503, 'No nameserver responds')
+      if (!(await health.check()))
+        throw new HttpFailure(503, 'No nameserver responds and accepts this gateway')
       sendJson(response, { status: 'ok' })
       return
     }

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
+import { Certificate } from 'czmq'
 import type { InstanceRow, Reply, Views } from '../../src/http/dashboard/views.ts'
 import { HttpGateway, type HttpGatewayOptions } from '../../src/http.ts'
-import { type Daemon, type DaemonOptions, TABLES } from '../../src/index.ts'
+import { Busy, Context, call, type Daemon, type DaemonOptions, Nameserver, TABLES } from '../../src/index.ts'
 import { TestBed } from '../../src/testing.ts'
 import { until } from '../helpers/opened.ts'
 
@@ -68,6 +69,50 @@ describe('the data of the dashboard', () => {
     )
     assert.doesNotMatch(JSON.stringify(view), /secret/)
     assert.equal((await get('instance', 'name=/none')).view, null)
+  })
+
+  it('counts the calls that an overloaded instance refuses as failed', async () => {
+    let finish = (): void => {}
+    const run = (): Promise<void> => new Promise((resolve) => (finish = resolve))
+    const { address } = await start('/a', { 'com.foo.a': { run } }, { maxInFlight: 1 })
+    const proxy = call(bed.context.connect<{ run(): void }>(address, 'com.foo.a'), { retries: 0 })
+    const first = proxy.run()
+    for (let count = 0; count < 3; count++) await assert.rejects(async () => proxy.run(), Busy)
+    finish()
+    await first
+    await open()
+    const [row] = await rows()
+    assert.deepEqual([row?.state, row?.note, row?.figures?.inFlight], ['failing', '3 of 4 calls failed', 0])
+    const { view } = await get('instance', 'name=/a')
+    assert.deepEqual(
+      view?.methods.map(({ method, errors }) => [method, errors.map(({ name }) => name)]),
+      [['run', ['BUSY']]],
+    )
+  })
+
+  it('follows an instance to its new address', async () => {
+    const before = await start('/a', { 'com.foo.a': { run: () => 1 } })
+    await open()
+    assert.equal((await rows())[0]?.state, 'up')
+    await before.close()
+    const { address } = await start('/a', { 'com.foo.a': { run: () => 1 } })
+    await until(async () => {
+      const [row] = await rows()
+      return row?.state === 'up' && row.addresses[0] === address
+    })
+  })
+
+  it('has no nameserver, and is not healthy, if the nameserver rejects its key', async () => {
+    const [certificate, known] = [Certificate.generate(), Certificate.generate()]
+    await using names = await Nameserver.start({
+      address: 'tcp://127.0.0.1:*',
+      certificate,
+      clients: [known],
+    })
+    await using context = new Context({ nameserver: `${names.address}#${certificate.publicKey}` })
+    await open({ context })
+    assert.equal((await fetch(`${gateway.url}health`)).status, 503)
+    assert.equal((await get('summary')).summary.hasNameserver, false)
   })
 
   it('does not wait for a silent instance, and shows one that has left', async () => {

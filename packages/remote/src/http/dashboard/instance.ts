@@ -3,7 +3,7 @@ import type { Exposure } from '../../gateway/exposure.ts'
 import { METRICS, type MethodMetrics } from '../../services/metrics.ts'
 import type { NameRecord } from '../../services/nameserver-api.ts'
 import { TABLES, type TablesApi } from '../../services/tables.ts'
-import { messageOf, type Probed, probe, proxyAt } from '../probe.ts'
+import { messageOf, type Probed, Prober, proxyAt } from '../probe.ts'
 import { sumOf } from './counts.ts'
 import { type OfferedTable, offeredTables, shortened } from './offered-tables.ts'
 import { Series } from './series.ts'
@@ -31,6 +31,7 @@ export class Instance {
   readonly #exposure: Exposure
   readonly #methodSeries = new Map<string, Series>()
   #record: NameRecord
+  #prober: Prober | null = null
   #probed: Probed | null = null
   #tablesDue = 0
   /** Counts pauses and restarts, after which earlier replies are ignored. */
@@ -54,6 +55,7 @@ export class Instance {
       this.tables = []
     }
     this.#record = record
+    this.#prober = null
     this.goneAt = null
   }
 
@@ -72,6 +74,7 @@ export class Instance {
 
   #interrupt(): void {
     this.#epoch++
+    this.#prober = null
     this.askedAt = Number.NEGATIVE_INFINITY
     this.#tablesDue = 0
     this.tablesProblem = null
@@ -87,7 +90,8 @@ export class Instance {
     const [epoch, begin] = [this.#epoch, performance.now()]
     this.askedAt = Number.POSITIVE_INFINITY
     if (begin >= this.#tablesDue) void this.#askForTables(context)
-    const probed = await probe(context, this.#record)
+    this.#prober ??= new Prober(context, this.#record)
+    const probed = await this.#prober.probe()
     if (epoch !== this.#epoch) return
     this.askedAt = begin
     this.#probed = probed

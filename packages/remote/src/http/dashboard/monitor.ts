@@ -9,7 +9,7 @@ import { HISTORY } from './series.ts'
 /** Milliseconds without a request after which there is no viewer any more. The page asks every second. */
 const IDLE = 4000
 /** Milliseconds between two requests to an instance: at least, and for each instance that there is. */
-const [SHORTEST_ROUND, PER_INSTANCE] = [1000, 3]
+const [SHORTEST_ROUND, PER_INSTANCE] = [1000, 5]
 /** Requests are sent in batches of limited size, so that calls through the gateway wait for none for long. */
 const [TICK, MOST_PER_TICK] = [100, 100]
 /** Milliseconds that the first viewer waits for the records. A watch does not report that there are none. */

@@ -133,25 +133,27 @@ export class Connection {
     this.reached = null
     // The device has rolled back with the session
     if (this.profile.configuration?.confirmsInMode) this.unconfirmed = null
+    let isUsable = true
     try {
       await session.logIn(signal, this.#rules())
       if (!this.#choice.isFinal) {
         await this.#choice.settle(session, () => this.#detect(session, signal), replay?.driver)
         this.observer.title = this.#title()
-        // The prompt that the shell was given would hide the driver's modes
-        if (session.position.isShell && this.profile.hidesShell)
-          return session.abandon().then(() => this.#logIn(signal))
         session.use(this.profile.behaviour)
+        // The prompt that the shell was given would hide the driver's modes
+        isUsable = !(session.position.isShell && this.profile.hidesShell)
       }
-      const refused = await session.setUp(signal, this.#rules())
+      const refused = isUsable ? await session.setUp(signal, this.#rules()) : null
       this.reached = this.#to.hop
       if (refused !== null) throw this.replies.refusedStep(refused)
-      return session
     } catch (error) {
       const isSilent =
         error instanceof Timeout && session.screen === '' && this.#to.address.protocol === 'local'
       throw await this.#failed(session, isSilent ? silentProgram(this.#to.address.host) : error, false)
     }
+    if (isUsable) return session
+    await session.abandon()
+    return this.#logIn(signal)
   }
 
   #context(): TransportContext {

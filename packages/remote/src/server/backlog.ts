@@ -30,6 +30,8 @@ export class Backlog {
   #hasMore = false
   /** When the last slice began, and how many messages it has handled, without those that it skipped. */
   #slice = { start: 0, handled: 0 }
+  /** When the last slice ended. One long call may have taken all of it. */
+  #pausedAt = 0
   #quota = FIRST_QUOTA
   /** Milliseconds for a message in the last slices. The least is the estimate, so that one long call does not look like overload. */
   #costs = [0, 0, 0]
@@ -70,6 +72,7 @@ export class Backlog {
     if (this.#isBehind) return
     this.#isBehind = true
     this.#slice = { start: now, handled: 0 }
+    this.#pausedAt = now
     this.#quota = FIRST_QUOTA
     this.#costs = [0, 0, 0]
     setImmediate(() => this.#turn())
@@ -77,7 +80,7 @@ export class Backlog {
 
   #turn(): void {
     const start = performance.now()
-    const looksAhead = this.#hasMore && start - this.#slice.start < LOOK_AHEAD
+    const looksAhead = this.#hasMore && start - this.#pausedAt < LOOK_AHEAD
     this.#hasMore = false
     this.#isBehind = looksAhead || this.#queues.length > 0
     if (!this.#isBehind) {
@@ -88,6 +91,7 @@ export class Backlog {
     if (looksAhead) return
     this.#measure(start)
     for (let now = start; this.#hasRoom(now); now = performance.now()) this.#handleNext(now)
+    this.#pausedAt = performance.now()
   }
 
   #measure(now: number): void {

@@ -102,12 +102,15 @@ describe('sockets of version 5', () => {
   })
 
   it('keep the process alive if they can receive, even paused, until unref', async () => {
-    const { code, stdout } = await runCode(`
+    const { code, stdout, stderr } = await runCode(`
       import { socket } from '$src/v5-compat.ts'
       const sockets = [socket('pull').monitor(), socket('sub').pause(), socket('pub').ref()]
       socket('pub').bindSync('tcp://127.0.0.1:*')
-      setInterval(() => console.log(sockets.shift().unref().type), 20).unref()
+      const timer = setInterval(() => {
+        console.log(sockets.shift().unref().type)
+        if (sockets.length === 0) clearInterval(timer)
+      }, 20).unref()
     `)
-    assert.deepEqual([code, stdout], [0, 'pull\nsub\npub\n'])
+    assert.deepEqual([code, stdout, stderr], [0, 'pull\nsub\npub\n', ''])
   })
 })

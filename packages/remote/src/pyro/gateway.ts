@@ -15,7 +15,7 @@ import { advertised, bareHost, isWildcard, type Location, uriAt } from './uri.ts
 export interface PyroGatewayOptions {
   /** The client whose nameservers, certificate, token and hooks the gateway uses. It is not closed with the gateway. */
   context: Context
-  /** The address to listen on. Default: 127.0.0.1 and ::1. Others need `key`, or `tls` with client certificates. */
+  /** The address to listen on. Default: 127.0.0.1 and ::1. Others need `key`, or `tls` with `requestCert` and `ca`. */
   host?: string
   /** Default: a free one. On 9090, Python finds the gateway as its nameserver without any setting. */
   port?: number
@@ -136,7 +136,8 @@ function check({ context, host, port = 0, key, tls, advertise }: PyroGatewayOpti
   checkPort(port)
   checkFindsServices(context)
   advertised(advertise, { host: '', port: 1 })
-  const checksClients = tls?.requestCert === true && (tls.rejectUnauthorized ?? true) === true
+  // Without `ca`, Node accepts the certificates of all public authorities
+  const checksClients = tls?.requestCert === true && (tls.rejectUnauthorized ?? true) === true && Boolean(tls.ca)
   if (host !== undefined && isPublic(host) && key === undefined && !checksClients)
     throw new ConfigurationError(
       `${host} can be reached from other machines: give the gateway a key, or tls with requestCert and ca`,

@@ -234,6 +234,20 @@ describeWithPyro('a PyroClient that calls Pyro5', () => {
     })
   })
 
+  it('keeps no results of a proxy that is never idle', async () => {
+    const lab = client().proxy<Lab>(uri)
+    await python().run('events.clear()')
+    const result = lab.echo([1]).then((value) => new WeakRef(value as object))
+    const waiting = lab.wait('collected')
+    const weak = await result
+    await happened('collected begun')
+    collect()
+    const isKept = weak.deref() !== undefined
+    await python().run("events['collected'].set()")
+    await waiting
+    assert.equal(isKept, false)
+  })
+
   it('sends waiting one-way calls when it is closed, and fails the others', async () => {
     const pyro = client()
     const [lab, busy] = [pyro.proxy<Lab>(uri), pyro.proxy<Lab>(uri)]

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import {
   behavior,
   type Context,
+  type Daemon,
   current,
   type DaemonOptions,
   expose,
@@ -12,10 +13,19 @@ import {
   RemoteError,
 } from '../../src/index.ts'
 import { PyroGateway, type PyroGatewayOptions } from '../../src/pyro.ts'
-import { opened, until } from '../helpers/opened.ts'
+import { deferred, opened, until } from '../helpers/opened.ts'
 import { describeWithPyro, SERIALIZERS, sharedPython } from './python.ts'
 
 const events: unknown[] = []
+/** What `Shop.queue` waits for. */
+let gate = deferred()
+
+class Desk {
+  @oneway async queue(text: unknown): Promise<void> {
+    events.push(text)
+    await gate.promise
+  }
+}
 
 @provides('com.foo.shop')
 @behavior({ instance: 'session' })
@@ -78,6 +88,20 @@ class Shop {
     events.push(text)
   }
 
+  @oneway async queue(text: unknown): Promise<void> {
+    events.push(text)
+    await gate.promise
+  }
+
+  @method desk(): Desk {
+    return new Desk()
+  }
+
+  @method async *silent(): AsyncGenerator<number> {
+    await this.wait()
+    yield 0
+  }
+
   [Symbol.dispose](): void {
     events.push(`disposed at ${this.#count}`)
   }
@@ -89,6 +113,7 @@ describeWithPyro('a PyroGateway that Pyro5 calls', () => {
   const expect = (code: string, expected: string | RegExp): Promise<void> => python().expect(code, expected)
   const happened = (event: unknown): Promise<void> => until(() => events.includes(event))
   let com: Context
+  let service: Daemon
 
   /** Python then has the names `uri`, `port`, and `shop` for a proxy. */
   async function start(
@@ -96,13 +121,14 @@ describeWithPyro('a PyroGateway that Pyro5 calls', () => {
     own: Partial<DaemonOptions> = {},
   ): Promise<PyroGateway> {
     const { address: nameserver } = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
-    const service = await daemon({ nameserver, metadata: ['fast', 'red'], ...own })
+    service = await daemon({ nameserver, metadata: ['fast', 'red'], ...own })
     service.provide(Shop)
     service.provide('com.foo.secret', { list: (a: number = 1, b: number, c: number) => [a, b, c] })
     await service.registered
     com = context({ nameserver })
     const gateway = also(await PyroGateway.start({ context: com, grace: 0, ...options }))
     events.length = 0
+    gate = deferred()
     await python().run(`uri, port = '${gateway.uri('com.foo.shop')}', ${gateway.port}; shop = proxy(uri)`)
     return gateway
   }
@@ -187,6 +213,51 @@ describeWithPyro('a PyroGateway that Pyro5 calls', () => {
     await happened('waiting')
   })
 
+  for (const target of ['shop', 'shop.desk()'])
+    it(`loses no one-way call of ${target} while the service has no room`, async () => {
+      await start({}, { maxInFlight: 1 })
+      await python().run(`p = ${target}; p.queue('first'); p.queue('second'); p._pyroRelease()`)
+      await happened('first')
+      // Longer than the two retries of other calls
+      await assert.rejects(until(() => events.includes('second'), 400))
+      gate.resolve()
+      await happened('second')
+    })
+
+  it('counts a connection until its calls are over', async () => {
+    await start({ maxConnections: 1 }, { maxInFlight: 1 })
+    const isAccepted = async (): Promise<boolean> => (await python().run('shop._pyroBind()')) === 'True'
+    await python().run("shop.queue('first'); shop.queue('second'); shop._pyroRelease()")
+    await happened('first')
+    await expect('shop._pyroBind()', /no free workers/)
+    gate.resolve()
+    await until(isAccepted)
+    await python().run('s = shop.silent(); shop._pyroTimeout = 0.1; caught(lambda: next(s)); shop._pyroTimeout = None')
+    await until(isAccepted)
+  })
+
+  it('ends the connection if a one-way call cannot be delivered', async () => {
+    await start({ maxMessageSize: 10_000 })
+    for (const each of ['False', 'True'])
+      await expect(
+        `shop.count(); api.config.COMPRESSION = ${each}; shop.note('x' * 20_000); shop.count()`,
+        /^ConnectionClosedError/,
+      )
+    await expect('shop.count()', '1')
+    await service.close()
+    await expect("shop.note('lost'); shop._pyroInvoke('ping', [], {}, objectId='Pyro.Daemon')", /^ConnectionClosedError/)
+  })
+
+  it('hands out the address of advertise', async () => {
+    const gateway = await start()
+    const other = also(await PyroGateway.start({ context: com, grace: 0, advertise: `localhost:${gateway.port}` }))
+    assert.equal(other.uri('com.foo.shop'), `PYRO:com.foo.shop@localhost:${gateway.port}`)
+    await expect(
+      `[api.locate_ns('127.0.0.1', ${other.port}).lookup('com.foo.shop').location, proxy('PYRO:com.foo.shop@127.0.0.1:${other.port}').desk()._pyroUri.location]`,
+      `['localhost:${gateway.port}', 'localhost:${gateway.port}']`,
+    )
+  })
+
   it('mixes arguments in their order, also if an optional one comes first', async () => {
     await start()
     await expect("proxy(uri.replace('shop', 'secret')).list(7, 8, c=9)", '[7, 8, 9]')
@@ -256,7 +327,7 @@ describeWithPyro('a PyroGateway that Pyro5 calls', () => {
     const validate = (token: string): { name: string; roles: string[] } | null =>
       token === 'forged' ? null : { name: token, roles: [] }
     const rules = [
-      { deny: 'call', users: ['bob'], names: ['*.count', '*.introspect'] },
+      { deny: 'call', users: ['bob'], names: ['*.count', '*.introspect', '*.price', '*.note', '*.items'] },
       { allow: 'call' },
     ] as const
     await start({}, { authentication: { policy: 'required', validate }, rules })
@@ -271,8 +342,13 @@ describeWithPyro('a PyroGateway that Pyro5 calls', () => {
       "bob = proxy(uri, {'token': 'bob'}); bob.who()[0], proxy(uri).who()[0]",
       "('bob', 'gateway')",
     )
-    for (const each of ['bob.count()', 'b = api.BatchProxy(bob); b.count(); list(b())'])
+    for (const each of ['bob.count()', 'b = api.BatchProxy(bob); b.count(); list(b())', 'bob.price', 'bob.price = 2', 'bob.items(1)'])
       await expect(each, /^SecurityError/)
+    await python().run("bob.note('denied'); b = api.BatchProxy(bob); b.note('denied'); b(oneway=True)")
+    await expect("bob.queue('allowed'); bob.who()[0]", 'bob')
+    await happened('allowed')
+    gate.resolve()
+    assert(!events.includes('denied'))
   })
 
   it('enforces its limits, and refuses marshal and blobs', async () => {

@@ -2,11 +2,13 @@ import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import { buffer } from 'node:stream/consumers'
+import { mock } from 'node:test'
 import fc from 'fast-check'
 import { BadRequest, Nameserver } from '../../src/index.ts'
 import { Callbacks } from '../../src/pyro/callbacks.ts'
 import type { Connection } from '../../src/pyro/calling/connection.ts'
 import { checkReach, dial } from '../../src/pyro/calling/dial.ts'
+import { GatewaySession } from '../../src/pyro/gateway-session.ts'
 import { MessageReader, pack, TYPE } from '../../src/pyro/message.ts'
 import { References } from '../../src/pyro/serving/references.ts'
 import { Builder } from '../../src/pyro/values/builder.ts'
@@ -158,11 +160,12 @@ describe('the addresses and settings for Pyro', () => {
     ])
       assert.throws(() => new PyroClient(each as object), wrong)
     const com = context({ nameserver: 'inproc://unused' })
-    const tls = { requestCert: true, rejectUnauthorized: false }
+    const tls = { requestCert: true, rejectUnauthorized: false, ca: 'any' }
     for (const each of [
       { host: '0.0.0.0' },
       { host: '::', tls },
       { host: '', tls: {} },
+      { host: '0.0.0.0', tls: { requestCert: true } },
       { key: 'short' },
       { port: -1 },
     ])
@@ -192,6 +195,27 @@ describe('the addresses and settings for Pyro', () => {
     const references = new References(index, null, (each) => released.push(each))
     for (let each = 0; each <= 10_000; each++) references.export({ each }, { host: '127.0.0.1', port: 1 })
     assert.deepEqual([index.size, released], [10_000, [{ each: 0 }]])
+  })
+
+  it('keep references for 30 s after their last connection', async () => {
+    const [index, location, ignore] = [new Map(), { host: '127.0.0.1', port: 1 }, (): void => undefined]
+    const options = { index, location, serializer: serpent, maxMessageSize: 1, tls: undefined }
+    const session = also(new GatewaySession({ ...options, context: context(), lingers: ignore, closed: ignore }))
+    session.export({}, location)
+    mock.timers.enable({ apis: ['setTimeout'] })
+    try {
+      for (const _ of [1, 2]) {
+        session.retain()
+        mock.timers.tick(60_000)
+        session.release()
+        mock.timers.tick(29_999)
+        assert.equal(index.size, 1)
+      }
+      mock.timers.tick(1)
+      assert.equal(index.size, 0)
+    } finally {
+      mock.timers.reset()
+    }
   })
 
   it('end a connection with a wrong header, and refuse a large handshake', async () => {

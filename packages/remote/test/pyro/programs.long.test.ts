@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict'
 import { execFile, execFileSync } from 'node:child_process'
+import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
+import { connect } from 'node:net'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { Nameserver } from '../../src/index.ts'
@@ -80,6 +82,16 @@ describeWithPyro('programs with Pyro5', () => {
     })
     const gateway = also(await PyroGateway.start({ context: context({ nameserver: 'inproc://unused' }) }))
     await python.expect(`Pyro4.Proxy('${gateway.uri('any')}').count()`, /rejected: This is a Pyro5 daemon/)
+  })
+
+  it('are not kept out by a connection without a handshake, which ends by itself', async () => {
+    const { address: nameserver } = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
+    const { port } = also(await PyroGateway.start({ context: context({ nameserver }), maxConnections: 1 }))
+    const silent = connect(port, '127.0.0.1').resume()
+    const ended = once(silent, 'close')
+    await once(silent, 'connect')
+    await also(new Python()).expect(`api.locate_ns('127.0.0.1', ${port}).ping()`, 'None')
+    await ended
   })
 
   it('use TLS with client certificates in both directions', async () => {

@@ -66,15 +66,19 @@ export class CallQueue {
       const entry: Entry = { task, resolve }
       if (this.#last) this.#last.next = entry
       this.#last = entry
-      if (!this.#first) this.#drained = this.#drain(entry)
+      if (!this.#first) {
+        this.#first = entry
+        this.#drained = this.#drain()
+      }
       if (!entry.task) return
       if (!isForEver(timeout)) entry.timer = after(timeout, () => this.#stop(entry, this.#late(timeout)))
       if (signal) entry.unlisten = onAbort(signal, () => this.#stop(entry, abortedBy(signal.reason)))
     })
   }
 
-  async #drain(first: Entry): Promise<void> {
-    for (this.#first = first; this.#first; this.#first = this.#first.next) {
+  /** The first entry is not a parameter, which would keep all later ones, and their results, until the queue is empty. */
+  async #drain(): Promise<void> {
+    for (; this.#first; this.#first = this.#first.next) {
       const entry = this.#first
       try {
         const connection = !entry.task || this.#connection?.isOpen ? this.#connection : await this.#connect()

@@ -1,4 +1,4 @@
-import { AccessDenied, BadRequest, Busy, Gone, MethodNotFound } from '../../common/errors.ts'
+import { AccessDenied, BadRequest, Busy, ConnectionLost, Gone, MethodNotFound, ServiceNotAvailable, SessionExpired, Timeout, TooLarge } from '../../common/errors.ts'
 import type { AnyIterator } from '../../session/outflow.ts'
 import type { BatchOptions } from '../../session/route.ts'
 import { iteratorOf } from '../../session/stream-sources.ts'
@@ -44,6 +44,8 @@ interface Reply {
 }
 
 const MOST_STREAMS = 100
+/** The errors of a one-way call that has not reached its service. */
+const UNDELIVERED = [TooLarge, ServiceNotAvailable, ConnectionLost, SessionExpired, Timeout]
 
 /** Makes the calls of one accepted connection. */
 export class Dispatcher {
@@ -65,13 +67,14 @@ export class Dispatcher {
     for (const id of this.#streams.keys()) this.#closeStream(id)
   }
 
-  /** Makes a call, and returns the reply. */
+  /** Makes a call, and returns the reply. Rejects if a one-way call is lost, because only the end of the connection can report that. */
   async dispatch(message: Message, serializer: Serializer): Promise<Buffer> {
     const reply: Reply = { flags: 0 }
     let data: string | Buffer
     try {
       data = serializer.write(await this.#run(message, serializer, reply))
     } catch (error) {
+      if (message.flags & FLAG.ONEWAY && UNDELIVERED.some((each) => error instanceof each)) throw error
       reply.flags = FLAG.EXCEPTION
       data = serializer.write(exceptionOf(error, serializer.name, this.#options))
     }
@@ -95,6 +98,7 @@ export class Dispatcher {
     const oneway = (message.flags & FLAG.ONEWAY) !== 0
     const options: BatchOptions = {
       timeout,
+      oneway,
       signal: oneway ? undefined : this.#ended.signal,
       annotations: message.annotations,
       correlationId: message.correlationId,
@@ -103,17 +107,11 @@ export class Dispatcher {
       },
     }
     if (message.flags & FLAG.BATCH) {
-      const { values, failure } = await runBatch(access.target, request.args, { ...options, oneway })
+      const { values, failure } = await runBatch(access.target, request.args, options)
       reply.flags = FLAG.BATCH
       return oneway ? null : this.#batchResults(values, failure, converter, serializer)
     }
-    const call = callOf(access.target, request)
-    // Otherwise the next calls, and the end of the session, would wait for a method that is not declared one-way
-    if (oneway && !call.member.oneway && access.target.batch) {
-      await access.target.batch([call], { ...options, oneway })
-      return null
-    }
-    const result = await access.target.call(call, options)
+    const result = await access.target.call(callOf(access.target, request), options)
     const iterator = typeof result === 'object' && result !== null ? iteratorOf(result) : null
     if (iterator && oneway) close(iterator)
     if (oneway) return null

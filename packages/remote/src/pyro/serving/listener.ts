@@ -111,11 +111,10 @@ export class Listener {
       streams: this.#streams,
       stacks: !caller.isRemote,
       admit: (greeting) => this.#admit(peer, greeting, caller),
-      ended: () => {
+      // Not when the socket ends: a client could then leave any number of sessions and one-way calls behind
+      finished: () => {
         this.#anonymous.delete(peer)
         this.#admitted.delete(peer)
-      },
-      finished: () => {
         this.#peers.delete(peer)
         if (this.#peers.size === 0) this.#emptied?.()
       },

@@ -27,8 +27,7 @@ export interface Greeting {
 export interface PeerOptions extends Omit<DispatcherOptions, 'object' | 'access'> {
   /** Its error's message is the reason for refusing the connection. */
   readonly admit: (greeting: Greeting) => Promise<Access>
-  /** Called when it takes no more calls, and when those that it has received are made. */
-  readonly ended: () => void
+  /** Called when the connection has ended, and the calls that it has received are made. */
   readonly finished: () => void
 }
 
@@ -111,11 +110,10 @@ export class Peer {
 
   #handle(message: Message): Buffer | Promise<Buffer> {
     if (!this.#dispatcher) return this.#greet(message)
-    const { type, serializer: id, sequence, flags, data } = message
+    const { type, serializer: id, sequence } = message
     if (type === TYPE.PING) return pack({ type, serializer: id, sequence, flags: 0 }, 'pong')
     const serializer = serializerWith(id)
-    // A one-way call has no reply that could report its size, so the client's next call has to fail
-    if (type !== TYPE.CALL || !serializer || (data === null && flags & FLAG.ONEWAY))
+    if (type !== TYPE.CALL || !serializer)
       throw malformed('it is not a call')
     return this.#dispatcher.dispatch(message, serializer)
   }
@@ -161,7 +159,6 @@ export class Peer {
     else this.#state = 'ended'
     clearTimeout(this.#timer)
     this.#socket.destroy()
-    this.#options.ended()
     this.#dispatcher?.end()
     this.#written?.()
     if (!this.#isBusy) this.#finish()

@@ -1,6 +1,7 @@
 // What a Pyro connection calls: an object of this process, or one of our proxies.
+import { setTimeout } from 'node:timers/promises'
 import { introspect } from '../../client/proxy.ts'
-import { BadRequest, MethodNotFound } from '../../common/errors.ts'
+import { BadRequest, Busy, MethodNotFound } from '../../common/errors.ts'
 import { membersOf } from '../../interface/expose.ts'
 import type { Introspection } from '../../interface/introspection.ts'
 import { type Arguments, invokeMember } from '../../interface/invoke.ts'
@@ -31,6 +32,8 @@ export interface Target {
   batch?(calls: readonly TargetCall[], options: BatchOptions): Promise<BatchResults>
 }
 
+const LONGEST_PAUSE = 1000
+
 export function localTarget(name: string, object: object, members: Members): Target {
   return { name, members, call: ({ member, method, args }) => invokeMember(object, member, method, args) }
 }
@@ -38,17 +41,23 @@ export function localTarget(name: string, object: object, members: Members): Tar
 /** The target for a proxy of an interface, or of an object by reference. */
 export function proxyTarget(proxy: object, about: Introspection, name: string): Target {
   const { route, options: own } = boundIfAny(proxy) as Bound
+  const batch = (calls: readonly TargetCall[], options: BatchOptions): Promise<unknown> => {
+    const send = (): Promise<unknown> => route.batch(calls, { ...own, ...options }, true)
+    return options.oneway ? untilAccepted(send) : send()
+  }
   return {
     name,
     members: membersOfIntrospection(about),
-    call({ member, method, args }, options) {
-      const all = { ...own, ...options }
-      // A daemon confirms a one-way call of an interface at once, so none is lost when the session ends
-      if (!member.oneway || route.uri !== undefined) return route.call(method, args, all).result
-      return route.cast(method, args, all)
+    call(call, options) {
+      const { member, method, args } = call
+      const send = (): Promise<unknown> => route.call(method, args, { ...own, ...options }).result
+      if (!member.oneway && !options.oneway) return send()
+      // A daemon confirms these two at once. So Python cannot send faster than it reads, and nothing is lost when the session ends
+      const isDeclared = member.oneway && route.uri !== undefined
+      return isDeclared ? untilAccepted(send) : batch([call], { ...options, oneway: true })
     },
     async batch(calls, options) {
-      const entries = (await route.batch(calls, { ...own, ...options }, true)) ?? []
+      const entries = (await batch(calls, options)) ?? []
       const values: unknown[] = []
       for (const { value, failure } of entries as { value?: unknown; failure?: object }[]) {
         if (failure) return { values, failure: { error: thrownFromJson(failure, (each) => each) } }
@@ -56,6 +65,18 @@ export function proxyTarget(proxy: object, about: Introspection, name: string): 
       }
       return { values }
     },
+  }
+}
+
+/** Repeats a one-way call while the daemon has no room for it, because Python would not learn of the refusal. */
+async function untilAccepted(send: () => Promise<unknown>): Promise<unknown> {
+  for (;;) {
+    try {
+      return await send()
+    } catch (error) {
+      if (!(error instanceof Busy) || error.retry === undefined) throw error
+      await setTimeout(Math.min(error.retry, LONGEST_PAUSE))
+    }
   }
 }
 

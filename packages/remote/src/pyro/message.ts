@@ -17,6 +17,7 @@ const VERSION = 502
 const MAGIC = 0x4dc5
 const MOST_ANNOTATIONS = 1000
 const EMPTY = Buffer.alloc(0)
+const ZEROS = new Uint8Array(HEADER)
 const UUID = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i
 
 export interface Header {
@@ -47,7 +48,8 @@ export function pack(header: Header, data: string | Uint8Array): Buffer {
   const hasId = correlationId !== '' && UUID.test(correlationId)
   const length = Buffer.byteLength(data)
   const start = HEADER + annotations.length
-  const bytes = Buffer.allocUnsafe(start + length).fill(0, 0, HEADER)
+  const bytes = Buffer.allocUnsafe(start + length)
+  bytes.set(ZEROS)
   bytes.writeUInt32BE(TAG, 0)
   bytes.writeUInt16BE(VERSION, 4)
   bytes[6] = header.type
@@ -159,9 +161,11 @@ function messageAt(bytes: Buffer, at: number, hasBody: boolean): Message {
   const flags = bytes.readUInt16BE(at + 8)
   const start = at + HEADER + bytes.readUInt32BE(at + 16)
   const end = start + bytes.readUInt32BE(at + 12)
-  const id = flags & FLAG.UUID ? bytes.toString('hex', at + 20, at + 36) : undefined
+  const type = bytes.readUInt8(at + 6)
+  // A daemon sends an id with every reply, which nothing uses
+  const id = type === TYPE.CALL && flags & FLAG.UUID ? bytes.toString('hex', at + 20, at + 36) : undefined
   return {
-    type: bytes.readUInt8(at + 6),
+    type,
     serializer: bytes.readUInt8(at + 7),
     flags,
     sequence: bytes.readUInt16BE(at + 10),

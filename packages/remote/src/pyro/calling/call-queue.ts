@@ -71,7 +71,8 @@ export class CallQueue {
         this.#drained = this.#drain()
       }
       if (!entry.task) return
-      if (!isForEver(timeout)) entry.timer = after(timeout, () => this.#stop(entry, this.#late(timeout)))
+      // The socket keeps the process alive. Without `unref`, Node makes its list of timers anew for each call
+      if (!isForEver(timeout)) entry.timer = after(timeout, () => this.#stop(entry, this.#late(timeout))).unref()
       if (signal) entry.unlisten = onAbort(signal, () => this.#stop(entry, abortedBy(signal.reason)))
     })
   }

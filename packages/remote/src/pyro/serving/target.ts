@@ -50,7 +50,9 @@ export function proxyTarget(proxy: object, about: Introspection, name: string): 
     members: membersOfIntrospection(about),
     call(call, options) {
       const { member, method, args } = call
-      const send = (): Promise<unknown> => route.call(method, args, { ...own, ...options }).result
+      // In Node 20, two spreads make an object that is slow to create and to read
+      const all = Object.assign({}, own, options)
+      const send = (): Promise<unknown> => route.call(method, args, all).result
       if (!member.oneway && !options.oneway) return send()
       // A daemon confirms these two at once. So Python cannot send faster than it reads, and nothing is lost when the session ends
       const isDeclared = member.oneway && route.uri !== undefined

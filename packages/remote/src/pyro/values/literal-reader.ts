@@ -22,8 +22,9 @@ const HEX_DIGITS: Readonly<Record<string, number>> = { x: 2, u: 4, U: 8 }
 
 /** @throws BadRequest, TooLarge */
 export function readLiteral(data: Buffer, builder: Builder, syntax: 'serpent' | 'json'): unknown {
-  if (!isUtf8(data)) throw malformed('it is not UTF-8')
-  return new LiteralReader(data.toString(), builder, syntax).all()
+  const text = data.toString()
+  if (text.includes('\ufffd') && !isUtf8(data)) throw malformed('it is not UTF-8')
+  return new LiteralReader(text, builder, syntax).all()
 }
 
 class LiteralReader {

@@ -137,7 +137,8 @@ function check({ context, host, port = 0, key, tls, advertise }: PyroGatewayOpti
   checkFindsServices(context)
   advertised(advertise, { host: '', port: 1 })
   // Without `ca`, Node accepts the certificates of all public authorities
-  const checksClients = tls?.requestCert === true && (tls.rejectUnauthorized ?? true) === true && Boolean(tls.ca)
+  const checksClients =
+    tls?.requestCert === true && (tls.rejectUnauthorized ?? true) === true && Boolean(tls.ca)
   if (host !== undefined && isPublic(host) && key === undefined && !checksClients)
     throw new ConfigurationError(
       `${host} can be reached from other machines: give the gateway a key, or tls with requestCert and ca`,

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import {
   behavior,
   type Context,
-  type Daemon,
   current,
+  type Daemon,
   type DaemonOptions,
   expose,
   method,
@@ -232,7 +232,9 @@ describeWithPyro('a PyroGateway that Pyro5 calls', () => {
     await expect('shop._pyroBind()', /no free workers/)
     gate.resolve()
     await until(isAccepted)
-    await python().run('s = shop.silent(); shop._pyroTimeout = 0.1; caught(lambda: next(s)); shop._pyroTimeout = None')
+    await python().run(
+      's = shop.silent(); shop._pyroTimeout = 0.1; caught(lambda: next(s)); shop._pyroTimeout = None',
+    )
     await until(isAccepted)
   })
 
@@ -245,12 +247,17 @@ describeWithPyro('a PyroGateway that Pyro5 calls', () => {
       )
     await expect('shop.count()', '1')
     await service.close()
-    await expect("shop.note('lost'); shop._pyroInvoke('ping', [], {}, objectId='Pyro.Daemon')", /^ConnectionClosedError/)
+    await expect(
+      "shop.note('lost'); shop._pyroInvoke('ping', [], {}, objectId='Pyro.Daemon')",
+      /^ConnectionClosedError/,
+    )
   })
 
   it('hands out the address of advertise', async () => {
     const gateway = await start()
-    const other = also(await PyroGateway.start({ context: com, grace: 0, advertise: `localhost:${gateway.port}` }))
+    const other = also(
+      await PyroGateway.start({ context: com, grace: 0, advertise: `localhost:${gateway.port}` }),
+    )
     assert.equal(other.uri('com.foo.shop'), `PYRO:com.foo.shop@localhost:${gateway.port}`)
     await expect(
       `[api.locate_ns('127.0.0.1', ${other.port}).lookup('com.foo.shop').location, proxy('PYRO:com.foo.shop@127.0.0.1:${other.port}').desk()._pyroUri.location]`,
@@ -342,7 +349,13 @@ describeWithPyro('a PyroGateway that Pyro5 calls', () => {
       "bob = proxy(uri, {'token': 'bob'}); bob.who()[0], proxy(uri).who()[0]",
       "('bob', 'gateway')",
     )
-    for (const each of ['bob.count()', 'b = api.BatchProxy(bob); b.count(); list(b())', 'bob.price', 'bob.price = 2', 'bob.items(1)'])
+    for (const each of [
+      'bob.count()',
+      'b = api.BatchProxy(bob); b.count(); list(b())',
+      'bob.price',
+      'bob.price = 2',
+      'bob.items(1)',
+    ])
       await expect(each, /^SecurityError/)
     await python().run("bob.note('denied'); b = api.BatchProxy(bob); b.note('denied'); b(oneway=True)")
     await expect("bob.queue('allowed'); bob.who()[0]", 'bob')

@@ -200,7 +200,9 @@ describe('the addresses and settings for Pyro', () => {
   it('keep references for 30 s after their last connection', async () => {
     const [index, location, ignore] = [new Map(), { host: '127.0.0.1', port: 1 }, (): void => undefined]
     const options = { index, location, serializer: serpent, maxMessageSize: 1, tls: undefined }
-    const session = also(new GatewaySession({ ...options, context: context(), lingers: ignore, closed: ignore }))
+    const session = also(
+      new GatewaySession({ ...options, context: context(), lingers: ignore, closed: ignore }),
+    )
     session.export({}, location)
     mock.timers.enable({ apis: ['setTimeout'] })
     try {

@@ -72,7 +72,8 @@ export class CallQueue {
       }
       if (!entry.task) return
       // The socket keeps the process alive. Without `unref`, Node makes its list of timers anew for each call
-      if (!isForEver(timeout)) entry.timer = after(timeout, () => this.#stop(entry, this.#late(timeout))).unref()
+      if (!isForEver(timeout))
+        entry.timer = after(timeout, () => this.#stop(entry, this.#late(timeout))).unref()
       if (signal) entry.unlisten = onAbort(signal, () => this.#stop(entry, abortedBy(signal.reason)))
     })
   }

@@ -1,4 +1,15 @@
-import { AccessDenied, BadRequest, Busy, ConnectionLost, Gone, MethodNotFound, ServiceNotAvailable, SessionExpired, Timeout, TooLarge } from '../../common/errors.ts'
+import {
+  AccessDenied,
+  BadRequest,
+  Busy,
+  ConnectionLost,
+  Gone,
+  MethodNotFound,
+  ServiceNotAvailable,
+  SessionExpired,
+  Timeout,
+  TooLarge,
+} from '../../common/errors.ts'
 import type { AnyIterator } from '../../session/outflow.ts'
 import type { BatchOptions } from '../../session/route.ts'
 import { iteratorOf } from '../../session/stream-sources.ts'

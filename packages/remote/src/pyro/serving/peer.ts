@@ -113,8 +113,7 @@ export class Peer {
     const { type, serializer: id, sequence } = message
     if (type === TYPE.PING) return pack({ type, serializer: id, sequence, flags: 0 }, 'pong')
     const serializer = serializerWith(id)
-    if (type !== TYPE.CALL || !serializer)
-      throw malformed('it is not a call')
+    if (type !== TYPE.CALL || !serializer) throw malformed('it is not a call')
     return this.#dispatcher.dispatch(message, serializer)
   }
 

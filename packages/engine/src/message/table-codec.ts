@@ -20,6 +20,9 @@ export function sentColumns({ names, columns }: Table): SentColumn[] {
 }
 
 function sentColumn(column: Column): [Kind, Column] {
+  // Python would get it as one value of bytes, which pandas repeats in each row
+  if (Buffer.isBuffer(column))
+    return ['array', new Uint8Array(column.buffer, column.byteOffset, column.length)]
   // The program may have stored fractions in it since
   if (ArrayBuffer.isView(column))
     return [isMarked(column) && areIntegers(column) ? 'integer' : 'array', column]

@@ -17,6 +17,11 @@ describeWith('pandas', hasPackage('pandas'), 'tables and pandas', () => {
   after(() => pythons.close())
   const rows = async (code: string) => [...(await engine.evaluate<Table>(code))]
 
+  it('may have a Buffer as a column of numbers', async () => {
+    const table = new Table({ level: Buffer.from([9, 1, 2]).subarray(1) })
+    deepEqual([...(await engine.evaluate<Table>('table', { table }))], [{ level: 1 }, { level: 2 }])
+  })
+
   it('go there and back with their types', async () => {
     const table = Table.from([
       {

@@ -67,7 +67,7 @@ function special(parts: unknown, frames: readonly Buffer[]): unknown {
     case 'date':
       return new Date(decode(content, frames) as number)
     case 'map':
-      return new Map(decode(content, frames) as [unknown, unknown][])
+      return mapOf(decode(content, frames) as [unknown, unknown][])
     case 'set':
       return new Set(decode(content, frames) as unknown[])
     case 'bytes':
@@ -84,6 +84,19 @@ function special(parts: unknown, frames: readonly Buffer[]): unknown {
     default:
       throw new TypeError(`An engine sent a value of an unknown kind: ${JSON.stringify(name)}`)
   }
+}
+
+/** Keys that differ in Python may be equal here, such as members of two enums. */
+function mapOf(entries: readonly [unknown, unknown][]): Map<unknown, unknown> {
+  const map = new Map<unknown, unknown>()
+  for (const [key, value] of entries) {
+    if (map.has(key))
+      throw new SerializationError(
+        `A dict from an engine has several keys that are ${String(key)} in JavaScript. Return list(….items())`,
+      )
+    map.set(key, value)
+  }
+  return map
 }
 
 function frameOf(frames: readonly Buffer[], index: unknown): Buffer {

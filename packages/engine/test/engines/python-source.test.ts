@@ -47,6 +47,17 @@ describeEngines('source in Python', options, (engines) => {
     deepEqual(await engine().names(), ['ten'])
   })
 
+  it('never takes a local of an outer function for a global', async () => {
+    const source = 'n = 1\ndef f():\n  n = 2\n  def inner():\n    global n\n    return n\n  return inner() * '
+    equal(await run(`${source}10`), 10)
+    await rejects(run(`${source}ten`), /inner declares global n, but a function around it has a local n/)
+  })
+
+  it('refuses a dict whose keys are equal in JavaScript', async () => {
+    const source = 'from enum import Enum\ndef f(): return {Enum("A", "x").x: "a", Enum("B", "x").x: "b"}'
+    await rejects(run(source), /several keys that are 1 in JavaScript/)
+  })
+
   it('sets variables of the engine with other global names', async () => {
     await run('def f():\n  global maths, ten\n  import math as maths\n  ten = 10')
     await run('def f(): globals()["made"] = 2')

@@ -33,6 +33,7 @@ def run_source(text: str, file: str, module: ModuleType, variables: dict[str, An
     own = {each.get_name() for each in table.get_symbols() if each.is_assigned() or each.is_imported()}
     own -= {name for each in tree.body if isinstance(each, ast.Global) for name in each.names}
     if uses_variables(tree, set(global_names(table)) - own, variables):
+        check_globals(table, own, set())
         stars = StarImports()
         run_enclosed(stars.visit(tree), file, module, own | stars.names, variables)
     else:
@@ -57,6 +58,20 @@ def uses_variables(tree: ast.Module, free: set[str], variables: dict[str, Any]) 
         declared = {name for each in ast.walk(tree) if isinstance(each, ast.Global) for name in each.names}
         return any(name in variables or name in declared for name in free if not name.startswith('__'))
     return any(name in variables or not hasattr(builtins, name) for name in free if not name.startswith('__'))
+
+
+def check_globals(table: symtable.SymbolTable, own: set[str], hidden: set[str]) -> None:
+    """Refuses a `global` that `Nonlocals` would bind to a local of an outer function. `hidden` are these locals."""
+    for child in table.get_children():
+        symbols = child.get_symbols()
+        for name in own & hidden & {each.get_name() for each in symbols if each.is_declared_global()}:
+            raise TypeError(
+                f'{child.get_name()} declares global {name}, but a function around it has a local {name}. '
+                'A source that uses variables of the engine cannot have both. Rename one'
+            )
+        is_function = isinstance(child, symtable.Function)
+        local = {each.get_name() for each in symbols if is_function and each.is_local()}
+        check_globals(child, own, hidden | local)
 
 
 def run_enclosed(tree: Any, file: str, module: ModuleType, own: set[str], variables: dict[str, Any]) -> None:

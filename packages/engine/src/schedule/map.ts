@@ -18,6 +18,8 @@ import { errorFrom } from './task-error.ts'
 import { WaitingReaders } from './waiting-readers.ts'
 import { AHEAD, Window } from './window.ts'
 
+const SHARED_DEATH = 'These items were sent as one list. With retries: 1, they run again and each fails alone'
+
 export class MapRun implements Work, ItemListener {
   readonly ahead: number
   readonly timeout: number | undefined
@@ -229,7 +231,9 @@ export class MapRun implements Work, ItemListener {
       return
     }
     engineQueue.statistics.count(0, items.items.length, 0)
-    const error = calledFrom(new EngineDied(items.name, engineQueue.name, death), this.#origin)
+    const error = new EngineDied(items.name, engineQueue.name, death)
+    if (items.calls > 1 && death.problem === undefined) error.message += `. ${SHARED_DEATH}`
+    calledFrom(error, this.#origin)
     items.items.forEach((_, offset) => {
       this.failed(items.first + offset, error, engineQueue)
     })

@@ -65,6 +65,8 @@ export class ProcessState {
   setupFailed(error: Error): boolean {
     if (this.replacement !== null && ++this.#failedSetups < SETUP_TRIES) return true
     this.loss = new Error(`The setup of ${this.#name} failed: ${error.message}`, { cause: error })
+    // Other engines may take all tasks, and then no error reports the loss
+    if (this.replacement !== null) process.emitWarning(`${this.loss.message}. The engine is given up`)
     this.#reject(error)
     return false
   }

@@ -1,12 +1,13 @@
 import { deepEqual, equal, match, notEqual, ok, rejects } from 'node:assert/strict'
 import { execFile } from 'node:child_process'
-import { readFileSync, writeFileSync } from 'node:fs'
+import { on } from 'node:events'
+import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { type AnyFunction, type Engine, Engines, module, python, type StartOptions } from '../../src/index.ts'
-import { machines } from '../hosts/machines.ts'
+import { machines, until } from '../hosts/machines.ts'
 import { all, numbers } from '../items.ts'
 import { HAS_PYTHON } from '../started.ts'
 
@@ -41,6 +42,16 @@ const TASKS = {
 const WRITING = {
   node: `file = require('node:fs').createWriteStream(path); setTimeout(() => file.write('row'), 100); process.on('exit', () => console.log('bye'))`,
   python: `import atexit, ctypes\nfile = open(path, 'w'); file.write('row'); atexit.register(ctypes.CDLL(None).puts, b'bye')`,
+}
+
+async function failIfExists(path: string): Promise<void> {
+  if ((await import('node:fs')).existsSync(path)) throw new Error('no model')
+  Object.assign(globalThis, { factor: 7 })
+}
+
+async function nextWarning(pattern: RegExp): Promise<string> {
+  for await (const [{ message }] of on(process, 'warning')) if (pattern.test(message)) return message
+  return ''
 }
 
 /** Runs the command for the other machine on this one, where PATH has Python alone. */
@@ -173,6 +184,45 @@ describeWith('python3', HAS_PYTHON, 'the life of engines', () => {
     await rejects(
       engines.map(python<Loose>('str'), [1, 2]).toArray(),
       /The setup of python-\d+ failed: .*File exists/,
+    )
+  })
+
+  it('warns of an engine that is given up, while the others go on', async () => {
+    const path = join(folder(), 'broken')
+    const engines = await local({ count: 2, setup: [failIfExists, path] })
+    writeFileSync(path, '')
+    const warning = nextWarning(/given up/)
+    await rejects((engines.at(0) as Engine).restart(), /no model/)
+    match(await warning, /^The setup of node-\d+ failed: no model/)
+    deepEqual(await engines.map((n: number) => n, [1, 2]).toArray(), [1, 2])
+  })
+
+  it('warns of a host whose setup fails when it joins, and uses it once that works', async () => {
+    const [path, { address }] = [join(folder(), 'broken'), await nameserver()]
+    await host({ nameserver: address })
+    const engines = await find({ nameserver: address, setup: [failIfExists, path] })
+    writeFileSync(path, '')
+    const warning = nextWarning(/is not used/)
+    await host({ nameserver: address })
+    match(await warning, /because setup failed there: .*no model/)
+    deepEqual([engines.length, await engines.run(() => factor)], [1, 7])
+    rmSync(path)
+    await until(() => engines.length === 2)
+    deepEqual(await Promise.all([...engines].map((engine) => engine.run(() => factor))), [7, 7])
+  })
+
+  it('says why short items fail with the one that ends their engine, unless they may run again', async () => {
+    const engines = await local({})
+    const exit = (n: number) => (n === 5000 ? process.exit(3) : n)
+    const failures = async (retries: number) =>
+      (await all(engines.map(exit, numbers(6000), { retries }).settled())).filter(
+        (result) => result.status === 'rejected',
+      )
+    const shared = await failures(0)
+    for (const { reason } of shared) equal(/With retries: 1/.test(String(reason)), shared.length > 1)
+    deepEqual(
+      (await failures(1)).map(({ index }) => index),
+      [5000],
     )
   })
 

@@ -2,7 +2,8 @@ import { deepEqual, equal, match, notEqual, ok, rejects } from 'node:assert/stri
 import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
-import { type Engine, EngineDied, Engines, python } from '../../src/index.ts'
+import { type Engine, EngineDied, Engines, python, Table } from '../../src/index.ts'
+import { all } from '../items.ts'
 import { missing, SshServer } from './server.ts'
 
 const absent = missing()
@@ -32,6 +33,22 @@ describeWith(absent ?? 'sshd', absent === null, 'Engines.ssh', () => {
     await using engines = await Engines.ssh(['n1'], { ssh: server.ssh })
     equal(engines.length, Number(execFileSync('nproc')))
     deepEqual(await engines.map((value: number) => value + 1, [1, 2, 3]).toArray(), [2, 3, 4])
+  })
+
+  it('has setup, maxTasks, args, streams and tables with engines of Node.js', async () => {
+    const setup = (value: string) => Object.assign(process.env, { PREPARED: value })
+    await using engines = await Engines.ssh(['n1'], {
+      count: 1,
+      ssh: server.ssh,
+      setup: [setup, 'a'],
+      maxTasks: 2,
+    })
+    const joined = (item: number, more: string) => `${process.env.PREPARED}${item}${more}`
+    deepEqual(await engines.map(joined, [1, 2, 3], { args: ['b'] }).toArray(), ['a1b', 'a2b', 'a3b'])
+    const rows = function* (table: Table) {
+      yield* table
+    }
+    deepEqual(await all(engines.stream(rows, Table.from([{ x: 1 }, { x: 2 }]))), [{ x: 1 }, { x: 2 }])
   })
 
   it('finds what only login shells have on their PATH', async () => {

@@ -1,10 +1,13 @@
 #!/usr/bin/env node
+import { context } from 'czmq'
 import { execute } from './execute.ts'
 
 /** The command `czmq-remote`; nothing imports this file. */
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 /** Commands that signals are meant to end. */
 const SERVES = ['ns', 'run', 'echo', 'http', 'pyro']
+/** A gateway connects to all instances, and each connection with CURVE takes three sockets. */
+const GATEWAY_SOCKETS = 65_536
 const ended = new AbortController()
 let caught: NodeJS.Signals | null = null
 
@@ -15,11 +18,20 @@ function interrupt(name: NodeJS.Signals): void {
   ended.abort(new Error(name))
 }
 
+function allowManySockets(): void {
+  try {
+    context.maxSockets = Math.min(GATEWAY_SOCKETS, context.maxSocketsLimit)
+  } catch {
+    // libzmq cannot be loaded, which the command reports when it needs a socket
+  }
+}
+
 for (const each of SIGNALS) process.on(each, interrupt)
 process.stdout.on('error', (error) => ended.abort(error))
 
 const { stdin, stdout, stderr, env } = process
 const args = process.argv.slice(2)
+if (args[0] === 'http') allowManySockets()
 const code = await execute(args, { stdin, stdout, stderr, env, signal: ended.signal })
 for (const each of SIGNALS) process.removeListener(each, interrupt)
 if (caught !== null && !SERVES.includes(args[0] ?? '')) process.kill(process.pid, caught)

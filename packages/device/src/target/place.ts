@@ -36,7 +36,7 @@ export interface Place {
   identity?: string
   /** A file with keys of hosts, instead of the user's `known_hosts`. */
   knownHosts?: string
-  /** A file to use instead of the user's and the system's configuration of ssh, as with `ssh -F`. */
+  /** A file to use instead of `~/.ssh/config`. With `none`, the system's file is not read either. */
   sshConfig?: string
   /** The jump hosts, the nearest first. A list of targets means the same: `device([hop, target])`. */
   jump?: Target | readonly Target[]

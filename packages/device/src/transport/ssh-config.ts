@@ -13,7 +13,7 @@ export interface SshOptions {
   identity?: string | undefined
   /** A file with keys of hosts, instead of the user's. */
   knownHosts?: string | undefined
-  /** A file instead of the user's and the system's configuration, as with `ssh -F`. */
+  /** A file instead of `~/.ssh/config`. */
   sshConfig?: string | undefined
   connectTimeout: number
 }

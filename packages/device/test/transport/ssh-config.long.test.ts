@@ -7,6 +7,9 @@ import { type AddressInfo, createServer } from 'node:net'
 import { dirname, join } from 'node:path'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { device, type Place } from '../../src/index.ts'
+import { parseUrl } from '../../src/target/url.ts'
+import { resolveConfig } from '../../src/transport/ssh-resolve.ts'
+import { userConfig } from '../../src/transport/ssh-user-config.ts'
 import { testFolder } from '../bed/folder.ts'
 import { type PasswordOptions, startPasswordServer } from '../bed/passwords.ts'
 import { HAS_SSHD, type Sshd, startSshd } from '../bed/sshd.ts'
@@ -66,7 +69,10 @@ for (const transport of ['openssh', 'ssh2'] as const)
       const { server, place } = await withPassword()
       const [first, other] = [file('my hosts/127.0.0.1'), file('our hosts/all')]
       const included = file('more', `UserKnownHostsFile="${path}/my hosts/%h" '${other}' # ours\n`)
-      const sshConfig = file('config', `Include ${included}\nGlobalKnownHostsFile "${file('all hosts')}"\n`)
+      const sshConfig = file(
+        'config',
+        `HashKnownHosts no\nInclude ${included}\nGlobalKnownHostsFile "${file('all hosts')}"\n`,
+      )
       for (const name of ['our hosts/all', 'all hosts']) {
         file(name, `[127.0.0.1]:${server.port} ${sshd.hostKey}\n`)
         await rejects(echo({ ...place, sshConfig }), { name: 'HostKeyRefused', changed: true })
@@ -171,3 +177,22 @@ for (const transport of ['openssh', 'ssh2'] as const)
       }).finally(() => server.close())
     })
   })
+
+describeWith('sshd', HAS_SSHD, "the system's configuration of ssh", () => {
+  const { path, remove } = testFolder()
+  after(remove)
+
+  async function logWith(file: string): Promise<string> {
+    const text = (await userConfig(file, {})).join('\n')
+    const host = { address: parseUrl('ssh://127.0.0.1'), secrets: [], about: {} }
+    return (await resolveConfig(text, host))?.log ?? ''
+  }
+
+  it("is read behind a file that replaces the user's, but not with none", async () => {
+    // A file with such a name is not included, but copied
+    const file = join(path, '[own]')
+    writeFileSync(file, 'Host other\n')
+    match(await logWith(file), /Including file \/etc\/ssh\/ssh_config depth 0\s*$/m)
+    doesNotMatch(await logWith('none'), /Including file/)
+  })
+})

@@ -244,3 +244,19 @@ describe('a save has to report success:', () => {
     })
   })
 })
+
+describe('a change of Cisco IOS', () => {
+  it('confirms the removal of a user', () => {
+    const question =
+      'This operation will remove all username related configurations with same name.Do you want to continue? [confirm]'
+    const script = fixed('r1#', {}, { configure: 'r1(config)#', end: 'r1#' })
+    const reply: Script['reply'] = async (line, console) => {
+      if (line === 'no username ada') await console.ask(question)
+      return script.reply?.(line, console)
+    }
+    return withScript({ ...script, reply }, { driver: 'ios' }, async ({ host, typed }) => {
+      await host.configure(['no username ada', 'ip routing'])
+      deepEqual(typed.slice(-4), ['no username ada', '', 'ip routing', 'end'])
+    })
+  })
+})

@@ -10,6 +10,14 @@ export const ciscoIos: DriverData = {
   modes: ladder,
   start: 'privileged',
   setUp: ['terminal length 0', 'terminal width 511'],
+  rules: {
+    // What "no username" asks
+    removeUser: {
+      in: 'config',
+      when: /remove all username related configurations.*\[confirm\] ?$/,
+      send: '',
+    },
+  },
   configuration: ciscoIosConfiguration,
   refusals: ciscoLikeRefusals,
   checks: [fileCommands, { command: SAVE, success: /\[OK\]|bytes copied/ }],

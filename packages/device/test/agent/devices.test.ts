@@ -1,4 +1,5 @@
 import { deepEqual, equal, match, ok, rejects, throws } from 'node:assert/strict'
+import { writeFileSync } from 'node:fs'
 import { setTimeout } from 'node:timers/promises'
 import { ConfigurationError, Context, Nameserver } from '@czmq/remote'
 import { Agent, type AgentOptions, type Devices, devices } from '../../src/agent.ts'
@@ -143,6 +144,21 @@ describe('devices that an agent drives', () => {
 
   it('are refused by their names if no agent has them', () =>
     rejects(all.get('sw8')('version'), { name: 'RangeError', message: 'No agent has a device "sw8"' }))
+
+  it('fail alone if their row of the inventory cannot be used', async () => {
+    const file = `${path}/devices.csv`
+    const rows = [`sw1,telnet://127.0.0.1:${box.port},ios`, `sw2,telnet://127.0.0.1:${box.port},cisco-ois`]
+    writeFileSync(file, ['name,url,platform', ...rows].join('\n'))
+    const own = { address: `ipc://${path}/other`, service: '/agent/other' }
+    const other = await startAgent({ ...own, devices: await Inventory.read(file) })
+    try {
+      match(await all.get('sw1')('version'), /^Version 1\n/)
+      await rejects(all.get('sw2')('version'), { name: 'InvalidInventory', message: /devices.csv:3: / })
+      deepEqual(other.driving, ['sw1'])
+    } finally {
+      await other.close()
+    }
+  })
 
   it('are only for programs that are known', async () => {
     const address = 'tcp://127.0.0.1:*'

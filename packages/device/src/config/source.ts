@@ -13,6 +13,8 @@ export interface Source {
 
 /** What follows these words may be a secret. */
 const SECRET = /\b(password|secret|key|key-string|community|psk|md5|sha\w*|ascii-text|hexadecimal)\s.*/i
+/** What a backup has in place of a secret. A device would take it as the new password. */
+export const HIDDEN = '<hidden>'
 const CONTROL = /(?!\t)[\p{Cc}\ufffd]/u
 
 /** The lines of a configuration. Devices show the character Ctrl-C, which ends a banner, as `^C`. */
@@ -25,6 +27,8 @@ export function sourcesOf(text: string, side: Side): Source[] {
       const source = { side, number: index + 1, text: line }
       if (side === 'desired' && line.includes('\0'))
         throw unreadable(source, 'has a NUL character. If the file is UTF-16, save it as UTF-8')
+      if (side === 'desired' && line.includes(HIDDEN))
+        throw unreadable(source, `has ${HIDDEN} in place of a secret. Use a backup that has kept its secrets`)
       return source
     })
 }

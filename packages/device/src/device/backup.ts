@@ -1,3 +1,4 @@
+import { HIDDEN } from '../config/source.ts'
 import { secrets as everywhere } from '../drivers/data/secrets.ts'
 import type { Backup } from '../drivers/types.ts'
 import { hasLine } from '../session/refusal.ts'
@@ -11,8 +12,6 @@ export interface BackupOptions extends Pick<CommandOptions, 'timeout' | 'signal'
   /** `'hide'` replaces passwords, keys and communities with `<hidden>`. The default, `'keep'`, leaves them as the device shows them. */
   secrets?: 'keep' | 'hide'
 }
-
-const HIDDEN = '<hidden>'
 
 /** The whole configuration, without volatile lines. */
 export async function backup(connection: Connection, options: BackupOptions): Promise<string> {

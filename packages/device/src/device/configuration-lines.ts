@@ -1,4 +1,5 @@
 import type { Configuration } from '../config/configuration.ts'
+import { HIDDEN } from '../config/source.ts'
 import { joined } from '../config/tree.ts'
 import { InvalidDriver, InvalidTemplate } from '../target/errors.ts'
 import type { Connection } from './connection.ts'
@@ -38,5 +39,7 @@ function checkedLine(line: unknown, index: number): string {
     throw new InvalidTemplate(
       `Line ${index + 1} has ${found}, which the device would not take as text. Nothing was sent`,
     )
+  if (text.includes(HIDDEN))
+    throw new InvalidTemplate(`Line ${index + 1} has ${HIDDEN} in place of a secret. Nothing was sent`)
   return text
 }

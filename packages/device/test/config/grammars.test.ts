@@ -218,6 +218,8 @@ const refused: readonly (readonly [string, string, RegExp])[] = [
   ['ios', 'vlan 1-99999999', /invalid range/],
   ['ios', 'h\0o\0', /UTF-16/],
   ['ios', 'snmp-server location Z\ufffdrich', /another encoding/],
+  ['ios', 'enable secret <hidden>', /in place of a secret/],
+  ['junos', 'set snmp community <hidden>', /in place of a secret/],
 ]
 
 describe('the grammar of a driver', () => {

@@ -59,6 +59,23 @@ const secrets = [
   ' ip nhrp authentication Xyzzy',
   'snmp-server community Xyzzy RO 12',
   'snmp-server community 7 Xyzzy',
+  'snmp-server community encrypted Xyzzy RO',
+  'snmp-server community 2 Xyzzy ro',
+  'snmp-server community 1:2Xyzzy RO',
+  'snmp-server host 192.0.2.1 traps version 2c clear Xyzzy',
+  ' snmp-agent usm-user v2c Xyzzy operators',
+  ' trap-target "nms" address 192.0.2.1 snmpv2c notify-community "Xyzzy"',
+  ' authentication hash md5 Xyzzy privacy des Xyzzy',
+  ' ipv6 ospf authentication ipsec spi 500 sha1 Xyzzy',
+  ' area 0 encryption ipsec spi 500 esp aes-cbc 128 Xyzzy sha1 Xyzzy',
+  ' authentication mode hmac-sha-256 7 Xyzzy',
+  ' key-octet-string 7 Xyzzy cryptographic-algorithm AES_128_CMAC',
+  ' cak 7 Xyzzy',
+  ' radius-common-pw Xyzzy',
+  'username ops password policy!Xyzzy',
+  'mgmt-user ops root Xyzzy',
+  'user visitor Xyzzy portal',
+  '<otp_seed>Xyzzy</otp_seed>',
   'snmp-server host 192.0.2.1 vrf mgmt informs version 2c Xyzzy',
   'snmp-server host inside 192.0.2.1 community Xyzzy version 2c',
   'snmp-server user ops group v3 auth sha Xyzzy priv aes 128 Xyzzy',
@@ -81,9 +98,19 @@ const secrets = [
   '<pre-shared-key><![CDATA[Xyzzy]]></pre-shared-key>',
   '{"password": "Xyzzy"}',
   ' path scp://ops:Xyzzy@192.0.2.1/backup',
+  ' path ftp://ops:Xyzzy/Xyzzy@192.0.2.1/backup',
+  'snmp-server vrf mgmt\n host 192.0.2.1 traps version 2c encrypted Xyzzy',
+  'snmp-server user "ops" auth-prot sha Xyzzy priv-prot aes Xyzzy',
+  'snmpv3 community index "1" name "Xyzzy" sec-name "ops"',
+  '  sap pmk Xyzzy mode-list gcm-encrypt',
+  'localip 192.0.2.1 ipsec Xyzzy',
+  '   bkup-passwords Xyzzy',
+  '   exec /usr/bin/TerminAttr -ingestauth=key,Xyzzy',
+  ` pin verification auto %^%#a'Xyzzy"Xyzzy<Xyzzy%^%#`,
 ]
 const harmless = [
   'service password-encryption',
+  'password encryption aes',
   'crypto key generate rsa',
   'key chain ospf\n key 1',
   ' set community 65000:7 additive',
@@ -105,6 +132,9 @@ describe('hiding secrets', () => {
 
   it('leaves other lines as they are', () =>
     deepEqual(hideSecrets(harmless.join('\n'), {}), harmless.join('\n')))
+
+  it('masks a community that is named like a keyword', () =>
+    doesNotMatch(hideSecrets('snmp-server community write RW', {}), /write/))
 
   it('masks a name only where it is a community', () => {
     const hide = (driver: string, text: string) => hideSecrets(text, backupOf(findDriver(driver)) ?? {})

@@ -100,6 +100,10 @@ describeWith('frr', HAS_FRR, 'the configuration of a router with FRRouting', () 
       name: 'InvalidTemplate',
       message: /Line 2 has a "\?"/,
     })
+    await rejects(sw1.configure([route, 'enable secret <hidden>']), {
+      name: 'InvalidTemplate',
+      message: /Line 2 has <hidden> in place of a secret/,
+    })
     await rejects(sw1.configure(route, { confirm: 5 }), {
       name: 'InvalidDriver',
       message: /no command to confirm/,

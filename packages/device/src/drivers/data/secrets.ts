@@ -12,26 +12,34 @@ const QUOTED = String.raw`"(?:\\[^]|[^"\\]){0,65536}"|'[^'\n]*'`
 const KIND = String.raw`(?: (?:\d{1,2}|ENC|ascii|ascii-text|hex|hexadecimal|cipher|ciphertext|plaintext|simple|plain|encrypted|clear|hash|md5|sha\d*|irreversible-cipher|secret|set-key|value)(?= \S)){0,4}`
 /** The word "key", except in lines that have no secret behind it. */
 const KEY = String.raw`key(?<!(?:\b(?:crypto|ssh) |\bpublic[ -]|\bauthorized-|\btrusted-|\bhost-|^ {0,64}(?:description|remark) .{0,200})key)(?! chain | \d{1,2} *\{?$)`
-const KEYWORD = String.raw`(?:passw(?:or)?d|passphrase|passcode|pwd|secret|(?<![a-z\d])psk|phash|${KEY}|token|credentials?|[-_]pass|(?:key|secret|password)[-_](?:string|hash|value|text|data|hex)|(?:key|passwd|password|secret)\d|wep\w*|cipher|ciphertext|securityname)`
+const KEYWORD = String.raw`(?:passw(?:or)?d|passphrase|passcode|pwd|secret|(?<![a-z\d])psk|phash|${KEY}|token|credentials?|[-_]pass|-pw|-passwords|\b(?:cak|pmk)|(?:key|secret|password)[-_](?:(?:octet-)?string|hash|value|text|data|hex)|(?:key|passwd|password|secret)\d|wep\w*|cipher|ciphertext|securityname)`
 /** Behind these words, `password` is the topic of a setting. */
-const SETTING = String.raw`(?! {1,64}(?:\{|(?:encryption|strength-check|min(?:imum)?-length|policy|recovery|expir\w+|complexity)\b))`
+const SETTING = String.raw`(?! {1,64}(?:\{|(?:encryption|strength-check|min(?:imum)?-length|policy|recovery|expir\w+|complexity(?:-check)?)(?![^\s;])))`
 /** Communities of BGP are no secrets. */
 const BGP = String.raw`(?<!\b(?:set|match|then|from|add|delete|apply|policy-options|send|ip|bgp) )community(?! +(?:\[|\{|\d+:\d|add |set |delete |\S+ members ))`
+/** A community behind words that say how it is stored. These are masked with it: a community can be named `write` or `clear`. */
+const COMMUNITY = String.raw`(?:(?:read|write|create|name|string|simple|cipher|encrypted|clear|\d) ){0,3}(?:${QUOTED}|[^\s;]+)`
 
 export const secrets: readonly RegExp[] = [
   String.raw`(-----BEGIN [A-Z\d ]*(?:PRIVATE KEY|Static key V\d)-----)(?:(?!-----END )[^]){0,65536}`,
-  String.raw`(<(?:${NAME}|tls)>)(?![01]<)(?:<!\[CDATA\[.{0,65536}?\]\]>|[^<]*[^<\s])`,
+  String.raw`(<(?:${NAME}|tls|otp_seed|trapstring)>)(?![01]<)(?:<!\[CDATA\[.{0,65536}?\]\]>|[^<]*[^<\s])`,
   `("${NAME}" *: *)(?:${QUOTED})`,
   String.raw`(^${NAME} ?= ?)\S.*`,
   // RouterOS continues a line behind a backslash, also inside a value
   String.raw`((?<![\w.-])${NAME}=(?:\\\n *)?)(?!(?:yes|no)\s)(?:${QUOTED}|(?:\\\n *|[^\s\\]|\\.){1,4096})`,
-  String.raw`(:\/\/[^\s:@/]{0,100}:)[^\s/]{1,200}(?=@)`,
+  String.raw`(:\/\/[^\s:@/]{0,100}:)\S{1,200}(?=@)`,
   String.raw`(${KEYWORD}(?<![<=]\S{0,80})${SETTING}${KIND}:? {1,64})(?!<hidden>;?$)(?:(?:${QUOTED})(?=[\s;]|$)|\S(?:.*[^\s;])?)`,
-  String.raw`((?:(?<![\w-])(?:(?:ro|rw|trap-|snmp-|read-|write-)?${BGP}|(?:ro|rw|snmp-)?community(?:6|-name|-string|-map)|trap-group)|snmp community)(?: (?:read|write|create|name|string|simple|[078])(?= \S)){0,3} +)(?:${QUOTED}|[^\s;]+)`,
-  String.raw`(^ *snmp-server host (?!.* community )\S+(?: (?:vrf \S+|traps?|informs?|version (?:v?1|v?2c?|3 \w+))){0,4} +)(?!use-vrf |source-interface |filter-vrf )\S+`,
-  String.raw`((?:\bauth|\bauthentication(?:-mode)?|\bv3 .{0,40}) (?:hmac-)?(?:md5|sha[\w-]*|text|simple|plain)${KIND} +|\bpriv(?:acy)?(?:-mode)? (?=.{0,200} localized|3?des|aes))(?!key-chain |\{)\S.*`,
+  String.raw`((?:(?<![\w-])(?:(?:ro|rw|trap-|snmp-|read-|write-|notify-)?${BGP}|(?:ro|rw|snmp-)?community(?:6|-name|-string|-map)|trap-group)|snmp(?:-server|-agent)? community|usm-user v(?:1|2c)) +)${COMMUNITY}`,
+  String.raw`(^(?: *snmp-server | +(?=host \S+ (?:traps|informs) ))host (?!.* community )\S+(?: (?:vrf \S+|traps?|informs?|version (?:v?1|v?2c?|3 \w+))){0,4} +)(?!use-vrf |source-interface |filter-vrf )${COMMUNITY}`,
+  String.raw`((?:\bauth(?:-prot)?|\bauthentication(?:[ -]mode| hash)?|\bv3 .{0,40}) (?:hmac-)?(?:md5|sha[\w-]*|text|simple|plain)${KIND} +|\bpriv(?:acy)?(?:-mode)? (?=.{0,200} localized|3?des|aes))(?!key-chain |\{)\S.*`,
   String.raw`(^ *(?:standby|vrrp|ip nhrp|glbp)(?: \d+)? authentication +|^ {4,}authentication (?=\S+$))(?!md5 |text |message-digest|\{)\S.*`,
+  String.raw`(\b(?:authentication|encryption) ipsec spi \d+ |^ *(?:localip|masterip|conductorip|peer-ip-address) \S+ ipsec |^mgmt-user (?!ssh-pubkey )\S+ )\S.*`,
+  String.raw`(^ *snmpv3 community .{0,80}? name +)(?:${QUOTED}|\S+)`,
+  // An option of a program
+  String.raw`(=key,)\S+`,
+  String.raw`(^user \S+ )\S+(?= (?:portal|radius)$)`,
   String.raw`(^[^"\n]*)".{0,65536}"(?=; ## SECRET-DATA)`,
-  // Hashes and ciphers that say what they are
+  // Hashes and ciphers that say what they are. Huawei's may have any sign between their two marks
+  String.raw`(?<=[\s"'>=])(?:%\^%#\S{1,4096}%\^%#|%@%@\S{1,4096}%@%@|%\$%\$\S{1,4096}%\$%\$)`,
   String.raw`( ENC )\S+|(?<=[\s"'>=])(?:\$(?:\d[a-z]?|c|h|y|sha\d+)\$|%\^%#|%@%@|%\$%\$|-AQ==)[^\s"'<]+`,
 ].map((source) => new RegExp(source, 'gim'))

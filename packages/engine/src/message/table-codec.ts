@@ -26,20 +26,30 @@ function sentColumn(column: Column): [Kind, Column] {
   // The program may have stored fractions in it since
   if (ArrayBuffer.isView(column))
     return [isMarked(column) && areIntegers(column) ? 'integer' : 'array', column]
-  const all = (fits: (value: unknown) => boolean) =>
-    column.some(fits) && column.every((value) => isMissing(value) || fits(value))
-  const numbers = (missing: number) =>
-    Array.from(column, (value) => (isMissing(value) ? missing : Number(value)))
-  if (all(types.isDate)) return ['date', new Float64Array(numbers(Number.NaN))]
-  if (all((value) => typeof value === 'boolean')) return ['boolean', new Uint8Array(numbers(MISSING))]
-  if (all((value) => typeof value === 'number')) {
-    const data = new Float64Array(numbers(Number.NaN))
-    return [areIntegers(data) ? 'integer' : 'array', data]
-  }
+  const fitting = numbersOf(column)
+  if (fitting !== null) return fitting
   const areInt64 = column.every((value) => typeof value === 'bigint' && BigInt.asIntN(64, value) === value)
   if (areInt64 && column.length > 0 && !column.includes(undefined))
     return ['array', new BigInt64Array(column as bigint[])]
   return ['values', column]
+}
+
+/** Returns null unless all values that are not missing are numbers, or booleans, or dates. */
+function numbersOf(column: readonly unknown[]): [Kind, Column] | null {
+  const first = column.find((value) => !isMissing(value))
+  const [type, areDates] = [typeof first, types.isDate(first)]
+  if (!areDates && type !== 'number' && type !== 'boolean') return null
+  const data = new Float64Array(column.length)
+  const missing = type === 'boolean' ? MISSING : Number.NaN
+  // A loop, because Array.from with a function takes many times as long
+  for (let index = 0; index < data.length; index++) {
+    const value = column[index]
+    if (isMissing(value)) data[index] = missing
+    else if (areDates ? types.isDate(value) : typeof value === type) data[index] = Number(value)
+    else return null
+  }
+  if (type === 'boolean') return ['boolean', new Uint8Array(data)]
+  return [areDates ? 'date' : areIntegers(data) ? 'integer' : 'array', data]
 }
 
 export function receivedTable(length: number, columns: readonly SentColumn[]): Table {
@@ -49,9 +59,14 @@ export function receivedTable(length: number, columns: readonly SentColumn[]): T
 function receivedColumn(kind: Kind, data: Column): Column {
   if (kind === 'values') return compacted(data as unknown[])
   const numbers = data as Float64Array
-  if (kind === 'boolean') return Array.from(numbers, (value) => (value === MISSING ? null : value === 1))
-  if (kind === 'date') return Array.from(numbers, (value) => (Number.isNaN(value) ? null : new Date(value)))
-  if (numbers.includes(Number.NaN))
-    return Array.from(numbers, (value) => (Number.isNaN(value) ? null : value))
+  if (kind === 'boolean') return listOf(numbers, (value) => (value === MISSING ? null : value === 1))
+  if (kind === 'date') return listOf(numbers, (value) => (Number.isNaN(value) ? null : new Date(value)))
+  if (numbers.includes(Number.NaN)) return listOf(numbers, (value) => (Number.isNaN(value) ? null : value))
   return kind === 'integer' ? markIntegers(numbers) : numbers
+}
+
+function listOf(numbers: Float64Array, convert: (value: number) => unknown): unknown[] {
+  const values: unknown[] = []
+  for (let index = 0; index < numbers.length; index++) values.push(convert(numbers[index] as number))
+  return values
 }

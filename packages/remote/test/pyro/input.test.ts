@@ -15,6 +15,7 @@ import { Builder } from '../../src/pyro/values/builder.ts'
 import { Converter } from '../../src/pyro/values/converter.ts'
 import { SERIALIZERS, type Serializer } from '../../src/pyro/values/serializers.ts'
 import { PyroClient, PyroGateway } from '../../src/pyro.ts'
+import { collect } from '../helpers/memory.ts'
 import { opened } from '../helpers/opened.ts'
 import { describeWithPyro, sharedPython } from './python.ts'
 
@@ -115,6 +116,19 @@ describe("the readers of Pyro's data", () => {
     const builder = new Builder()
     builder.count(32_000_000 - 20)
     assert.throws(() => serpent.read(Buffer.from('[[],[],[]]'), builder), { name: 'TooLarge' })
+  })
+
+  it('take little memory for short lists, and for keys that look like indexes', () => {
+    const item = [{ 1000: 0 }, [0, 0], [0, 0], [0, 0], [0, 0]]
+    const items = new Array<unknown>(2000).fill(item)
+    const [text, bytes] = [write(serpent, items), write(msgpack, items)]
+    collect()
+    const before = process.memoryUsage().heapUsed
+    const values = [read(serpent, text), read(msgpack, bytes)].flat()
+    collect()
+    const each = (process.memoryUsage().heapUsed - before) / values.length
+    assert(each < 1000, `${each} bytes for each item`)
+    assert.deepEqual(values.at(-1), item)
   })
 
   it('find messages however their bytes arrive, and skip those that are too large', () => {

@@ -16,8 +16,9 @@ export type Importer = (state: ProxyState) => unknown
 
 /** The levels around users' values: those of a call in a batch, and the dict that stands for bytes. */
 const ENVELOPE = 5
-/** One byte of msgpack can be a dict, which takes V8 about as much memory as 8 numbers. */
-const [MOST_VALUES, CONTAINER] = [32_000_000, 8]
+/** V8 takes about as much memory for a list or dict as for 8 numbers, and for a `Set`, `Map` or `Buffer` as for 24. */
+const [MOST_VALUES, CONTAINER, LARGE_CONTAINER] = [32_000_000, 8, 24]
+const HIGHEST_INDEX = 2 ** 32 - 2
 const MOST_COLLISIONS = 1000
 
 export function malformed(what: string): BadRequest {
@@ -45,7 +46,7 @@ export class Builder {
     this.#left -= cost
     if (this.#left < 0)
       throw new TooLarge(
-        `The Pyro message has more than ${MOST_VALUES} values; a collection or bytes count as ${CONTAINER}`,
+        `The Pyro message has more than ${MOST_VALUES} values; a collection or bytes count as ${CONTAINER} to ${LARGE_CONTAINER}`,
       )
   }
 
@@ -63,6 +64,16 @@ export class Builder {
     return Number.isSafeInteger(value) ? value + 0 : BigInt(text)
   }
 
+  /** An array that was filled by `push` has room for 17 items at least. */
+  list(items: unknown[]): unknown[] {
+    return items.length < 16 ? items.slice() : items
+  }
+
+  bytes(bytes: Buffer): Buffer {
+    this.count(LARGE_CONTAINER - CONTAINER)
+    return bytes
+  }
+
   set(items: readonly unknown[]): Set<unknown> {
     this.#checkKeys(items)
     return new Set(items)
@@ -70,7 +81,9 @@ export class Builder {
 
   /** A plain object, a `Map`, or the instance that the key `__class__` names. */
   dict(keys: readonly unknown[], values: readonly unknown[]): unknown {
-    const fields: Record<string, unknown> = {}
+    const isSparse = keys.some(mayBeIndex)
+    if (isSparse) this.count(LARGE_CONTAINER - CONTAINER)
+    const fields: Record<string, unknown> = isSparse ? sparseObject() : {}
     for (let index = 0; index < keys.length; index++) {
       const key = keys[index]
       if (typeof key !== 'string' || isForbidden(key, values[index])) return this.#map(keys, values)
@@ -88,7 +101,7 @@ export class Builder {
 
   /** V8 hashes only the lowest 64 bits of a bigint, so keys that share them take quadratic time. */
   #checkKeys(keys: readonly unknown[]): void {
-    this.count(keys.length)
+    this.count(LARGE_CONTAINER - CONTAINER + keys.length)
     const counts = new Map<string, number>()
     for (const key of keys) {
       if (typeof key !== 'bigint') continue
@@ -107,8 +120,8 @@ export class Builder {
     if (name === 'collections.OrderedDict' && Array.isArray(fields.items)) return this.#ordered(fields.items)
     const codec = fields.__exception__ === true ? undefined : codecNamed(name)
     if (!codec) return fields
-    const { __class__: _, ...others } = fields
-    return codec.decode(others)
+    delete fields.__class__
+    return codec.decode(fields)
   }
 
   #ordered(items: readonly unknown[]): unknown {
@@ -124,6 +137,18 @@ export class Builder {
     this.count(100 * CONTAINER)
     return this.#importer({ uri, methods: namesIn(methods), attributes: namesIn(attributes), handshake })
   }
+}
+
+function mayBeIndex(key: unknown): boolean {
+  return typeof key === 'string' && key.charCodeAt(0) >= 0x30 && key.charCodeAt(0) <= 0x39
+}
+
+/** For the key `'1000'`, V8 gives an ordinary object 12 KB. One that has had a very high index keeps a hash table. */
+function sparseObject(): Record<string, unknown> {
+  const object: Record<string, unknown> = {}
+  object[HIGHEST_INDEX] = null
+  delete object[HIGHEST_INDEX]
+  return object
 }
 
 function uriOf(state: unknown): string {

@@ -74,7 +74,7 @@ class LiteralReader {
     if (first !== '[' && first !== '(' && first !== '{' && first !== 'b') return this.#scalar()
     this.#builder.enter(depth)
     this.#at++
-    if (first === 'b') return this.#bytes()
+    if (first === 'b') return this.#builder.bytes(this.#bytes())
     if (first === '{') return this.#braces(depth + 1)
     const close = first === '[' ? ']' : ')'
     if (this.#takes(close)) return []
@@ -105,7 +105,7 @@ class LiteralReader {
   #items(first: unknown, close: string, depth: number): unknown[] {
     const items = [first]
     while (this.#continues(close)) items.push(this.#value(depth))
-    return items
+    return this.#builder.list(items)
   }
 
   /** serpent writes `(1.0-2.0j)`, and also `(0.0+-0.0j)`. */
@@ -128,7 +128,8 @@ class LiteralReader {
       this.#expect(':')
       values.push(this.#value(depth))
     }
-    return (this.#syntax === 'serpent' && bytesIn(keys, values)) || this.#builder.dict(keys, values)
+    const bytes = this.#syntax === 'serpent' ? bytesIn(keys, values) : null
+    return bytes ? this.#builder.bytes(bytes) : this.#builder.dict(keys, values)
   }
 
   #bytes(): Buffer {

@@ -31,7 +31,7 @@ export function readMsgpack(data: Buffer, builder: Builder): unknown {
     builder.enter(depth)
     const items: unknown[] = []
     while (items.length < length) items.push(value(depth + 1))
-    return items
+    return builder.list(items)
   }
 
   const dict = (length: number, depth: number): unknown => {
@@ -58,7 +58,7 @@ export function readMsgpack(data: Buffer, builder: Builder): unknown {
     if (type >= 0xd9) return string(unsigned(1 << (type - 0xd9)))
     if (type >= 0xca && type < 0xd4) return number(type)
     builder.enter(depth)
-    if (type < 0xc7) return Buffer.from(bytes(unsigned(1 << (type - 0xc4))))
+    if (type < 0xc7) return builder.bytes(Buffer.from(bytes(unsigned(1 << (type - 0xc4)))))
     const size = type < 0xca ? unsigned(1 << (type - 0xc7)) : 1 << (type - 0xd4)
     return extension(unsigned(1), bytes(size), builder)
   }

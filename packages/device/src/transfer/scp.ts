@@ -8,7 +8,7 @@ import { quoted, type Wire } from './wire.ts'
 
 const YES = Buffer.of(0)
 const [BLOCK, PIECE] = [1 << 20, 1 << 16]
-const LONGEST_LINE = 8192
+const [LONGEST_LINE, LONGEST_REPORT] = [8192, 1 << 20]
 /** What ssh may still hold when the last byte was written to it, and the slowest link that is waited for, in bytes per ms. */
 const [BUFFERED, SLOWEST] = [4 << 20, 8]
 
@@ -38,7 +38,7 @@ export async function scpUpload(wire: Wire, source: Source, name: string, report
     }
   }
   wire.write(YES)
-  await confirmation(wire, what, Math.min(size, BUFFERED) / SLOWEST)
+  await lastConfirmation(wire, what, Math.min(size, BUFFERED) / SLOWEST)
   // SCP does not tell whether the name is that of a folder
   return {
     bytes: size,
@@ -75,9 +75,25 @@ async function sizeOf(wire: Wire, what: string): Promise<number> {
   return Number(size)
 }
 
-async function confirmation(wire: Wire, what: string, allowance = 0): Promise<void> {
-  const first = await wire.read(1, allowance)
+async function confirmation(wire: Wire, what: string): Promise<void> {
+  const first = await wire.read(1)
   if (first[0] !== 0) throw await complaint(wire, first, what)
+}
+
+/** Text may come first: an ASA reports how it checks the signature of an image. */
+async function lastConfirmation(wire: Wire, what: string, allowance: number): Promise<void> {
+  let said = ''
+  while (said.length < LONGEST_REPORT) {
+    const next = await wire.read(1, allowance).catch((error: unknown) => {
+      if (said === '' || !(error instanceof TransferFailed)) throw error
+      return null
+    })
+    if (next === null) break
+    if (next[0] === 0) return
+    if (next[0] === 1 || next[0] === 2) throw await complaint(wire, next, what)
+    said += next.toString('latin1')
+  }
+  throw new TransferFailed(`${what}: the device does not confirm it, but says ${quoted(said.slice(-300))}`)
 }
 
 async function complaint(wire: Wire, first: Buffer, what: string): Promise<TransferFailed> {

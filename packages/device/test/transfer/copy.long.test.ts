@@ -150,6 +150,18 @@ for (const protocol of ['sftp', 'scp'] as const)
       })
 
       if (protocol === 'scp')
+        it('wait for the confirmation behind the report of a device that checks an image', async () => {
+          const take = `printf '\\0'; read -r mode size name; printf '\\0'; head -c $((size + 1)) >/dev/null`
+          const upload = (end: string) => {
+            server.install('scp', `${take}; printf 'Computed Hash SHA2: 1f\\r\\n${end}'`)
+            return at().upload(image, 'a', { ...known, checksum: false })
+          }
+          equal((await upload('\\0')).bytes, IMAGE.length)
+          await rejects(upload('\\1No space\\n'), { message: /on the device: "No space"/ })
+          await rejects(upload('Signature not valid'), { message: /does not confirm.*Signature not valid/ })
+        })
+
+      if (protocol === 'scp')
         it('fail clearly if the device has neither protocol, or stops', async () => {
           await rejects(at().upload(image, 'a', { protocol: 'sftp' }), { message: /does not start SFTP/ })
           server.install('scp', 'echo "scp: not found" >&2; exit 127')

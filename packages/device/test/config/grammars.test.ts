@@ -20,6 +20,20 @@ const cases: readonly (readonly [string, string, string, string, string])[] = [
     'vlan 1,248,300|vlan 248|  name a',
     'vlan 300',
   ],
+  [
+    'changes the protocols of a line without closing it first',
+    'ios',
+    'line vty 0 4| transport input telnet ssh',
+    'line vty 0 4| transport input ssh',
+    'line vty 0 4| transport input ssh|exit',
+  ],
+  [
+    'removes the type of a port without naming it',
+    'nxos',
+    'interface Ethernet1/1|  spanning-tree port type edge trunk',
+    'interface Ethernet1/1',
+    'interface Ethernet1/1| no spanning-tree port type|exit',
+  ],
   ['names one VLAN of a list', 'ios', 'vlan 10,20', 'vlan 10| name a|vlan 20', 'vlan 10| name a|exit'],
   ['removes a range of VLANs', 'eos', 'vlan 1-99', 'vlan 2-9,50', 'no vlan 51-99|no vlan 10-49'],
   [

@@ -34,8 +34,17 @@ export const ciscoIosGrammar: Grammar = {
     { line: /^(ip )?vrf forwarding /, lost: /^(ip address|ip unnumbered|ipv6 address|ipv6 enable)\b/ },
     switchport,
   ],
-  single: [...single, /^(ip )?vrf forwarding /, /^(aaa authentication (banner|fail-message)|macro name \S+)/],
-  short: [...short, /^(aaa authentication (banner|fail-message)|(vacant|refuse)-message)(?= )/],
+  single: [
+    ...single,
+    /^transport (input|output|preferred) /,
+    /^(ip )?vrf forwarding /,
+    /^(aaa authentication (banner|fail-message)|macro name \S+)/,
+  ],
+  short: [
+    ...short,
+    /^transport (input|output|preferred)(?= )/,
+    /^(aaa authentication (banner|fail-message)|(vacant|refuse)-message)(?= )/,
+  ],
   owners: [
     /^(neighbor \S+) (?:.*peer-group (\S+)|peer-group|remote-as)/,
     // The first address cannot be removed before the others

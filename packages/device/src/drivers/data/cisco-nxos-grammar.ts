@@ -31,10 +31,10 @@ export const ciscoNxosGrammar: Grammar = {
   ],
   single: [
     ...single,
-    /^(switchname|vrf member|remote-as|boot (nxos|kickstart|system)|limit-resource \S+) /,
+    /^(switchname|vrf member|remote-as|boot (nxos|kickstart|system)|limit-resource \S+|spanning-tree port type(?! edge bpdu)) /,
     /^username \S+ password /,
   ],
-  short: [...short, /^\d+(?= remark )/],
+  short: [...short, /^\d+(?= remark )/, /^spanning-tree port type(?= (edge|network|normal)( trunk)?$)/],
   owners: [/^(ip address) (?!.* secondary\b)/, /^(username (?!admin )\S+) password /],
   definitions,
   ordered: [/^(ip|ipv6|mac) access-list /],

@@ -1,5 +1,6 @@
 import { deepEqual, equal, match, rejects } from 'node:assert/strict'
 import { type CommandFailed, config, type Device, device } from '../../src/index.ts'
+import { startBox } from '../bed/box.ts'
 import { composeIos, composeJunos } from '../bed/composed.ts'
 
 describe('the configuration of a composed Junos', () => {
@@ -119,5 +120,27 @@ describe('the configuration of a composed Cisco IOS', () => {
     })
     equal(r1.running.at(-1), 'interface Gi0/2')
     equal(router.mode, 'privileged')
+  })
+})
+
+describe('a save on IOS after an upgrade', () => {
+  it('confirms that the configuration of the old version is overwritten', async () => {
+    const box = await startBox({
+      prompt: 'r1#',
+      commands: {
+        write: async ({ ask, say }) => {
+          await ask('Overwrite the previous NVRAM configuration?[confirm]')
+          say('Building configuration...\r\n[OK]\r\n')
+        },
+      },
+    })
+    const router = device(`telnet://127.0.0.1:${box.port}/ios`)
+    try {
+      await router.save()
+      deepEqual(box.typed.slice(-2), ['write memory', ''])
+    } finally {
+      await router.close()
+      await box.stop()
+    }
   })
 })

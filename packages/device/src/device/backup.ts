@@ -13,6 +13,9 @@ export interface BackupOptions extends Pick<CommandOptions, 'timeout' | 'signal'
   secrets?: 'keep' | 'hide'
 }
 
+/** A few sentences, and nothing else: "The system is not ready". */
+const MESSAGE = /^(?:[% ]*[A-Z][A-Za-z]*[:,]? .*(?:\n+|$)){1,3}$/
+
 /** The whole configuration, without volatile lines. */
 export async function backup(connection: Connection, options: BackupOptions): Promise<string> {
   const { secrets = 'keep', ...limits } = options
@@ -26,12 +29,13 @@ export async function backup(connection: Connection, options: BackupOptions): Pr
   await connection.open(options.signal)
   const reply = await inMode(connection, data.mode ?? behaviour.start, () => shown(connection, data, limits))
   const text = withoutVolatile(reply.text, data)
-  if (reply.ok && isComplete(text, data)) return secrets === 'hide' ? hideSecrets(text, data) : text
+  const defect = defectOf(text, data)
+  if (reply.ok && defect === null) return secrets === 'hide' ? hideSecrets(text, data) : text
   // The error may be printed or logged
   const parts = { ...Reply.partsOf(reply), text: hideSecrets(reply.text, data), ok: false }
   const error = connection.replies.refusal(new Reply(parts, parts.platform))
   if (reply.ok)
-    error.message = `The configuration of ${connection.name} is incomplete: the output of ${JSON.stringify(reply.command)} ${text === '' ? 'is empty' : 'does not have its last line'}`
+    error.message = `The configuration of ${connection.name} is incomplete: the output of ${JSON.stringify(reply.command)} ${defect}`
   throw Object.assign(error, { screen: hideSecrets(error.screen, data) })
 }
 
@@ -53,10 +57,15 @@ function withoutVolatile(text: string, { volatile = [] }: Backup): string {
   return lines.slice(Math.max(0, lines.findIndex(isText)), lines.findLastIndex(isText) + 1).join('\n')
 }
 
-function isComplete(text: string, { begin, end }: Backup): boolean {
-  if (text === '') return false
-  if (end === undefined || (begin !== undefined && !hasLine(text.split('\n'), [begin]))) return true
-  return hasLine([text.slice(text.lastIndexOf('\n') + 1).trimEnd()], [end])
+/** Why the text is not a whole configuration, or null if it is one. */
+function defectOf(text: string, data: Backup): string | null {
+  const { begin, end, omissions = [] } = data
+  if (text === '') return 'is empty'
+  const lines = text.split('\n')
+  const said = MESSAGE.test(text) ? text : lines.find((line) => hasLine([line], omissions))
+  if (said !== undefined) return `says ${JSON.stringify(hideSecrets(said, data).trim().slice(0, 200))}`
+  if (end === undefined || (begin !== undefined && !hasLine(lines, [begin]))) return null
+  return hasLine([lines.at(-1)?.trimEnd() ?? ''], [end]) ? null : 'does not have its last line'
 }
 
 /** The text with as many lines as before, and without secrets. */

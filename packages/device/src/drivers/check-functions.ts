@@ -27,13 +27,23 @@ export function* mistakesOfFunctions(data: DriverData, modes: readonly string[])
 }
 
 function* mistakesOfBackup(backup: Backup): Iterable<Mistake> {
-  yield* mistakesOfFields('backup', backup, ['commands', 'mode', 'begin', 'end', 'volatile', 'secrets'])
-  const { commands, begin, end, volatile = [], secrets = [] } = backup
+  yield* mistakesOfFields('backup', backup, [
+    'commands',
+    'mode',
+    'begin',
+    'end',
+    'omissions',
+    'volatile',
+    'secrets',
+  ])
+  const { commands, begin, end, omissions = [], volatile = [], secrets = [] } = backup
   if (!Array.isArray(commands) || commands.length === 0)
     return yield ['backup.commands', 'is not a list of commands']
   for (const [index, each] of commands.entries()) yield* mistakesOfLine(`backup.commands[${index}]`, each)
   yield* mistakesOfPatterns('backup', { begin, end })
-  for (const [index, each] of volatile.entries()) yield* mistakesOfPattern(`backup.volatile[${index}]`, each)
+  for (const [field, patterns] of Object.entries({ omissions, volatile }))
+    for (const [index, each] of patterns.entries())
+      yield* mistakesOfPattern(`backup.${field}[${index}]`, each)
   for (const [index, each] of secrets.entries()) {
     const field = `backup.secrets[${index}]`
     if (each instanceof RegExp) yield* mistakesOfPattern(field, each)

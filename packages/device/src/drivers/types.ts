@@ -14,6 +14,8 @@ export interface Backup {
   end?: RegExp
   /** If this is set, only a configuration that has such a line needs `end`. */
   begin?: RegExp
+  /** Lines by which the device says that it has left out a part of the configuration. */
+  omissions?: readonly RegExp[]
   /** Lines that change by themselves, and are left out. */
   volatile?: readonly RegExp[]
   /**

@@ -29,6 +29,8 @@ export const arubaOs: DriverData = {
     commands: ['show running-config'],
     end: /^end$/,
     volatile: [/^Building Configuration/i, /^controller config \d+/],
+    // The password of a VRRP group
+    secrets: [/(^ +authentication +)\S+$/m],
   },
   detect: { command: 'show version', output: /^ArubaOS \(MODEL: Aruba(?!S\d)/m },
 }

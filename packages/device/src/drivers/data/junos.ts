@@ -39,6 +39,7 @@ export const junos: DriverData = {
     // Without "omit", what has "apply-flags omit" is left out
     commands: ['show configuration | display omit', 'show configuration', 'show configuration | display set'],
     end: /^(\}|(set|deactivate|protect) .*)$/,
+    omissions: [/\/\* ACCESS-DENIED \*\//],
     volatile: [/^## Last (commit|changed): /],
   },
   detect: { command: 'show version', output: /^(Junos: \d|JUNOS .*\[\d)/m },

@@ -19,6 +19,7 @@ export const mikrotikRouteros: DriverData = {
   backup: {
     // Version 7 leaves secrets out unless it is asked, and version 6 refuses the option
     commands: ['/export show-sensitive', '/export'],
+    omissions: [/^# ?(error exporting|interrupted)\b/],
     volatile: [/^# .* by RouterOS /, /^# (poe-out status|inactive time|managed by CAPsMAN|channel: )/],
     secrets: [
       {

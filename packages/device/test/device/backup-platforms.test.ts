@@ -1,0 +1,29 @@
+import { equal, rejects } from 'node:assert/strict'
+import { fixed, withScript } from '../bed/scripted.ts'
+
+describe('the backup of a platform', () => {
+  for (const [driver, prompt, command, output, message] of [
+    ['nxos', 'r1#', 'show running-config', 'The system is not ready.\nTry again later.', /not ready/],
+    ['routeros', '[ops@r] > ', '/export show-sensitive', '#error exporting /ip pool\n/ip dns', /\/ip pool/],
+    [
+      'junos',
+      'ops@r> ',
+      'show configuration | display omit',
+      'system { /* ACCESS-DENIED */ };\nsnmp {\n}',
+      /system/,
+    ],
+  ] as const)
+    it(`rejects if ${driver} says that it does not show everything`, () =>
+      withScript(fixed(prompt, { [command]: output }), { driver }, ({ host }) =>
+        rejects(host.backup(), { name: 'CommandFailed', message }),
+      ))
+
+  it('masks what only its place shows to be a secret on ArubaOS', () => {
+    const text = 'vrrp 7\n  authentication Xyzzy\nend'
+    return withScript(
+      fixed('(c1) #', { 'show running-config': text }),
+      { driver: 'aruba-os' },
+      async ({ host }) => equal(await host.backup({ secrets: 'hide' }), text.replaceAll('Xyzzy', '<hidden>')),
+    )
+  })
+})

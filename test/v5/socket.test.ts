@@ -101,6 +101,24 @@ describe('sockets of version 5', () => {
     req.unmonitor()
   })
 
+  it('go on working after unmonitor of a closed socket, which still delivers its messages', async () => {
+    const { code, stdout, stderr } = await runCode(`
+      import { once } from 'node:events'
+      import { socket } from '$src/v5-compat.ts'
+      const pull = socket('pull').bindSync('tcp://127.0.0.1:*')
+      const address = pull.last_endpoint
+      await once(pull.unbind(address), 'unbind')
+      const push = socket('push', { reconnect_ivl: 1 }).monitor().connect(address).send('late')
+      const other = socket('push', { reconnect_ivl: 1, linger: 0 }).monitor().connect(address)
+      push.close().unmonitor()
+      for (let retry = 0; retry < 10; retry++) await once(other, 'connect_retry')
+      other.close().unmonitor()
+      console.log(String(await once(pull.bindSync(address), 'message')))
+      pull.close()
+    `)
+    assert.deepEqual([code, stdout, stderr], [0, 'late\n', ''])
+  })
+
   it('keep the process alive if they can receive, even paused, until unref', async () => {
     const { code, stdout, stderr } = await runCode(`
       import { socket } from '$src/v5-compat.ts'

@@ -13,8 +13,9 @@ import { checkWait, type WaitOptions } from '../io/waiting.ts'
 import { decodeEvent, eventTypes } from '../monitor/decode.ts'
 import { takeEarlyMonitor } from '../monitor/early.ts'
 import type { Event, EventOfType, EventType } from '../monitor/events.ts'
-import { monitor, stopMonitor } from '../monitor/index.ts'
+import { monitor, monitorsClosedSocket, stopMonitor } from '../monitor/index.ts'
 import { tellPeer } from '../monitor/peer-traces.ts'
+import { closeAfterLastEvent } from '../monitor/reading.ts'
 
 export type {
   AuthError,
@@ -46,7 +47,7 @@ export interface EventSubscriber {
   off<E extends EventType>(type: E, listener: Listener<E>): EventSubscriber
 }
 
-const registry = new FinalizationRegistry<Core>((core) => core.close())
+const registry = new FinalizationRegistry<[Core, Receiver]>((parts) => closeMonitor(...parts))
 /** A socket is kept as long as somebody has its observer or waits for its events. */
 const observed = new WeakMap<Observer, Socket>()
 const cores = new WeakMap<Observer, Core>()
@@ -116,7 +117,7 @@ export class Observer implements EventSubscriber {
     this.#core = new Core(pair, 'monitor')
     this.#receiver = new Receiver(this.#core)
     this.#core.setOwner(this)
-    registry.register(this, this.#core, this.#core)
+    registry.register(this, [this.#core, this.#receiver], this.#core)
     this.#observedCore = parts.core
     const stop = (): void => stopMonitor(handle, pair)
     onDestroy(handle, () => {
@@ -138,7 +139,7 @@ export class Observer implements EventSubscriber {
   close(): void {
     this.#rest = []
     registry.unregister(this.#core)
-    this.#core.close()
+    closeMonitor(this.#core, this.#receiver)
   }
 
   /** {@link close}, for `using`. */
@@ -166,7 +167,10 @@ export class Observer implements EventSubscriber {
     const event = decodeEvent(await this.#receiver.receive(options))
     if (this.#isStale(event)) return this.#next(options)
     tellPeer(this.#observedCore, event)
-    if (event.type === 'end') this.close()
+    if (event.type === 'end') {
+      this.#core.close()
+      this.close()
+    }
     return event
   }
 
@@ -284,6 +288,30 @@ export class Observer implements EventSubscriber {
   /** What `console.log` shows. */
   [Symbol.for('nodejs.util.inspect.custom')](): string {
     return `Observer { ${this.closed ? 'closed' : 'open'} }`
+  }
+}
+
+/**
+ * A closed socket sends events until libzmq has destroyed it. Without a receiver for them, libzmq's I/O thread would block
+ * forever, and with it all sockets of the context.
+ */
+function closeMonitor(core: Core, receiver: Receiver): void {
+  if (core.closed) return
+  if (monitorsClosedSocket(core.handle) && !discardEvents(receiver)) {
+    core.release()
+    closeAfterLastEvent(core.handle)
+  } else core.close()
+}
+
+/** Discards the events that have arrived, and returns whether no more will follow. */
+function discardEvents(receiver: Receiver): boolean {
+  try {
+    for (let frames = receiver.take(); frames; frames = receiver.take())
+      if (decodeEvent(frames).type === 'end') return true
+    return false
+  } catch {
+    // The context has ended
+    return true
   }
 }
 

@@ -274,11 +274,15 @@ export class Core {
   /** Closes the socket unless it is borrowed, and settles everything that waits. */
   close(): void {
     if (this.#ownership !== 'borrowed') this.handle.destroy()
-    else if (!this.closed) {
-      onUse(this.handle, null)
-      this.#detach()
-      this.#end()
-    }
+    else this.release()
+  }
+
+  /** Settles everything that waits, and leaves the C socket open. */
+  release(): void {
+    if (this.closed) return
+    onUse(this.handle, null)
+    this.#detach()
+    this.#end()
   }
 
   /** Closes the socket because the public object was garbage-collected. */

@@ -10,6 +10,8 @@ import { new as create, setLinger, setRcvhwm } from '../../zsocket/index.ts'
 
 /** Which socket receives the events of a socket; libzmq sends them to one only. */
 const monitors = new WeakMap<Zsocket, Zsocket>()
+/** The socket whose events a pair receives. */
+const sources = new WeakMap<Zsocket, Zsocket>()
 /** Distinguishes the threads that share a context. `crypto` would take several milliseconds to load. */
 const INSTANCE = `${threadId}.${Math.random()}`
 let started = 0
@@ -29,6 +31,7 @@ export function monitor(socket: Zsocket): Zsocket {
     throw error
   }
   monitors.set(socket, pair)
+  sources.set(pair, socket)
   onDestroy(pair, () => stopMonitor(socket, pair))
   return pair
 }
@@ -59,4 +62,10 @@ export function stopMonitor(socket: Zsocket, pair: Zsocket): void {
   if (socket.destroyed || monitors.get(socket) !== pair) return
   monitors.delete(socket)
   C.zmq_socket_monitor(socketOf(socket, 'socket'), null, 0)
+}
+
+/** Whether a pair receives the events of a closed socket, which can no longer be told to stop sending them. */
+export function monitorsClosedSocket(pair: Zsocket): boolean {
+  const socket = sources.get(pair)
+  return socket?.destroyed === true && monitors.get(socket) === pair
 }

@@ -1,17 +1,11 @@
-import { setImmediate } from '../../common/timers.ts'
-import { ioBackend } from '../../event-loop/index.ts'
 import { onDestroy, socketOf } from '../../handles/handle.ts'
 import type { Zsocket } from '../../handles/socket-kinds.ts'
-import { DONTWAIT } from '../../raw/generated/constants.ts'
-import { moreFollows, receiveBytes } from '../../raw/io/messages.ts'
-import { descriptorOf } from '../../raw/io/socket-state.ts'
-import type { Pointer } from '../../raw/types.ts'
 import { pinned } from '../context/shared.ts'
 import type { Core } from '../io/core.ts'
 import { channels } from '../io/diagnostics.ts'
-import { decodeEvent } from './decode.ts'
 import type { Event } from './events.ts'
 import { stopMonitor } from './index.ts'
+import { nextEvent, whenReadable } from './reading.ts'
 
 /**
  * Tells the channels of connections that are made and lost. libzmq has one monitor for each socket: it is begun here when
@@ -73,23 +67,4 @@ function watch(core: Core, pair: Zsocket): void {
     stop()
     pair.destroy()
   }
-}
-
-/** None of this keeps the process alive. */
-function whenReadable(socket: Pointer, read: () => void): () => void {
-  const watcher = ioBackend().watch(descriptorOf(socket), read)
-  watcher.start()
-  // Something may have come before
-  setImmediate(read).unref()
-  return () => watcher.close()
-}
-
-function nextEvent(socket: Pointer): Event | null {
-  const frames: Buffer[] = []
-  do {
-    const frame = receiveBytes(socket, DONTWAIT)
-    if (!frame) return null
-    frames.push(frame)
-  } while (moreFollows())
-  return decodeEvent(frames)
 }

@@ -1,0 +1,45 @@
+import { setImmediate } from '../../common/timers.ts'
+import { ioBackend } from '../../event-loop/index.ts'
+import { onDestroy, socketOf } from '../../handles/handle.ts'
+import type { Zsocket } from '../../handles/socket-kinds.ts'
+import { DONTWAIT } from '../../raw/generated/constants.ts'
+import { moreFollows, receiveBytes } from '../../raw/io/messages.ts'
+import { descriptorOf } from '../../raw/io/socket-state.ts'
+import type { Pointer } from '../../raw/types.ts'
+import { decodeEvent } from './decode.ts'
+import type { Event } from './events.ts'
+
+/** Reads the events of a monitor that has no observer. */
+
+/** Closes the pair of a monitor after its last event, without keeping the process alive. */
+export function closeAfterLastEvent(pair: Zsocket): void {
+  const pointer = socketOf(pair, 'pair')
+  const discard = (): void => {
+    while (!pair.destroyed) {
+      const event = nextEvent(pointer)
+      if (!event) return
+      if (event.type === 'end') pair.destroy()
+    }
+  }
+  onDestroy(pair, whenReadable(pointer, discard))
+}
+
+/** Calls `read` whenever events may have arrived, until the result is called. It does not keep the process alive. */
+export function whenReadable(socket: Pointer, read: () => void): () => void {
+  const watcher = ioBackend().watch(descriptorOf(socket), read)
+  watcher.start()
+  // Something may have come before
+  setImmediate(read).unref()
+  return () => watcher.close()
+}
+
+/** Returns the next event, or null if there is none yet. */
+export function nextEvent(socket: Pointer): Event | null {
+  const frames: Buffer[] = []
+  do {
+    const frame = receiveBytes(socket, DONTWAIT)
+    if (!frame) return null
+    frames.push(frame)
+  } while (moreFollows())
+  return decodeEvent(frames)
+}

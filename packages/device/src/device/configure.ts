@@ -21,7 +21,7 @@ export async function configure(
   const configuration = await configurationOf(connection, options.signal)
   checkOptions(connection.name, configuration, options)
   const lines = linesToSend(text, configuration)
-  for (const line of lines) connection.checkEncoding(line)
+  for (const line of lines) connection.endpoint.checkEncoding(line)
   const change = new Change(connection, configuration, options)
   await change.apply(lines)
   if (options.save) await change.save()

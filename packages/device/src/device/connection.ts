@@ -1,24 +1,13 @@
-import { Keyring } from '../session/keyring.ts'
 import type { Rule } from '../session/machine.ts'
 import { Observer } from '../session/observer.ts'
-import { Redactor } from '../session/redact.ts'
 import type { RefusedStep, Session } from '../session/session.ts'
 import { Ended } from '../session/terminal.ts'
-import { type Encoding, encodingOf } from '../target/encoding.ts'
-import {
-  type Circumstances,
-  ConnectionLost,
-  DeviceError,
-  InvalidTemplate,
-  ModeUnreachable,
-  Timeout,
-} from '../target/errors.ts'
+import { ConnectionLost, DeviceError, ModeUnreachable, Timeout } from '../target/errors.ts'
 import type { Destination, Route } from '../target/place.ts'
-import { nameOf } from '../target/url.ts'
-import type { Channel, Request } from '../transport/channel.ts'
 import { Continuity } from './continuity.ts'
 import { detect } from './detect.ts'
 import { DriverChoice, type Profile } from './driver-choice.ts'
+import { Endpoint } from './endpoint.ts'
 import type { Guard } from './guard.ts'
 import { endOfLogin, silentProgram } from './login-failures.ts'
 import type { CommandOptions, DeviceOptions } from './options.ts'
@@ -26,7 +15,6 @@ import { OwnRules } from './own-rules.ts'
 import { Replies } from './replies.ts'
 import type { Reply } from './reply.ts'
 import { sessionOf } from './session-of.ts'
-import { channelsOf, type TransportContext } from './transport-of.ts'
 
 /** In the mode `config`, these commands are not lines of a configuration. */
 const SHOWING = /^\s*(do|run|sh(ow?)?|dis(p\w*)?|more|get|info|compare)\s/
@@ -41,36 +29,30 @@ export class Connection {
   guard: Guard = () => {}
   /** The last host that has let us in. */
   reached: string | null = null
-  readonly #route: Route
   readonly #to: Destination
   readonly #options: Required<DeviceOptions>
   readonly #choice: DriverChoice
-  readonly #encoding: Encoding
   readonly #continuity = new Continuity()
-  readonly #redactor = new Redactor()
-  readonly #hide = (text: string): string => this.#redactor.hideAll(text)
+  readonly endpoint: Endpoint
   readonly observer: Observer
   readonly replies: Replies
-  readonly #keyring: Keyring
   #session: Session | null = null
 
   constructor(route: Route, options: Required<DeviceOptions>) {
     const to = route.target
-    this.name = to.name ?? nameOf(to.address)
-    this.#route = route
     this.#to = to
     this.#options = options
     this.#choice = new DriverChoice(to.driver)
-    this.#encoding = encodingOf(to.encoding)
-    const { user, host } = to.address
-    this.observer = new Observer(this.#title(), user, this.#redactor)
+    this.endpoint = new Endpoint(route, options)
+    const { name, redactor } = this.endpoint
+    this.name = name
+    this.observer = new Observer(this.#title(), to.address.user, redactor)
     this.replies = new Replies({
-      name: this.name,
-      hide: this.#hide,
+      name,
+      hide: (text) => redactor.hideAll(text),
       profile: () => this.profile,
-      circumstances: () => this.#about(this.#session, true),
+      circumstances: () => this.endpoint.about(this.#session, true),
     })
-    this.#keyring = new Keyring(to.secrets, user === null ? host : `${user}@${host}`, this.#redactor)
   }
 
   /** The mode that commands run in, or null if no session is open. */
@@ -123,12 +105,15 @@ export class Connection {
 
   #lost(what: string): ConnectionLost {
     const message = `The session with ${this.name} has ended, and with it ${what}. The command was not sent; the next one runs in a new session`
-    return new ConnectionLost(message, this.#about(null, false))
+    return new ConnectionLost(message, this.endpoint.about(null, false))
   }
 
   async #logIn(signal: AbortSignal): Promise<Session> {
     const parts = { behaviour: this.profile.behaviour, observer: this.observer, guard: () => this.guard() }
-    const { session, replay } = sessionOf(this.#route, this.#context(), parts)
+    const context = this.endpoint.context((hop) => {
+      this.reached = hop
+    })
+    const { session, replay } = sessionOf(this.endpoint.route, context, parts)
     this.#session = session
     this.reached = null
     // The device has rolled back with the session
@@ -156,43 +141,9 @@ export class Connection {
     return this.#logIn(signal)
   }
 
-  #context(): TransportContext {
-    const { connectTimeout, settle } = this.#options
-    const reached = (hop: string): void => {
-      this.reached = hop
-    }
-    return {
-      keyring: this.#keyring,
-      redactor: this.#redactor,
-      connectTimeout,
-      settle,
-      device: this.name,
-      reached,
-    }
-  }
-
-  /**
-   * Makes connections beside the session, for files. Each one logs in.
-   *
-   * @throws UnsupportedProtocol unless the device is reached by ssh, directly or through tunnels
-   */
-  channels(): (request: Request) => Channel {
-    return channelsOf(this.#route, { ...this.#context(), reached: () => {} })
-  }
-
   /** The longest silence of a command, in ms. */
   get timeout(): number {
     return this.#options.timeout
-  }
-
-  /** The same error of such a connection, without secrets, and with where it happened. */
-  explained(error: DeviceError, delivered: boolean | 'unknown'): DeviceError {
-    return Object.assign(error, {
-      message: this.#hide(error.message),
-      hop: error.hop ?? this.#to.hop,
-      device: this.name,
-      delivered,
-    })
   }
 
   #title(): string {
@@ -213,14 +164,6 @@ export class Connection {
     return detect(run, session.position)
   }
 
-  /** @throws InvalidTemplate if the device's encoding does not have a character of the text */
-  checkEncoding(text: string): void {
-    const missing = this.#encoding.missingIn(text)
-    if (missing === null) return
-    const message = `The encoding ${this.#to.encoding} has no ${JSON.stringify(missing)}. Nothing was sent`
-    throw new InvalidTemplate(message, this.#about(null, false))
-  }
-
   /** A session that is open already is recorded from its prompt on. */
   record(file: string): void {
     const line = this.mode === null ? null : (this.#session?.screen.split('\n').at(-1) ?? null)
@@ -235,7 +178,7 @@ export class Connection {
   }
 
   async run(command: string, options: CommandOptions): Promise<Reply> {
-    this.checkEncoding(command)
+    this.endpoint.checkEncoding(command)
     const session = await this.open(options.signal, command)
     const isLine = this.mode === 'config' && !SHOWING.test(command)
     const start = performance.now()
@@ -258,7 +201,7 @@ export class Connection {
       refused = await session.enter(mode, this.#rules(), { timeout: this.#options.timeout })
     } catch (error) {
       // Nothing was sent
-      if (error instanceof ModeUnreachable) throw Object.assign(error, this.#about(session, false))
+      if (error instanceof ModeUnreachable) throw Object.assign(error, this.endpoint.about(session, false))
       throw await this.#failed(session, error, 'unknown')
     }
     this.#continuity.note(session.position)
@@ -276,7 +219,7 @@ export class Connection {
 
   /** After a failure nobody knows what the device would still send, so the session is closed. */
   async #failed(session: Session, cause: unknown, delivered: false | 'unknown'): Promise<unknown> {
-    const about = this.#about(session, delivered)
+    const about = this.endpoint.about(session, delivered)
     if (this.#session === session) this.#session = null
     await session.abandon()
     const error = cause instanceof Ended ? (cause.failure ?? endOfLogin(session.screen)) : cause
@@ -285,10 +228,5 @@ export class Connection {
       error.message += ". The session is closed, and the shell's variables are lost"
     // It may have happened on the way
     return Object.assign(error, about, { hop: error.hop ?? about.hop })
-  }
-
-  #about(session: Session | null, delivered: boolean | 'unknown'): Required<Omit<Circumstances, 'cause'>> {
-    const { state = 'closed', screen = '' } = session ?? {}
-    return { device: this.name, hop: this.#to.hop, state, screen, delivered }
   }
 }

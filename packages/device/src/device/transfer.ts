@@ -34,7 +34,7 @@ export async function transfer(
   const remote = 'source' in end && isFolderName(given) ? inFolder(given, end.source.name) : given
   let delivered: boolean | 'unknown' = false
   try {
-    const channel = connection.channels()
+    const channel = connection.endpoint.channels()
     const { transfer: data } = await connection.knownProfile(signal)
     const checksum = options.checksum === false ? undefined : data?.checksum
     // A name that cannot be verified is refused before the file is copied
@@ -68,7 +68,7 @@ export async function transfer(
       checksum: `${checksum.algorithm}:${own}`,
     }
   } catch (error) {
-    throw error instanceof DeviceError ? connection.explained(error, delivered) : error
+    throw error instanceof DeviceError ? connection.endpoint.explained(error, delivered) : error
   }
 }
 

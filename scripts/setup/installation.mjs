@@ -11,11 +11,19 @@ import { libraryCommand } from './system.mjs'
 export function prepareInstallation(machine) {
   if (!arePackagesInstalled(machine)) installPackages(machine)
   build(machine, 'czmq')
-  // A file with the library's name proves nothing: it may be damaged, too old or for another processor
-  const loaded = run(machine, process.execPath, ['-p', "require('./dist/index.cjs').library.origin"])
+  const loaded = loadLibrary(machine)
   if (!loaded.ok && machine.env.CZMQ_LIBRARY) throw new SetupError(excerpt(loaded.problem))
   if (!loaded.ok) buildLibrary(machine)
   else if (loaded.output.trim() !== 'package' && !isNativeSettled(machine)) settleNative(machine)
+}
+
+/**
+ * A file with the library's name proves nothing: it may be damaged, too old or for another processor.
+ *
+ * @param {import('./machine.mjs').Machine} machine
+ */
+function loadLibrary(machine) {
+  return run(machine, process.execPath, ['-p', "require('./dist/index.cjs').library.origin"])
 }
 
 /**
@@ -23,7 +31,7 @@ export function prepareInstallation(machine) {
  *
  * @param {import('./machine.mjs').Machine} machine
  */
-function buildLibrary(machine) {
+export function buildLibrary(machine) {
   const { project: cwd, env } = machine
   const { status } = spawnSync(process.execPath, ['scripts/prebuild/local.mjs'], {
     cwd,
@@ -32,4 +40,8 @@ function buildLibrary(machine) {
   })
   if (status !== 0)
     throw new SetupError(`libczmq is not installed, and could not be built. ${libraryCommand(machine)}`)
+  const loaded = loadLibrary(machine)
+  if (loaded.ok) return
+  const advice = libraryCommand(machine)
+  throw new SetupError(`libczmq was built, but does not load:\n${excerpt(loaded.problem)}\n${advice}`)
 }

@@ -84,6 +84,9 @@ function newPair({ kind, owner }: AnySocket): Pointer {
 /**
  * Ends a monitor; the socket stays as it is. Takes the monitor; further calls do nothing.
  *
+ * Destroy the monitor before its socket, or after {@link recv} has returned the socket's last event. A
+ * destroyed socket still sends events, and without a monitor for them, libzmq blocks all sockets of the context.
+ *
  * C: `zactor_destroy`
  */
 export function destroy(self: Zmonitor): void {

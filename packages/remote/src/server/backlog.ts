@@ -19,13 +19,16 @@ type Handle = (message: Incoming, delay: Delay | undefined) => void
 
 /**
  * The messages that a daemon has read, and not handled yet. While the daemon keeps up, they are handled at once. Otherwise it alternates between reading
- * all that has arrived and a slice of work. So it knows how long each call has waited, and which calls were cancelled.
+ * all that has arrived and a slice of work. So it knows how long each call has waited, and which calls were cancelled. Other messages, such as
+ * one-way calls, have no deadline and no CANCEL, so it does not read ahead for them.
  */
 export class Backlog {
   readonly cancellations: Cancellations = new Cancellations()
   readonly #handle: Handle
   readonly #queues = new ConnectionQueues()
-  /** Whether a slice is scheduled. Then new messages wait, too. */
+  /** The number of calls in the queues. */
+  #calls = 0
+  /** Whether a slice is scheduled. Then new calls wait, too. */
   #isBehind = false
   #hasMore = false
   /** When the last slice began, and how many messages it has handled, without those that it skipped. */
@@ -44,21 +47,35 @@ export class Backlog {
   add(messages: readonly Incoming[], hasMore: boolean, waited: number): void {
     const now = performance.now()
     this.cancellations.note(messages)
-    const looksAhead = hasMore && (this.#isBehind || waited > 0 || messages.some(isCall))
-    const handled = this.#isBehind || looksAhead ? 0 : this.#handleAtOnce(messages, now)
+    const hasCalls = this.#calls > 0 || messages.some(isCall)
+    const looksAhead = hasMore && hasCalls
+    if (!hasCalls) this.#catchUp(2 * messages.length)
+    const mustWait = hasCalls ? this.#isBehind || looksAhead : this.#queues.length > 0
+    const handled = mustWait ? 0 : this.#handleAtOnce(messages)
     this.#hasMore ||= looksAhead
     if (looksAhead) this.#fallBehind(now)
-    if (!this.#isBehind) this.cancellations.clear()
+    if (!this.#isBehind || !hasCalls) this.cancellations.clear()
     for (let index = handled; index < messages.length; index++) {
       const message = messages[index] as Incoming
+      if (isCall(message)) this.#calls++
       this.#queues.push({ message, arrived: now - waited, size: sizeOf(message.frames) })
     }
     while (this.#queues.length > MOST_MESSAGES || this.#queues.bytes > MOST_BYTES)
       this.#handleNext(performance.now())
   }
 
+  /** Handles up to so many waiting messages, none of which is a call. If that is more than were read, the queues shrink. */
+  #catchUp(count: number): void {
+    for (let left = count; left > 0; left--) {
+      const next = this.#queues.shift()
+      if (!next) return
+      this.#handle(next.message, undefined)
+    }
+  }
+
   /** Returns how many it has handled. */
-  #handleAtOnce(messages: readonly Incoming[], start: number): number {
+  #handleAtOnce(messages: readonly Incoming[]): number {
+    const start = performance.now()
     for (let count = 0; count < messages.length; ) {
       this.#handle(messages[count++] as Incoming, undefined)
       if (performance.now() - start <= SLICE) continue
@@ -110,6 +127,7 @@ export class Backlog {
   #handleNext(now: number): void {
     const next = this.#queues.shift()
     if (!next) return
+    if (isCall(next.message)) this.#calls--
     const backlog = this.#queues.length * Math.min(...this.#costs)
     const delay: Delay = { waited: now - next.arrived, backlog, isSkipped: false }
     this.#handle(next.message, delay)

@@ -275,7 +275,8 @@ export class Daemon {
   /**
    * Shuts down gracefully: it stops listening, unregisters from the nameserver, and tells clients to make new calls at its
    * successor; calls that still arrive are refused with {@link Moved}. It gives running calls the time of `grace` to finish, and
-   * disposes of the instances that it created. Further calls do nothing.
+   * disposes of the instances that it created. Further calls do nothing. With libzmq as its {@link transport}, the port stays
+   * open until the end, and new clients are turned away.
    *
    * @returns Resolves when the shutdown is complete. Inside a call of this daemon, it resolves when all other calls have
    *   finished, and the shutdown completes after that call has replied.

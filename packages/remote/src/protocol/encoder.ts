@@ -1,6 +1,7 @@
 import { types } from 'node:util'
 import { TooLarge } from '../common/errors.ts'
 import { isError, isPlainPrototype, isUrl, viewName } from '../common/realms.ts'
+import { mayBeIndex, sparseObject } from '../common/sparse-object.ts'
 import { textOf } from './error-codec.ts'
 import { fieldsOfError } from './error-fields.ts'
 import { MOST_ATTACHMENTS } from './messages.ts'
@@ -76,11 +77,14 @@ export class Encoder {
     if (reference !== undefined) return tagged('ref', reference)
     const source = value as Record<string, unknown>
     let result: Record<string, Json> | null = null
-    for (const key of Object.keys(source)) {
+    const keys = Object.keys(source)
+    for (const key of keys) {
       const before = source[key]
       if (isForbidden(key, before)) throw new TypeError(`A key ${describeForbidden(key)} cannot be sent`)
       const json = this.encode(before, depth)
-      if (result === null && json !== before) result = { ...source }
+      // Indexes are the first keys
+      if (result === null && json !== before)
+        result = mayBeIndex(keys[0]) ? Object.assign(sparseObject(), source) : { ...source }
       if (result) result[key] = json
     }
     result ??= source

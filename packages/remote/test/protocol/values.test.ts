@@ -22,6 +22,15 @@ function travel(value: unknown): unknown {
 }
 
 describe('values', () => {
+  it('take little memory if their keys are numbers', () => {
+    const values = JSON.parse(`[${Array(20_000).fill('{"1000":0}')}]`) as Record<string, number>[]
+    for (const each of values) each[1000] = Number.NaN
+    const before = process.memoryUsage().heapUsed
+    const json = new Encoder(NONE).encode(values) as unknown[]
+    assert.ok(process.memoryUsage().heapUsed - before < 2000 * json.length)
+    assert.deepEqual(travel(values.slice(0, 2)), values.slice(0, 2))
+  })
+
   it('arrive as they were, of whatever they are made', () => {
     const leaf = fc.oneof(
       fc.string(),

@@ -46,3 +46,12 @@ export function cellOf(value: unknown): unknown {
   if (typeof value === 'bigint' && Number.isSafeInteger(Number(value))) return Number(value)
   return isMissing(value) ? null : value
 }
+
+/** A cell for `JSON.stringify`, which refuses bigints, and writes typed arrays as objects. */
+export function jsonOf(value: unknown): unknown {
+  if (typeof value === 'bigint') return Number.isSafeInteger(Number(value)) ? Number(value) : String(value)
+  if (typeof value !== 'object' || value === null || 'toJSON' in value) return value
+  if (Array.isArray(value) || (ArrayBuffer.isView(value) && 'length' in value))
+    return Array.from(value as ArrayLike<unknown>, jsonOf)
+  return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, jsonOf(each)]))
+}

@@ -1,5 +1,5 @@
 import { type InspectOptions, inspect } from 'node:util'
-import { type Column, cellOf, compacted } from './columns.ts'
+import { type Column, cellOf, compacted, jsonOf } from './columns.ts'
 import type { TypedArray } from './nd-array.ts'
 
 /** Identifies tables of another copy of this class: an engine has its own, beside that of the package. */
@@ -78,11 +78,10 @@ export class Table<Row extends object = Record<string, unknown>> implements Iter
     }
   }
 
-  /** The rows, for `JSON.stringify`. Integers that are too large for a number become strings. */
+  /** The rows, for `JSON.stringify`. Integers that are too large for a number become strings, and typed arrays lists. */
   toJSON(): Record<string, unknown>[] {
     const rows = [...this] as Record<string, unknown>[]
-    for (const row of rows)
-      for (const name of this.names) if (typeof row[name] === 'bigint') row[name] = String(row[name])
+    for (const row of rows) for (const name of this.names) row[name] = jsonOf(row[name])
     return rows
   }
 

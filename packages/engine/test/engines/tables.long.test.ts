@@ -130,6 +130,14 @@ describeWith('pandas', hasPackage('pandas'), 'tables and pandas', () => {
       /result\['wait'\]\[0\] is a Timedelta.*total_seconds/,
     )
     await rejects(engine.evaluate('np.longdouble(1)'), /Convert it with float\(\)/)
+    await rejects(engine.evaluate('sales.to_dict().keys()'), /Convert it with list\(\)/)
+  })
+
+  it('may have types and arrays as values', async () => {
+    const types = await engine.evaluate<Table>('sales.astype({"city": "category"}).dtypes')
+    deepEqual(types.columns.value, ['category', 'int64'])
+    const unique = await engine.evaluate('sales.groupby("city").n.unique()')
+    equal(JSON.stringify(unique), '[{"city":"a","n":[2]},{"city":"b","n":[1,4]}]')
   })
 
   it('may be items and args of a map', async () => {

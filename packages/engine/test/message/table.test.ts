@@ -23,6 +23,11 @@ describe('Table', () => {
     deepEqual([...table][1], { a: 2.5, b: null, c: 7 })
   })
 
+  it('gives the arrays and integers inside cells to JSON.stringify', () => {
+    const row = { ids: new BigInt64Array([1n, 2n ** 60n]), more: { n: [2n], x: new Float32Array([0.5]) } }
+    equal(JSON.stringify(Table.from([row])), '[{"ids":[1,"1152921504606846976"],"more":{"n":[2],"x":[0.5]}}]')
+  })
+
   it('gives rows to JSON.stringify, with numbers for the integers that fit', () => {
     const table = new Table({ id: new BigInt64Array([1n, 2n ** 60n]), at: [new Date(0), null] })
     equal(

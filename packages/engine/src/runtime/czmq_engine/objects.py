@@ -29,6 +29,8 @@ SIMPLER: tuple[tuple[str, str, Callable[[Any], Any]], ...] = (
     ('pathlib', 'PurePath', str),
     ('pydantic.main', 'BaseModel', model_fields),
     ('pydantic.v1', 'BaseModel', model_fields),
+    ('numpy', 'dtype', str),
+    ('pandas.api.extensions', 'ExtensionDtype', str),
     ('pandas', 'Period', str),
     ('pandas', 'Interval', str),
     ('pandas', 'Index', list),
@@ -43,6 +45,10 @@ ADVICE = {
     'generator': 'Read it with stream(), or make a list of it',
     'async_generator': 'Read it with stream()',
     'LazyFrame': 'Call its collect()',
+    **dict.fromkeys(
+        ('range', 'dict_keys', 'dict_values', 'dict_items', 'map', 'filter', 'zip', 'enumerate', 'deque'),
+        'Convert it with list()',
+    ),
 }
 
 

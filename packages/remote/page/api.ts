@@ -23,6 +23,11 @@ function attempt<Result>(action: () => Result): Result | null {
   }
 }
 
+/** The page is the gateway's root, also if a reverse proxy serves it at a path without a final slash. */
+export function urlOf(path: string): string {
+  return `${location.origin}${location.pathname.replace(/\/$/, '')}/${path}`
+}
+
 export function hasKey(): boolean {
   return key !== ''
 }
@@ -43,7 +48,7 @@ export async function getJson<Result>(
   signal: AbortSignal,
   headers: Record<string, string> = {},
 ): Promise<Result> {
-  const response = await fetch(path, { headers: { ...keyHeaders(), ...headers }, signal })
+  const response = await fetch(urlOf(path), { headers: { ...keyHeaders(), ...headers }, signal })
   if (response.ok) return (await response.json()) as Result
   const failure = (await response.json().catch(() => null)) as { error?: unknown } | null
   throw new ApiError(response.status, String(failure?.error ?? `Status ${response.status}`))

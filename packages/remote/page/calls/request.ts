@@ -1,6 +1,6 @@
 // A call as a request for `fetch`, and as a command for a POSIX shell.
 
-import { hasKey, keyHeaders } from '../api.ts'
+import { hasKey, keyHeaders, urlOf } from '../api.ts'
 
 /** Whom a call is for. An empty `instance` means any, and an empty `token` none. */
 export interface Callee {
@@ -40,15 +40,20 @@ function headersOf(call: Call): Record<string, string> {
 
 export function send(call: Call, signal: AbortSignal): Promise<Response> {
   const headers = { ...keyHeaders(), ...headersOf(call) }
-  return fetch(pathOf(call.interface, call.method), { method: 'POST', headers, body: call.body, signal })
+  return fetch(urlOf(pathOf(call.interface, call.method)), {
+    method: 'POST',
+    headers,
+    body: call.body,
+    signal,
+  })
 }
 
 /** Variables stand for the key and the token, because commands end up in chats and histories. */
 export function curlOf(call: Call): string {
-  const url = new URL(pathOf(call.interface, call.method), location.href)
+  const url = urlOf(pathOf(call.interface, call.method))
   const headers = Object.entries(headersOf({ ...call, token: '' }))
   return [
-    `curl --no-buffer --request POST ${quoted(url.origin + url.pathname)}`,
+    `curl --no-buffer --request POST ${quoted(url)}`,
     ...(hasKey() ? ['--header "x-czmq-key: $CZMQ_KEY"'] : []),
     ...(call.token === '' ? [] : ['--header "x-czmq-token: $CZMQ_TOKEN"']),
     ...headers.map(([name, value]) => `--header ${quoted(`${name}: ${value}`)}`),

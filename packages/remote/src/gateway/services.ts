@@ -7,6 +7,7 @@ import {
   ServiceNotFound,
   SessionExpired,
 } from '../common/errors.ts'
+import { isInterfaceName } from '../interface/expose.ts'
 import type { Introspection } from '../interface/introspection.ts'
 import { digest } from '../services/authenticator.ts'
 import { Exposure } from './exposure.ts'
@@ -73,7 +74,8 @@ export class Services {
    * that needs a token is remembered for that token alone.
    */
   async find(name: string, { service, token }: Choice = {}): Promise<Located> {
-    if (!this.shows(name)) throw new ServiceNotFound('There is no such interface here')
+    if (!isInterfaceName(name) || !this.shows(name))
+      throw new ServiceNotFound('There is no such interface here')
     const known = token === undefined ? undefined : this.#located.get(idOf(name, { service, token }))
     if (known) return known
     try {

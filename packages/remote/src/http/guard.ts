@@ -50,9 +50,11 @@ export class Guard {
   checkOrigin({ headers }: IncomingMessage, host: string | undefined): void {
     // A page of another site whose name is made to mean this machine sends the name of that site; pages do not use HTTP/1.0, which needs none
     if (!this.#key && host !== undefined) checkHost(host)
-    const { origin } = headers
-    if (origin !== undefined ? !this.#allows(origin, host) : this.#isForeign(headers['sec-fetch-site']))
-      throw new HttpFailure(403, 'Pages from this origin may not use this gateway')
+    const { origin, 'sec-fetch-site': site } = headers
+    // A reverse proxy may replace Host. Without a key, Host is all that stops a page whose name was made to mean the proxy
+    if (this.#key && site === 'same-origin') return
+    if (origin !== undefined ? !this.#allows(origin, host) : this.#isForeign(site))
+      throw new HttpFailure(403, 'Pages from this origin may not use this gateway, unless cors names it')
   }
 
   #allows(origin: string, host: string | undefined): boolean {

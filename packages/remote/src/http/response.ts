@@ -65,7 +65,12 @@ async function sendStream(
   stream: AsyncIterable<unknown>,
 ): Promise<void> {
   const format = formatFor(request)
-  response.writeHead(200, { 'content-type': format.type, 'cache-control': 'no-store' })
+  // nginx would hold items back until its buffer is full
+  response.writeHead(200, {
+    'content-type': format.type,
+    'cache-control': 'no-store',
+    'x-accel-buffering': 'no',
+  })
   response.flushHeaders()
   const items = stream[Symbol.asyncIterator]()
   // The next item may never come, by which it would be noticed that the reader has gone

@@ -117,13 +117,18 @@ export function behavior(
   }
 }
 
+/** Whether a name is made of words of letters, digits, `-` and `_`, with dots between them. */
+export function isInterfaceName(name: string): boolean {
+  return /^[\w-]+(\.[\w-]+)*$/.test(name)
+}
+
 /**
- * Checks the name of an interface: words of letters, digits, `-` and `_`, with dots between them.
+ * Checks the name of an interface.
  *
  * @throws {@link ConfigurationError}
  */
 export function interfaceName(name: unknown): string {
-  if (typeof name !== 'string' || !/^[\w-]+(\.[\w-]+)*$/.test(name))
+  if (typeof name !== 'string' || !isInterfaceName(name))
     throw new ConfigurationError(`${JSON.stringify(name)} is not a valid interface name`)
   return name
 }

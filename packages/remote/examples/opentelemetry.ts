@@ -53,7 +53,7 @@ const stock = {
   },
 }
 const shop = {
-  async order(progress: (item: string) => void) {
+  async order(progress: (item: string) => unknown) {
     for await (const item of com.connect<typeof stock>(back.address, 'com.foo.stock').items())
       await progress(item)
   },

@@ -46,7 +46,7 @@ for (const { name, options } of TRANSPORTS)
       const listeners: { hear: Ask }[] = []
       const { proxy } = await serve({
         on: (listener: { hear: Ask }) => void listeners.push(listener),
-        emit: () => Promise.all(listeners.map((each) => each.hear())),
+        emit: () => Promise.all(listeners.map(async (each) => each.hear())),
       })
       for (const each of TENANTS) await store.run(each, () => proxy.on(expose({ hear: read })))
       assert.deepEqual(await store.run('emitter', () => proxy.emit()), TENANTS)

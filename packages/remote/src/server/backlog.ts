@@ -9,6 +9,8 @@ import { ConnectionQueues } from './connection-queues.ts'
 const SLICE = 10
 /** The number of messages in the first slice. Methods may work after an `await`, so only a whole slice shows what they cost. */
 const FIRST_QUOTA = 16
+/** The number of one-way calls between two readings of the clock, which would slow down the quickest of them. */
+const STRIDE = 16
 /** Milliseconds for which calls wait while more is read, among which may be their CANCEL. */
 const LOOK_AHEAD = 1000
 /** Beyond these limits, nothing more is read until some messages are handled. */
@@ -46,12 +48,12 @@ export class Backlog {
   /** Takes the messages of one read. */
   add(messages: readonly Incoming[], hasMore: boolean, waited: number): void {
     const now = performance.now()
-    this.cancellations.note(messages)
     const hasCalls = this.#calls > 0 || messages.some(isCall)
     const looksAhead = hasMore && hasCalls
-    if (!hasCalls) this.#catchUp(2 * messages.length)
+    if (hasCalls) this.cancellations.note(messages)
+    else this.#catchUp(2 * messages.length)
     const mustWait = hasCalls ? this.#isBehind || looksAhead : this.#queues.length > 0
-    const handled = mustWait ? 0 : this.#handleAtOnce(messages)
+    const handled = mustWait ? 0 : this.#handleAtOnce(messages, hasCalls ? 1 : STRIDE)
     this.#hasMore ||= looksAhead
     if (looksAhead) this.#fallBehind(now)
     if (!this.#isBehind || !hasCalls) this.cancellations.clear()
@@ -73,12 +75,12 @@ export class Backlog {
     }
   }
 
-  /** Returns how many it has handled. */
-  #handleAtOnce(messages: readonly Incoming[]): number {
+  /** Reads the clock after every `stride` messages. Returns how many it has handled. */
+  #handleAtOnce(messages: readonly Incoming[], stride: number): number {
     const start = performance.now()
     for (let count = 0; count < messages.length; ) {
       this.#handle(messages[count++] as Incoming, undefined)
-      if (performance.now() - start <= SLICE) continue
+      if (count % stride > 0 || performance.now() - start <= SLICE) continue
       this.#fallBehind(performance.now())
       return count
     }

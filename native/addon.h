@@ -32,7 +32,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-//  What libzmq declares, as zmq.h may not be here.
+//  The types of libzmq, declared here because zmq.h may not be installed.
 typedef struct { _Alignas (8) unsigned char opaque [64]; } message_t;
 
 typedef struct {
@@ -49,7 +49,7 @@ typedef struct {
     int (*setsockopt) (void *, int, const void *, size_t);
     int (*socket_monitor) (void *, const char *, int);
     int (*ctx_term) (void *);
-    int (*poller_destroy) (void *);     //  NULL where the library has no drafts
+    int (*poller_destroy) (void *);     //  NULL if the library has no drafts
     int (*ctx_shutdown) (void *);
     void *(*zsys_socket) (int, const char *, size_t);
     int (*zsys_close) (void *, const char *, size_t);
@@ -83,31 +83,32 @@ typedef struct {
     bool configured;
     bool ending;
     watcher_t *watchers;
-    size_t open;                        //  Watchers whose close callback has not come
+    size_t open;                        //  Watchers that libuv has not closed yet
     napi_async_cleanup_hook_handle hook;
-    message_t message;                  //  What drain receives into
+    message_t message;                  //  Every frame is received into this message
     tracked_t *kept [BUCKETS];             //  Sockets and contexts of a worker, by address
-    uint64_t *shared;                   //  Where its own workers put the address of a context; NULL if nowhere
-    napi_ref shared_reference;          //  Keeps that memory
+    uint64_t *shared;                   //  Memory in which nested workers store a context's address, or NULL
+    napi_ref shared_reference;          //  Keeps that memory alive
     actor_t *actors;
-    exit_message_t *notes [BUCKETS];            //  By number
-    mapping_t koffi [KOFFI_MAPPINGS];   //  Of a worker; NULL where there is none
+    exit_message_t *notes [BUCKETS];            //  Exit messages, by id
+    mapping_t koffi [KOFFI_MAPPINGS];   //  koffi's stack and heap in a worker; unused entries are NULL
 } instance_t;
 
 enum { ZMQ_DONTWAIT = 1, ZMQ_SNDMORE = 2, ZMQ_SHARED = 3 };
-//  A frame from this size on is received without a copy, and sent from memory that is used again.
+//  Frames of at least this size are received without a copy, and sent from the send pool.
 enum { SHARED_SIZE = 65536 };
-enum { OWN_LINGER = INT32_MIN };        //  The context has none, each socket its own
+enum { OWN_LINGER = INT32_MIN };        //  The context sets no linger: each socket uses its own
 
-//  Whether a call that must not wait failed only because a signal interrupted it: then it is repeated. It has sent or received nothing,
-//  but it may have processed the command that reports a message. src/raw/binding/eintr.ts does the same for JavaScript.
+//  Whether a non-blocking call failed only because a signal interrupted it, and must be repeated. It has sent or
+//  received nothing, but it may have processed the command that reports a message. src/raw/binding/eintr.ts does the
+//  same for JavaScript.
 static inline bool
 addon_interrupted (const functions_t *zmq, int result, int flags)
 {
     return result < 0 && (flags & ZMQ_DONTWAIT) && zmq->error_number () == EINTR;
 }
 
-//  Receives a frame: its size, or -1.
+//  Receives a frame; returns its size, or -1.
 static inline int
 addon_receive (const functions_t *zmq, message_t *message, void *socket, int flags)
 {
@@ -128,27 +129,27 @@ napi_value
 #define CHECK(call) \
     do { if ((call) != napi_ok) return addon_throw (env, #call); } while (0)
 
-//  Two arguments, an address and a number of milliseconds or null; or an address and nothing.
+//  Reads the arguments (address, linger). If the linger is null or missing, it becomes OWN_LINGER.
 napi_status
     addon_address_and_linger (napi_env env, napi_callback_info info, instance_t **instance, void **address, int32_t *linger);
 
-//  What a function that sends or receives knows. One for each socket, because to take the socket as argument costs a
-//  fifth of a call.
+//  The data of a send or receive function. Each socket has its own function, because reading the socket from an
+//  argument would take a fifth of the call's time.
 typedef struct {
     instance_t *instance;
     void *socket;
 } bound_t;
 
-//  The function of a socket, which is the only argument.
+//  Returns a JavaScript function that is bound to a socket. The socket is the only argument in `info`.
 napi_value
     addon_bound_function (napi_env env, napi_callback_info info, const char *name, napi_callback callback);
 
-//  Lets the environment go when it ends and libuv is done with its watchers.
+//  Finishes the cleanup of an ending environment, if libuv has closed all its watchers.
 void
     addon_end_if_last (instance_t *instance);
 
 //  --------------------------------------------------------------------------
-//  What each file has for JavaScript, and at the end one without a name
+//  The functions that each file exports to JavaScript. An entry without a name ends each list.
 
 typedef struct {
     const char *name;
@@ -161,7 +162,7 @@ extern const export_t
     exit_messages_exports [], koffi_exports [], signals_exports [], receive_pool_exports [], direct_exports [];
 
 //  --------------------------------------------------------------------------
-//  Once a process, before anything else of these files; false when the system refuses
+//  Initialisation, once per process and before any other call. Each returns false if it fails.
 
 bool
     send_pool_begin (void);
@@ -177,14 +178,14 @@ bool
     koffi_begin (void);
 
 //  --------------------------------------------------------------------------
-//  At the end of an environment, when nothing uses its sockets any more
+//  Cleanup at the end of an environment, when its sockets are no longer used
 
 void
     watcher_close_all (instance_t *instance);
 void
     worker_cleanup_end_all (instance_t *instance);
 
-//  The thread has the functions of a library, which those that have none of their own may use at their end.
+//  Records the library's functions, for the cleanup of threads that never called configure.
 void
     worker_cleanup_configured (instance_t *instance);
 void
@@ -199,26 +200,26 @@ void
 //  --------------------------------------------------------------------------
 //  receive-pool.c
 
-//  Takes the frame that was received last, and makes a Buffer of its memory.
+//  Moves the last received frame into a Buffer, without a copy.
 napi_status
     receive_pool_buffer (instance_t *instance, napi_value *buffer);
 
-//  So many bytes were received. JavaScript must call freeCollected later.
+//  Frees about as many bytes of the pool as were just received. JavaScript must call freeCollected later.
 void
     receive_pool_release (size_t bytes);
 
-//  What freeCollected does.
+//  Frees all frames in the pool, as freeCollected does.
 void
     receive_pool_end_all (void);
 
 //  --------------------------------------------------------------------------
 //  send-pool.c
 
-//  Can block for a millisecond. NULL if there is no memory.
+//  Returns a block, or NULL if there is no memory. It can block for a millisecond.
 void *
     send_pool_allocate (size_t size);
 
-//  Called by libzmq, in any thread.
+//  Returns a block to the pool. libzmq calls it, on any thread.
 void
     send_pool_free (void *data, void *hint);
 
@@ -232,23 +233,24 @@ struct context_end_s {
     uint32_t id;
     void *context;
     int32_t linger;
-    bool later;                         //  Not before the end of the process
-    context_end_t *next;                     //  In s_endings
-    context_end_t *sibling;                  //  Of the same worker
+    bool later;                         //  Whether termination starts only at process exit
+    context_end_t *next;                     //  In the list of the process
+    context_end_t *sibling;                  //  In the list of one worker
 };
 
-//  A context that is about to be terminated: from now on the end of the process waits for it.
+//  Registers a context that is about to be terminated, so that process exit waits for it.
 context_end_t *
     context_end_new (functions_t *zmq, void *context, int32_t linger, bool later);
 
-//  Terminates the context on a thread of its own, and frees this. False when there can be no thread: the context stays.
+//  Terminates the context on its own thread, and frees `self`. Returns false, and leaves the context, if no thread can
+//  start.
 bool
     context_end_start (context_end_t *self);
 
 //  --------------------------------------------------------------------------
 //  actors.c
 
-//  The actor with this context, if there is one, is another thread's now.
+//  Stops tracking the actor with this context, if there is one.
 void
     actor_forget (instance_t *instance, void *context);
 

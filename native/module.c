@@ -29,7 +29,7 @@ s_configure (napi_env env, napi_callback_info info)
     return NULL;
 }
 
-//  The environment ends: libuv must be done with every watcher before it may go.
+//  Runs when the environment ends. It stays alive until libuv has closed every watcher.
 static void
 s_on_ending (napi_async_cleanup_hook_handle hook, void *data)
 {

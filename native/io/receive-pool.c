@@ -19,10 +19,10 @@ struct lent_s {
     lent_t *next;
 };
 
-//  V8 collects at the latest when it has so much external memory more.
+//  The pool's limit in bytes. V8 collects garbage at the latest when external memory has grown by this much.
 enum { COLLECTED_MOST = 64 << 20 };
 
-static uv_mutex_t s_mutex;              //  For all that follows
+static uv_mutex_t s_mutex;              //  Protects the variables below
 static lent_t *s_collected;
 static size_t s_collected_bytes;
 static bool s_is_receiving;

@@ -11,16 +11,16 @@
 #include <string.h>
 
 enum { FRAME_MORE = 1, FRAME_LARGE = 2 };
-//  A frame up to this size is copied to the slab; it must fit there before it is received.
+//  Frames up to this size are copied to the slab, which must have this much space before each receive.
 enum { SMALL_SIZE = 4096 };
-//  Text above this size is left to JavaScript, which knows how long a string may be.
+//  Larger frames are decoded by JavaScript, which knows the maximum length of a string.
 enum { TEXT_SIZE = 1 << 28 };
-//  After so many bytes of large frames a drain is over: what nobody has asked for yet should stay with libzmq.
+//  A drain stops after this many bytes of large frames, so that unrequested data stays in libzmq's queue.
 enum { LARGE_BUDGET = 1 << 20 };
-//  Node 20 refuses more in one piece, and frees it nevertheless.
+//  Frames of this size are copied: Node 20 refuses such an external buffer, but still frees its memory.
 static const uint64_t SHARED_MOST = UINT64_C (1) << 32;
 
-//  A frame was copied: the memory of a large one is freed now, and not when the next one is received.
+//  Frees a large frame directly after it was copied, instead of at the next receive.
 static void
 s_free_copied (instance_t *instance, size_t size)
 {
@@ -30,9 +30,9 @@ s_free_copied (instance_t *instance, size_t size)
     instance->zmq.msg_init (&instance->message);
 }
 
-//  A Buffer of a large frame: its own memory for the largest, else a copy. Subscribers inside of the process get the same
-//  memory, which one of them might change: then it is a copy, too. What libzmq answers when it is received is less than its size
-//  from 2 GiB on.
+//  Returns the received frame as a Buffer. From SHARED_SIZE on it is not copied, unless inproc subscribers share its
+//  memory, because one of them might change it. The size comes from msg_size, because the result of msg_recv is too
+//  small from 2 GiB on.
 static napi_status
 s_large_frame (instance_t *instance, napi_value *buffer)
 {
@@ -83,8 +83,8 @@ s_drain_arguments (napi_env env, napi_callback_info info, drain_t *self, instanc
     return status;
 }
 
-//  Receives until there are `most` messages, there is no room for another frame, or no more have come. For each frame
-//  the array gets size << 2 | FRAME_LARGE | FRAME_MORE. When it ends in the middle of a message, the next call goes on.
+//  Receives until it has `most` messages, no other frame fits, or no more have arrived. For each frame, the array gets
+//  size << 2 | FRAME_LARGE | FRAME_MORE. If it stops in the middle of a message, the next call continues.
 static napi_value
 s_drain (napi_env env, napi_callback_info info)
 {
@@ -129,8 +129,8 @@ s_drain (napi_env env, napi_callback_info info)
     return result;
 }
 
-//  Receives one frame into memory of the caller, so that libzmq can use its own again at once. What does not fit there is
-//  handed over as a Buffer.
+//  Copies one frame into the caller's memory, so that libzmq can reuse its own at once. A frame that does not fit, or
+//  that is not the last of its message, is returned as a Buffer.
 static napi_value
 s_into (napi_env env, napi_callback_info info)
 {
@@ -170,7 +170,7 @@ s_into (napi_env env, napi_callback_info info)
 //  --------------------------------------------------------------------------
 //  Text
 
-//  Whether all bytes are ASCII, which makes a string sooner.
+//  Whether all bytes are ASCII; such strings are faster to create.
 static bool
 s_is_ascii (const unsigned char *data, size_t size)
 {

@@ -22,15 +22,15 @@ enum {
     AHEAD = 4 << 20,                    //  Bytes in use that keep libzmq's threads busy
     BATCH = 1 << 20,                    //  Bytes that a sender waits for, and sends before it waits again
     WAIT_NANOSECONDS = 1000000,
-    PATIENCE = 3                        //  After so many waits in vain, peers are slow or absent
+    PATIENCE = 3                        //  After this many waits have timed out, peers count as slow or absent
 };
 
-static uv_mutex_t s_mutex;              //  For all that follows
+static uv_mutex_t s_mutex;              //  Protects the variables below
 static uv_cond_t s_returned;
 static block_t *s_free;                 //  Newest first, because that may still be in the processor's cache
 static size_t s_used_bytes;
 static size_t s_returned_bytes;         //  Since the last wait began
-static size_t s_allocated_bytes;        //  Likewise
+static size_t s_allocated_bytes;        //  Since the last wait began
 static int s_waits_left = PATIENCE;
 
 bool
@@ -90,7 +90,7 @@ send_pool_allocate (size_t size)
     return self? self->data: NULL;
 }
 
-//  Returns the blocks that are too many now: those that were unused longest.
+//  Adds a block to the pool. Returns the list of blocks that exceed FREE_MOST: those that were unused longest.
 static block_t *
 s_keep (block_t *self)
 {

@@ -48,7 +48,7 @@ s_send_large (bound_t *self, const void *data, size_t size, int flags)
 
 enum { SHORT_TEXT = 1024 };
 
-//  Sends text as UTF-8, and does not end it at a NUL.
+//  Sends a string as UTF-8, including any NUL characters.
 static napi_status
 s_send_text (napi_env env, bound_t *self, napi_value frame, int flags, int *result)
 {
@@ -72,7 +72,7 @@ s_send_text (napi_env env, bound_t *self, napi_value frame, int flags, int *resu
     return status;
 }
 
-//  The type is not asked for, which would take a tenth of the call: JavaScript has seen to it that it is a Uint8Array.
+//  JavaScript has checked that the frame is a Uint8Array. Checking it here would take a tenth of the call's time.
 static napi_status
 s_send_bytes (napi_env env, bound_t *self, napi_value frame, int flags, int *result)
 {
@@ -85,7 +85,7 @@ s_send_bytes (napi_env env, bound_t *self, napi_value frame, int flags, int *res
     return status;
 }
 
-//  Asking for the type first would take longer than trying.
+//  Sends a string or bytes. Trying one type is faster than asking for the type first.
 static inline napi_status
 s_send_frame (napi_env env, bound_t *self, napi_value frame, int flags, int *result)
 {
@@ -148,7 +148,7 @@ s_parts_sender (napi_env env, napi_callback_info info)
     return addon_bound_function (env, info, "sendParts", s_send_parts);
 }
 
-//  Only text, and without flags: a sixth less than s_send takes.
+//  Sends a string without flags, in a sixth less time than s_send.
 static napi_value
 s_send_plain (napi_env env, napi_callback_info info)
 {

@@ -15,7 +15,7 @@ s_look (uv_handle_t *handle, void *found)
         *(bool *) found = true;
 }
 
-//  What libuv has for itself, to learn of children that end, is not among the handles.
+//  libuv's internal watcher for child processes that exit is not among the handles, so it does not count.
 static napi_value
 s_signalled (napi_env env, napi_callback_info info)
 {

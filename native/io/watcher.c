@@ -15,10 +15,10 @@ struct watcher_s {
     napi_ref callback;
     napi_async_context context;
     watcher_t *next;
-    watcher_t **link;                   //  What points to this one
+    watcher_t **link;                   //  The list pointer that points to this watcher
     bool closing;
-    bool collected;                     //  The JavaScript object is gone
-    bool closed;                        //  libuv is done with it
+    bool collected;                     //  The JavaScript object was garbage-collected
+    bool closed;                        //  libuv has closed the handle
 };
 
 static void
@@ -90,7 +90,7 @@ s_on_collected (napi_env env, void *data, void *hint)
     s_free_when_done (self);
 }
 
-//  The watcher of a call's first argument; NULL after throwing.
+//  Returns the watcher in a call's first argument, or throws and returns NULL.
 static watcher_t *
 s_watcher (napi_env env, napi_callback_info info)
 {

@@ -34,7 +34,7 @@ s_pass (void *gate)
     uv_mutex_unlock ((uv_mutex_t *) gate);
 }
 
-//  None of them ends before all have begun.
+//  Starts `count` threads. None of them ends before all have started.
 static int
 s_probe_threads (int count)
 {

@@ -14,14 +14,14 @@ typedef struct {
     const replacement_t *replacements;
 } request_t;
 
-//  glibc has made addresses of what the file has, musl has not.
+//  Returns an address from the dynamic section. glibc has relocated these values already; musl has not.
 static uintptr_t
 s_address (const struct dl_phdr_info *file, uintptr_t value)
 {
     return value < file->dlpi_addr? file->dlpi_addr + value: value;
 }
 
-//  What the system makes read-only after it has loaded the file stays as it is.
+//  Whether an address is writable. Memory that the loader has made read-only is not patched.
 static bool
 s_is_writable (const struct dl_phdr_info *file, uintptr_t address)
 {

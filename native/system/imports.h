@@ -14,12 +14,13 @@ typedef struct {
     uintptr_t function;
 } replacement_t;
 
-//  The name of the file has no folder. Does nothing if the file is not loaded, and skips functions that it does not import.
+//  `file` is a name without a folder. Does nothing if the file is not loaded, and skips functions that it does not
+//  import.
 void
     imports_replace (const char *file, const replacement_t *replacements);
 
 #if defined (_WIN32)
-//  Likewise for the program that runs. Returns the function that it called before, or 0 if nothing was replaced.
+//  Replaces an import of the running program. Returns the previous function, or 0 if nothing was replaced.
 uintptr_t
     imports_replace_in_program (replacement_t replacement);
 #endif

@@ -56,7 +56,7 @@ system_was_caught (const uv_signal_t *signal)
     return signal->caught_signals > 0;
 }
 
-//  Less than this may be the handshake with a peer that refuses every connection.
+//  Smaller send queues are ignored: they may hold only the handshake with a peer that refuses every connection.
 enum { BACKLOG_BYTES = 4096 };
 
 static int
@@ -97,8 +97,8 @@ system_is_pending (const uv_signal_t *signal)
     return signal->caught_signals != signal->dispatched_signals;
 }
 
-//  Node's prompt has a handler for Ctrl-C of its own while a line runs, and so has CZMQ where a program wants that. What libuv
-//  has is restarted, and what Node begins with is reset.
+//  Node's REPL installs its own Ctrl-C handler while a line runs, and CZMQ does so on request. The flags identify the
+//  other handlers: libuv's has SA_RESTART, and Node's default one has SA_RESETHAND.
 bool
 system_has_own_handler (void)
 {

@@ -14,15 +14,15 @@ enum { SYSTEM_HAS_SHORT_WAITS = false };
 enum { SYSTEM_HAS_SHORT_WAITS = true };
 #endif
 
-//  Nobody waits for the thread. It gets no signals, because these are for Node.
+//  Starts a detached thread with all signals blocked, because these are for Node.
 bool
     system_start_thread (void *(*function) (void *), void *argument);
 
-//  Writes to stderr. When nobody reads it there is nobody to tell.
+//  Writes to stderr, and ignores errors.
 void
     system_complain (const char *text, size_t size);
 
-//  From now on signals end the process. Nobody listens to them any more.
+//  Lets signals end the process from now on, because JavaScript listeners can no longer run.
 void
     system_reset_signals (void);
 
@@ -34,7 +34,7 @@ bool
 bool
     system_was_caught (const uv_signal_t *signal);
 
-//  The bytes in the system's send queues, of those connections of the process that are behind; 0 on Windows.
+//  Returns the bytes in the system's send queues, of the connections that have a backlog; 0 on Windows.
 uint64_t
     system_unsent_bytes (void);
 
@@ -42,7 +42,7 @@ uint64_t
 bool
     system_has_own_handler (void);
 
-//  Calls the function when the process ends and no JavaScript runs any more; false when the system refuses.
+//  Registers a function that runs at process exit, after all JavaScript. Returns false if that fails.
 bool
     system_at_exit (void (*function) (void));
 

@@ -89,7 +89,7 @@ typedef struct handler_s {
     struct handler_s *next;
 } handler_t;
 
-static SRWLOCK s_lock = SRWLOCK_INIT;   //  For the two below
+static SRWLOCK s_lock = SRWLOCK_INIT;   //  Protects the two variables below
 static handler_t *s_handlers;           //  The newest first
 static uintptr_t s_next_exit;           //  ExitProcess, or what another library has put in its place
 

@@ -18,7 +18,7 @@ struct actor_s {
     actor_t *next;
 };
 
-//  Without its context an actor ends by itself, and does not use its sockets any more.
+//  Shutting down its context makes an actor end, so its sockets can be closed afterwards.
 static void *
 s_end_actor (void *argument)
 {

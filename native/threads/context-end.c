@@ -19,9 +19,9 @@ static uint32_t s_last_id;
 static bool s_is_limited;
 static int64_t s_longest_linger;        //  Milliseconds; 0 unless it is above ABSENT_LIMIT
 
-//  When the end of the process says that it waits, and lets signals end it.
+//  Delay in milliseconds before process exit prints a warning, and lets signals end the wait.
 enum { WARNING_AFTER = 500 };
-//  What connections get for being closed, besides the time to linger.
+//  Milliseconds that are added to a linger time, for closing the connections.
 enum { GRACE = 1000 };
 static const char s_warning [] =
     "czmq: waiting for queued messages to be delivered. Check that the peer is running and accepts this connection. "
@@ -33,7 +33,7 @@ static const char s_maybe_discarded [] =
 
 //  How many milliseconds a limited exit waits for an absent peer, and for a connected one that has stopped reading.
 enum { ABSENT_LIMIT = 5000, STALLED_LIMIT = 10000 };
-//  Milliseconds between two looks at the connections.
+//  Milliseconds between two checks of the send queues.
 enum { SAMPLE_INTERVAL = 100 };
 static const int64_t FOREVER = INT64_MAX / 2;
 
@@ -53,7 +53,8 @@ s_sample (progress_t *self, int64_t waited)
     self->unsent = unsent;
 }
 
-//  When the wait for all contexts ends, in milliseconds since it began. `own` applies where each socket has its own linger.
+//  Returns the deadline for all contexts, in milliseconds since the wait began. `own` applies to contexts whose sockets
+//  use their own linger.
 static int64_t
 s_deadline (int64_t own)
 {
@@ -98,7 +99,7 @@ s_terminate (void *argument)
     return NULL;
 }
 
-//  Returns how many milliseconds it has waited.
+//  Waits until all contexts have terminated, or until the deadline. Returns how many milliseconds it has waited.
 static int64_t
 s_wait (void)
 {

@@ -14,7 +14,7 @@ struct exit_message_s {
     char text [];
 };
 
-//  What points to the first note that is not before this one.
+//  Returns the list pointer to the message with this id, or to the position for inserting it.
 static exit_message_t **
 s_place (instance_t *instance, uint32_t id)
 {
@@ -71,7 +71,7 @@ s_clear_message (napi_env env, napi_callback_info info)
     return NULL;
 }
 
-//  The bucket whose first note was left first; NULL when there is none.
+//  Returns the bucket that holds the message with the lowest id; NULL if there are no messages.
 static exit_message_t **
 s_first (instance_t *instance)
 {

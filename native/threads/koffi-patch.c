@@ -16,14 +16,14 @@
 #include "../addon.h"
 #include "../system/imports.h"
 
-//  What patchKoffi is given
+//  The arguments of patchKoffi
 enum { OWN, USUAL, MUSL, PATHS };
 enum { PATH_SIZE = 4096 };
 
 #if defined (IMPORTS_CAN_BE_REPLACED)
 #include <uv.h>
 
-//  What it maps for asynchronous calls is smaller, and it gives that back itself.
+//  Smaller mappings are ignored: koffi makes them for asynchronous calls, and unmaps them itself.
 enum { LEAST_SIZE = 1 << 20 };
 
 static uv_key_t s_key;                  //  The instance of a worker
@@ -35,8 +35,8 @@ s_throw (napi_env env, napi_value error)
     return status == napi_pending_exception || status == napi_cannot_run_js? napi_ok: status;
 }
 
-//  Where an object could not be made, node-addon-api goes on with one that has no environment. The next error is of that one, so these
-//  let it be made and thrown without having any effect.
+//  If it cannot create an object, node-addon-api continues with one whose environment is NULL, and uses that
+//  environment for the next error. These functions let it create and throw that error, without any effect.
 
 static napi_status
 s_get_last_error_info (napi_env env, const napi_extended_error_info **result)
@@ -96,7 +96,8 @@ s_close_escapable_handle_scope (napi_env env, napi_escapable_handle_scope scope)
     return env? napi_close_escapable_handle_scope (env, scope): napi_ok;
 }
 
-//  koffi uses the results of these even if they were refused. N-API rejects NULL, but crashes over what happened to be on the stack.
+//  koffi uses the results of these calls even if they failed. N-API rejects NULL, but crashes on an uninitialised
+//  value.
 
 static napi_status
 s_create_function (napi_env env, const char *name, size_t size, napi_callback callback, void *data, napi_value *result)
@@ -221,7 +222,7 @@ static const replacement_t s_functions [] = {
     { NULL, 0 }
 };
 
-//  Loads the file if it is not there yet. It stays, because nobody closes this.
+//  Loads a file, unless it is loaded already. It is never closed, so it stays loaded.
 static bool
 s_open (const char *path)
 {

@@ -18,10 +18,10 @@ struct owned_s {
     owned_t *next;
 };
 
-static uv_mutex_t s_mutex;              //  For these
+static uv_mutex_t s_mutex;              //  Protects the table
 static owned_t *s_owned [OWNER_BUCKETS];
 
-//  What points to the address, or to where it would be.
+//  Returns the list pointer to the entry for an address, or to the position for inserting it.
 static owned_t **
 s_place (void *address)
 {

@@ -23,10 +23,10 @@
 
 enum { ZMQ_LINGER = 17 };
 
-static uv_mutex_t s_mutex;              //  For the one below
-static functions_t s_functions;         //  Of the thread that was configured last
+static uv_mutex_t s_mutex;              //  Protects s_functions
+static functions_t s_functions;         //  From the latest call of configure, in any thread
 
-//  A socket of a context, one that CZMQ counts in its own, a zsock_t there, a context.
+//  A socket of any context; a socket that CZMQ counts in its own context; a zsock_t in that context; a context.
 typedef enum { PLAIN, COUNTED, ZSOCK, WHOLE_CONTEXT } kind_t;
 
 struct tracked_s {
@@ -37,7 +37,7 @@ struct tracked_s {
     tracked_t *next;
 };
 
-//  What a worker leaves.
+//  The sockets and contexts that were still open when a worker ended.
 typedef struct {
     functions_t zmq;
     tracked_t *sockets;
@@ -62,7 +62,7 @@ static void *
 s_settle (void *argument)
 {
     remains_t *self = (remains_t *) argument;
-    //  First of all sockets: libzmq sends events by blocking calls, also to a socket that is closed
+    //  Stop all monitors first: libzmq sends events by blocking calls, even to a closed socket
     for (tracked_t *each = self->sockets; each; each = each->next)
         self->zmq.socket_monitor (each->kind == ZSOCK? self->zmq.zsock_resolve (each->address): each->address, NULL, 0);
     while (self->sockets) {
@@ -84,7 +84,7 @@ s_settle (void *argument)
     return NULL;
 }
 
-//  What points to the address, or to where it would be.
+//  Returns the list pointer to the entry for an address, or to the position for inserting it.
 static tracked_t **
 s_place (instance_t *instance, void *address)
 {
@@ -109,7 +109,7 @@ s_keep (instance_t *instance, void *address, kind_t kind, int32_t linger)
     return *link;
 }
 
-//  It is the caller's now; NULL when it was not there.
+//  Removes an entry and returns it, for the caller to free; NULL if the address is not tracked.
 static tracked_t *
 s_let_go (instance_t *instance, void *address)
 {
@@ -133,7 +133,7 @@ worker_cleanup_configured (instance_t *instance)
     uv_mutex_unlock (&s_mutex);
 }
 
-//  Its own workers have ended; what they shared may be left. Whoever made it was configured.
+//  Tracks the shared context that a nested worker may have left. That worker called configure, so s_functions is set.
 static void
 s_keep_shared_context (instance_t *instance)
 {
@@ -282,7 +282,7 @@ s_keep_shared (napi_env env, napi_callback_info info)
     CHECK (napi_get_typedarray_info (env, argument, &type, &length, &memory, NULL, NULL));
     if (type != napi_biguint64_array || length != 1)
         return addon_throw (env, "keepShared was called with other arguments");
-    //  It stays as long as the environment
+    //  Keeps the memory alive as long as the environment
     CHECK (napi_create_reference (env, argument, 1, &instance->shared_reference));
     instance->shared = (uint64_t *) memory;
     return NULL;

@@ -29,7 +29,7 @@ type Open = (
 
 /** A number instead of a socket is -errno. No function blocks, and all of them borrow their buffers. */
 interface Functions {
-  /** Becomes readable when the standby thread has accepted connections or read ahead. */
+  /** Becomes readable when the addon's I/O thread has accepted connections or read ahead. */
   notifier(): NativeSocket | number
   /** Lists the sockets for which it has done so, and returns their number. */
   news(notifier: NativeSocket, descriptors: Int32Array): number
@@ -84,7 +84,7 @@ export class Reactor {
     addon.start(this.#watcher)
   }
 
-  /** Calls `onNews` when the standby thread has something for a socket. Returns the function that ends this. */
+  /** Calls `onNews` when the I/O thread has something for a socket. Returns a function that stops it. */
   #subscribe(socket: NativeSocket, onNews: () => void): () => void {
     const descriptor = this.native.descriptor(socket)
     // Otherwise it would run in the asynchronous context of the thread's first socket

@@ -4,7 +4,7 @@ import { hasLibuv } from '../raw/library/addon-file.ts'
 import { addonBackend } from './addon.ts'
 import { pollBackend } from './poll.ts'
 import type { IoBackend } from './watcher.ts'
-// Workers inherit its shared memory, so it is loaded even if this thread never uses poll(2)
+// Workers inherit this module's shared memory, so it is loaded even if this thread never uses poll(2)
 import './thread-pool.ts'
 
 export type { Frames, IoBackend, Send, SendParts, Watcher } from './watcher.ts'
@@ -38,14 +38,14 @@ function choose(way: string | undefined): IoBackend {
     throw invalidVariable('CZMQ_EVENT_LOOP', "'addon' or 'poll'", way)
   if (platform.isWindows) return chooseOnWindows(way)
   if (way === 'poll') return pollBackend()
-  const loop = addonBackend()
-  if (!loop && way === 'addon') throw new CzmqError('ERR_CZMQ_ADDON', hasLibuv() ? NOT_BUILT : NOT_NODE)
-  return loop ?? pollBackend()
+  const backend = addonBackend()
+  if (!backend && way === 'addon') throw new CzmqError('ERR_CZMQ_ADDON', hasLibuv() ? NOT_BUILT : NOT_NODE)
+  return backend ?? pollBackend()
 }
 
 function chooseOnWindows(way: string | undefined): IoBackend {
   if (way === 'poll') throw new CzmqError('ERR_CZMQ_ADDON', NO_POLL)
-  const loop = addonBackend()
-  if (loop) return loop
+  const backend = addonBackend()
+  if (backend) return backend
   throw new CzmqError('ERR_CZMQ_ADDON', ON_WINDOWS)
 }

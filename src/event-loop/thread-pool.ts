@@ -62,10 +62,10 @@ export class PoolUser {
     return { inPool: true, milliseconds: isScarce ? SHORT : LONG }
   }
 
-  /** Ends a wait; `came` is whether a descriptor became ready. */
-  end(came: boolean): void {
+  /** Ends a wait; `wasReady` is whether a descriptor became ready. */
+  end(wasReady: boolean): void {
     this.#times[this.#slot] = 0
-    this.#pause = came ? 0 : Math.min(this.#pause * 2 || SHORT, LONGEST_PAUSE)
+    this.#pause = wasReady ? 0 : Math.min(this.#pause * 2 || SHORT, LONGEST_PAUSE)
   }
 }
 

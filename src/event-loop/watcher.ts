@@ -39,7 +39,10 @@ export type Send = (frame: Uint8Array | string, flags?: number) => number | unde
 /** The maximum number of frames for {@link SendParts}. */
 export const MOST_PARTS = 8
 
-/** Sends all frames of a message without waiting: undefined, errno, or -errno if a frame in the middle was refused. */
+/**
+ * Sends all frames of a message without waiting. Returns undefined, errno, or -errno if a frame in the middle
+ * was refused.
+ */
 export type SendParts = (...frames: (Uint8Array | string)[]) => number | undefined
 
 /** Watches descriptors, and sends and receives frames: by the addon, or by `poll(2)` and the FFI. */

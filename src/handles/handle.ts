@@ -185,10 +185,10 @@ function hint(value: unknown): string {
 }
 
 /**
- * The pointer of a handle of this class.
+ * Returns the pointer of a handle of this class.
  *
- * @throws TypeError `ERR_INVALID_ARG_TYPE` for anything else, {@link CzmqError} `ERR_CZMQ_DESTROYED` or
- *   `ERR_CZMQ_TAKEN` when the object is gone.
+ * @throws TypeError `ERR_INVALID_ARG_TYPE` for any other value; {@link CzmqError} `ERR_CZMQ_DESTROYED` or
+ * `ERR_CZMQ_TAKEN` if the object was destroyed or taken.
  */
 export function pointerOf<Name extends string>(
   kind: Kind<Name>,
@@ -290,12 +290,12 @@ export function onDestroy(handle: AnyHandle, watcher: () => void): () => void {
 }
 
 /**
- * Runs `user` whenever a namespace is about to use the object. It replaces any earlier callback, and must not
+ * Runs `callback` whenever a namespace is about to use the object. It replaces any earlier one, and must not
  * throw.
  */
-export function onUse(handle: AnyHandle, user: (() => void) | null): void {
+export function onUse(handle: AnyHandle, callback: (() => void) | null): void {
   const state = stateOf(handle)
-  if (state) state.onUse = user
+  if (state) state.onUse = callback
 }
 
 /**

@@ -1,6 +1,6 @@
 /** What the files in `native/` export. */
 export interface Addon {
-  /** Which of its functions there are, and how they are called. */
+  /** The version of these exports: `INTERFACE` in `native/module.c`. */
   interface: number
   configure: (addresses: BigUint64Array) => void
   watch: (descriptor: number, onReady: () => void) => object
@@ -19,49 +19,67 @@ export interface Addon {
   ) => number
   /** Frees large frames that were garbage-collected; to be called some time after a drain with large frames. */
   freeCollected: () => void
-  /** Receives a frame: its size if it fits into `target` and none follows, else the frame; or -errno. `more[0]` is 1 if so. */
+  /**
+   * Receives a frame. Returns its size if it fits into `target` and is the last of its message; otherwise the
+   * frame, or -errno. Sets `more[0]` to 1 if more frames follow.
+   */
   receiveInto: (socket: bigint, target: Uint8Array, more: Int32Array) => number | Buffer
-  /** Of one socket: sends a frame, without flags by `ZMQ_DONTWAIT`; undefined, or errno. */
+  /**
+   * Returns a socket's function that sends a frame, by default with `ZMQ_DONTWAIT`, and returns undefined or
+   * errno.
+   */
   sender: (socket: bigint) => (frame: Uint8Array | string, flags?: number) => number | undefined
-  /** Of one socket: sends a whole message; undefined, errno, or -errno if a frame in the middle was refused. */
+  /**
+   * Returns a socket's function that sends a whole message, and returns undefined, errno, or -errno if a
+   * frame in the middle was refused.
+   */
   partsSender: (socket: bigint) => (...frames: (Uint8Array | string)[]) => number | undefined
-  /** Of one socket: sends a frame of text without flags; undefined, or errno. */
+  /** Returns a socket's function that sends a string without flags, and returns undefined or errno. */
   textSender: (socket: bigint) => (text: string) => number | undefined
-  /** Of one socket: receives a frame as text; -errno, or the frame itself when it is too long for the addon. */
+  /**
+   * Returns a socket's function that receives a frame as a string. It returns -errno, or a Buffer if the
+   * frame is too long.
+   */
   receiver: (socket: bigint) => (flags: number) => string | number | Buffer
-  /** 0, or errno when the system does not have so many descriptors and threads; both are at most 256. */
+  /**
+   * Returns 0, or errno if the system refuses that many descriptors or threads. Both numbers are at most 256.
+   */
   checkHeadroom: (descriptors: number, threads: number) => number
   /**
-   * Opens a socket that is closed at the end of this worker, with the linger of its context if that has one: the socket, or
-   * -errno. For kinds other than `KEPT.plain` the context is 0n.
+   * Opens a socket and tracks it: it is closed when this worker ends, with its context's linger if that has
+   * one. Returns the socket, or -errno. For kinds other than `KEPT.plain`, `context` is 0n.
    */
   openSocket: (kind: KeptKind, context: bigint, type: number, linger: number | null) => bigint | number
-  /** Closes a socket that it keeps; false when it does not. */
+  /** Closes a tracked socket; returns false for any other. */
   closeSocket: (socket: bigint) => boolean
-  /** Closes one that was opened elsewhere at the end of this worker, after its poller, a `void **`. */
+  /** Tracks a socket that was opened elsewhere. Its poller, a `void **`, is destroyed first. */
   keepSocket: (socket: bigint, poller: bigint | null) => void
-  /** Terminates a context at the end of this worker, when its sockets are closed. */
+  /** Tracks a context: it is terminated when this worker ends, after its sockets are closed. */
   keepContext: (context: bigint, linger: number | null) => void
-  /** Likewise the context of which the address is in this memory at the end, if there is one; it needs no `configure`. */
+  /**
+   * Tracks the context whose address is in this memory when the worker ends, if any. It needs no `configure`.
+   */
   keepShared: (address: BigUint64Array) => void
-  /** Changes the linger of a socket or a context that it keeps. */
+  /** Changes the linger of a tracked socket or context. */
   setLinger: (address: bigint, linger: number | null) => void
   /**
-   * Terminates a context on a thread for which the end of the process waits as long as `linger` says: a number for
-   * {@link hasEnded}, or 0 when there can be no thread.
+   * Starts to terminate a context on its own thread; process exit waits for it as long as `linger` allows.
+   * Returns an id for {@link hasEnded}, or 0 if no thread can start.
    */
   endContext: (context: bigint, linger: number | null) => number
-  /** Terminates a context at the end of the process, when no JavaScript runs any more, in no thread; and waits for it. */
+  /**
+   * Terminates a context at process exit, after the JavaScript of all threads has ended, and waits for it.
+   */
   endAtExit: (context: bigint, linger: number | null) => void
   /** Limits how long process exit waits for sockets with the default linger. */
   limitExit: () => void
-  /** The program has given a socket this linger, which the limit does not shorten. */
+  /** Records a linger that the program has set, which that limit does not shorten. */
   noteLinger: (milliseconds: number) => void
   /** Waits up to `milliseconds` for the context to terminate; returns whether it did. */
   hasEnded: (ending: number, milliseconds: number) => boolean
   /**
-   * Ends an actor with this worker: a context of its own, its thread, and its three sockets. It is forgotten before it is ended
-   * otherwise.
+   * Tracks an actor (its context, its thread and three sockets), which then ends with this worker. Call
+   * {@link forget} before ending it in another way.
    */
   keepActor: (addresses: BigUint64Array) => void
   /** Writes a message to stderr when this worker ends. The caller chooses the id. */
@@ -69,18 +87,20 @@ export interface Addon {
   /** Removes that message. */
   clearExitMessage: (id: number) => void
   /**
-   * Keeps koffi from ending the process when this worker is terminated while it begins or binds a function, and from leaving its stack
-   * behind. Of its files, one for each C library, that of this process is loaded if it is not there yet; it stays, and so does the addon's own.
+   * Patches koffi, so that terminating this worker neither aborts the process nor leaks koffi's stack. Loads
+   * koffi's file for the C library of this process. That file and the addon then stay loaded.
    */
   patchKoffi: (own: string, usual: string, musl: string) => void
-  /** A socket that another thread has now, or the context of an actor, is left as it is. */
+  /** Stops tracking a socket that another thread now owns, or an actor's context. */
   forget: (address: bigint) => void
-  /** This thread has the socket now, until it says otherwise or ends. */
+  /** Makes this thread the owner of a socket, until {@link disown} or the thread's end. */
   own: (address: bigint) => void
   disown: (address: bigint) => void
-  /** Whether another thread of the process has it. */
+  /** Whether another thread owns a socket. */
   isElsewhere: (address: bigint) => boolean
-  /** Whether a signal has come whose listeners are still to be called, or may have come for a handler that is not Node's. */
+  /**
+   * Whether the listeners of a signal are still to be called, or a handler other than Node's may have run.
+   */
   signalled: () => boolean
   /** Whether a listener for SIGINT or SIGTERM has received its signal. */
   wasAskedToEnd: () => boolean
@@ -88,6 +108,9 @@ export interface Addon {
   resetSignals: () => void
 }
 
-/** Sockets that the addon keeps: of any context, of CZMQ's own, which counts them, and a `zsock_t` there. */
+/**
+ * The kinds of tracked sockets: of any context; of CZMQ's own context, which counts them; a `zsock_t` in that
+ * context.
+ */
 export const KEPT = { plain: 0, counted: 1, zsock: 2 } as const
 export type KeptKind = (typeof KEPT)[keyof typeof KEPT]

@@ -30,7 +30,7 @@ export interface CommonOptions {
   context?: Context | undefined
 }
 
-/** A class of sockets, or `Socket` itself, whose constructor is protected. */
+/** A socket class, or `Socket` itself, whose constructor is protected. */
 export interface SocketClass<S extends Socket> {
   /** The prototype of its instances. */
   readonly prototype: S
@@ -283,7 +283,7 @@ export abstract class Socket {
   }
 
   /**
-   * Connects to an address; the connection itself is made in the background, and again when it breaks.
+   * Connects to an address; the connection itself is made in the background, and made again if it breaks.
    *
    * @throws TypeError `ERR_INVALID_ARG_VALUE` for an invalid endpoint; {@link CzmqError} `EINVAL`, `EPROTONOSUPPORT`,
    *   `ENOCOMPATPROTO`, `EBADF` when the socket is closed.
@@ -335,15 +335,14 @@ export abstract class Socket {
     if (channel && channels[channel].hasSubscribers) this.#internals.core.publish(channel, { address })
   }
 
-  /** `inproc://` has no events. */
+  /** Keeps the events of `bind` and `connect` for a later observer. `inproc://` has no events. */
   #monitorEarly(address: string): void {
     const { core, observer } = this.#internals
     if (!address.startsWith('inproc://') && (!observer || observer.closed)) monitorEarly(core, this.#context)
   }
 
   /**
-   * Returns the core of an open socket. The caller's operation may consume a waiting call's event, so those
-   * are retried.
+   * Returns the core of an open socket, and retries the waiting calls, whose event the caller may consume.
    */
   #open(): Core {
     const { core } = this.#internals

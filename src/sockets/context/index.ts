@@ -13,7 +13,7 @@ import { type Zctx, zctxKind } from '../../zctx/kind.ts'
 import { setOptions } from '../options/assign.ts'
 import { sharedZctx } from './shared.ts'
 
-/** Options of a {@link Context}; each is a property, too. */
+/** Options of a {@link Context}; each is also a property. */
 export interface ContextOptions {
   /** See {@link Context.blocky}. */
   blocky?: boolean
@@ -32,11 +32,11 @@ export interface ContextOptions {
 }
 
 /**
- * Each socket has a descriptor, and Linux gives a process no more of them by default (`fs.nr_open`). libzmq takes memory for all
- * sockets at once, and ends the process if the number is close to 2^31.
+ * The limit for `maxSockets`. Each socket has a descriptor, and by default Linux allows no more than this
+ * (`fs.nr_open`). libzmq allocates memory for all sockets at once, and aborts if the number is close to 2^31.
  */
 const MOST_SOCKETS = 2 ** 20
-/** Options for the start of a context that can be read: to set what is there already is never too late. */
+/** Start-up options that can be read. Setting one to its current value is allowed at any time. */
 const READABLE = [zmq.IO_THREADS, zmq.MAX_SOCKETS]
 
 let contextAround: (make: () => Zctx) => Context
@@ -61,7 +61,7 @@ export class Context {
   }
 
   /**
-   * A context of one's own.
+   * Creates a context, separate from the shared one.
    *
    * @param options - Applied immediately.
    * @throws TypeError `ERR_INVALID_ARG_VALUE` for an option that does not exist.
@@ -71,7 +71,7 @@ export class Context {
     Object.preventExtensions(this)
     try {
       setOptions(this, options, 'options')
-      // Without a priority another option may follow
+      // Without a priority there is nothing to check yet: the program may set it later
       if (options.threadPriority !== undefined) refuseScheduling(this.handle)
     } catch (error) {
       this.#handle?.destroy()
@@ -240,7 +240,10 @@ function own(): Zctx {
   return adopt(zctxKind, made)
 }
 
-/** Destroyed at the end of the thread: what runs later must not use the context. */
+/**
+ * Returns a handle for the shared context. It is destroyed when the thread exits, so that later code cannot
+ * use it.
+ */
 function shared(): Zctx {
   const handle: Zctx = borrow(
     zctxKind,

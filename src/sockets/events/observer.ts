@@ -48,7 +48,7 @@ export interface EventSubscriber {
 }
 
 const registry = new FinalizationRegistry<[Core, Receiver]>((parts) => closeMonitor(...parts))
-/** A socket is kept as long as somebody has its observer or waits for its events. */
+/** Keeps a socket alive while its observer is referenced or has waiting calls. */
 const observed = new WeakMap<Observer, Socket>()
 const cores = new WeakMap<Observer, Core>()
 
@@ -88,13 +88,13 @@ export function observerOf(socket: Socket): Observer {
  */
 export class Observer implements EventSubscriber {
   readonly #core: Core
-  /** Of the socket. */
+  /** The core of the observed socket. */
   readonly #observedCore: Core
   readonly #receiver: Receiver
   readonly #emitter = new EventEmitter()
-  /** The last events of a socket that was closed while nobody read them. */
+  /** The unread events of a closed socket. */
   #rest: Event[] = []
-  /** Iterations that were begun and not left. */
+  /** The number of active iterations. */
   #iterations = 0
   /** Events of `bind` to skip: those from before the observer was created. */
   #finishedBinds: number
@@ -122,7 +122,8 @@ export class Observer implements EventSubscriber {
     const stop = (): void => stopMonitor(handle, pair)
     onDestroy(handle, () => {
       if (!this.#isRead) this.#keepRest(stop)
-      // libzmq keeps the socket until its peers have been used, or somebody is bound where it is connected
+      // libzmq keeps an inproc socket, and so its last event, until its peers are used or its endpoint is
+      // bound
       else if (parts.usesInproc) stop()
     })
     parts.observer = this
@@ -237,7 +238,10 @@ export class Observer implements EventSubscriber {
     void this.#pump()
   }
 
-  /** The first event comes after the listeners that are added together with the first one. */
+  /**
+   * Emits events while there are listeners. It starts in a microtask, so listeners that are added together
+   * all get the first event.
+   */
   async #pump(): Promise<void> {
     await Promise.resolve()
     while (this.#hasListeners && !this.closed) await this.#step()
@@ -254,7 +258,7 @@ export class Observer implements EventSubscriber {
     }
   }
 
-  /** What a listener throws ends the process as any error that nobody catches, not the events. */
+  /** An error of a listener becomes an uncaught exception, and does not stop later events. */
   #emit(event: Event): void {
     try {
       this.#emitter.emit(event.type, event)
@@ -265,7 +269,10 @@ export class Observer implements EventSubscriber {
     }
   }
 
-  /** The socket is being closed and nobody waits to hear of it: what has come is kept, and nothing else. */
+  /**
+   * Called when the socket is closed while nothing reads its events. Keeps those that have arrived, and stops
+   * the monitor.
+   */
   #keepRest(stop: () => void): void {
     if (this.#core.closed) return
     stop()
@@ -281,7 +288,7 @@ export class Observer implements EventSubscriber {
         if (!this.#isStale(event)) this.#rest.push(event)
       }
     } catch {
-      // The context has ended: so have the events
+      // The context was terminated, so there are no more events
     }
   }
 

@@ -69,7 +69,7 @@ export interface ErrorTrace extends SocketTrace {
  * ```
  */
 export interface SocketChannels {
-  /** A socket was made. */
+  /** A socket was created. */
   'czmq:socket:create': SocketTrace
   /** A socket was closed, or its handle was destroyed. Not published at process exit. */
   'czmq:socket:close': SocketTrace

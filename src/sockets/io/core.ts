@@ -101,8 +101,8 @@ export class Core {
     this.pointer = socketOf(handle, 'handle')
     const type = typeOf(this.pointer)
     this.label = labelOf(type)
-    const loop = ownership === 'borrowed' ? ioBackend() : orDestroy(handle, ioBackend)
-    this.backend = labelled(loop, this.label)
+    const backend = ownership === 'borrowed' ? ioBackend() : orDestroy(handle, ioBackend)
+    this.backend = labelled(backend, this.label)
     this.#signal = isThreadSafe(type) ? signalFor(this, ownership) : null
     if (ownership === 'owned') closeAtThreadEnd(this.pointer, this.#signal?.poller)
     this.#detach = onDestroy(handle, () => this.#end())
@@ -134,8 +134,9 @@ export class Core {
     else this.#watcher?.unref()
   }
 
-  add(direction: WaitQueue): void {
-    this.#queues.push(direction)
+  /** Registers a queue, which is served when the socket is ready. */
+  add(queue: WaitQueue): void {
+    this.#queues.push(queue)
   }
 
   /**

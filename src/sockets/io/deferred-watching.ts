@@ -14,7 +14,7 @@ export function atEndOfIteration(watch: () => void): void {
   waiting.add(watch)
 }
 
-/** Takes a callback back, so that it keeps neither a closed socket nor its context from being garbage-collected. */
+/** Cancels a callback, so that a closed socket and its context can be garbage-collected. */
 export function cancelAtEndOfIteration(watch: () => void): void {
   waiting.delete(watch)
 }

@@ -21,10 +21,10 @@ export function labelOf(type: number): Label | null {
 }
 
 /** Adapts a backend to sockets whose messages have a label. Do not call `receiveInto` on the result. */
-export function labelled(loop: IoBackend, label: Label | null): IoBackend {
-  if (label === null) return loop
+export function labelled(backend: IoBackend, label: Label | null): IoBackend {
+  if (label === null) return backend
   const sender = (socket: Parameters<IoBackend['sender']>[0]) => labelledSender(socket, label)
-  const sending = { ...loop, sender, partsSender: undefined }
+  const sending = { ...backend, sender, partsSender: undefined }
   if (label === 'address') return sending
   return { ...sending, drain: (socket, into, most) => drainLabelled(socket, label, into, most) }
 }

@@ -30,7 +30,7 @@ const sliceOf: (memory: ArrayBufferLike | Buffer, offset: number, size: number) 
   ? (memory, offset, size) => new FastBuffer(memory as ArrayBufferLike, offset, size)
   : (slab, offset, size) => (slab as Buffer).subarray(offset, offset + size)
 
-/** These two are read directly after the call that fills them, so all sockets of a thread share them. */
+/** All sockets of a thread share these two arrays, which are read directly after the call that fills them. */
 const frameSizes = new Int32Array(PREFETCH * 2)
 const more = new Int32Array(1)
 
@@ -49,7 +49,10 @@ function newFrames(): Frames {
 /** Replaces a message that was returned to the program, so that the socket does not keep it alive. */
 const HANDED_OUT: ReceivedMessage = []
 
-/** Whether a REQ or REP socket must send before it can receive again. Calls that may wait then do so. */
+/**
+ * Whether an error means that a REQ or REP socket must send first. A call that may wait then waits for its
+ * turn.
+ */
 export function isOutOfTurn(error: unknown): error is CzmqError {
   return error instanceof CzmqError && error.code === 'EFSM'
 }

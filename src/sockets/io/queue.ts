@@ -15,12 +15,12 @@ export class Queue<T> {
     this.#items.push(item)
   }
 
-  /** The first item; undefined when there is none. */
+  /** Returns the first item, or undefined if the queue is empty. */
   peek(): T | undefined {
     return this.#items[this.#head]
   }
 
-  /** Takes the first item; undefined when there is none. */
+  /** Removes and returns the first item, or undefined if the queue is empty. */
   shift(): T | undefined {
     const item = this.#items[this.#head]
     if (this.#head < this.#items.length) this.#items[this.#head++] = undefined

@@ -90,7 +90,8 @@ export class Sender implements WaitQueue {
     try {
       const timeout = checkWait(options, this.timeout)
       const hasBudget = this.#core.takeBudget() || timeout === 0
-      // If the budget is used up, only the caller waits: a message that waited would be copied twice
+      // If the budget is used up, the message is still sent and only the promise waits: queueing would cost a
+      // copy
       if (this.trySend(message)) return hasBudget ? SENT : this.#wait(SENT_ALREADY, -1, undefined)
       if (timeout === 0) return Promise.reject(timedOut())
       return this.#wait(copied(message), timeout, options?.signal)
@@ -161,7 +162,7 @@ export class Sender implements WaitQueue {
     try {
       waiter.armTimeoutAndSignal(timeout, signal, () => {
         this.#pending.remove(pending)
-        // It may have held up others
+        // The removed message may have held up later ones
         this.#core.scheduleServe()
       })
       this.#core.wait()
@@ -192,7 +193,7 @@ export class Sender implements WaitQueue {
     return true
   }
 
-  /** Does what {@link SendParts} does, frame by frame. */
+  /** Sends a message frame by frame, with the same results as {@link SendParts}. */
   #sendEach(frames: (Uint8Array | string)[]): number | undefined {
     const last = frames.length - 1
     for (let index = 0; index <= last; index++) {

@@ -137,17 +137,17 @@ function unknownOption(name: string): TypeError {
 const LONGEST_TIMEOUT = 2 ** 31 - 1
 
 /**
- * Checks the options of a call, and returns its timeout, or `standard` if it has none. It is small so that V8
+ * Checks the options of a call, and returns its timeout, or `fallback` if it has none. It is small so that V8
  * inlines it: a real call would add a tenth to the time of a send.
  */
-export function checkWait(options: WaitOptions | undefined, standard: number): number {
-  return options === undefined ? standard : checkOptions(options, standard)
+export function checkWait(options: WaitOptions | undefined, fallback: number): number {
+  return options === undefined ? fallback : checkOptions(options, fallback)
 }
 
-function checkOptions(options: WaitOptions, standard: number): number {
+function checkOptions(options: WaitOptions, fallback: number): number {
   if (typeof options !== 'object' || options === null) throw invalidType('options', 'an object', options)
   for (const name in options) if (name !== 'timeout' && name !== 'signal') throw unknownOption(name)
-  const { signal, timeout = standard } = options
+  const { signal, timeout = fallback } = options
   if (signal !== undefined && !(signal instanceof AbortSignal))
     throw invalidType('options.signal', 'an AbortSignal', signal)
   if (typeof timeout !== 'number') throw invalidType('options.timeout', 'a number', timeout)

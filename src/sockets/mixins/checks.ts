@@ -13,7 +13,7 @@ export type WritableSocket = Socket & {
   trySend(message: MessageLike[]): boolean
 }
 
-/** Checks that the messages of a socket are frames, and nothing besides. */
+/** Checks that a socket's messages are only frames, without a routing id or a group. */
 export function checkPlain(name: string, socket: Socket): void {
   const { label } = internals(socket).core
   if (label === 'routingId' || label === 'group')

@@ -6,8 +6,8 @@ import type { OptionValue } from '../options/access.ts'
 import { classProperties, generalProperties, type Property } from '../options/table.ts'
 
 /**
- * Socket options by their number in C, for classes that define properties of their own. What the tables know is checked
- * and takes effect as by its property; the rest is for libzmq to judge.
+ * Socket options by their number in C, for classes that define their own properties. An option in the tables
+ * is checked and applied like its property; libzmq checks all others.
  */
 
 type Named = [name: string, property: Property]
@@ -44,7 +44,7 @@ function find(option: unknown, type: Kind): Named {
   )
 }
 
-/** What the property takes for a value in the form that C has. */
+/** Converts a value from its form in C to the form that the property takes. */
 function valueFor({ option, names }: Property, value: unknown): unknown {
   if (value === null && (option === socketOptions.subscribe || option === socketOptions.unsubscribe))
     return ''
@@ -53,7 +53,7 @@ function valueFor({ option, names }: Property, value: unknown): unknown {
   return option.type !== 'flag' && typeof value === 'boolean' ? Number(value) : value
 }
 
-/** The prototype's part of what {@link Socket} declares. */
+/** Returns the methods for numbered options that {@link Socket} declares. */
 export function numberedOptions({ get, set }: OptionAccess) {
   const setter = (type: Kind) =>
     function (this: Socket, option: number, value: unknown): void {

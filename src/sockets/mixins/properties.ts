@@ -21,7 +21,7 @@ import { subscriptionsChanged } from './subscriptions.ts'
 
 const remembered = new WeakMap<Socket, Map<Property, OptionValue>>()
 
-/** Defines properties for options, each under its name in the table or, in pairs, under another one. */
+/** Defines option properties. Each has its name in the table, or another name if given as `[name, entry]`. */
 export function defineOptions(
   prototype: Socket,
   ...names: (keyof typeof classProperties | [name: string, entry: keyof typeof classProperties])[]
@@ -33,7 +33,7 @@ export function defineOptions(
 }
 
 for (const [name, property] of Object.entries(generalProperties)) define(Socket.prototype, name, property)
-Object.assign(Socket.prototype, numberedOptions({ get: currentAndMore, set: assign }))
+Object.assign(Socket.prototype, numberedOptions({ get: readAndMarkUsed, set: assign }))
 Object.defineProperty(Socket.prototype, 'events', {
   configurable: true,
   get(this: Socket) {
@@ -58,14 +58,14 @@ function current(socket: Socket, name: string, property: Property): OptionValue 
   return remembered.get(socket)?.get(property) ?? initialValue(property)
 }
 
-/** {@link current} of any option: asking for events takes in what calls wait for. */
-function currentAndMore(socket: Socket, name: string, property: Property): OptionValue {
+/** Like {@link current}, but retries waiting calls, because reading `ZMQ_EVENTS` may consume their event. */
+function readAndMarkUsed(socket: Socket, name: string, property: Property): OptionValue {
   const value = current(socket, name, property)
   internals(socket).core.markUsed(null)
   return value
 }
 
-/** Sets the option of a socket that the table has as `entry`. */
+/** Sets the option that has the key `entry` in the table. */
 export function setOption(
   socket: Socket,
   name: string,
@@ -96,7 +96,7 @@ function remember(socket: Socket, property: Property, value: OptionValue): void 
   remembered.set(socket, values.set(property, value))
 }
 
-/** What follows from an option for the two directions. */
+/** Applies a changed option to the socket's sender and receiver. */
 function adapt(socket: Socket, property: Property): void {
   const { sender, receiver } = internals(socket)
   if (property === classProperties.sendTimeout) sender.timeout = Number(current(socket, '', property))
@@ -108,17 +108,17 @@ function adapt(socket: Socket, property: Property): void {
     limitPrefetch(socket)
 }
 
-/** With these only the last message counts: for the program, or for libzmq, which subscribes for who has asked last. */
+/**
+ * Options that turn read-ahead off. With `conflate`, only the last message counts. In manual mode, libzmq
+ * applies a subscription to the peer whose message was received last.
+ */
 const ONE_BY_ONE: readonly Property[] = [
   classProperties.conflate,
   classProperties.manual,
   classProperties.manualLastValue,
 ]
 
-/**
- * Sees to it that libzmq is not asked for more than the socket may hold: one message where requests and replies take
- * turns and where only the last one counts, else not more than the high-water mark.
- */
+/** Limits read-ahead: to one message for REQ, REP and the options above, otherwise to the high-water mark. */
 export function limitPrefetch(socket: Socket): void {
   const options = remembered.get(socket)
   const single = socket.type === REQ || socket.type === REP || ONE_BY_ONE.some((each) => options?.get(each))
@@ -126,7 +126,7 @@ export function limitPrefetch(socket: Socket): void {
   internals(socket).receiver.prefetchLimit = single ? 1 : Math.min(PREFETCH, Number(mark) || PREFETCH)
 }
 
-/** The libzmq socket of a socket that is not closed. */
+/** Returns the libzmq socket; throws if it is closed. */
 export function open(socket: Socket): Pointer {
   const { core } = internals(socket)
   if (core.closed) throw closedError()

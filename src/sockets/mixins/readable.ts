@@ -145,13 +145,19 @@ async function receiveJson<T>(this: Socket, options?: WaitOptions): Promise<T> {
   }
 }
 
-/** Leaving it ends what it waits for; it does not close the socket, and can be begun again. */
+/**
+ * An iteration over a socket. Leaving it aborts its pending call, but does not close the socket; it can be
+ * resumed.
+ */
 abstract class Iteration<Item> implements AsyncIterableIterator<Item, undefined> {
   protected readonly internals: Internals
   protected readonly socket: Socket
   readonly #given: AbortSignal | undefined
   #leaving: AbortController | undefined
-  /** Comes when the iteration is left, or with the given one. One for all items: signals remember what follows them. */
+  /**
+   * Aborted when the iteration is left, or by the caller's signal. All items share it, because a signal
+   * retains those derived from it.
+   */
   #signal: AbortSignal | undefined
 
   constructor(socket: Socket, signal?: AbortSignal) {
@@ -162,7 +168,7 @@ abstract class Iteration<Item> implements AsyncIterableIterator<Item, undefined>
 
   abstract next(): Promise<IteratorResult<Item, undefined>>
 
-  /** What is received with a signal that comes when the iteration is left. */
+  /** Calls `receive` with that signal. The iteration ends if it was left, or if the socket was closed. */
   protected async wait(
     receive: (signal: AbortSignal) => Promise<Item>,
   ): Promise<IteratorResult<Item, undefined>> {
@@ -196,7 +202,7 @@ function newLeaving(): AbortController {
 }
 
 class Messages extends Iteration<ReceivedMessage> {
-  /** The short way makes one promise a message. */
+  /** The fast path creates only one promise per message. */
   next(): Promise<IteratorResult<ReceivedMessage, undefined>> {
     const { core, receiver } = this.internals
     if (core.closed) return END
@@ -231,7 +237,7 @@ function batches(this: Socket, most = 256, options: WaitOptions = {}): Batches {
   return new Batches(this, integer('most', most, 1, MOST), options)
 }
 
-/** The prototypes' part of {@link Readable}. */
+/** The methods of {@link Readable}, for the prototypes. */
 export const readable = {
   receive,
   tryReceive,

@@ -8,9 +8,9 @@ import { checkWait, Waiter, type WaitOptions } from '../io/waiting.ts'
 type Send<M> = (message: M) => Promise<void>
 
 /**
- * Sends by `send` what an iterable gives, in its order.
+ * Calls `send` for each message of an iterable, in order.
  *
- * @throws TypeError (rejects with) `ERR_INVALID_ARG_TYPE` for what is none.
+ * @throws TypeError (rejects with) `ERR_INVALID_ARG_TYPE` if `messages` is not iterable.
  */
 export async function sendEach<M>(
   socket: Socket,
@@ -19,15 +19,15 @@ export async function sendEach<M>(
   options: WaitOptions | undefined,
 ): Promise<void> {
   checkMessages(messages)
-  if (isAsync(messages)) return sendAsTheyCome(socket, messages[Symbol.asyncIterator](), send, options)
+  if (isAsync(messages)) return sendAsyncIterator(socket, messages[Symbol.asyncIterator](), send, options)
   for (const message of messages) {
     const sending = send(message)
-    // To await what is settled would take longer than to send it
+    // Awaiting a settled promise would take longer than sending the message
     if (sending !== SENT) await sending
   }
 }
 
-/** A text is a message, and no list of its characters. */
+/** Checks that a value is iterable. A string is refused: it is one message, not a list of characters. */
 function checkMessages(value: unknown): void {
   if (typeof value === 'object' && value !== null) {
     const { [Symbol.asyncIterator]: later, [Symbol.iterator]: now } = value as Partial<
@@ -43,10 +43,10 @@ function isAsync<M>(messages: Iterable<M> | AsyncIterable<M>): messages is Async
 }
 
 /**
- * The next message may never come, because that is the business of others: so the signal, the time-out and the end of the
- * socket end the call whatever it waits for.
+ * Sends the messages of an async iterator. The next one may never arrive, so the signal, the timeout and
+ * closing the socket also end the wait for the iterator.
  */
-async function sendAsTheyCome<M>(
+async function sendAsyncIterator<M>(
   socket: Socket,
   messages: AsyncIterator<M>,
   send: Send<M>,
@@ -74,7 +74,7 @@ async function sendAsTheyCome<M>(
     )
     await call.promise
   } catch (error) {
-    void leave(messages)
+    void closeIterator(messages)
     throw error
   } finally {
     isOver = true
@@ -82,7 +82,7 @@ async function sendAsTheyCome<M>(
   }
 }
 
-/** What comes next, if it does in time. */
+/** Resolves to the iterator's next result, or rejects after the timeout. */
 function next<M>(messages: AsyncIterator<M>, timeout: number): Promise<IteratorResult<M>> {
   const coming = messages.next()
   if (timeout < 0) return coming
@@ -95,8 +95,11 @@ function next<M>(messages: AsyncIterator<M>, timeout: number): Promise<IteratorR
   return waiter.promise
 }
 
-/** Tells an iterator that nobody wants more. It may be as slow in this as in everything, and there is nobody to tell of errors. */
-async function leave(messages: AsyncIterator<unknown>): Promise<void> {
+/**
+ * Calls an iterator's `return`. Do not await it, because it may never finish. Errors are ignored: the call
+ * has failed already.
+ */
+async function closeIterator(messages: AsyncIterator<unknown>): Promise<void> {
   try {
     await messages.return?.()
   } catch {}

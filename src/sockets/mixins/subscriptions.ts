@@ -4,8 +4,8 @@ import { internals } from '../base/socket.ts'
 import type { ReceivedMessage } from '../io/inbox.ts'
 
 /**
- * What subscribers are subscribed to. libzmq leaves out what comes after the end of a subscription, but not what was taken
- * from it before, and does not tell which other subscriptions there are.
+ * Tracks the subscriptions of SUB sockets. After an unsubscribe, libzmq filters its own queue, but not the
+ * messages that were read ahead. It does not report the remaining subscriptions either.
  */
 
 /** How often each prefix was subscribed to. */
@@ -14,8 +14,8 @@ type Counts = Map<string, number>
 const subscriptions = new WeakMap<Socket, Counts>()
 
 /**
- * An option of a socket was set to each of these: when that has ended subscriptions, the program gets only what still
- * matches of what has come.
+ * Records that an option was set to each of the prefixes. After an unsubscribe, drops the messages that were
+ * read ahead and no longer match.
  */
 export function subscriptionsChanged(
   socket: Socket,
@@ -32,7 +32,7 @@ export function subscriptionsChanged(
     else counts.delete(key)
   }
   const { core, receiver } = internals(socket)
-  // With its handle others may have subscribed
+  // Code that has the handle may have added subscriptions that are unknown here
   if (option === UNSUBSCRIBE && !core.isHandleShared) receiver.keep(wantedBy(socket, counts))
 }
 

@@ -76,7 +76,7 @@ async function sendMany(
   await sendEach(this, messages, (message) => send.call(this, message, options), options)
 }
 
-/** What V8 says of values that are too large for a string, or nested too deeply. */
+/** V8's error messages for values that are too large for a string, or nested too deeply. */
 const TOO_MUCH = ['Invalid string length', 'Maximum call stack size exceeded']
 
 function jsonOf(value: unknown): string {
@@ -84,7 +84,7 @@ function jsonOf(value: unknown): string {
     const text = JSON.stringify(value) as string | undefined
     if (text !== undefined) return text
   } catch (error) {
-    // A circle, a bigint, or too much; what else is thrown comes from the value itself
+    // A circular reference, a bigint, or too large a value. Other errors come from the value's own methods
     const isTooMuch = error instanceof RangeError && TOO_MUCH.includes(error.message)
     if (!(error instanceof TypeError || isTooMuch) || 'code' in error) throw error
     const problem = isTooMuch ? 'is too large for JSON, or nested too deeply' : 'has no JSON'
@@ -104,5 +104,5 @@ async function sendJson(
   await send.call(this, [...frames, jsonOf(value)], wait)
 }
 
-/** The prototypes' part of {@link Writable}. */
+/** The methods of {@link Writable}, for the prototypes. */
 export const writable = { send, trySend, sendMany, sendJson }

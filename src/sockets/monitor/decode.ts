@@ -9,7 +9,7 @@ import {
   type ProtoError,
 } from './events.ts'
 
-/** libzmq's numbers of the events. */
+/** The event types, by their number in libzmq. */
 const TYPES = new Map<number, EventType>([
   [zmq.EVENT_CONNECTED, 'connect'],
   [zmq.EVENT_CONNECT_DELAYED, 'connect:delay'],
@@ -42,10 +42,10 @@ const AUTH_MESSAGES = {
 export const eventTypes: ReadonlySet<unknown> = new Set<EventType>([...TYPES.values(), 'unknown'])
 
 const LITTLE_ENDIAN = new Uint8Array(Uint16Array.of(1).buffer)[0] === 1
-/** A 16-bit number, which event it is, and a 32-bit number, which says more; in the order of bytes of this machine. */
+/** The size of an event's first frame: a 16-bit event number and a 32-bit value, in native byte order. */
 const HEADER_SIZE = 6
 
-/** The event that libzmq's two frames tell of. */
+/** Decodes the two frames of a monitor event. */
 export function decodeEvent(frames: readonly Buffer[]): Event {
   const [header, address] = frames
   if (header?.length !== HEADER_SIZE) return { type: 'unknown' }
@@ -90,7 +90,7 @@ function protocolError(value: number): ProtoError {
   return Object.assign(new Error(`The handshake failed: ${code}`), { code })
 }
 
-/** libzmq lets nothing through but these three. */
+/** Returns the error for a ZAP status. libzmq reports only 300, 400 and 500. */
 function authError(value: number): AuthError {
   const status: AuthError['status'] = value === 300 || value === 400 ? value : 500
   return Object.assign(new Error(`${status}: ${AUTH_MESSAGES[status]}`), { status })

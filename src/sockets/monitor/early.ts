@@ -17,13 +17,13 @@ import { hasPeerSubscribers, isWatched, watchPeers } from './peer-traces.ts'
 /** A monitor that no observer has taken yet. */
 export interface EarlyMonitor {
   readonly pair: Zsocket
-  /** How many events of `bind` it holds whose result the program already has. They are not reported. */
+  /** The number of queued `bind` events whose call has already returned. They are not reported. */
   finishedBinds: number
   /** Stops waiting for an observer, and leaves the pair open. */
   readonly release: () => void
 }
 
-/** Each monitor takes two sockets of the context, so there are few, and none if the program may need these sockets itself. */
+/** The maximum number of early monitors. It is low, because each takes two sockets of the context. */
 const MOST_MONITORS = isMainThread ? 64 : 8
 const MOST_HANDLES = 512
 const DEFAULT_MAX_SOCKETS = 1023
@@ -60,7 +60,7 @@ function keep(core: Core, pair: Zsocket): void {
   atEndOfIteration(end)
 }
 
-/** Notes a call of `bind`, whose event is not reported to an observer that is created afterwards. */
+/** Records a finished `bind`, whose event is not reported to an observer that is created afterwards. */
 export function noteBind(core: Core): void {
   const found = monitors.get(core)
   if (found) found.finishedBinds++

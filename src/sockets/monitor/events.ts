@@ -16,7 +16,7 @@ export interface AuthError extends Error {
   status: 300 | 400 | 500
 }
 
-/** libzmq's numbers of what may be wrong when peers, or a socket and its authenticator, shake hands. */
+/** The codes of handshake errors between two peers, or between a socket and its authenticator. */
 export const PROTOCOL_ERRORS = {
   ERR_ZMTP_UNSPECIFIED: zmq.PROTOCOL_ERROR_ZMTP_UNSPECIFIED,
   ERR_ZMTP_UNEXPECTED_COMMAND: zmq.PROTOCOL_ERROR_ZMTP_UNEXPECTED_COMMAND,

@@ -8,7 +8,7 @@ import { C } from '../../raw/index.ts'
 import { type Zctx, zctxKind } from '../../zctx/kind.ts'
 import { new as create, setLinger, setRcvhwm } from '../../zsocket/index.ts'
 
-/** Which socket receives the events of a socket; libzmq sends them to one only. */
+/** The pair that receives each socket's events; libzmq allows only one. */
 const monitors = new WeakMap<Zsocket, Zsocket>()
 /** The socket whose events a pair receives. */
 const sources = new WeakMap<Zsocket, Zsocket>()
@@ -17,9 +17,9 @@ const INSTANCE = `${threadId}.${Math.random()}`
 let started = 0
 
 /**
- * Has libzmq tell what happens to a socket: to a new PAIR socket, with a frame that {@link decodeEvent} understands
- * and one with an endpoint. libzmq sends events by blocking calls on its own threads and on the socket's, so nothing
- * may limit them: the PAIR takes any number, and whenever it is closed the socket is told first to send no more.
+ * Starts libzmq's monitor for a socket, and returns the PAIR socket that receives the events (see
+ * {@link decodeEvent}). libzmq sends events by blocking calls, on its own threads and on the socket's. So the
+ * pair has no high-water mark, and the monitor is stopped before the pair is closed.
  */
 export function monitor(socket: Zsocket): Zsocket {
   if (socket.destroyed) throw new CzmqError('EBADF', 'EBADF: the socket is closed', { errno: 9 })
@@ -42,29 +42,29 @@ function contextOf(socket: Zsocket): Zctx {
   return owner
 }
 
-/** Connecting first leaves no time in which an event has nowhere to go. */
+/** Connects the pair before it starts the monitor, so that every event has a receiver. */
 function start(socket: Zsocket, pair: Zsocket): void {
   const address = `inproc://czmq.events.${INSTANCE}.${++started}`
   setRcvhwm(pair, 0)
   setLinger(pair, 0)
   if (C.zmq_connect(socketOf(pair, 'pair'), address) === -1) throw failure('zmq_connect', { address })
   const observed = socketOf(socket, 'socket')
-  // What monitored it until now gets its last event
+  // Stops any previous monitor, which gets its last event
   C.zmq_socket_monitor(observed, null, 0)
   if (C.zmq_socket_monitor(observed, address, ALL) === -1) throw failure('zmq_socket_monitor')
 }
 
-/** The events of version 1. */
+/** The mask of all events in version 1 of libzmq's monitor protocol. */
 const ALL = 0xffff
 
-/** Ends the events, which gets the last of them sent. A socket that is closed already does so by itself. */
+/** Stops a monitor, which sends its last event. The monitor of a closed socket stops by itself. */
 export function stopMonitor(socket: Zsocket, pair: Zsocket): void {
   if (socket.destroyed || monitors.get(socket) !== pair) return
   monitors.delete(socket)
   C.zmq_socket_monitor(socketOf(socket, 'socket'), null, 0)
 }
 
-/** Whether a pair receives the events of a closed socket, which can no longer be told to stop sending them. */
+/** Whether a pair receives the events of a closed socket, whose monitor can no longer be stopped. */
 export function monitorsClosedSocket(pair: Zsocket): boolean {
   const socket = sources.get(pair)
   return socket?.destroyed === true && monitors.get(socket) === pair

@@ -8,27 +8,30 @@ import { stopMonitor } from './index.ts'
 import { nextEvent, whenReadable } from './reading.ts'
 
 /**
- * Tells the channels of connections that are made and lost. libzmq has one monitor for each socket: it is begun here when
- * somebody listens to these channels as the socket is bound or connected, and nobody observes the socket; an observer takes
- * its place, and then tells them itself.
+ * Publishes new and lost connections to the diagnostics channels. libzmq has one monitor for each socket. It
+ * is used here if these channels have a subscriber when the socket binds or connects, and the socket has no
+ * observer. A later observer replaces this monitor, and publishes the traces itself.
  */
 
-const TOLD = { accept: 'accept', connect: 'connected', disconnect: 'disconnected' } as const
+const CHANNEL_OF_EVENT = { accept: 'accept', connect: 'connected', disconnect: 'disconnected' } as const
 const watched = new WeakSet<Core>()
 
-/** Whether somebody wants to know of connections. */
+/** Whether any channel for connections has a subscriber. */
 export function hasPeerSubscribers(): boolean {
-  return Object.values(TOLD).some((each) => channels[each].hasSubscribers)
+  return Object.values(CHANNEL_OF_EVENT).some((each) => channels[each].hasSubscribers)
 }
 
-/** Tells the channels of an event of a socket, if it is one for them. */
+/** Publishes a socket's event, if it is about a connection. */
 export function tellPeer(core: Core, event: Event): void {
   if (event.type !== 'accept' && event.type !== 'connect' && event.type !== 'disconnect') return
-  const name = TOLD[event.type]
+  const name = CHANNEL_OF_EVENT[event.type]
   if (channels[name].hasSubscribers) core.publish(name, { address: event.address })
 }
 
-/** Begins to tell of a socket's connections. What cannot be watched is not told: the socket works nevertheless. */
+/**
+ * Starts publishing a socket's connections. If the pair cannot be watched, the socket works without these
+ * traces.
+ */
 export function watchPeers(core: Core, pair: Zsocket): void {
   try {
     watch(core, pair)
@@ -39,7 +42,7 @@ export function watchPeers(core: Core, pair: Zsocket): void {
   }
 }
 
-/** Whether the channels are being told of a socket's connections. */
+/** Whether this module publishes a socket's connections. */
 export function isWatched(core: Core): boolean {
   return watched.has(core)
 }
@@ -52,7 +55,7 @@ function watch(core: Core, pair: Zsocket): void {
       const event = nextEvent(pointer)
       if (!event) return
       tellPeer(core, event)
-      // An observer has taken its place
+      // An observer has replaced this monitor
       if (event.type === 'end') end()
     }
   }

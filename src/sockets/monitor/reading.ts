@@ -24,11 +24,14 @@ export function closeAfterLastEvent(pair: Zsocket): void {
   onDestroy(pair, whenReadable(pointer, discard))
 }
 
-/** Calls `read` whenever events may have arrived, until the result is called. It does not keep the process alive. */
+/**
+ * Calls `read` whenever events may have arrived, without keeping the process alive. Returns a function that
+ * stops it.
+ */
 export function whenReadable(socket: Pointer, read: () => void): () => void {
   const watcher = ioBackend().watch(descriptorOf(socket), read)
   watcher.start()
-  // Something may have come before
+  // Events may have arrived already
   setImmediate(read).unref()
   return () => watcher.close()
 }

@@ -86,11 +86,11 @@ typedef struct {
     size_t open;                        //  Watchers that libuv has not closed yet
     napi_async_cleanup_hook_handle hook;
     message_t message;                  //  Every frame is received into this message
-    tracked_t *kept [BUCKETS];             //  Sockets and contexts of a worker, by address
+    tracked_t *tracked [BUCKETS];       //  Sockets and contexts of a worker, by address
     uint64_t *shared;                   //  Memory in which nested workers store a context's address, or NULL
     napi_ref shared_reference;          //  Keeps that memory alive
     actor_t *actors;
-    exit_message_t *notes [BUCKETS];            //  Exit messages, by id
+    exit_message_t *exit_messages [BUCKETS];    //  Exit messages, by id
     mapping_t koffi [KOFFI_MAPPINGS];   //  koffi's stack and heap in a worker; unused entries are NULL
 } instance_t;
 

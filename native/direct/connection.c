@@ -46,7 +46,7 @@ s_send (direct_t *self, struct iovec *parts, size_t count)
 }
 
 static void
-s_leave_rest_to_standby (direct_t *self)
+s_defer_to_io_thread (direct_t *self)
 {
     self->blocked = self->output.size > 0;
     if (self->blocked)
@@ -63,7 +63,7 @@ connection_flush (direct_t *self)
     queue_take (&self->output, NULL, size);
     if (size > 0 && self->blocked)
         self->expires_at = 0;           //  The peer reads, and our PING may be far behind
-    s_leave_rest_to_standby (self);
+    s_defer_to_io_thread (self);
 }
 
 static void
@@ -88,7 +88,7 @@ s_write_now (direct_t *self, struct iovec *parts, size_t count)
         return;
     }
     s_enqueue (self, parts, count, s_send (self, parts, count));
-    s_leave_rest_to_standby (self);
+    s_defer_to_io_thread (self);
 }
 
 static void

@@ -11,19 +11,19 @@
 #include <stdlib.h>
 #include <uv.h>
 
-typedef struct lent_s lent_t;
-struct lent_s {
+typedef struct pooled_frame_s pooled_frame_t;
+struct pooled_frame_s {
     message_t message;
     int (*close) (message_t *);         //  The frame may outlive its environment
     size_t size;
-    lent_t *next;
+    pooled_frame_t *next;
 };
 
 //  The pool's limit in bytes. V8 collects garbage at the latest when external memory has grown by this much.
 enum { COLLECTED_MOST = 64 << 20 };
 
 static uv_mutex_t s_mutex;              //  Protects the variables below
-static lent_t *s_collected;
+static pooled_frame_t *s_collected;
 static size_t s_collected_bytes;
 static bool s_is_receiving;
 
@@ -34,7 +34,7 @@ receive_pool_begin (void)
 }
 
 static void
-s_destroy (lent_t *self)
+s_destroy (pooled_frame_t *self)
 {
     self->close (&self->message);
     free (self);
@@ -46,7 +46,7 @@ s_free_collected (size_t bytes, bool is_receiving)
     uv_mutex_lock (&s_mutex);
     s_is_receiving = is_receiving;
     for (size_t freed = 0; s_collected && freed < bytes;) {
-        lent_t *self = s_collected;
+        pooled_frame_t *self = s_collected;
         s_collected = self->next;
         s_collected_bytes -= self->size;
         freed += self->size;
@@ -72,7 +72,7 @@ s_on_collected (napi_env env, void *data, void *hint)
 {
     (void) env;
     (void) data;
-    lent_t *self = (lent_t *) hint;
+    pooled_frame_t *self = (pooled_frame_t *) hint;
     uv_mutex_lock (&s_mutex);
     bool waits = s_is_receiving && s_collected_bytes + self->size <= COLLECTED_MOST;
     if (waits) {
@@ -89,7 +89,7 @@ napi_status
 receive_pool_buffer (instance_t *instance, napi_value *buffer)
 {
     functions_t *zmq = &instance->zmq;
-    lent_t *self = (lent_t *) malloc (sizeof (lent_t));
+    pooled_frame_t *self = (pooled_frame_t *) malloc (sizeof (pooled_frame_t));
     if (!self)
         return napi_generic_failure;
     self->close = zmq->msg_close;

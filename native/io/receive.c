@@ -147,7 +147,7 @@ s_into (napi_env env, napi_callback_info info)
     CHECK (napi_get_typedarray_info (env, arguments [1], &type, &capacity, &room, NULL, NULL));
     CHECK (napi_get_typedarray_info (env, arguments [2], &flag_type, &length, (void **) &flag, NULL, NULL));
     if (type != napi_uint8_array || flag_type != napi_int32_array || length == 0 || !instance->configured)
-        return addon_throw (env, "into was called with other arguments");
+        return addon_throw (env, "receiveInto was called with other arguments");
     functions_t *zmq = &instance->zmq;
     message_t *message = &instance->message;
     int size = addon_receive (zmq, message, (void *) (uintptr_t) socket, ZMQ_DONTWAIT);

@@ -28,7 +28,7 @@ system_start_thread (void *(*function) (void *), void *argument)
 }
 
 void
-system_complain (const char *text, size_t size)
+system_write_stderr (const char *text, size_t size)
 {
     if (write (STDERR_FILENO, text, size) < 0)
         return;

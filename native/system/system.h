@@ -20,7 +20,7 @@ bool
 
 //  Writes to stderr, and ignores errors.
 void
-    system_complain (const char *text, size_t size);
+    system_write_stderr (const char *text, size_t size);
 
 //  Lets signals end the process from now on, because JavaScript listeners can no longer run.
 void

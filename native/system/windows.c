@@ -37,7 +37,7 @@ system_start_thread (void *(*function) (void *), void *argument)
 }
 
 void
-system_complain (const char *text, size_t size)
+system_write_stderr (const char *text, size_t size)
 {
     DWORD written;
     WriteFile (GetStdHandle (STD_ERROR_HANDLE), text, (DWORD) size, &written, NULL);

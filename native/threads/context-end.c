@@ -118,7 +118,7 @@ s_wait (void)
             warned = true;
             system_reset_signals ();
             if (!s_is_limited || chosen > 0)
-                system_complain (s_warning, sizeof (s_warning) - 1);
+                system_write_stderr (s_warning, sizeof (s_warning) - 1);
         }
         int64_t slice = s_is_limited || !warned? SAMPLE_INTERVAL: 60000;
         uv_cond_timedwait (&s_ended, &s_mutex, (uint64_t) (left < slice? left: slice) * 1000000);
@@ -138,10 +138,10 @@ s_at_exit (void)
         }
     int64_t waited = s_wait ();
     if (s_is_limited && s_has_own_linger ())
-        system_complain (s_discarded, sizeof (s_discarded) - 1);
+        system_write_stderr (s_discarded, sizeof (s_discarded) - 1);
     //  libzmq has applied the limit, and does not report it. Its timers started a little before this wait.
     else if (s_is_limited && s_longest_linger > 0 && waited >= ABSENT_LIMIT - GRACE)
-        system_complain (s_maybe_discarded, sizeof (s_maybe_discarded) - 1);
+        system_write_stderr (s_maybe_discarded, sizeof (s_maybe_discarded) - 1);
     uv_mutex_unlock (&s_mutex);
 }
 

@@ -18,14 +18,14 @@ struct exit_message_s {
 static exit_message_t **
 s_place (instance_t *instance, uint32_t id)
 {
-    exit_message_t **link = &instance->notes [id % BUCKETS];
+    exit_message_t **link = &instance->exit_messages [id % BUCKETS];
     while (*link && (*link)->id < id)
         link = &(*link)->next;
     return link;
 }
 
 static exit_message_t *
-s_let_go (exit_message_t **link)
+s_unlink (exit_message_t **link)
 {
     exit_message_t *found = *link;
     *link = found->next;
@@ -67,7 +67,7 @@ s_clear_message (napi_env env, napi_callback_info info)
     CHECK (napi_get_value_uint32 (env, argument, &id));
     exit_message_t **link = s_place (instance, id);
     if (*link && (*link)->id == id)
-        free (s_let_go (link));
+        free (s_unlink (link));
     return NULL;
 }
 
@@ -77,7 +77,7 @@ s_first (instance_t *instance)
 {
     exit_message_t **first = NULL;
     for (size_t index = 0; index < BUCKETS; index++) {
-        exit_message_t **each = &instance->notes [index];
+        exit_message_t **each = &instance->exit_messages [index];
         if (*each && (!first || (*each)->id < (*first)->id))
             first = each;
     }
@@ -89,8 +89,8 @@ exit_messages_write_all (instance_t *instance)
 {
     exit_message_t **link;
     while ((link = s_first (instance))) {
-        exit_message_t *note = s_let_go (link);
-        system_complain (note->text, note->size);
+        exit_message_t *note = s_unlink (link);
+        system_write_stderr (note->text, note->size);
         free (note);
     }
 }

@@ -88,7 +88,7 @@ s_settle (void *argument)
 static tracked_t **
 s_place (instance_t *instance, void *address)
 {
-    tracked_t **link = &instance->kept [((uintptr_t) address >> 6) % BUCKETS];
+    tracked_t **link = &instance->tracked [((uintptr_t) address >> 6) % BUCKETS];
     while (*link && (*link)->address != address)
         link = &(*link)->next;
     return link;
@@ -111,7 +111,7 @@ s_keep (instance_t *instance, void *address, kind_t kind, int32_t linger)
 
 //  Removes an entry and returns it, for the caller to free; NULL if the address is not tracked.
 static tracked_t *
-s_let_go (instance_t *instance, void *address)
+s_unlink (instance_t *instance, void *address)
 {
     tracked_t **link = s_place (instance, address), *found = *link;
     if (found)
@@ -156,15 +156,15 @@ worker_cleanup_end_all (instance_t *instance)
     instance->shared_reference = NULL;
     remains_t *remains = NULL;
     for (size_t index = 0; index < BUCKETS; index++)
-        while (instance->kept [index]) {
-            tracked_t *each = instance->kept [index];
+        while (instance->tracked [index]) {
+            tracked_t *each = instance->tracked [index];
             if (!remains) {
                 remains = (remains_t *) calloc (1, sizeof (remains_t));
                 if (!remains)
                     return;
                 remains->zmq = instance->zmq;
             }
-            instance->kept [index] = each->next;
+            instance->tracked [index] = each->next;
             if (each->kind != WHOLE_CONTEXT) {
                 each->next = remains->sockets;
                 remains->sockets = each;
@@ -227,7 +227,7 @@ s_close_socket (napi_env env, napi_callback_info info)
     int32_t none;
     napi_value answer;
     CHECK (addon_address_and_linger (env, info, &instance, &socket, &none));
-    tracked_t *kept = s_let_go (instance, socket);
+    tracked_t *kept = s_unlink (instance, socket);
     if (kept)
         s_close_kept (&instance->zmq, kept);
     CHECK (napi_get_boolean (env, kept != NULL, &answer));
@@ -311,7 +311,7 @@ s_end_context (napi_env env, napi_callback_info info)
     CHECK (addon_address_and_linger (env, info, &instance, &context, &linger));
     context_end_t *ending = context_end_new (&instance->zmq, context, linger, false);
     uint32_t id = ending? ending->id: 0;
-    free (s_let_go (instance, context));
+    free (s_unlink (instance, context));
     if (ending && !context_end_start (ending))
         id = 0;
     CHECK (napi_create_uint32 (env, id, &answer));
@@ -325,7 +325,7 @@ s_forget (napi_env env, napi_callback_info info)
     void *address;
     int32_t none;
     CHECK (addon_address_and_linger (env, info, &instance, &address, &none));
-    free (s_let_go (instance, address));
+    free (s_unlink (instance, address));
     actor_forget (instance, address);
     return NULL;
 }

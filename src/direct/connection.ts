@@ -1,5 +1,5 @@
 // Not the global ones: fake timers in a program's tests must not stop its connections
-import { clearTimeout, setImmediate, setTimeout } from 'node:timers'
+import { clearTimeout, setImmediate, setTimeout } from '../common/timers.ts'
 import type { NativeSocket, Reactor } from './reactor.ts'
 import { type DecoderLimits, ZmtpDecoder } from './zmtp/decoder.ts'
 import { encodeInto, encodeParts, type Frame } from './zmtp/encoder.ts'

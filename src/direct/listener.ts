@@ -1,5 +1,5 @@
 import { constants } from 'node:os'
-import { clearTimeout, setTimeout } from 'node:timers'
+import { clearTimeout, setTimeout } from '../common/timers.ts'
 import { Connection, type ConnectionLimits } from './connection.ts'
 import type { NativeSocket, Reactor } from './reactor.ts'
 import { ROUTER } from './zmtp/handshake.ts'

@@ -14,7 +14,7 @@ import { decodeEvent, eventTypes } from '../monitor/decode.ts'
 import { takeEarlyMonitor } from '../monitor/early.ts'
 import type { Event, EventOfType, EventType } from '../monitor/events.ts'
 import { monitor, monitorsClosedSocket, stopMonitor } from '../monitor/index.ts'
-import { tellPeer } from '../monitor/peer-traces.ts'
+import { publishPeerEvent } from '../monitor/peer-traces.ts'
 import { closeAfterLastEvent } from '../monitor/reading.ts'
 
 export type {
@@ -167,7 +167,7 @@ export class Observer implements EventSubscriber {
     if (this.#core.closed) throw new CzmqError('EBADF', 'EBADF: the observer is closed', { errno: 9 })
     const event = decodeEvent(await this.#receiver.receive(options))
     if (this.#isStale(event)) return this.#next(options)
-    tellPeer(this.#observedCore, event)
+    publishPeerEvent(this.#observedCore, event)
     if (event.type === 'end') {
       this.#core.close()
       this.close()

@@ -22,7 +22,7 @@ export function hasPeerSubscribers(): boolean {
 }
 
 /** Publishes a socket's event, if it is about a connection. */
-export function tellPeer(core: Core, event: Event): void {
+export function publishPeerEvent(core: Core, event: Event): void {
   if (event.type !== 'accept' && event.type !== 'connect' && event.type !== 'disconnect') return
   const name = CHANNEL_OF_EVENT[event.type]
   if (channels[name].hasSubscribers) core.publish(name, { address: event.address })
@@ -54,7 +54,7 @@ function watch(core: Core, pair: Zsocket): void {
     while (!pair.destroyed) {
       const event = nextEvent(pointer)
       if (!event) return
-      tellPeer(core, event)
+      publishPeerEvent(core, event)
       // An observer has replaced this monitor
       if (event.type === 'end') end()
     }

@@ -1,4 +1,5 @@
 import { BadRequest, TooLarge } from '../../common/errors.ts'
+import { mayBeIndex, sparseObject } from '../../common/sparse-object.ts'
 import { codecNamed, DEEPEST, isForbidden } from '../../protocol/type-codecs.ts'
 import { locationText } from '../uri.ts'
 import { MOST_DIGITS } from './python.ts'
@@ -18,7 +19,6 @@ export type Importer = (state: ProxyState) => unknown
 const ENVELOPE = 5
 /** V8 takes about as much memory for a list or dict as for 8 numbers, and for a `Set`, `Map` or `Buffer` as for 24. */
 const [MOST_VALUES, CONTAINER, LARGE_CONTAINER] = [32_000_000, 8, 24]
-const HIGHEST_INDEX = 2 ** 32 - 2
 const MOST_COLLISIONS = 1000
 
 export function malformed(what: string): BadRequest {
@@ -137,18 +137,6 @@ export class Builder {
     this.count(100 * CONTAINER)
     return this.#importer({ uri, methods: namesIn(methods), attributes: namesIn(attributes), handshake })
   }
-}
-
-function mayBeIndex(key: unknown): boolean {
-  return typeof key === 'string' && key.charCodeAt(0) >= 0x30 && key.charCodeAt(0) <= 0x39
-}
-
-/** For the key `'1000'`, V8 gives an ordinary object 12 KB. One that has had a very high index keeps a hash table. */
-function sparseObject(): Record<string, unknown> {
-  const object: Record<string, unknown> = {}
-  object[HIGHEST_INDEX] = null
-  delete object[HIGHEST_INDEX]
-  return object
 }
 
 function uriOf(state: unknown): string {

@@ -125,7 +125,8 @@ function compile(machine, target, folder) {
   rmSync(folder, { recursive: true, force: true })
   const compiler = join(machine.project, 'node_modules/typescript/bin/tsc')
   const types = target.manifest ? ['--declarationDir', join(folder, 'types')] : []
-  const steps = [[compiler, '-p', target.config, '--outDir', folder, ...types]]
+  // Types are checked by `npm test`; checking them here would double the time of a build
+  const steps = [[compiler, '-p', target.config, '--noCheck', '--outDir', folder, ...types]]
   if (target.bundle) steps.push([join(machine.project, target.bundle), folder])
   for (const step of steps) {
     const outcome = run(machine, process.execPath, step)

@@ -5,6 +5,8 @@ import { spawn } from 'node:child_process'
 /** @typedef {{ name: string, command: string[] }} Check */
 
 const TYPES = 'build/types.tsbuildinfo'
+/** The native compiler checks all sources in a tenth of the time. Builds, typedoc and ESLint use TypeScript 6. */
+const TSC = 'node_modules/typescript-7/bin/tsc'
 const PAGE_TYPES = 'build/page.tsbuildinfo'
 
 /** @type {Check[]} */
@@ -12,19 +14,12 @@ const quick = [
   {
     name: 'type check',
     // What has not changed since the last time is not checked again
-    command: ['node_modules/typescript/bin/tsc', '--noEmit', '--incremental', '--tsBuildInfoFile', TYPES],
+    command: [TSC, '--noEmit', '--incremental', '--tsBuildInfoFile', TYPES],
   },
   {
     // It runs in browsers, so it has other types
     name: 'type check of the page',
-    command: [
-      'node_modules/typescript/bin/tsc',
-      '-p',
-      'packages/remote/page',
-      '--incremental',
-      '--tsBuildInfoFile',
-      PAGE_TYPES,
-    ],
+    command: [TSC, '-p', 'packages/remote/page', '--incremental', '--tsBuildInfoFile', PAGE_TYPES],
   },
   {
     name: 'format and lint',

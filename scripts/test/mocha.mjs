@@ -17,8 +17,8 @@ import { judge, SILENCE } from './judge.mjs'
 const FOLDER = join(ROOT, 'build/tests')
 const LOADER = pathToFileURL(join(import.meta.dirname, 'loader.mjs')).href
 const HOOKS = join(ROOT, 'test/helpers/hooks.ts')
-/** More would make tests of time-outs wait for each other. */
-const mostProcesses = 2
+/** More would make tests of timeouts wait for each other. Quick tests wait for a third of their time, which a third process uses. */
+const PROCESSES = { quick: 3, long: 2, all: 2 }
 const slowestShown = 10
 /** @type {Result} */
 const nothing = { passed: 0, failed: 0, skipped: 0, failures: [], problems: [], times: {} }
@@ -36,7 +36,9 @@ export async function runMocha(args, extent = 'all') {
   }
   const given = args.filter(isTestFile)
   const options = args.filter((arg) => !isTestFile(arg))
-  return given.length > 0 ? runGroup(given, options, 'inherit') : runInGroups(testFiles(extent), options)
+  return given.length > 0
+    ? runGroup(given, options, 'inherit')
+    : runInGroups(testFiles(extent), options, PROCESSES[extent])
 }
 
 /**
@@ -44,12 +46,13 @@ export async function runMocha(args, extent = 'all') {
  *
  * @param {string[]} all
  * @param {string[]} options for mocha
+ * @param {number} processes
  * @returns {Promise<Result>}
  */
-export async function runInGroups(all, options) {
+export async function runInGroups(all, options, processes = PROCESSES.all) {
   const groups = groupsOf(all)
   if (groups.length === 0) return { ...nothing, failed: 1, problems: ['mocha: there are no tests'] }
-  const results = await inTurn(groups, Math.min(mostProcesses, availableParallelism()), (files) =>
+  const results = await inTurn(groups, Math.min(processes, availableParallelism() + 1), (files) =>
     runGroup(files, options, 'pipe'),
   )
   const result = results.reduce(sum, nothing)

@@ -8,7 +8,9 @@ describe("libzmq's threads", () => {
       import { zctx, zmq, zsocket } from '$src/index.ts'
       const context = zctx.new()
       const socket = zsocket.new(context, zmq.SUB)
-      for (let length = 1; length <= 4000; length++) zsocket.setSubscribe(socket, 'x'.repeat(length))
+      for (let length = 1; length <= 4000; length++)
+        // An unpatched libzmq loses the other lengths, so czmq refuses them
+        if (length < 246 || length > 255) zsocket.setSubscribe(socket, 'x'.repeat(length))
       zctx.destroy(context)
       console.log('destroyed')`)
     assert.deepEqual([code, stdout, stderr], [0, 'destroyed\n', ''])

@@ -25,9 +25,11 @@ let folder = ''
 function install(modules: string, change: (source: string) => string = (source) => source): string {
   const place = join(folder, modules, PACKAGE)
   cpSync(join(PROJECT, 'native'), place, { recursive: true })
-  const [main, file] = [join(place, 'addon.c'), join(place, 'czmq.node')]
+  const [main, file] = [join(place, 'module.c'), join(place, 'czmq.node')]
   writeFileSync(main, change(readFileSync(main, 'utf8')))
-  const sources = readdirSync(place).filter((name) => name.endsWith('.c'))
+  const sources = readdirSync(place, { recursive: true, encoding: 'utf8' }).filter((name) =>
+    name.endsWith('.c'),
+  )
   const paths = sources.map((name) => join(place, name))
   const link = ['-shared', '-fPIC', '-Wl,--no-as-needed', '-o', file, ...paths, libraryFile()]
   execFileSync('cc', ['-std=gnu11', '-fvisibility=hidden', `-I${HEADERS}`, ...link])

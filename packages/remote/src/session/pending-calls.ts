@@ -223,7 +223,7 @@ export class PendingCalls {
     const text = `within ${Math.round(pending.timeout)} ms`
     const error = pending.sent
       ? new Timeout(`There was no reply ${text}`)
-      : unavailable(`The service could not be reached ${text}`, this.reason())
+      : unavailable(`No service responds ${text}`, this.reason())
     this.#giveUp(pending, error)
   }
 

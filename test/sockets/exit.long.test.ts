@@ -184,7 +184,8 @@ for (const way of ['addon', 'poll']) {
       it(`is brought about by ${signal} that comes while messages linger, after ${end}, whatever listens to it`, async () => {
         const code = `import { Push } from '$src/index.ts'
           process.on('${signal}', () => process.exit(0))
-          const push = new Push()
+          // After a failure, the default linger would end the wait by itself
+          const push = new Push({ linger: -1 })
           push.connect(process.env.CZMQ_TEST_ABSENT ?? '')
           await push.send('for nobody')
           ${end}`

@@ -30,7 +30,10 @@ try:
     client.wait_for_ready(timeout=TIMEOUT)
     for cell in CELLS:
         client.execute_interactive(cell, timeout=TIMEOUT)
-    print('heartbeat', client.hb_channel.is_beating())
+    # The client's own heartbeat allows one second, which a kernel that compiles TypeScript can exceed
+    with manager.connect_hb() as heartbeat:
+        heartbeat.send(b'ping')
+        print('heartbeat', bool(heartbeat.poll(TIMEOUT * 1000)) and heartbeat.recv() == b'ping')
 finally:
     client.stop_channels()
     manager.shutdown_kernel()

@@ -10,6 +10,7 @@ import {
   XPublisher,
   zmq,
 } from '../../src/index.ts'
+import { isPatched } from '../helpers/patched.ts'
 import { closeAll, codeOf, join, open, turn } from './ends.ts'
 
 /** As the README of zeromq.js has it. */
@@ -76,7 +77,10 @@ describe('options by their number', () => {
     assert.equal(pull.conflate, true)
     await join(pull, push)
     assert.equal(await codeOf(pull.receive()), 'EAGAIN')
-    assert.throws(() => numbered(push).setInt32Option(zmq.SNDHWM, 1), { code: 'EBUSY' })
+    const setMark = (): void => numbered(push).setInt32Option(zmq.SNDHWM, 1)
+    if (isPatched) setMark()
+    else assert.throws(setMark, { code: 'EBUSY' })
+    assert.equal(push.sendHighWaterMark, isPatched ? 1 : 1000)
   })
 
   it('subscribe', async () => {

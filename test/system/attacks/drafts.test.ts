@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { createSocket } from 'node:dgram'
 import { capability, Datagram, zctx, zmq, zsock, zsocket } from '../../../src/index.ts'
 import { runCode } from '../../helpers/child.ts'
+import { isPatched } from '../../helpers/patched.ts'
 import { closeAll, open } from '../../sockets/ends.ts'
 import { Random } from './random.ts'
 import * as zmtp from './zmtp.ts'
@@ -42,7 +43,8 @@ describe(`hostile bytes (seed ${SEED}) on bound draft sockets`, () => {
     peer.close()
   })
 
-  it('a RADIO and a DISH cannot be reached by datagrams', () => {
+  it('a RADIO and a DISH cannot be reached by datagrams, unless libzmq is patched', function () {
+    if (isPatched) this.skip()
     const endpoint = 'udp://127.0.0.1:5555'
     using context = zctx.new()
     for (const type of [zmq.RADIO, zmq.DISH]) {

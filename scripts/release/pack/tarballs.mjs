@@ -50,7 +50,8 @@ function stageOther(machine, other, parent) {
   const folder = join(parent, basename(other.folder))
   cpSync(join(source, 'dist'), join(folder, 'dist'), {
     recursive: true,
-    filter: (path) => !path.endsWith('.map'),
+    // Python writes __pycache__ beside the runtime whenever an engine has run.
+    filter: (path) => !path.endsWith('.map') && basename(path) !== '__pycache__',
   })
   cpSync(join(machine.project, 'LICENSE'), join(folder, 'LICENSE'))
   cpSync(join(source, 'README.md'), join(folder, 'README.md'))

@@ -86,6 +86,12 @@ export function waiters(cName: string): Contestants {
   return { ...inC(cProgram(cName)), ...sockets(), ...python('peer.py') }
 }
 
+/** Sockets that busy-wait. */
+export function spinning(): Contestants {
+  const czmq = withArguments(nodeProgram('sockets.ts'), 'czmq')
+  return selected({ 'czmq sockets, `spin: 200`': { ...czmq, env: { SPIN: '200' } } })
+}
+
 /** Receiving large messages without new memory: into one buffer. */
 export function largeReceivers(): Contestants {
   const czmq = withArguments(nodeProgram('sockets.ts'), 'czmq')

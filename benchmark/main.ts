@@ -21,9 +21,10 @@ import { publish } from './publish.ts'
 import { manySockets, roundTrip } from './requests.ts'
 import { curve, handshakes } from './security.ts'
 import { strings } from './strings.ts'
-import { multipart, receiving, sending, v5 } from './throughput.ts'
+import { bothEnds, multipart, receiving, sending, v5 } from './throughput.ts'
 
 const suites: Record<string, (runs: number) => Promise<string> | string> = {
+  'both-ends': bothEnds,
   receiving,
   sending,
   inproc,

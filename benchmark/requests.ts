@@ -1,8 +1,8 @@
-import { C_NAME, waiters } from './contestants.ts'
+import { C_NAME, spinning, waiters } from './contestants.ts'
 import { keepAwake } from './keep-awake.ts'
 import { cProgram, medianLists, medians, type Program, ratio, start, table, whole } from './measure.ts'
 
-const TRIPS = 20_000
+const TRIPS = 15_000
 const SIZE = 32
 const DEALERS = 1000
 
@@ -22,7 +22,7 @@ async function againstEcho(
   return values
 }
 
-/** Microseconds that each waits for the reply of an echo in C. Waking an idle core can take long enough to hide the differences. */
+/** Microseconds of a round trip, with the same contestant at both ends. Waking an idle core can take long enough to hide the differences. */
 export async function roundTrip(runs: number): Promise<string> {
   const idle = await roundTrips(runs, 'idle cores')
   const rest = keepAwake()
@@ -32,10 +32,13 @@ export async function roundTrip(runs: number): Promise<string> {
 
 async function roundTrips(runs: number, condition: string): Promise<string> {
   const measure = async (program: Program) => {
-    const [seconds = Number.NaN] = await againstEcho(program, 1, 'request', TRIPS, SIZE)
+    const reply = start(program, 'reply', TRIPS, 'tcp://127.0.0.1:*')
+    const request = start(program, 'request', TRIPS, SIZE, await reply.line())
+    const seconds = Number(await request.line())
+    await Promise.all([request.ended, reply.ended])
     return (seconds * 1e6) / TRIPS
   }
-  const all = Object.entries(waiters('requests')).map(
+  const all = Object.entries({ ...waiters('requests'), ...spinning() }).map(
     ([name, program]) => [name, () => measure(program)] as const,
   )
   const times = await medians(runs, Object.fromEntries(all))

@@ -5,6 +5,7 @@ import {
   flows,
   largeReceivers,
   largeSenders,
+  sockets,
   version5,
 } from './contestants.ts'
 import { type Flow, medians, ratio, table, throughput, whole } from './measure.ts'
@@ -29,7 +30,7 @@ const SLOW: readonly string[] = ['zeromq.js', 'zeromq/v5-compat', 'czmq namespac
 const LARGE = 65_536
 const ENDPOINTS = { tcp: 'tcp://127.0.0.1:*', ipc: 'ipc://*' }
 
-type Direction = 'receives' | 'sends'
+type Direction = 'receives' | 'sends' | 'sends to itself'
 
 /** C sends to each, with `for await` where there is that, for each size over tcp and ipc. */
 export function receiving(runs: number): Promise<string> {
@@ -39,6 +40,17 @@ export function receiving(runs: number): Promise<string> {
 /** Each sends to C, with `await send` where there is that, for each size over tcp and ipc. */
 export function sending(runs: number): Promise<string> {
   return everySize(runs, 'sends')
+}
+
+/** Each sends to a second process of its own kind, for each size over tcp. */
+export async function bothEnds(runs: number): Promise<string> {
+  const all = { [C_NAME]: cFlow(), ...sockets() }
+  const tables: string[] = []
+  for (const [size, flow] of Object.entries(SIZES)) {
+    const rates = await medians(runs, measurements(all, 'sends to itself', flow))
+    tables.push(rateTable(`both ends, ${size}, tcp`, rates, flow.size / 2 ** 20))
+  }
+  return tables.join('\n\n')
 }
 
 async function everySize(runs: number, direction: Direction): Promise<string> {
@@ -88,7 +100,7 @@ function measurements(
   return Object.fromEntries(
     Object.entries(all).map(([name, program]) => {
       const own = slow !== undefined && isSlow(name, flow) ? { ...flow, count: slow } : flow
-      const [receiver, sender] = direction === 'receives' ? [program, c] : [c, program]
+      const [receiver, sender] = [direction === 'sends' ? c : program, direction === 'receives' ? c : program]
       return [name, () => throughput(receiver, sender, own)]
     }),
   )

@@ -52,6 +52,15 @@ def publish(count, size, subscribers):
     socket.close()
 
 
+def reply(count, endpoint):
+    socket = context.socket(zmq.REP)
+    socket.bind(endpoint)
+    tell(socket.last_endpoint.decode())
+    for _ in range(int(count) + 1):
+        socket.send(socket.recv())
+    socket.close()
+
+
 def request(count, size, endpoint):
     socket = context.socket(zmq.REQ)
     socket.connect(endpoint)

@@ -2,11 +2,23 @@
 //
 //      requests echo ENDPOINT                     a ROUTER that sends back what it gets, until its input ends;
 //                                                 prints the endpoint
+//      requests reply COUNT ENDPOINT              a REP for one `request` of that COUNT; prints the endpoint
 //      requests request COUNT SIZE ENDPOINT       prints the seconds of COUNT round trips of a REQ
 //      requests dealers COUNT ENDPOINT            makes COUNT DEALERs, each with one round trip, all at the same time;
 //                                                 prints the seconds, and the bytes of memory each has cost
 
 #include <czmq.h>
+
+static void
+s_bind (void *socket, const char *where)
+{
+    assert (zmq_bind (socket, where) == 0);
+    char endpoint [256];
+    size_t length = sizeof (endpoint);
+    assert (zmq_getsockopt (socket, ZMQ_LAST_ENDPOINT, endpoint, &length) == 0);
+    printf ("%s\n", endpoint);
+    fflush (stdout);
+}
 
 static void
 s_send_back (void *router)
@@ -28,16 +40,25 @@ s_echo (void *context, const char *where)
     //  Connections beyond the backlog would wait a second for TCP to try again
     int backlog = 4096;
     zmq_setsockopt (router, ZMQ_BACKLOG, &backlog, sizeof (backlog));
-    assert (zmq_bind (router, where) == 0);
-    char endpoint [256];
-    size_t length = sizeof (endpoint);
-    assert (zmq_getsockopt (router, ZMQ_LAST_ENDPOINT, endpoint, &length) == 0);
-    printf ("%s\n", endpoint);
-    fflush (stdout);
+    s_bind (router, where);
     zmq_pollitem_t items [] = { { router, 0, ZMQ_POLLIN, 0 }, { NULL, STDIN_FILENO, ZMQ_POLLIN, 0 } };
     while (zmq_poll (items, 2, -1) != -1 && !items [1].revents)
         s_send_back (router);
     zmq_close (router);
+}
+
+static void
+s_reply (void *context, long count, const char *where)
+{
+    void *reply = zmq_socket (context, ZMQ_REP);
+    s_bind (reply, where);
+    zmq_msg_t message;
+    zmq_msg_init (&message);
+    for (long done = 0; done <= count; done++) {
+        assert (zmq_msg_recv (&message, reply, 0) != -1);
+        assert (zmq_msg_send (&message, reply, 0) != -1);
+    }
+    zmq_close (reply);
 }
 
 static void
@@ -103,13 +124,16 @@ main (int argc, char *argv [])
     if (argc == 3 && streq (argv [1], "echo"))
         s_echo (context, argv [2]);
     else
+    if (argc == 4 && streq (argv [1], "reply"))
+        s_reply (context, atol (argv [2]), argv [3]);
+    else
     if (argc == 5 && streq (argv [1], "request"))
         s_request (context, atol (argv [2]), (size_t) atol (argv [3]), argv [4]);
     else
     if (argc == 4 && streq (argv [1], "dealers"))
         s_dealers (context, atol (argv [2]), argv [3]);
     else {
-        fprintf (stderr, "usage: requests echo|request|dealers …\n");
+        fprintf (stderr, "usage: requests echo|reply|request|dealers …\n");
         return 2;
     }
     zmq_ctx_term (context);

@@ -5,6 +5,7 @@
  *     sockets.ts czmq|zeromq push COUNT SIZE PARTS ENDPOINT
  *     sockets.ts czmq|zeromq inproc COUNT SIZE BATCH           prints the seconds
  *     sockets.ts czmq|zeromq publish COUNT SIZE SUBSCRIBERS    prints the endpoint
+ *     sockets.ts czmq|zeromq reply COUNT ENDPOINT              prints the endpoint
  *     sockets.ts czmq|zeromq request COUNT SIZE ENDPOINT       prints the seconds
  *     sockets.ts czmq|zeromq dealers COUNT ENDPOINT            prints the seconds and the bytes of memory of each
  *     sockets.ts czmq|zeromq flood SECONDS ENDPOINT            prints the endpoint, then the delays of the event loop
@@ -12,13 +13,18 @@
 import { monitorEventLoopDelay } from 'node:perf_hooks'
 
 const [library = '', mode = '', ...args] = process.argv.slice(2)
-const { Context, Dealer, Pull, Push, Request, XPublisher }: typeof import('czmq') = await import(library)
+const { Context, Dealer, Pull, Push, Reply, Request, XPublisher }: typeof import('czmq') = await import(
+  library
+)
+
+const waiting = process.env.SPIN ? { spin: Number(process.env.SPIN) } : {}
 
 const modes: Record<string, (...args: string[]) => Promise<void>> = {
   pull: (count, size, _parts, endpoint) => pull(Number(count), Number(size), String(endpoint)),
   push: (count, size, parts, endpoint) => push(Number(count), Number(size), Number(parts), String(endpoint)),
   inproc: (count, size, batch) => inproc(Number(count), Number(size), Number(batch)),
   publish: (count, size, subscribers) => publish(Number(count), Number(size), Number(subscribers)),
+  reply: (count, endpoint) => reply(Number(count), String(endpoint)),
   request: (count, size, endpoint) => request(Number(count), Number(size), String(endpoint)),
   dealers: (count, endpoint) => dealers(Number(count), String(endpoint)),
   flood: (seconds, endpoint) => flood(Number(seconds), String(endpoint)),
@@ -93,8 +99,16 @@ async function publish(count: number, size: number, subscribers: number): Promis
   socket.close()
 }
 
+async function reply(count: number, endpoint: string): Promise<void> {
+  const socket = new Reply(waiting)
+  await socket.bind(endpoint)
+  console.log(socket.lastEndpoint)
+  for (let done = 0; done <= count; done++) await socket.send(await socket.receive())
+  socket.close()
+}
+
 async function request(count: number, size: number, endpoint: string): Promise<void> {
-  const socket = new Request()
+  const socket = new Request(waiting)
   socket.connect(endpoint)
   const data = Buffer.alloc(size)
   let start = 0

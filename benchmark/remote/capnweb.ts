@@ -1,7 +1,10 @@
 import { once } from 'node:events'
 import { createServer } from 'node:http'
-import type { AddressInfo } from 'node:net'
+import { createServer as createSecureServer } from 'node:https'
+import { type AddressInfo, connect } from 'node:net'
+import { connect as connectSecurely, createSecureContext } from 'node:tls'
 import { type Client, type Contestant, load, PROXIES } from './contestant.ts'
+import { tls } from './security.ts'
 
 interface Adder {
   add(a: number, b: number): Promise<number>
@@ -17,13 +20,15 @@ interface Capnweb {
 }
 interface Ws {
   WebSocketServer: new (options: object) => { on(event: 'connection', then: (socket: unknown) => void): void }
-  WebSocket: new (url: string) => EventTarget & { close(): void }
+  WebSocket: new (url: string, options: object) => EventTarget & { close(): void }
 }
 
 const { RpcTarget, newWebSocketRpcSession } = await load<Capnweb>('capnweb')
 const { WebSocketServer, WebSocket } = await load<Ws>('ws')
 // Node 20 has none, and Cap'n Web looks for it
 Reflect.set(globalThis, 'WebSocket', WebSocket)
+
+const secureContext = tls && createSecureContext({ ca: tls.cert })
 
 class AdderTarget extends RpcTarget {
   add(a: number, b: number): number {
@@ -97,19 +102,19 @@ class CapnwebClient implements Client {
 /** Cap'n Web over WebSockets of `ws`. */
 export const contestant: Contestant = {
   async serve(address) {
-    const server = createServer()
+    const server = tls ? createSecureServer(tls) : createServer()
     new WebSocketServer({ server, maxPayload: 1 << 30 }).on('connection', (socket) =>
       newWebSocketRpcSession(socket, new Target()),
     )
     if (address.startsWith('ipc://')) server.listen(address.slice(6))
     else server.listen(0, '127.0.0.1')
     await once(server, 'listening')
-    return address.startsWith('ipc://')
-      ? `ws+unix:${address.slice(6)}`
-      : `ws://127.0.0.1:${(server.address() as AddressInfo).port}`
+    return address.startsWith('ipc://') ? address.slice(6) : String((server.address() as AddressInfo).port)
   },
   async connect(address) {
-    const socket = new WebSocket(address)
+    const to = address.startsWith('/') ? { path: address } : { host: '127.0.0.1', port: Number(address) }
+    const createConnection = () => (secureContext ? connectSecurely({ ...to, secureContext }) : connect(to))
+    const socket = new WebSocket('ws://localhost', { createConnection })
     await once(socket, 'open')
     return new CapnwebClient(socket)
   },

@@ -2,6 +2,7 @@ import { once } from 'node:events'
 import { setImmediate as turn } from 'node:timers/promises'
 import type * as Remote from '@czmq/remote'
 import { type Client, type Contestant, load, PROXIES, WORK_TIME } from './contestant.ts'
+import { curve } from './security.ts'
 
 interface Bench {
   add(a: number, b: number): number
@@ -12,7 +13,7 @@ interface Bench {
   work(): number
 }
 
-/** Another build can be compared: CZMQ_REMOTE=/path/to/index.js */
+/** `--base` names another build in CZMQ_REMOTE. It has its own czmq, so it gets certificates as paths. */
 const { batch, call, Context, Daemon, oneway } = await load<typeof Remote>(
   process.env.CZMQ_REMOTE ?? '@czmq/remote',
 )
@@ -45,7 +46,10 @@ function makeBench(): Bench {
   }
 }
 
-type Options = Pick<Remote.ContextOptions, 'context'>
+type Options = Pick<Remote.ContextOptions, 'context' | 'spin'>
+
+const certificateOf = (end: string): { certificate?: string } =>
+  curve ? { certificate: `${process.env.BENCH_KEYS}/${end}` } : {}
 
 class RemoteClient implements Client {
   readonly #com: Remote.Context
@@ -53,7 +57,7 @@ class RemoteClient implements Client {
   readonly #bench: Remote.Remote<Bench>
 
   constructor(address: string, options: Options) {
-    this.#com = new Context({ timeout: 60_000, ...options })
+    this.#com = new Context({ timeout: 60_000, ...options, ...certificateOf('client') })
     this.#address = address
     this.#bench = this.#com.connect<Bench>(address, 'bench')
   }
@@ -104,14 +108,16 @@ class RemoteClient implements Client {
 /** Both ends, with the same options. */
 export const contestantWith = (options: Options): Contestant => ({
   async serve(address) {
-    const daemon = await Daemon.start({ address, ...options })
+    const daemon = await Daemon.start({ address, ...options, ...certificateOf('server') })
     daemon.provide('bench', makeBench())
     for (let each = 0; each < PROXIES; each++)
       daemon.provide(`many.m${each}`, { add: (a: number, b: number) => a + b })
-    return daemon.address
+    return curve ? `${daemon.address}#${curve.server.publicKey}` : daemon.address
   },
   connect: async (address) => new RemoteClient(address, options),
 })
 
 /** The layer under test. */
-export const contestant: Contestant = contestantWith({})
+export const contestant: Contestant = contestantWith(
+  process.env.SPIN ? { spin: Number(process.env.SPIN) } : {},
+)

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import type { Duplex, Readable, Writable } from 'node:stream'
 import { setImmediate as turn } from 'node:timers/promises'
 import { type Client, type Contestant, load } from './contestant.ts'
+import { tls } from './security.ts'
 
 interface NumberMessage {
   value: number
@@ -31,8 +32,8 @@ interface GrpcServer {
 }
 interface Grpc {
   Server: new (options: object) => GrpcServer
-  ServerCredentials: { createInsecure(): unknown }
-  credentials: { createInsecure(): unknown }
+  ServerCredentials: { createInsecure(): unknown; createSsl(roots: null, pairs: object[]): unknown }
+  credentials: { createInsecure(): unknown; createSsl(roots: Buffer): unknown }
   loadPackageDefinition(definition: unknown): { Bench: StubClass }
 }
 
@@ -64,8 +65,15 @@ function answered(ask: (callback: Callback) => void): Promise<number> {
   )
 }
 
+const credentials = {
+  client: tls ? grpc.credentials.createSsl(tls.cert) : grpc.credentials.createInsecure(),
+  server: tls
+    ? grpc.ServerCredentials.createSsl(null, [{ private_key: tls.key, cert_chain: tls.cert }])
+    : grpc.ServerCredentials.createInsecure(),
+}
+
 const connected = (address: string): Stub =>
-  new Bench(address, grpc.credentials.createInsecure(), { ...options })
+  new Bench(address, credentials.client, { ...options, 'grpc.ssl_target_name_override': 'localhost' })
 
 class GrpcClient implements Client {
   readonly #stub: Stub
@@ -123,9 +131,7 @@ export const contestant: Contestant = {
       ? `unix://${address.slice(6)}`
       : address.replace('tcp://', '').replace('*', '0')
     const port = await new Promise<number>((resolve, reject) =>
-      server.bindAsync(local, grpc.ServerCredentials.createInsecure(), (error, at) =>
-        error ? reject(error) : resolve(at),
-      ),
+      server.bindAsync(local, credentials.server, (error, at) => (error ? reject(error) : resolve(at))),
     )
     return local.replace(/:0$/, `:${port}`)
   },

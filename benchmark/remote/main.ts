@@ -1,4 +1,4 @@
-// The table of @czmq/remote: `npm run benchmark:remote -- [MEASUREMENT…] [--runs N] [--only CONTESTANT,…]`.
+// The table of @czmq/remote: `npm run benchmark:remote -- [MEASUREMENT…] [--runs N] [--only CONTESTANT,…] [--base CHECKOUT]`.
 import { execFileSync } from 'node:child_process'
 import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { loadavg, tmpdir } from 'node:os'
@@ -7,22 +7,11 @@ import { parseArgs } from 'node:util'
 import { keepAwake } from '../keep-awake.ts'
 import { median, type Program, start, table, whole } from '../measure.ts'
 import { preferNativePackage } from '../native-package.ts'
-import { judged, type Rates } from './goals.ts'
+import { contestants, type Entry, REFERENCES } from './contestants.ts'
 import { type Measurement, measurements, warmUp } from './measurements.ts'
 import { processorTime } from './processor-time.ts'
 import { comparePyro } from './pyro.ts'
-
-/** By the names of their files. `remote-libzmq` runs only if `--only` names it. */
-const CONTESTANTS: Record<string, string> = {
-  raw: 'sockets alone',
-  'czmq-remote': '@czmq/remote',
-  'remote-libzmq': '@czmq/remote on libzmq',
-  grpc: 'gRPC',
-  capnweb: "Cap'n Web",
-}
-
-/** Those that are slower do so much less, so that all of them take about the same time. */
-const SHARES: Record<string, number> = { grpc: 0.25, capnweb: 0.25 }
+import { writeKeys } from './security.ts'
 
 /** The load is up to 4 while only this runs. */
 const BUSY = 6
@@ -35,6 +24,9 @@ interface Sample {
   server: number
 }
 
+/** By the names of measurement and contestant. */
+type Samples = Map<string, Sample[]>
+
 /** Other packages are for this alone, so they are installed here. */
 function install(): void {
   if (existsSync(join(import.meta.dirname, 'node_modules/capnweb'))) return
@@ -42,19 +34,21 @@ function install(): void {
   execFileSync('npm', args, { cwd: import.meta.dirname, stdio: 'inherit' })
 }
 
-function peer(...args: string[]): Program {
+function peer({ file, env }: Entry, ...args: string[]): Program {
+  const program = join(import.meta.dirname, 'peer.ts')
   return {
     command: process.execPath,
-    args: ['--import', import.meta.resolve('tsx'), join(import.meta.dirname, 'peer.ts'), ...args],
+    args: ['--import', import.meta.resolve('tsx'), program, file, ...args],
+    env,
   }
 }
 
 const folder = mkdtempSync(join(tmpdir(), 'czmq-benchmark-'))
 let endpoints = 0
 
-async function sample(contestant: string, name: string, measurement: Measurement): Promise<Sample> {
+async function sample(contestant: Entry, name: string, measurement: Measurement): Promise<Sample> {
   const { transport } = measurement
-  const count = measurement.count * (SHARES[contestant] ?? 1)
+  const count = measurement.count * contestant.share
   const local = transport === 'tcp' ? 'tcp://127.0.0.1:*' : `ipc://${folder}/${endpoints++}`
   const server = start(peer(contestant, 'serve', local))
   const [pid = '', address = ''] = (await server.line()).split(' ')
@@ -86,7 +80,7 @@ function shown(value: number | null, to: number | null): string {
 async function main(): Promise<void> {
   const { values, positionals } = parseArgs({
     allowPositionals: true,
-    options: { runs: { type: 'string', default: '5' }, only: { type: 'string' } },
+    options: { runs: { type: 'string', default: '5' }, only: { type: 'string' }, base: { type: 'string' } },
   })
   preferNativePackage()
   const names = positionals.length > 0 ? positionals : [...Object.keys(measurements), 'pyro']
@@ -95,65 +89,73 @@ async function main(): Promise<void> {
   if (names.includes('pyro')) await comparePyro(Number(values.runs))
 }
 
-async function compare(names: string[], values: { runs: string; only?: string }): Promise<void> {
+async function compare(
+  names: string[],
+  values: { runs: string; only?: string; base?: string },
+): Promise<void> {
   install()
-  const contestants = Object.keys(CONTESTANTS).filter(
-    (each) => values.only?.split(',').includes(each) ?? each !== 'remote-libzmq',
-  )
-  const samples = new Map<string, Sample[]>()
+  await writeKeys(folder)
+  const all = contestants(folder, values.base)
+  const only = values.only?.split(',')
+  for (const each of only ?? []) known(all, each)
+  const chosen = Object.entries(all).filter(([each, { isOptional }]) => only?.includes(each) ?? !isOptional)
+  const samples: Samples = new Map()
   for (let run = 0; run < Number(values.runs); run++) {
     for (const name of names) {
-      const measurement = measurements[name]
-      if (!measurement)
-        throw new Error(`there is no ${name}; there are ${Object.keys(measurements).join(', ')}, pyro`)
-      for (const each of contestants) {
+      const measurement = known(measurements, name)
+      for (const [each, entry] of chosen) {
         const key = `${name} ${each}`
         const rest = measurement.sleeps ? keepAwake() : () => {}
-        try {
-          samples.set(key, [...(samples.get(key) ?? []), await sample(each, name, measurement)])
-        } finally {
-          rest()
-        }
+        const taken = await sample(entry, name, measurement).finally(rest)
+        samples.set(key, [...(samples.get(key) ?? []), taken])
       }
     }
   }
-  print(names, contestants, samples)
-}
-
-function print(names: string[], contestants: string[], samples: Map<string, Sample[]>): void {
-  const of = (name: string, each: string): Sample[] => samples.get(`${name} ${each}`) ?? []
-  const scale = (name: string): number => (measurements[name]?.unit === 'MB/s' ? 1.048_576 : 1)
-  const rates: Rates = (name, each) =>
-    of(name, each).flatMap((one) => (one.rate === null ? [] : [one.rate * scale(name)]))
-  const rate = (name: string, each: string): number | null => {
-    const values = rates(name, each)
-    return values.length === 0 ? null : median(values)
-  }
-  const titles = contestants.map((each) => CONTESTANTS[each] ?? each)
-  const lines = names.map((name) => [
-    `${measurements[name]?.title}, ${measurements[name]?.unit}`,
-    ...contestants.map((each) => shown(rate(name, each), rate(name, 'czmq-remote'))),
-  ])
-  console.log(
-    `load ${loadavg()
-      .map((each) => each.toFixed(1))
-      .join(' ')}, Node ${process.version}\n`,
+  const load = loadavg().map((each) => each.toFixed(1))
+  console.log(`load ${load.join(' ')}, Node ${process.version}`)
+  print(
+    names,
+    chosen.filter(([, { isSecure }]) => !isSecure),
+    REFERENCES.plain,
+    samples,
   )
-  console.log(table(['in brackets: ÷ @czmq/remote', ...titles], lines))
-  const times = names.map((name) => [
-    measurements[name]?.title ?? '',
-    ...contestants.map((each) => {
-      const [client, server] = [
-        middle(of(name, each), (one) => one.client),
-        middle(of(name, each), (one) => one.server),
-      ]
-      return rate(name, each) === null ? '—' : `${client?.toFixed(1)} + ${server?.toFixed(1)}`
-    }),
-  ])
-  console.log(`\n${table(['microseconds of processor time a unit, client + server', ...titles], times)}`)
-  console.log(`\n${table(['goal', '@czmq/remote', ''], judged(rates))}`)
+  print(
+    names,
+    chosen.filter(([, { isSecure }]) => isSecure),
+    REFERENCES.secure,
+    samples,
+  )
   if ((loadavg()[0] ?? 0) > BUSY)
     console.log('\nThe machine is busy with other things: only processor time says much.')
+}
+
+function known<Value>(all: Record<string, Value>, name: string): Value {
+  const found = all[name]
+  if (!found) throw new Error(`there is no ${name}; there are ${Object.keys(all).join(', ')}`)
+  return found
+}
+
+function print(names: string[], columns: [string, Entry][], reference: string, samples: Samples): void {
+  if (columns.length === 0) return
+  const of = (name: string, each: string): Sample[] => samples.get(`${name} ${each}`) ?? []
+  const scale = (name: string): number => (measurements[name]?.unit === 'MB/s' ? 1.048_576 : 1)
+  const rate = (name: string, each: string): number | null =>
+    middle(of(name, each), (one) => (one.rate === null ? null : one.rate * scale(name)))
+  const time = (name: string, each: string, end: 'client' | 'server'): string | undefined =>
+    middle(of(name, each), (one) => one[end])?.toFixed(1)
+  const titles = columns.map(([, { title }]) => title)
+  const rates = names.map((name) => [
+    `${measurements[name]?.title}, ${measurements[name]?.unit}`,
+    ...columns.map(([each]) => shown(rate(name, each), rate(name, reference))),
+  ])
+  const times = names.map((name) => [
+    measurements[name]?.title ?? '',
+    ...columns.map(([each]) =>
+      rate(name, each) === null ? '—' : `${time(name, each, 'client')} + ${time(name, each, 'server')}`,
+    ),
+  ])
+  console.log(`\n${table(['in brackets: ÷ @czmq/remote', ...titles], rates)}`)
+  console.log(`\n${table(['microseconds of processor time a unit, client + server', ...titles], times)}`)
 }
 
 try {

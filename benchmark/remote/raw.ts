@@ -1,6 +1,7 @@
 import { setImmediate as turn } from 'node:timers/promises'
-import { Dealer, Router } from 'czmq'
+import { curveClient, curveServer, Dealer, Router } from 'czmq'
 import type { Client, Contestant } from './contestant.ts'
+import { curve } from './security.ts'
 
 /** As long as what @czmq/remote sends for the same call. */
 export const CALL = '{"id":100000,"interface":"bench","method":"add","ttl":60000,"args":[1,2]}'
@@ -14,6 +15,7 @@ class RawClient implements Client {
   #first = 0
 
   constructor(address: string) {
+    if (curve) curveClient(this.#dealer, { serverKey: curve.server.publicKey, certificate: curve.client })
     this.#dealer.connect(address)
     void this.#receive()
   }
@@ -61,6 +63,7 @@ class RawClient implements Client {
 export const contestant: Contestant = {
   async serve(address) {
     const router = new Router({ sendHighWaterMark: 0, receiveHighWaterMark: 0 })
+    if (curve) curveServer(router, { certificate: curve.server, allow: '*' })
     const bound = await router.bind(address)
     void (async () => {
       for await (const [id, empty, command] of router)

@@ -1,0 +1,47 @@
+import { resolve } from 'node:path'
+
+/** A column of the tables. */
+export interface Entry {
+  title: string
+  /** The module that has its {@link import('./contestant.ts').Contestant}. */
+  file: string
+  env: Record<string, string>
+  isSecure: boolean
+  /** The share of the work that it does, so that slow ones take about as long as the others. */
+  share: number
+  /** Whether it runs only if `--only` names it. */
+  isOptional: boolean
+}
+
+/** The names of those that the others are compared with, without and with encryption. */
+export const REFERENCES = { plain: 'czmq-remote', secure: 'czmq-remote-curve' }
+
+/**
+ * All contestants by name. Each has a twin that encrypts, whose name ends in `-curve` or `-tls`.
+ *
+ * @param keys - The folder with their keys.
+ * @param base - Another checkout, which is built.
+ */
+export function contestants(keys: string, base: string | undefined): Record<string, Entry> {
+  const twins = (name: string, security: 'CURVE' | 'TLS', given: Partial<Entry> & { title: string }) => {
+    const plain: Entry = { file: name, env: {}, isSecure: false, share: 1, isOptional: false, ...given }
+    const env = { ...plain.env, BENCH_KEYS: keys }
+    const secure = { ...plain, title: `${plain.title}, ${security}`, env, isSecure: true }
+    return { [name]: plain, [`${name}-${security.toLowerCase()}`]: secure }
+  }
+  const remote = (title: string, env: Entry['env']) => ({ title, file: 'czmq-remote', env })
+  const { 'remote-libzmq-curve': _sameAsDirect, ...libzmq } = twins('remote-libzmq', 'CURVE', {
+    title: '@czmq/remote on libzmq',
+    isOptional: true,
+  })
+  const other = base && { CZMQ_REMOTE: resolve(base, 'packages/remote/dist/index.js'), CZMQ_LIBRARY: '' }
+  return {
+    ...twins('raw', 'CURVE', { title: 'sockets alone' }),
+    ...twins('czmq-remote', 'CURVE', { title: '@czmq/remote' }),
+    ...twins('spin', 'CURVE', remote('`spin: 200`', { SPIN: '200' })),
+    ...libzmq,
+    ...(other && twins('base', 'CURVE', remote('base', other))),
+    ...twins('grpc', 'TLS', { title: 'gRPC', share: 0.25 }),
+    ...twins('capnweb', 'TLS', { title: "Cap'n Web", share: 0.25 }),
+  }
+}

@@ -1,0 +1,28 @@
+// The keys of the contestants that encrypt. They find them in the folder that BENCH_KEYS names.
+import { execFileSync } from 'node:child_process'
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { Certificate } from 'czmq'
+
+const folder = process.env.BENCH_KEYS
+
+/** Writes a CURVE certificate for each end, and a TLS certificate for the server. */
+export async function writeKeys(to: string): Promise<void> {
+  for (const name of ['server', 'client']) await Certificate.generate().save(join(to, name))
+  const key = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-keyout', 'tls.key']
+  const subject = ['-subj', '/CN=localhost', '-addext', 'subjectAltName=DNS:localhost,IP:127.0.0.1']
+  execFileSync('openssl', ['req', '-x509', ...key, ...subject, '-out', 'tls.crt'], { cwd: to, stdio: 'pipe' })
+}
+
+/** The certificates for CURVE; null if this process does not encrypt. */
+export const curve = folder
+  ? {
+      server: await Certificate.load(join(folder, 'server')),
+      client: await Certificate.load(join(folder, 'client')),
+    }
+  : null
+
+/** The server's key and certificate for TLS; null if this process does not encrypt. */
+export const tls = folder
+  ? { key: readFileSync(join(folder, 'tls.key')), cert: readFileSync(join(folder, 'tls.crt')) }
+  : null

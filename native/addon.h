@@ -6,6 +6,7 @@
 //      io/receive.c, io/send.c     receive and send frames
 //      io/receive-pool.c           large frames that are received without a copy
 //      io/send-pool.c              reusable memory for large frames that are sent
+//      io/yield.c                  yields the core while JavaScript busy-waits for a message
 //      io/signals.c                detects whether a signal for the program interrupted a call
 //      threads/worker-cleanup.c    closes the sockets and contexts of a worker when it ends
 //      threads/context-end.c       terminates contexts in the background; process exit waits for them
@@ -159,7 +160,8 @@ typedef struct {
 extern const export_t
     watcher_exports [], receive_exports [], send_exports [], headroom_exports [],
     worker_cleanup_exports [], context_end_exports [], actor_exports [], socket_owners_exports [],
-    exit_messages_exports [], koffi_exports [], signals_exports [], receive_pool_exports [], direct_exports [];
+    exit_messages_exports [], koffi_exports [], signals_exports [], receive_pool_exports [], direct_exports [],
+    yield_exports [];
 
 //  --------------------------------------------------------------------------
 //  Initialisation, once per process and before any other call. Each returns false if it fails.

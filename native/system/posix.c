@@ -3,7 +3,9 @@
 #if !defined (_WIN32)
 #include "system.h"
 #include <dirent.h>
+#include <poll.h>
 #include <pthread.h>
+#include <sched.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <sys/ioctl.h>
@@ -25,6 +27,15 @@ system_start_thread (void *(*function) (void *), void *argument)
     pthread_sigmask (SIG_SETMASK, &before, NULL);
     pthread_attr_destroy (&attributes);
     return reason == 0;
+}
+
+bool
+system_yield (const uv_loop_t *loop)
+{
+    if (poll (&(struct pollfd) { .fd = uv_backend_fd (loop), .events = POLLIN }, 1, 0) != 0)
+        return false;
+    sched_yield ();
+    return true;
 }
 
 void

@@ -18,6 +18,10 @@ enum { SYSTEM_HAS_SHORT_WAITS = true };
 bool
     system_start_thread (void *(*function) (void *), void *argument);
 
+//  Lets other threads run, unless the loop has events to handle; returns whether it did. Windows does not show these.
+bool
+    system_yield (const uv_loop_t *loop);
+
 //  Writes to stderr, and ignores errors.
 void
     system_write_stderr (const char *text, size_t size);

@@ -36,6 +36,14 @@ system_start_thread (void *(*function) (void *), void *argument)
     return true;
 }
 
+bool
+system_yield (const uv_loop_t *loop)
+{
+    (void) loop;
+    SwitchToThread ();
+    return true;
+}
+
 void
 system_write_stderr (const char *text, size_t size)
 {

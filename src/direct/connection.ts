@@ -1,5 +1,7 @@
+import { AsyncResource } from 'node:async_hooks'
 // Not the global ones: fake timers in a program's tests must not stop its connections
 import { clearTimeout, setImmediate, setTimeout } from '../common/timers.ts'
+import { Spinner } from '../event-loop/spinner.ts'
 import type { NativeSocket, Reactor } from './reactor.ts'
 import { type DecoderLimits, ZmtpDecoder } from './zmtp/decoder.ts'
 import { encodeInto, encodeParts, type Frame } from './zmtp/encoder.ts'
@@ -22,6 +24,8 @@ const scratch = Buffer.allocUnsafeSlow(SLAB_SIZE)
 export interface ConnectionLimits extends DecoderLimits {
   /** Milliseconds that the peer has for its handshake. The default is libzmq's, 30 000. */
   handshakeTimeout?: number
+  /** Microseconds for which the connection busy-waits for a message after it has sent one. The default is 0. */
+  spin?: number
   /**
    * Whether a message is one of the protocol. Any bytes pass as ZMTP 1.0, also an HTTP request. So until such a peer has sent a valid message, it is
    * disconnected when it is silent for `handshakeTimeout`.
@@ -65,6 +69,7 @@ export class Connection {
   readonly #isValid: ConnectionLimits['isValid']
   readonly #decoder: ZmtpDecoder
   readonly #unwatch: () => void
+  readonly #spinner: Spinner | null
   #events = NO_EVENTS
   /** Runs until the peer has shown that it speaks ZMTP. */
   #handshake: NodeJS.Timeout | null
@@ -86,6 +91,17 @@ export class Connection {
     this.#decoder = new ZmtpDecoder(role, limits)
     this.#unwatch = reactor.watch(socket, () => this.receive())
     this.#handshake = setTimeout(() => this.#timeOut(), limits.handshakeTimeout ?? 30_000)
+    this.#spinner = limits.spin ? this.#newSpinner(limits.spin, reactor) : null
+  }
+
+  #newSpinner(limit: number, { yieldCore }: Reactor): Spinner {
+    // Otherwise messages would be handled in the asynchronous context of the last sender
+    const scope = new AsyncResource('czmq:socket')
+    const poll = (): boolean => {
+      scope.runInAsyncScope(this.receive, this)
+      return !this.#closed
+    }
+    return new Spinner(limit, { poll, yieldCore })
   }
 
   /** Sets the listeners. */
@@ -120,6 +136,7 @@ export class Connection {
     if (!this.#isReady) this.#continueHandshake()
     const { messages } = this.#decoder
     this.#decoder.messages = []
+    if (messages.length > 0) this.#spinner?.arrived()
     if (this.#handshake && this.#isReady && this.#bytes > before) this.#checkPeer(messages)
     if (this.#isReady && !this.#closed && (messages.length > 0 || this.#waited > 0))
       this.#events.received(messages, this.#waited)
@@ -198,6 +215,7 @@ export class Connection {
     const size = this.#version === 1 ? -1 : encodeInto(scratch, frames, first)
     if (size < 0) this.#write(encodeParts(frames.slice(first), this.#version ?? 3))
     else if (this.#native.write(this.#socket, scratch, size)) this.#flushSoon()
+    this.#spinner?.begin()
     return true
   }
 

@@ -62,12 +62,15 @@ interface Addon {
   reference(watcher: object): void
   unreference(watcher: object): void
   close(watcher: object): void
+  yieldCore: () => boolean
 }
 
 /** The direct sockets of this thread in its event loop. They keep the process alive. */
 export class Reactor {
   readonly native: Functions
   readonly notifier: NativeSocket
+  /** Lets other threads run. Returns false, without doing so, if the event loop has events to handle. */
+  readonly yieldCore: () => boolean
   readonly #addon: Addon
   readonly #watcher: object
   readonly #subscribers = new Map<number, () => void>()
@@ -77,6 +80,7 @@ export class Reactor {
     this.#addon = addon
     this.native = native
     this.notifier = notifier
+    this.yieldCore = addon.yieldCore
     this.#watcher = addon.watch(native.descriptor(notifier), () => {
       const count = native.news(notifier, this.#news)
       for (const each of this.#news.subarray(0, count)) this.#subscribers.get(each)?.()

@@ -10,6 +10,7 @@ export function addonBackend(): IoBackend | null {
     found && {
       way: 'addon',
       watch: (descriptor, onReady) => new AddonWatcher(found, descriptor, onReady),
+      yieldCore: found.yieldCore,
       drain: (socket, into, most) => {
         const count = found.drain(socket, into.slab, into.offset, into.sizes, into.large, most)
         if (into.large.length > 0) freeLater(found)

@@ -8,7 +8,7 @@ import type { IoBackend } from './watcher.ts'
 import './thread-pool.ts'
 
 export type { Frames, IoBackend, Send, SendParts, Watcher } from './watcher.ts'
-export { FRAME_LARGE, FRAME_MORE, MOST_PARTS, SMALL_SIZE } from './watcher.ts'
+export { FRAME_LARGE, FRAME_MORE, MOST_METADATA_FRAMES, MOST_PARTS, SMALL_SIZE } from './watcher.ts'
 
 const NOT_BUILT =
   "CZMQ_EVENT_LOOP is 'addon', but the addon could not be loaded. Run npm run build:native, or unset the variable to use poll(2)."

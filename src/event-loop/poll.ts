@@ -43,13 +43,14 @@ let pause: NodeJS.Timeout | undefined
  * terminating a worker while a function is bound can abort the process.
  */
 export function pollBackend(): IoBackend {
-  descriptorCalls()
+  const { yieldCore } = descriptorCalls()
   bindDrain()
   bindMessages()
   bindThreadEnd()
   return {
     way: 'poll',
     watch,
+    yieldCore,
     drain: drainFrames,
     receiveInto: receiveInto,
     sender:

@@ -33,6 +33,9 @@ export const FRAME_LARGE = 2
 /** The largest frame that is stored in the slab. A drain needs this much free space there. */
 export const SMALL_SIZE = 4096
 
+/** The maximum number of connection properties that a drain appends to each message. */
+export const MOST_METADATA_FRAMES = 8
+
 /** Copies and sends one frame, by default with `ZMQ_DONTWAIT`. Returns undefined, or errno. */
 export type Send = (frame: Uint8Array | string, flags?: number) => number | undefined
 
@@ -49,6 +52,8 @@ export type SendParts = (...frames: (Uint8Array | string)[]) => number | undefin
 export interface IoBackend {
   readonly way: 'addon' | 'poll'
   watch: (descriptor: number, onReady: () => void) => Watcher
+  /** Lets other threads run. Returns false, without doing so, if the event loop is known to have events. */
+  yieldCore: () => boolean
   /**
    * Receives up to `most` available messages. Returns the number of frames, or -errno. It may stop in the
    * middle of a message; the next call continues.

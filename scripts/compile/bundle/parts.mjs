@@ -35,6 +35,7 @@ const LATE = [
     'raw/binding/all-classes.ts',
     'raw/binding/parameters.ts',
     'raw/binding/variadic.ts',
+    'raw/io/drain.ts',
     'raw/io/known-peers.ts',
     'raw/io/labelled-frames.ts',
     'raw/io/thread-safe.ts',

@@ -1,6 +1,6 @@
 // The tables of docs/guide/options.md, from the comments of the options in src/sockets.
 
-/** A property whose comment names its option in C. */
+/** A property whose comment names its option in C, or says `C: none`. */
 interface Option {
   /** The interface or class that declares it. */
   readonly owner: string
@@ -21,7 +21,7 @@ const SPECIFIC = 'Specific socket types'
 
 const DECLARATION = /^export (?:interface|class) (\w+)([^{]*)\{(?:\}|.*?^\})/gms
 const MEMBER =
-  /\/\*\*((?:(?!\*\/).)*?)\* C: (`ZMQ_[^\n]*)(?:(?!\*\/).)*\*\/\s*(readonly |get )?(\w+)(:|\(\):)/gs
+  /\/\*\*((?:(?!\*\/).)*?)\* C: (`ZMQ_[^\n]*|none)(?:(?!\*\/).)*\*\/\s*(readonly |get )?(\w+)(:|\(\):)/gs
 
 /** Replaces the rows of the page's tables. `sources` is the text of all files that declare options or classes of sockets. */
 export function withOptionTables(page: string, sources: string): string {

@@ -28,6 +28,7 @@ interface Calls {
   receive: Callable
   data: Callable
   more: Callable
+  property: Callable
   copy: Callable
   close: Callable
   initialise: Callable
@@ -47,6 +48,7 @@ function bound(): Calls {
     receive: retryOnEintr(bindReceive()),
     data: handle.func('void *zmq_msg_data(void *)'),
     more: handle.func('int zmq_msg_more(void *)'),
+    property: handle.func('const char *zmq_msg_gets(void *, const char *)'),
     close: handle.func('int zmq_msg_close(void *)'),
     initialise,
     copy: c.func('void *memcpy(void *, void *, size_t)'),
@@ -59,23 +61,45 @@ export function bindDrain(): void {
   bound()
 }
 
-/** What the addon's `drain` does, with one call for each step: the number of frames, or -errno. */
-export function drainFrames(socket: Pointer, into: FrameRoom, most: number): number {
-  const { receive, more, message } = bound()
+/**
+ * What the addon's `drain` does, with one call for each step: the number of frames, or -errno.
+ *
+ * @param properties - The connection properties whose values are appended to each message as frames.
+ */
+export function drainFrames(
+  socket: Pointer,
+  into: FrameRoom,
+  most: number,
+  properties: readonly string[] = [],
+): number {
+  const { receive, more, property, message } = bound()
+  const { slab, sizes } = into
   let frames = 0
   let messages = 0
   let large = 0
   let { offset } = into
-  const fits = () => frames < into.sizes.length && into.slab.length - offset >= SMALL_SIZE
+  const fits = () => frames + properties.length < sizes.length && slab.length - offset >= SMALL_SIZE
+  const appendValue = (name: string, index: number): void => {
+    const value = (property(message, name) as string | null) ?? ''
+    const follows = index + 1 < properties.length ? FRAME_MORE : 0
+    const isSmall = 3 * value.length <= slab.length - offset
+    const size = isSmall ? slab.write(value, offset) : 0
+    if (!isSmall) into.large.push(Buffer.from(value))
+    sizes[frames++] = (isSmall ? size << 2 : FRAME_LARGE) | follows
+    offset += (size + 7) & ~7
+  }
   while (messages < most && large < LARGE_BUDGET && fits()) {
     const size = receive(message, socket, DONTWAIT) as number
     if (size < 0) return frames || -lastErrno()
-    const follows = more(message) ? FRAME_MORE : 0
+    const isLast = !more(message)
     if (size > SMALL_SIZE) large += keepLarge(into, size)
-    else copySmall(into.slab, offset, size)
-    into.sizes[frames++] = (size > SMALL_SIZE ? FRAME_LARGE : size << 2) | follows
+    else copySmall(slab, offset, size)
+    const follows = isLast && properties.length === 0 ? 0 : FRAME_MORE
+    sizes[frames++] = (size > SMALL_SIZE ? FRAME_LARGE : size << 2) | follows
     if (size <= SMALL_SIZE) offset += (size + 7) & ~7
-    if (!follows) messages++
+    if (isLast) properties.forEach(appendValue)
+    if (isLast) messages++
+    freeCopied(size)
   }
   return frames
 }
@@ -89,7 +113,6 @@ function keepLarge(into: FrameRoom, size: number): number {
   const { copy, data, message } = bound()
   const buffer = Buffer.allocUnsafeSlow(size)
   copy(buffer, data(message), size)
-  freeCopied(size)
   into.large.push(buffer)
   return size
 }

@@ -17,7 +17,7 @@ export interface AddonFile extends AddonOrigin {
 }
 
 /** Changed together with what the addon exports: one that was built for other sources would be called wrongly. */
-const INTERFACE = 12
+const INTERFACE = 13
 
 let found: AddonFile | null | undefined
 

@@ -9,6 +9,8 @@ export interface Addon {
   reference: (watcher: object) => void
   unreference: (watcher: object) => void
   close: (watcher: object) => void
+  /** Lets other threads run. Returns false, without doing so, if the event loop has events to handle. */
+  yieldCore: () => boolean
   drain: (
     socket: bigint,
     slab: Uint8Array,

@@ -15,6 +15,8 @@ export interface DescriptorCalls {
   poll: (descriptors: readonly number[], milliseconds: number, done: (ready: boolean[]) => void) => void
   /** Which of them can be read now. */
   look: (descriptors: readonly number[]) => boolean[]
+  /** Lets other threads run; returns whether that worked. */
+  yieldCore: () => boolean
 }
 
 const POLLIN = 1
@@ -55,6 +57,7 @@ function bind(): DescriptorCalls {
   const fcntl = libc.func('int fcntl(int, int, ...)') as Callable
   const write = libc.func('int64_t write(int, void *, size_t)') as Callable
   const poll = libc.func('int poll(void *, unsigned long, int)')
+  const schedYield = libc.func('int sched_yield()') as Callable
   const byte = Buffer.alloc(1)
   return {
     pipe: () => {
@@ -74,6 +77,7 @@ function bind(): DescriptorCalls {
       ;(poll as Callable)(memory, descriptors.length, 0)
       return readyOf(memory)
     },
+    yieldCore: () => schedYield() === 0,
   }
 }
 

@@ -87,6 +87,14 @@ export interface Router extends Readable, Writable, RoutingIdOptions, ProbeRoute
    * C: `ZMQ_ROUTER_NOTIFY`
    */
   notify: number
+  /**
+   * The names of at most 8 connection properties, such as `'User-Id'`, whose values are appended to each received message, as
+   * one frame each; none by default. The frame of a missing property is empty. Set it before `bind` and `connect`, or it
+   * throws `EBUSY`. It does not apply to `types.Message.recv` and the namespaces.
+   *
+   * C: none
+   */
+  metadataFrames: readonly string[]
 }
 Object.assign(Router.prototype, readable, writable)
 defineOptions(
@@ -98,6 +106,7 @@ defineOptions(
   'probeRouter',
   'mandatory',
   'handover',
+  'metadataFrames',
   ['notify', 'routerNotify'],
 )
 

@@ -203,7 +203,7 @@ export class Core {
 
   #newWatcher(): Watcher {
     const descriptor = this.#signal?.descriptor ?? descriptorOf(this.pointer)
-    return this.backend.watch(descriptor, () => this.#onReady())
+    return this.backend.watch(descriptor, () => this.onReady())
   }
 
   #watch(watcher: Watcher): void {
@@ -302,7 +302,8 @@ export class Core {
     if (channels.close.hasSubscribers) this.publish('close', {})
   }
 
-  #onReady(): void {
+  /** Serves the waiting calls with a new budget, as when the descriptor is readable. */
+  onReady(): void {
     if (this.closed) return
     this.#budget = nextBudget()
     this.#signal?.clear()

@@ -1,7 +1,14 @@
 import * as threads from 'node:worker_threads'
 import { CzmqError, errnoName } from '../../common/errors.ts'
-import { FRAME_LARGE, FRAME_MORE, type Frames, SMALL_SIZE } from '../../event-loop/index.ts'
+import {
+  FRAME_LARGE,
+  FRAME_MORE,
+  type Frames,
+  MOST_METADATA_FRAMES,
+  SMALL_SIZE,
+} from '../../event-loop/index.ts'
 import { transferFailureOf } from '../../guards/failure.ts'
+import { drainFrames } from '../../raw/io/drain.ts'
 import type { Core, WaitQueue } from './core.ts'
 import { channels } from './diagnostics.ts'
 
@@ -46,6 +53,8 @@ function newFrames(): Frames {
   return { slab: Buffer.alloc(0), offset: 0, sizes: frameSizes, large: [] }
 }
 
+const NO_NAMES: readonly string[] = []
+
 /** Replaces a message that was returned to the program, so that the socket does not keep it alive. */
 const HANDED_OUT: ReceivedMessage = []
 
@@ -75,6 +84,8 @@ export abstract class Inbox implements WaitQueue {
   #partial: ReceivedMessage | null = null
   /** The maximum number of messages per drain; 1 turns read-ahead off. */
   prefetchLimit = PREFETCH
+  /** The connection properties that are appended to each message. */
+  metadataFrames = NO_NAMES
   #shared = false
   /** Whether the last drain emptied libzmq's queue, rather than stopping at a limit. */
   #isDrained = false
@@ -206,7 +217,12 @@ export abstract class Inbox implements WaitQueue {
     if (frames.slab.length - frames.offset < SMALL_SIZE) this.#newSlab()
     // Left by a drain that threw, perhaps of another socket
     if (frames.large.length > 0) frames.large = []
-    const count = this.#core.backend.drain(this.#core.pointer, frames, this.#shared ? 1 : this.prefetchLimit)
+    const { backend, pointer } = this.#core
+    const most = this.#shared ? 1 : this.prefetchLimit
+    const count =
+      this.metadataFrames.length === 0
+        ? backend.drain(pointer, frames, most)
+        : drainFrames(pointer, frames, most, this.metadataFrames)
     this.#core.markUsed(this)
     if (count < 0) return this.#throwUnlessEmpty(-count) ?? false
     this.#assembleMessages(count)
@@ -269,7 +285,8 @@ export abstract class Inbox implements WaitQueue {
     this.#partial = message
     const used = offset - this.#frames.offset
     this.#frames.offset = offset
-    const hadSpace = count < sizes.length && slab.length - offset >= SMALL_SIZE && nextLarge === 0
+    const hadSpace =
+      count + MOST_METADATA_FRAMES < sizes.length && slab.length - offset >= SMALL_SIZE && nextLarge === 0
     this.#isDrained = hadSpace && this.#inbox.length < (this.#shared ? 1 : this.prefetchLimit)
     if (nextLarge > 0) this.#chargeLarge()
     if (this.#frames === firstFrames) this.#useAllowance(used)

@@ -1,4 +1,5 @@
 import { AsyncResource } from 'node:async_hooks'
+import { Spinner } from '../../event-loop/spinner.ts'
 import { POLLIN } from '../../raw/generated/constants.ts'
 import type { Core } from './core.ts'
 import { Inbox, isOutOfTurn, PREFETCH, type ReceivedMessage } from './inbox.ts'
@@ -21,6 +22,7 @@ export class Receiver extends Inbox {
   /** The default timeout in milliseconds; -1 means no limit. */
   timeout = -1
   #isDelivering = false
+  #spinner: Spinner | null = null
 
   constructor(core: Core) {
     super(core)
@@ -30,6 +32,19 @@ export class Receiver extends Inbox {
 
   get waiting(): boolean {
     return this.#pending.size > 0
+  }
+
+  /** How many microseconds a waiting call spins before the thread may sleep. */
+  get spin(): number {
+    return this.#spinner?.limit ?? 0
+  }
+
+  set spin(limit: number) {
+    const poll = (): boolean => {
+      if (this.waiting) this.#core.onReady()
+      return this.waiting
+    }
+    this.#spinner = limit > 0 ? new Spinner(limit, { poll, yieldCore: this.#core.backend.yieldCore }) : null
   }
 
   readonly #take = (): ReceivedMessage | undefined => this.take()
@@ -113,6 +128,7 @@ export class Receiver extends Inbox {
     this.#isDelivering = true
     try {
       for (let first = this.take(); first; first = this.take()) {
+        this.#spinner?.arrived()
         const messages = this.takeMore([first], PREFETCH)
         const { uses } = this.#core
         if (!deliver(messages) || this.#core.closed || !this.#core.hasBudget) return
@@ -136,8 +152,14 @@ export class Receiver extends Inbox {
         next.fail(error)
       }
       this.#pending.shift()
+      this.#spinner?.arrived()
     }
-    if (this.#pending.size > 0) this.#core.wait()
+    if (this.#pending.size > 0) this.#awaitMessage()
+  }
+
+  #awaitMessage(): void {
+    this.#core.wait()
+    this.#spinner?.begin()
   }
 
   override end(): void {
@@ -170,7 +192,7 @@ export class Receiver extends Inbox {
         this.#pending.remove(pending)
         this.#core.scheduleServe()
       })
-      this.#core.wait()
+      this.#awaitMessage()
     } catch (error) {
       this.#pending.remove(pending)
       waiter.reject(error)

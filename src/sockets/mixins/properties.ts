@@ -15,6 +15,7 @@ import {
 } from '../options/access.ts'
 import { classProperties, generalProperties, type Property } from '../options/table.ts'
 import { numberedOptions } from './numbered-options.ts'
+import { ownOptions } from './own-options.ts'
 import { subscriptionsChanged } from './subscriptions.ts'
 
 /** Socket options as properties: defined on the prototypes of the classes that have them. */
@@ -24,12 +25,21 @@ const remembered = new WeakMap<Socket, Map<Property, OptionValue>>()
 /** Defines option properties. Each has its name in the table, or another name if given as `[name, entry]`. */
 export function defineOptions(
   prototype: Socket,
-  ...names: (keyof typeof classProperties | [name: string, entry: keyof typeof classProperties])[]
+  ...names: (
+    | keyof typeof classProperties
+    | keyof typeof ownOptions
+    | [name: string, entry: keyof typeof classProperties]
+  )[]
 ): void {
   for (const each of names) {
     const [name, entry] = typeof each === 'string' ? [each, each] : each
-    define(prototype, name, classProperties[entry])
+    if (isOwn(entry)) Object.defineProperty(prototype, name, { configurable: true, ...ownOptions[entry] })
+    else define(prototype, name, classProperties[entry])
   }
+}
+
+function isOwn(name: string): name is keyof typeof ownOptions {
+  return Object.hasOwn(ownOptions, name)
 }
 
 for (const [name, property] of Object.entries(generalProperties)) define(Socket.prototype, name, property)

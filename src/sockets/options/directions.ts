@@ -19,6 +19,13 @@ export interface ReadableOptions {
    * C: `ZMQ_RCVTIMEO`
    */
   receiveTimeout: number
+  /**
+   * How many microseconds a receiving call busy-waits for its message before the thread sleeps, at most 10000; 0 (the default)
+   * turns that off. It shortens round trips, and costs CPU time. Takes effect with the next wait.
+   *
+   * C: none
+   */
+  spin: number
 }
 
 /** The options of sockets that can send. */
@@ -125,6 +132,6 @@ export interface TopicsCountOption {
 }
 
 /** The names in {@link ReadableOptions}. */
-export const receiving = ['receiveBufferSize', 'receiveHighWaterMark', 'receiveTimeout'] as const
+export const receiving = ['receiveBufferSize', 'receiveHighWaterMark', 'receiveTimeout', 'spin'] as const
 /** The names in {@link WritableOptions}. */
 export const sending = ['multicastHops', 'sendBufferSize', 'sendHighWaterMark', 'sendTimeout'] as const

@@ -53,6 +53,11 @@ export interface ContextOptions {
   handshake?: ClientHandshake
   /** The heartbeat settings. A field that is left out keeps its default. */
   heartbeat?: Partial<Heartbeat>
+  /**
+   * How many **microseconds** a call busy-waits for its reply before the thread sleeps, at most 10 000. It shortens calls that are
+   * made one after the other, and costs CPU time. Default: 0, which turns it off.
+   */
+  spin?: number
   /** The context of the sockets. If it is set, all connections use libzmq, also those that could be direct. */
   context?: SocketContext
   /** Where those are who name the services: it connects to none that they would not reach. @internal */
@@ -67,6 +72,11 @@ const DURATION: Kind = {
 }
 /** Those of a heartbeat. */
 export const HEARTBEAT_OPTIONS = withFields({ interval: DURATION, timeout: DURATION })
+/** The range of the option of czmq's sockets. */
+export const SPIN: Kind = {
+  is: 'a whole number of microseconds from 0 to 10000',
+  accepts: (value) => typeof value === 'number' && Number.isInteger(value) && value >= 0 && value <= 10_000,
+}
 /** Those of discovery. */
 export const DISCOVERY = withFields({
   interval: TIME,
@@ -96,6 +106,7 @@ export const CONTEXT_OPTIONS: OptionNames<ContextOptions> = {
   nameserver: TEXT_OR_TEXTS,
   patience: TIME,
   reach: true,
+  spin: SPIN,
   timeout: TIME,
 }
 

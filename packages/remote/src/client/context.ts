@@ -163,10 +163,10 @@ export class Context {
   }
 
   #old(endpoint: string, name: string, key: string | undefined): ZeroJson10Route {
-    const { context } = this.#options
+    const { context, spin } = this.#options
     const certificate = this.#certificateFor(key)
     const token = (): string | undefined => this.#token.for({ interface: name })
-    const route = new ZeroJson10Route({ endpoint, interface: name, key, certificate, context, token })
+    const route = new ZeroJson10Route({ endpoint, interface: name, key, certificate, context, spin, token })
     this.#legacy.add(route)
     return route
   }
@@ -210,7 +210,7 @@ export class Context {
     const id = channelId(endpoint, key)
     const known = this.#channels.get(id)
     if (known) return known
-    const { context, heartbeat, connectTimeout = 5000 } = this.#options
+    const { context, heartbeat, spin, connectTimeout = 5000 } = this.#options
     const { patience = 1000, linger = 30_000, reach = 'process' } = this.#options
     // Also what a nameserver has said, whom they have named
     if (!reaches(reach, endpoint)) throw outOfReach(endpoint)
@@ -220,6 +220,7 @@ export class Context {
       certificate: this.#certificateFor(key),
       context,
       heartbeat: heartbeatOf(heartbeat),
+      spin,
       connectTimeout,
       patience,
       linger,

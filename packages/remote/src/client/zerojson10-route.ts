@@ -18,6 +18,7 @@ export interface ZeroJson10Options {
   key: string | undefined
   certificate: Identity | undefined
   context: SocketContext | undefined
+  spin: number | undefined
   /** Who we are, for calls that do not say so themselves. */
   token: () => string | undefined
 }
@@ -150,8 +151,8 @@ export class ZeroJson10Route implements Route {
   #connected(): Dealer {
     if (this.#closed) throw new ServiceNotAvailable('The connection was closed')
     if (this.#dealer) return this.#dealer
-    const { endpoint, key, certificate, context } = this.#options
-    const dealer = new Dealer({ context, linger: 0, ...(isIpv6(endpoint) && { ipv6: true }) })
+    const { endpoint, key, certificate, context, spin } = this.#options
+    const dealer = new Dealer({ context, spin, linger: 0, ...(isIpv6(endpoint) && { ipv6: true }) })
     secureClient(dealer, key, certificate)
     dealer.connect(endpoint)
     this.#dealer = dealer

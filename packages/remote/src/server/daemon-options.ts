@@ -1,5 +1,5 @@
 import type { Context as SocketContext } from 'czmq'
-import { DISCOVERY, HEARTBEAT_OPTIONS } from '../client/context-options.ts'
+import { DISCOVERY, HEARTBEAT_OPTIONS, SPIN } from '../client/context-options.ts'
 import {
   FLAG,
   FUNCTION,
@@ -64,6 +64,11 @@ export interface DaemonOptions extends ServerSecurity, RegistrationOptions, Rule
   handshake?: ServerHandshake
   /** Whether calls are counted, for `daemon.metrics` and the interface `org.czmq.metrics`. */
   metrics?: boolean
+  /**
+   * How many **microseconds** the daemon busy-waits for the next call before the thread sleeps, at most 10 000. It shortens calls
+   * that are made one after the other, and costs CPU time. Default: 0, which turns it off.
+   */
+  spin?: number
   /** The context of the sockets. If it is set, all connections use libzmq, also those that could be direct. */
   context?: SocketContext
 }
@@ -95,5 +100,6 @@ export const DAEMON_OPTIONS: OptionNames<DaemonOptions> = {
   otherwise: true,
   rules: true,
   service: TEXT,
+  spin: SPIN,
   stacks: true,
 }

@@ -12,6 +12,8 @@ export interface ClientSocketOptions {
   certificate: Identity | undefined
   context: SocketContext | undefined
   heartbeat: Heartbeat
+  /** Microseconds of busy-waiting for a message. */
+  spin?: number | undefined
   /** Where those are who have named the endpoint. */
   reach: NetworkScope
 }

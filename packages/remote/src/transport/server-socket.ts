@@ -34,6 +34,8 @@ export interface ServerSocketOptions extends ServerSecurity {
   /** Where no signs of life are asked for. */
   legacyAddress: string | undefined
   heartbeat: Heartbeat
+  /** Microseconds of busy-waiting for a message. */
+  spin?: number | undefined
   maxMessageSize: number
   context: Context | undefined
 }
@@ -47,6 +49,12 @@ export interface FlushMarker {
 /** The size of a frame beyond which its connection is closed; -1 means no limit. The daemon itself refuses smaller ones, with an error. */
 export function largestFrame({ maxMessageSize }: ServerSocketOptions): number {
   return maxMessageSize < 0 ? -1 : Math.max(maxMessageSize, LARGEST_FRAME)
+}
+
+/** Where the clients of these addresses can be; null if that depends on the client. */
+export function commonScope(addresses: readonly string[]): NetworkScope | null {
+  const [where = null, ...others] = new Set(addresses.map((each) => scopeOf([each])))
+  return others.length > 0 || where === 'anywhere' ? null : where
 }
 
 /** The socket of a daemon. */
@@ -63,8 +71,7 @@ export abstract class ServerSocket {
   protected constructor(places: readonly string[], legacyAddress: string | null) {
     this.legacyAddress = legacyAddress
     this.places = places
-    const [where = null, ...others] = new Set(places.map((each) => scopeOf([each])))
-    this.#where = others.length > 0 || where === 'anywhere' ? null : where
+    this.#where = commonScope(places)
   }
 
   abstract readonly transport: Transport

@@ -41,7 +41,7 @@ export class DirectClientSocket implements ClientSocket {
   }
 
   begin(): void {
-    const options = directOptions(this.#options.heartbeat, LINGER, -1)
+    const options = directOptions(this.#options, LINGER, -1)
     this.#connection = connect(this.#endpoint, options, this.#isEager ? 'eager' : 'stepwise')
     this.#connection.start({
       ready: (peer) => this.#greeted(peer),

@@ -4,7 +4,11 @@ import { LARGEST_FRAME } from '../fragmentation.ts'
 import { type Heartbeat, heartbeatOptions } from '../heartbeat.ts'
 
 /** The options of direct sockets. Of a message with too many frames, enough remain for it to be refused as too large. */
-export function directOptions(heartbeat: Heartbeat, linger: number, largestFrame: number): DirectOptions {
+export function directOptions(
+  { heartbeat, spin = 0 }: { heartbeat: Heartbeat; spin?: number | undefined },
+  linger: number,
+  largestFrame: number,
+): DirectOptions {
   const limits = { largestFrame, usualFrame: LARGEST_FRAME, mostFrames: 2 * MOST_ATTACHMENTS }
-  return { linger, ...limits, ...heartbeatOptions(heartbeat) }
+  return { linger, spin, ...limits, ...heartbeatOptions(heartbeat) }
 }

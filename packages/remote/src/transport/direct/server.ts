@@ -54,7 +54,7 @@ export class DirectServerSocket extends ServerSocket {
   /** Listens at all endpoints, or throws and listens at none. */
   static listen(endpoints: readonly Endpoint[], options: ServerSocketOptions): DirectServerSocket {
     const isValid = (frames: readonly Buffer[]): boolean => commandOf(frames) !== undefined
-    const settings = { ...directOptions(options.heartbeat, LINGER, largestFrame(options)), isValid }
+    const settings = { ...directOptions(options, LINGER, largestFrame(options)), isValid }
     const listeners = new Map<Endpoint, Listener>()
     try {
       // Ports first: a path stays behind, and could not be bound by another attempt

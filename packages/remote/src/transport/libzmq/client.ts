@@ -58,11 +58,12 @@ export class LibzmqClientSocket implements ClientSocket {
   }
 
   #connect(endpoint: string): void {
-    const { context, heartbeat, key, certificate } = this.#options
+    const { context, heartbeat, key, certificate, spin } = this.#options
     const dealer = new Dealer({
       context,
       ...(isIpv6(endpoint) && { ipv6: true }),
       linger: 0,
+      spin,
       reconnectInterval: NEVER,
       sendHighWaterMark: 0,
       receiveHighWaterMark: 0,

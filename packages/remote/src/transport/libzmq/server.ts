@@ -1,9 +1,10 @@
-import { Context, Router, types, zsocket } from 'czmq'
-import type { Frame } from '../../protocol/messages.ts'
+import { Context, Router, zsocket } from 'czmq'
+import { commandIn, type Frame } from '../../protocol/messages.ts'
 import { isIpv6, secureServer } from '../curve.ts'
 import { heartbeatOptions } from '../heartbeat.ts'
 import {
   AT_ONCE,
+  commonScope,
   type FlushMarker,
   type Incoming,
   LINGER,
@@ -17,7 +18,8 @@ import { refusal } from './unauthenticated.ts'
 
 /** Behind the client's id and the delimiter. */
 const HELLO_AT = 2
-const HELLO = Buffer.from('HELLO')
+/** What libzmq knows of the sender of a message. */
+const METADATA = ['User-Id', 'Peer-Address']
 
 /** A daemon's ROUTER of libzmq. */
 export class LibzmqServerSocket extends ServerSocket {
@@ -65,39 +67,30 @@ export class LibzmqServerSocket extends ServerSocket {
 
   /** Hands out messages until it is closed. */
   async serve(received: Received): Promise<void> {
-    while (!this.#router.closed) {
-      try {
-        await (this.#hasKeys || this.needsPeers ? this.#withPeers(received) : this.#plainly(received))
-      } catch {
-        if (!this.#router.closed) this.close()
-      }
+    const hasMetadata = this.#router.metadataFrames.length > 0
+    try {
+      await this.#router.consume((messages) => {
+        const incoming = hasMetadata
+          ? this.#identified(messages)
+          : messages.map((frames) => ({ frames, key: null }))
+        received(incoming, messages.length >= AT_ONCE, 0)
+      })
+    } catch {
+      if (!this.#router.closed) this.close()
     }
   }
 
-  #plainly(received: Received): Promise<void> {
-    return this.#router.consume((messages) =>
-      received(
-        messages.map((frames) => ({ frames, key: null })),
-        messages.length >= AT_ONCE,
-        0,
-      ),
-    )
-  }
-
-  /** What libzmq knows of who has sent a message takes longer to receive. */
-  async #withPeers(received: Received): Promise<void> {
-    while (!this.#router.closed) {
-      const messages: Incoming[] = []
-      do {
-        using message = await types.Message.recv(this.#router)
-        const frames = message.contents
-        if (frames[0] && frames[HELLO_AT]?.equals(HELLO))
-          this.peers.set(frames[0], message.metadata('Peer-Address') ?? '')
-        if (this.#hasKeys) this.#admit(frames, message.metadata('User-Id') || null, messages)
-        else messages.push({ frames, key: null })
-      } while (messages.length < AT_ONCE && !this.#router.closed && this.#router.readable)
-      received(messages, messages.length >= AT_ONCE, 0)
+  /** Takes the frames of {@link METADATA} off messages. */
+  #identified(messages: Buffer[][]): Incoming[] {
+    const incoming: Incoming[] = []
+    for (const frames of messages) {
+      const address = frames.pop()
+      const key = frames.pop()
+      if (frames[0] && commandIn(frames[HELLO_AT]) === 'HELLO') this.peers.set(frames[0], String(address))
+      if (this.#hasKeys) this.#admit(frames, key?.toString() || null, incoming)
+      else incoming.push({ frames, key: null })
     }
+    return incoming
   }
 
   /** Where keys count nobody is heard without one. */
@@ -152,14 +145,17 @@ function plainly(address: string): string {
 }
 
 function routerOf(options: ServerSocketOptions, context: Context | undefined): Router {
-  const { addresses, legacyAddress = '', heartbeat } = options
+  const { addresses, legacyAddress, certificate, heartbeat, spin } = options
+  const all = legacyAddress === undefined ? addresses : [...addresses, legacyAddress]
   return new Router({
     context,
-    ...([...addresses, legacyAddress].some(isIpv6) && { ipv6: true }),
+    ...(all.some(isIpv6) && { ipv6: true }),
     linger: LINGER,
     mandatory: true,
+    spin,
+    metadataFrames: certificate !== undefined || commonScope(all) === null ? METADATA : [],
     // A peer that connects again with its identity would be ignored until its old connection was read. With keys, no peer may take another's place
-    handover: options.certificate === undefined,
+    handover: certificate === undefined,
     // Peers before ZMTP 3.0, and those at `legacyAddress`, get no heartbeats
     tcpKeepalive: 1,
     // Calls in flight and credits limit what is on its way; a client that reads nothing must not hold up others

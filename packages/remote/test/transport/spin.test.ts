@@ -1,0 +1,45 @@
+import assert from 'node:assert/strict'
+import { AsyncLocalStorage } from 'node:async_hooks'
+import { Certificate } from 'czmq'
+import { opened } from '../helpers/opened.ts'
+import { TRANSPORTS } from '../helpers/transports.ts'
+
+interface Service {
+  add(a: number, b: number): number
+  tenant(): unknown
+}
+
+describe('the option spin', () => {
+  const { context, daemon } = opened()
+  const cases = [
+    ...TRANSPORTS.map(({ name, options }) => ({ name, options: () => options })),
+    { name: 'CURVE', options: () => ({ certificate: Certificate.generate() }) },
+  ]
+
+  for (const { name, options } of cases)
+    it(`changes neither results nor the context of calls (${name})`, async () => {
+      const tenants = new AsyncLocalStorage<string>()
+      const service = await daemon({ ...options(), spin: 2000 })
+      service.provide('test.spin', {
+        add: async (a: number, b: number) => tenants.run('earlier', async () => a + b),
+        tenant: () => tenants.getStore() ?? null,
+      })
+      const proxy = context({ ...options(), spin: 2000 }).connect<Service>(
+        service.address,
+        'test.spin',
+        service.key ? { key: service.key } : {},
+      )
+      for (let index = 0; index < 20; index++) {
+        assert.equal(await proxy.add(index, 1), index + 1)
+        assert.equal(await tenants.run('caller', () => proxy.tenant()), null)
+      }
+    })
+
+  it('is a whole number up to 10000', async () => {
+    const message = /'spin' must be a whole number of microseconds from 0 to 10000/
+    for (const spin of [-1, 0.5, 10_001]) {
+      assert.throws(() => context({ spin }), message)
+      await assert.rejects(daemon({ spin }), message)
+    }
+  })
+})

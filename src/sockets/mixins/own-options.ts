@@ -1,0 +1,43 @@
+import { integer, text } from '../../common/arguments.ts'
+import { CzmqError, invalidType, invalidValue } from '../../common/errors.ts'
+import { MOST_METADATA_FRAMES } from '../../event-loop/index.ts'
+import { LONGEST_SPIN } from '../../event-loop/spinner.ts'
+import { type Internals, internals, type Socket } from '../base/socket.ts'
+
+/** The options that czmq implements itself, as property descriptors. */
+export const ownOptions = {
+  spin: {
+    get(this: Socket): number {
+      return opened(this).receiver.spin
+    },
+    set(this: Socket, value: unknown): void {
+      opened(this).receiver.spin = integer('spin', value, 0, LONGEST_SPIN)
+    },
+  },
+  metadataFrames: {
+    get(this: Socket): string[] {
+      return [...opened(this).receiver.metadataFrames]
+    },
+    set(this: Socket, value: unknown): void {
+      const names = propertyNames(value)
+      const { receiver, endpoints } = opened(this)
+      // Messages that were read ahead would have other frames than later ones
+      if (endpoints > 0 || receiver.hasMessage)
+        throw new CzmqError('EBUSY', 'EBUSY: set metadataFrames before the socket is bound or connected')
+      receiver.metadataFrames = names
+    },
+  },
+} satisfies PropertyDescriptorMap
+
+function opened(socket: Socket): Internals {
+  const parts = internals(socket)
+  parts.core.checkOpen()
+  return parts
+}
+
+function propertyNames(value: unknown): string[] {
+  if (!Array.isArray(value)) throw invalidType('metadataFrames', 'an array of strings', value)
+  if (value.length > MOST_METADATA_FRAMES)
+    throw invalidValue('metadataFrames', `must have at most ${MOST_METADATA_FRAMES} names`)
+  return Array.from(value, (each, index) => text(`metadataFrames[${index}]`, each))
+}

@@ -1,0 +1,66 @@
+import assert from 'node:assert/strict'
+import { Certificate, Context, curveClient, curveServer } from '../../src/index.ts'
+import { Dealer, Router } from '../../src/sockets/classes/index.ts'
+import { closeAll, join, open, turn, upTo } from './ends.ts'
+
+describe('the option metadataFrames', () => {
+  afterEach(closeAll)
+
+  it('names the sender of each message', async () => {
+    using context = new Context({ blocky: false })
+    const certificate = Certificate.generate()
+    const router = open(new Router({ context, metadataFrames: ['User-Id', 'Peer-Address', 'Missing'] }))
+    curveServer(router, { certificate, allow: '*' })
+    const address = await router.bind('tcp://127.0.0.1:*')
+    for (const own of [Certificate.generate(), Certificate.generate()]) {
+      const dealer = open(new Dealer())
+      curveClient(dealer, { serverKey: certificate.publicKey, certificate: own })
+      dealer.connect(address)
+      await dealer.send(['one', 'two'])
+      const [, ...frames] = await router.receive()
+      assert.deepEqual(frames.map(String), ['one', 'two', own.publicKey, '127.0.0.1', ''])
+    }
+  })
+
+  for (const [size, parts] of [
+    [0, 1],
+    [1, 600],
+    [4090, 1],
+    [70_000, 2],
+  ] as const)
+    it(`appends to every message of a backlog: ${parts} × ${size} B`, async () => {
+      const names = ['Socket-Type', 'Missing', 'Socket-Type', 'Peer-Address']
+      const [router, dealer] = [open(new Router({ metadataFrames: names })), open(new Dealer())]
+      await join(router, dealer)
+      const count = size * parts > 0 ? 40 : 900
+      for (const _ of upTo(count)) await dealer.send(upTo(parts).map(() => Buffer.alloc(size, 'x')))
+      while (!router.readable) await turn()
+      const seen: string[] = []
+      await router.consume((messages) => {
+        for (const each of messages) seen.push(`${each.length} ${each[parts]?.length} ${each.slice(-4)}`)
+        if (seen.length === count) router.close()
+      })
+      assert.deepEqual(new Set(seen), new Set([`${parts + 5} ${size} DEALER,,DEALER,127.0.0.1`]))
+    })
+
+  it('appends empty frames over inproc, which has no metadata', async () => {
+    const [router, dealer] = [open(new Router({ metadataFrames: ['User-Id'] })), open(new Dealer())]
+    await join(router, dealer, 'inproc')
+    await dealer.send('text')
+    assert.deepEqual((await router.receive()).slice(1).map(String), ['text', ''])
+  })
+
+  it('is checked, and copied', async () => {
+    const names = ['User-Id']
+    const router = open(new Router({ metadataFrames: names }))
+    names.push('Other')
+    const set = (metadataFrames: unknown) => () => Object.assign(router, { metadataFrames })
+    assert.throws(set('User-Id'), { code: 'ERR_INVALID_ARG_TYPE' })
+    assert.throws(set([1]), { code: 'ERR_INVALID_ARG_TYPE' })
+    assert.throws(set(['a\0b']), { code: 'ERR_INVALID_ARG_VALUE' })
+    assert.throws(set(upTo(9).map(String)), { code: 'ERR_INVALID_ARG_VALUE', message: /at most 8/ })
+    await router.bind('tcp://127.0.0.1:*')
+    assert.throws(set([]), { code: 'EBUSY' })
+    assert.deepEqual(router.metadataFrames, ['User-Id'])
+  })
+})

@@ -1,0 +1,91 @@
+import assert from 'node:assert/strict'
+import { internals } from '../../src/sockets/base/socket.ts'
+import * as classes from '../../src/sockets/classes/index.ts'
+import { runCode } from '../helpers/child.ts'
+import { closeAll, codeOf, join, open, transports, turn, upTo } from './ends.ts'
+
+const { Dealer, Pull, Push, Reply, Request, Router } = classes
+
+describe('the option spin', () => {
+  afterEach(closeAll)
+
+  it('is off by default, on all sockets that receive', () => {
+    for (const Class of Object.values(classes)) {
+      using socket = new Class()
+      assert.equal(Reflect.get(socket, 'spin'), 'receive' in socket ? 0 : undefined, Class.name)
+    }
+  })
+
+  it('is a whole number up to 10000', () => {
+    const socket = new Pull({ spin: 10_000 })
+    for (const spin of [-1, 0.5, 10_001, Number.NaN])
+      assert.throws(() => Object.assign(socket, { spin }), { code: 'ERR_OUT_OF_RANGE' })
+    assert.throws(() => Object.assign(socket, { spin: '200' }), { code: 'ERR_INVALID_ARG_TYPE' })
+    assert.equal(socket.spin, 10_000)
+    socket.close()
+    assert.throws(() => socket.spin, { code: 'EBADF' })
+  })
+
+  for (const transport of transports)
+    it(`changes no result, over ${transport}`, async () => {
+      const [server, client] = [open(new Router({ spin: 200 })), open(new Request({ spin: 200 }))]
+      await join(server, client, transport)
+      const serving = server.consume((messages) => {
+        for (const each of messages) server.trySend(each)
+      })
+      for (const index of upTo(100)) {
+        await client.send(String(index))
+        assert.equal(String(await client.receive()), String(index))
+      }
+      server.close()
+      await serving
+    })
+
+  it('looks for the message again and again', async () => {
+    const socket = open(new Pull({ spin: 10_000 }))
+    const { core } = internals(socket)
+    // A busy machine may take the whole time away from one wait
+    for (let uses = 0; uses < 20; ) {
+      socket.spin = 10_000
+      const before = core.uses
+      assert.equal(await codeOf(socket.receive({ timeout: 10 })), 'EAGAIN')
+      uses = core.uses - before
+    }
+  })
+
+  it('ends when the call is aborted, or the socket is closed', async () => {
+    const [first, second] = [open(new Reply({ spin: 10_000 })), open(new Dealer({ spin: 10_000 }))]
+    const controller = new AbortController()
+    const calls = [codeOf(first.receive({ signal: controller.signal })), codeOf(second.receive())]
+    controller.abort(new RangeError('no longer needed'))
+    second.close()
+    assert.deepEqual(await Promise.all(calls), ['RangeError', 'EAGAIN'])
+    await turn()
+    const { uses } = internals(first).core
+    await turn()
+    assert.equal(internals(first).core.uses, uses)
+  })
+
+  it('can be turned off while a call waits', async () => {
+    const [pull, push] = [open(new Pull({ spin: 10_000 })), open(new Push())]
+    await join(pull, push)
+    const receiving = pull.receive()
+    pull.spin = 0
+    await push.send('still received')
+    assert.equal(String(await receiving), 'still received')
+  })
+
+  it('takes no CPU time while messages are rare, and lets the process exit', async () => {
+    const { code, stdout, stderr } = await runCode(`
+      import { Pull } from '$src/index.ts'
+      const socket = new Pull({ spin: 10_000 })
+      const timeOut = () => socket.receive({ timeout: 12 }).catch(() => undefined)
+      for (let count = 0; count < 4; count++) await timeOut()
+      const before = process.cpuUsage()
+      for (let count = 0; count < 25; count++) await timeOut()
+      const { user, system } = process.cpuUsage(before)
+      console.log((user + system) / 1000)`)
+    assert.deepEqual([code, stderr], [0, ''])
+    assert.ok(Number(stdout) < 125, `${stdout} ms of CPU time, where spinning would take 250`)
+  })
+})

@@ -11,24 +11,21 @@ interface Service {
 
 describe('the option spin', () => {
   const { context, daemon } = opened()
+  const certificate = Certificate.generate()
   const cases = [
-    ...TRANSPORTS.map(({ name, options }) => ({ name, options: () => options })),
-    { name: 'CURVE', options: () => ({ certificate: Certificate.generate() }) },
+    ...TRANSPORTS.map((each) => ({ ...each, key: '' })),
+    { name: 'CURVE', options: { certificate }, key: `#${certificate.publicKey}` },
   ]
 
-  for (const { name, options } of cases)
+  for (const { name, options, key } of cases)
     it(`changes neither results nor the context of calls (${name})`, async () => {
       const tenants = new AsyncLocalStorage<string>()
-      const service = await daemon({ ...options(), spin: 2000 })
+      const service = await daemon({ ...options, spin: 2000 })
       service.provide('test.spin', {
         add: async (a: number, b: number) => tenants.run('earlier', async () => a + b),
         tenant: () => tenants.getStore() ?? null,
       })
-      const proxy = context({ ...options(), spin: 2000 }).connect<Service>(
-        service.address,
-        'test.spin',
-        service.key ? { key: service.key } : {},
-      )
+      const proxy = context({ ...options, spin: 2000 }).connect<Service>(service.address + key, 'test.spin')
       for (let index = 0; index < 20; index++) {
         assert.equal(await proxy.add(index, 1), index + 1)
         assert.equal(await tenants.run('caller', () => proxy.tenant()), null)

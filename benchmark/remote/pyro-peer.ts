@@ -1,4 +1,5 @@
-// The Node side of pyro.ts: a server, which prints its address, or a caller, which makes as many calls as each line says.
+// The Node side of pyro.ts: a server, which prints its address, or a caller. For each line of input, it makes that many
+// calls, and prints the CPU time of its process in microseconds.
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer } from 'node:net'
@@ -58,10 +59,13 @@ function caller(): () => Promise<unknown> {
 
 const serve = servers[kind]
 if (serve) console.log(await serve())
-else {
-  const call = caller()
-  for await (const line of createInterface({ input: process.stdin })) {
-    for (let left = Number(line); left > 0; left--) await call()
-    console.log('done')
-  }
+const call = serve ? undefined : caller()
+for await (const line of createInterface({ input: process.stdin })) {
+  await repeat(Number(line))
+  const { user, system } = process.cpuUsage()
+  console.log(String(user + system))
+}
+
+async function repeat(count: number): Promise<void> {
+  for (let left = count; left > 0; left--) await call?.()
 }

@@ -4,11 +4,14 @@ import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { median, table, whole } from '../measure.ts'
-import { processorTime } from './processor-time.ts'
 
 const CACHE = process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache')
 const PYTHON = process.env.CZMQ_PYRO_PYTHON ?? join(CACHE, 'czmq/pyro5/bin/python')
-const CALLS = 5000
+const CALLS = 1000
+/** Samples of the short calls for each run. Many short ones, taken in turn, see the same state of the machine. */
+const SAMPLES = 3
+/** Samples that are discarded. V8 optimises a function after some thousand calls. */
+const WARM_UP = 10
 
 interface Peer {
   readonly child: ChildProcess
@@ -106,12 +109,26 @@ async function startRows(): Promise<Row[]> {
   ]
 }
 
+/** Has a peer make calls, and returns the microseconds of CPU time that all its threads have taken since its start. */
+async function timeAfter(peer: Peer | null, count: number): Promise<number> {
+  peer?.child.stdin?.write(`${count}\n`)
+  return Number((await peer?.line()) ?? 0)
+}
+
 async function sample({ peers, count }: Row): Promise<number[]> {
-  const times = (): number[] => peers.map((each) => (each ? processorTime(String(each.child.pid)) : 0))
-  const before = times()
-  peers[0].child.stdin?.write(`${count}\n`)
-  await peers[0].line()
-  return times().map((each, index) => (each - (before[index] ?? 0)) / count)
+  const times = (): Promise<number[]> => Promise.all(peers.map((each) => timeAfter(each, 0)))
+  const before = await times()
+  await timeAfter(peers[0], count)
+  return (await times()).map((each, index) => (each - (before[index] ?? 0)) / count)
+}
+
+async function measure(rows: readonly Row[], discarded: number, kept: number): Promise<void> {
+  for (let turn = -discarded; turn < kept; turn++)
+    for (const each of rows) {
+      if (process.stderr.isTTY) process.stderr.write(`${kept - turn} to go: ${each.title}\x1b[K\r`)
+      const times = await sample(each)
+      if (turn >= 0) each.samples.push(times)
+    }
 }
 
 function print(rows: readonly Row[]): void {
@@ -138,7 +155,7 @@ function print(rows: readonly Row[]): void {
   console.log(`\n${table(['goal, with serpent', 'CPU time', ''], goals)}`)
 }
 
-/** Measures all rows in turn, after two runs that warm them up, and prints their medians. */
+/** Measures all rows in turn, after warming them up, and prints their medians. */
 export async function comparePyro(runs: number): Promise<void> {
   if (!has(PYTHON, 'Pyro5, msgpack')) {
     console.log(`\nPyro5 is not measured: ${PYTHON} lacks it or msgpack. See docs/internals/pyro.md`)
@@ -146,12 +163,10 @@ export async function comparePyro(runs: number): Promise<void> {
   }
   try {
     const rows = await startRows()
-    for (let run = -2; run < runs; run++)
-      for (const each of rows) {
-        if (process.stderr.isTTY) process.stderr.write(`run ${run + 3} of ${runs + 2}: ${each.title}\x1b[K\r`)
-        const times = await sample(each)
-        if (run >= 0) each.samples.push(times)
-      }
+    const short = rows.filter((each) => each.count === CALLS)
+    const long = rows.filter((each) => each.count !== CALLS)
+    await measure(short, WARM_UP, SAMPLES * runs)
+    await measure(long, 2, runs)
     print(rows)
   } finally {
     for (const each of children.reverse()) each.kill('SIGKILL')

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import json
 import sys
+import threading
+import time
 from collections.abc import Callable
 from typing import Any
 
@@ -21,7 +23,7 @@ def serve() -> None:
 
     daemon = Pyro5.api.Daemon('127.0.0.1')
     print(daemon.register(Bench), flush=True)
-    daemon.requestLoop()
+    threading.Thread(target=daemon.requestLoop, daemon=True).start()
 
 
 def pyro(uri: str, serializer: str, work: str) -> Callable[[], Any]:
@@ -55,7 +57,7 @@ if sys.argv[1] == 'serve':
     serve()
 else:
     call = pyro(*sys.argv[2:]) if sys.argv[1] == 'pyro' else pyzmq(sys.argv[2])
-    for line in sys.stdin:
-        for _ in range(int(line)):
-            call()
-        print('done', flush=True)
+for line in sys.stdin:
+    for _ in range(int(line)):
+        call()
+    print(time.process_time_ns() // 1000, flush=True)

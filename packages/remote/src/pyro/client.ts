@@ -16,8 +16,8 @@ import type { ClientHandshake } from '../protocol/handshake.ts'
 import { Callbacks, type PyroCallbackOptions } from './callbacks.ts'
 import { Proxies } from './calling/proxies.ts'
 import { NAMESERVER } from './message.ts'
-import { LIMIT } from './options.ts'
-import { advertised, NAMESERVER_PORT, parseLocation, uriAt } from './uri.ts'
+import { ADDRESS, LIMIT } from './options.ts'
+import { NAMESERVER_PORT, parseLocation, uriAt } from './uri.ts'
 import { SERIALIZERS } from './values/serializers.ts'
 
 /** Options of a {@link PyroClient}. Times are in milliseconds. */
@@ -71,7 +71,7 @@ export interface PyroNameserver {
 }
 
 const OPTIONS: OptionNames<PyroClientOptions> = {
-  callbacks: withFields({ host: TEXT, port: NUMBER, advertise: TEXT, tls: OBJECT }),
+  callbacks: withFields({ host: TEXT, port: NUMBER, advertise: ADDRESS, tls: OBJECT }),
   connectTimeout: TIME,
   handshake: withFields({ data: true, check: FUNCTION }),
   maxMessageSize: LIMIT,
@@ -99,26 +99,20 @@ export class PyroClient {
   /** @throws {@link ConfigurationError} for an option that is wrong or does not exist. */
   constructor(given: PyroClientOptions = {}) {
     const options = checkOptions('A Pyro client', given, OPTIONS)
-    const { serializer = 'serpent', timeout = 5000, connectTimeout = 5000, handshake = {}, tls } = options
-    const { maxMessageSize = 256 * 2 ** 20, callbacks = {} } = options
+    const { serializer = 'serpent', maxMessageSize = 256 * 2 ** 20, callbacks = {} } = options
     const nameserver = parseLocation(options.nameserver ?? 'localhost', NAMESERVER_PORT)
     checkPort(callbacks.port ?? 0)
-    advertised(callbacks.advertise, { host: '', port: 1 })
     this.#nameserver = uriAt(NAMESERVER, nameserver)
     this.#callbacks = new Callbacks({
       ...callbacks,
       maxMessageSize,
-      importerFor: ({ isRemote }) => this.#proxies.importerFor({ isRemote, trusted: null }),
+      importerFor: (caller) => this.#proxies.importerFor(caller),
     })
     this.#proxies = new Proxies({
+      ...options,
       nameserver,
       serializer: SERIALIZERS[serializer],
-      timeout,
-      connectTimeout,
-      handshake,
-      tls,
       maxMessageSize,
-      mostIdle: Number.POSITIVE_INFINITY,
       export: (value, connection) => this.#callbacks.export(value, connection),
       original: (id) => this.#callbacks.original(id),
     })

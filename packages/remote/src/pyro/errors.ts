@@ -11,14 +11,14 @@ import {
   RemoteError,
   ServiceNotAvailable,
   ServiceNotFound,
+  SessionExpired,
   Timeout,
   TooLarge,
 } from '../common/errors.ts'
 import { type ErrorJson, errorToJson } from '../protocol/error-codec.ts'
 import { isForbidden } from '../protocol/type-codecs.ts'
 import { Converter } from './values/converter.ts'
-import { dict, isRecord, type Python } from './values/python.ts'
-import type { SerializerName } from './values/serializers.ts'
+import { dict, isRecord, type Python, type SerializerName } from './values/python.ts'
 
 export const SECURITY_ERROR = 'Pyro5.errors.SecurityError'
 export const NAMING_ERROR = 'Pyro5.errors.NamingError'
@@ -31,6 +31,12 @@ export const NO_WORKERS = 'no free workers'
 const textOf = (value: unknown): string =>
   typeof value === 'string' ? value : inspect(value, { breakLength: Number.POSITIVE_INFINITY })
 
+/** What Python prints for an `OSError`: `[Errno 2] No such file: 'a'`. Only the traceback has the name of the file. */
+function errnoText(type: string, trace: readonly string[]): string | undefined {
+  const line = trace.findLast((each) => each.includes(type.slice(type.lastIndexOf('.') + 1)))
+  return /^[^:]*: (\[(?:Errno|WinError) -?\d+\] .*)/.exec(line ?? '')?.[1]
+}
+
 /** An exception in the form from which `errorFromJson` makes an error. */
 export function failureOf(exception: unknown): ErrorJson {
   const { __class__: name = 'Exception', args, attributes } = isRecord(exception) ? exception : {}
@@ -40,13 +46,15 @@ export function failureOf(exception: unknown): ErrorJson {
   const { _pyroTraceback: lines, ...fields } = Object.fromEntries<unknown>(
     named.filter(([key, each]) => typeof key === 'string' && !isForbidden(key, each)),
   )
+  const type = textOf(name).replace(/^builtins\./, '')
+  const trace = Array.isArray(lines) ? lines.map(textOf) : []
   return {
     code: name === SECURITY_ERROR ? CODES.ACCESS_DENIED : CODES.UNKNOWN,
-    type: textOf(name).replace(/^builtins\./, ''),
-    error: data.map(textOf).join(', '),
+    type,
+    error: errnoText(type, trace) ?? data.map(textOf).join(', '),
     data,
     fields,
-    ...(Array.isArray(lines) && { stack: lines.map(textOf).join('') }),
+    ...(trace.length > 0 && { stack: trace.join('') }),
   }
 }
 
@@ -84,6 +92,13 @@ function classOf(error: unknown, type: string): string {
   return type === 'RangeError' ? 'builtins.ValueError' : 'builtins.RuntimeError'
 }
 
+/** Whether an error says that a call may not have reached its service. */
+export function isUndelivered(error: unknown): boolean {
+  return [Busy, TooLarge, ServiceNotAvailable, ConnectionLost, SessionExpired, Timeout].some(
+    (each) => error instanceof each,
+  )
+}
+
 export function exception(name: string, args: Python[], attributes: Python = dict({})): Python {
   return dict({ __class__: name, __exception__: true, args, attributes })
 }
@@ -92,11 +107,11 @@ export function exception(name: string, args: Python[], attributes: Python = dic
 export function exceptionOf(
   error: unknown,
   serializer: SerializerName,
-  options: { stacks: boolean },
+  caller: { isRemote: boolean },
 ): Python {
-  const json = errorToJson(error, options.stacks, (each) => each, 0)
+  const json = errorToJson(error, !caller.isRemote, (each) => each, 0)
   const { code, type = 'Error', data, fields = {} } = json
-  const stack = error instanceof RemoteError ? options.stacks && error.remoteStack : json.stack
+  const stack = error instanceof RemoteError ? !caller.isRemote && error.remoteStack : json.stack
   const sent = (value: unknown): Python => {
     try {
       return new Converter(serializer).convert(value)
@@ -105,10 +120,6 @@ export function exceptionOf(
     }
   }
   const attributes = dict({ type, code, data: sent(data), fields: sent(fields) })
-  if (stack)
-    attributes.set(
-      '_pyroTraceback',
-      stack.split('\n').map((line) => `${line}\n`),
-    )
+  if (stack) attributes.set('_pyroTraceback', `${stack}\n`.split(/^/m))
   return exception(classOf(error, type), [json.error], attributes)
 }

@@ -1,89 +1,91 @@
+import type { ConnectionOptions } from 'node:tls'
 import type { Context } from '../client/context.ts'
 import { release } from '../client/proxy.ts'
-import { Proxies, type ProxiesOptions } from './calling/proxies.ts'
-import { asPyroProxy } from './calling/route.ts'
+import { Proxies } from './calling/proxies.ts'
+import type { Access, Caller, Greeting } from './serving/access.ts'
 import { type ReferenceIndex, References } from './serving/references.ts'
 import { type Location, NAMESERVER_PORT } from './uri.ts'
-import type { ProxyState } from './values/builder.ts'
-import type { PyroObject } from './values/python.ts'
+import type { Dict } from './values/python.ts'
 
-export interface SessionOptions extends Pick<ProxiesOptions, 'serializer' | 'maxMessageSize' | 'tls'> {
-  /** Its own, which it closes. */
+/** What the sessions of a gateway share. */
+export interface Sessions {
   readonly context: Context
-  readonly index: ReferenceIndex<GatewaySession>
-  /** Where the caller that opened it reaches the gateway. */
-  readonly location: Location
-  readonly lingers: (session: GatewaySession) => void
-  readonly closed: (session: GatewaySession) => void
+  readonly maxMessageSize: number
+  /** For calls of callbacks. */
+  readonly tls: ConnectionOptions | undefined
+  readonly references: ReferenceIndex<GatewaySession>
+  readonly all: Set<GatewaySession>
+  /** Those that only wait for their references to be used; the oldest first. */
+  readonly lingering: Set<GatewaySession>
 }
 
 /** How long references outlive the last connection. Python often closes a proxy before it uses one that it returned. */
 const LINGER = 30_000
+/** Each of them has connections to services. */
+const MOST_LINGERING = 1000
 /** A Pyro daemon has 80 threads, and a program may pass a new callback with each call. */
 const MOST_IDLE_CALLBACKS = 16
 
 /** What the gateway keeps for a Pyro proxy of an interface, and for the proxies of the references that it returns. */
 export class GatewaySession {
   readonly context: Context
-  readonly #options: SessionOptions
+  readonly #sessions: Sessions
   readonly #references: References<GatewaySession>
   readonly #proxies: Proxies
   #users = 0
   #timer: NodeJS.Timeout | undefined
   #closed: Promise<void> | undefined
 
-  constructor(options: SessionOptions) {
-    const { context, index, location, serializer, maxMessageSize, tls } = options
-    this.context = context
-    this.#options = options
-    this.#references = new References(index, this, release)
+  constructor(sessions: Sessions, { serializer, location }: Greeting) {
+    const { context, references, maxMessageSize, tls } = sessions
+    this.context = context.sibling()
+    this.#sessions = sessions
+    this.#references = new References(references, this, release)
     this.#proxies = new Proxies({
       serializer,
       maxMessageSize,
       tls,
       nameserver: { host: 'localhost', port: NAMESERVER_PORT },
-      handshake: {},
-      timeout: 5000,
-      connectTimeout: 5000,
       mostIdle: MOST_IDLE_CALLBACKS,
-      export: (value) => this.export(value, location),
-      original: (id) => index.get(id)?.value,
+      export: (value) => this.#export(value, location),
+      original: (id) => references.get(id)?.value,
     })
+    sessions.all.add(this)
   }
 
-  export(value: object, location: Location): PyroObject {
+  #export(value: object, location: Location): Dict {
     if (this.#closed) throw new TypeError('The session has ended')
-    return asPyroProxy(value) ?? this.#references.export(value, location)
-  }
-
-  import(state: ProxyState, { isRemote }: { isRemote: boolean }): object {
-    return this.#proxies.stubFor(state, { isRemote, trusted: null })
+    return this.#references.export(value, location)
   }
 
   /** A connection begins to use it. */
-  retain(): void {
+  accessFor({ isRemote, location }: Caller, open: Access['open']): Access {
     this.#users++
     clearTimeout(this.#timer)
-  }
-
-  release(): void {
-    if (--this.#users > 0 || this.#closed) return
-    if (this.#references.size === 0) void this.close()
-    else {
-      this.#timer = setTimeout(() => void this.close(), LINGER)
-      this.#options.lingers(this)
+    this.#sessions.lingering.delete(this)
+    return {
+      open,
+      exporter: (value) => this.#export(value, location),
+      importer: (state) => this.#proxies.stubFor(state, { isRemote }),
+      release: () => this.#release(),
     }
   }
 
-  close(): Promise<void> {
-    this.#closed ??= this.#close()
-    return this.#closed
+  #release(): void {
+    if (--this.#users > 0 || this.#closed) return
+    if (this.#references.size === 0) return void this.close()
+    this.#timer = setTimeout(() => void this.close(), LINGER)
+    const { lingering } = this.#sessions
+    if (lingering.add(this).size > MOST_LINGERING) void lingering.values().next().value?.close()
   }
 
-  async #close(): Promise<void> {
+  close(): Promise<void> {
     clearTimeout(this.#timer)
+    this.#sessions.lingering.delete(this)
     this.#references.clear()
-    await Promise.all([this.context.close(), this.#proxies.close()])
-    this.#options.closed(this)
+    this.#closed ??= Promise.all([this.context.close(), this.#proxies.close()]).then(
+      () => void this.#sessions.all.delete(this),
+    )
+    return this.#closed
   }
 }

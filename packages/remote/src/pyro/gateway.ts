@@ -6,8 +6,9 @@ import { checkOptions, NUMBER, OBJECT, type OptionNames, TEXT, TIME } from '../c
 import { checkFindsServices, checkPort, GatewayKey, isPublic } from '../gateway/access.ts'
 import { Services } from '../gateway/services.ts'
 import { interfaceName } from '../interface/expose.ts'
-import { GatewayAccess } from './gateway-access.ts'
-import { LIMIT } from './options.ts'
+import { admit } from './gateway-access.ts'
+import type { Sessions } from './gateway-session.ts'
+import { ADDRESS, LIMIT } from './options.ts'
 import { Listener } from './serving/listener.ts'
 import { advertised, bareHost, isWildcard, type Location, uriAt } from './uri.ts'
 
@@ -38,7 +39,7 @@ export interface PyroGatewayOptions {
 }
 
 const OPTIONS: OptionNames<PyroGatewayOptions> = {
-  advertise: TEXT,
+  advertise: ADDRESS,
   context: OBJECT,
   grace: TIME,
   host: TEXT,
@@ -51,6 +52,9 @@ const OPTIONS: OptionNames<PyroGatewayOptions> = {
   tls: OBJECT,
 }
 
+/** The memory for the large calls of all connections, in messages of the maximum size. */
+const MESSAGES_IN_MEMORY = 16
+
 /**
  * Lets unchanged Pyro5 programs call the services of a nameserver. The id of an object is the name of an interface.
  *
@@ -62,15 +66,15 @@ const OPTIONS: OptionNames<PyroGatewayOptions> = {
  */
 export class PyroGateway {
   readonly #listener: Listener
-  readonly #access: GatewayAccess
+  readonly #sessions: Sessions
   readonly #location: Location
   readonly #grace: number
   #closed: Promise<void> | undefined
 
-  private constructor(listener: Listener, access: GatewayAccess, options: PyroGatewayOptions) {
-    const host = bareHost(options.host) ?? '127.0.0.1'
+  private constructor(listener: Listener, sessions: Sessions, options: PyroGatewayOptions) {
+    const host = bareHost(options.host ?? '127.0.0.1')
     this.#listener = listener
-    this.#access = access
+    this.#sessions = sessions
     this.#location = advertised(options.advertise, {
       host: isWildcard(host) ? hostname() : host,
       port: listener.port,
@@ -87,26 +91,26 @@ export class PyroGateway {
   static async start(given: PyroGatewayOptions): Promise<PyroGateway> {
     const options = checkOptions('A Pyro gateway', given, OPTIONS)
     check(options)
-    const { context, names, advertise, tls, port = 0, timeout = Number.POSITIVE_INFINITY } = options
-    const { maxMessageSize = 16 * 2 ** 20, maxConnections = 100 } = options
-    const access = new GatewayAccess({
+    const { context, names, tls, maxMessageSize = 16 * 2 ** 20, maxConnections = 100 } = options
+    const sessions: Sessions = {
       context,
-      services: new Services(context, names),
-      key: options.key === undefined ? null : new GatewayKey(options.key),
-      advertise,
       maxMessageSize,
       tls: tls && clientTls(tls),
-    })
+      references: new Map(),
+      all: new Set(),
+      lingering: new Set(),
+    }
+    const services = new Services(context, names)
+    const key = options.key === undefined ? null : new GatewayKey(options.key)
     const listener = await Listener.start({
-      host: bareHost(options.host),
-      port,
-      tls,
-      timeout,
+      ...options,
+      host: bareHost(options.host ?? 'localhost'),
       maxMessageSize,
       maxConnections,
-      admit: (greeting, caller) => access.admit(greeting, caller),
+      memory: MESSAGES_IN_MEMORY * maxMessageSize,
+      admit: (greeting) => admit(greeting, { sessions, services, key }),
     })
-    return new PyroGateway(listener, access, options)
+    return new PyroGateway(listener, sessions, options)
   }
 
   /** The port that it listens on. */
@@ -121,7 +125,9 @@ export class PyroGateway {
 
   /** Stops accepting connections, gives calls and streams the time of `grace` to finish, and ends all sessions. */
   close(): Promise<void> {
-    this.#closed ??= this.#listener.close(this.#grace).then(() => this.#access.close())
+    this.#closed ??= this.#listener.close(this.#grace).then(async () => {
+      await Promise.all([...this.#sessions.all].map((each) => each.close()))
+    })
     return this.#closed
   }
 
@@ -131,11 +137,10 @@ export class PyroGateway {
   }
 }
 
-function check({ context, host, port = 0, key, tls, advertise }: PyroGatewayOptions): void {
+function check({ context, host, port = 0, key, tls }: PyroGatewayOptions): void {
   if (context === undefined) throw new ConfigurationError('A Pyro gateway needs the option context')
   checkPort(port)
   checkFindsServices(context)
-  advertised(advertise, { host: '', port: 1 })
   // Without `ca`, Node accepts the certificates of all public authorities
   const checksClients =
     tls?.requestCert === true && (tls.rejectUnauthorized ?? true) === true && Boolean(tls.ca)

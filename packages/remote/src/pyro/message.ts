@@ -32,10 +32,8 @@ export interface Header {
 /** A message that was received. */
 export interface Message extends Header {
   readonly annotations?: Readonly<Record<string, Buffer>> | undefined
-  /** The bytes of annotations and data. */
-  readonly size: number
-  /** Null if the message is too large. The reader then discards it. */
-  readonly data: Buffer | null
+  /** The reason if the message was refused for its size. The reader then discards it. */
+  readonly data: Buffer | Error
 }
 
 /** The error for a peer that speaks Pyro4. */
@@ -78,8 +76,8 @@ function packAnnotations(annotations: Readonly<Record<string, unknown>>): Buffer
 }
 
 /** A refusal that Pyro4 can read: ten numbers of 16 bits after the tag, the last of them a checksum. */
-export function packPyro4Refusal(literal: string): Buffer {
-  const data = Buffer.from(literal)
+export function pyro4Refusal(): Buffer {
+  const data = Buffer.from('"This is a Pyro5 daemon. Pyro4 is not supported"')
   const fields = [48, TYPE.REFUSED, 0, 0, 0, data.length, 1, 0, 0]
   const header = Buffer.alloc(24, 'PYRO')
   for (const [index, each] of [...fields, fields.reduce((sum, one) => sum + one, 0x34e9)].entries())
@@ -88,8 +86,8 @@ export function packPyro4Refusal(literal: string): Buffer {
 }
 
 /** The data of a message, decompressed. Throws {@link TooLarge} beyond `limit` bytes. */
-export function dataOf({ data, flags, size }: Message, limit: number): Buffer {
-  if (data === null) throw tooLarge(`has ${size} bytes`, limit)
+export function dataOf({ data, flags }: Message, limit: number): Buffer {
+  if (data instanceof Error) throw data
   if ((flags & FLAG.ZLIB) === 0) return data
   try {
     return inflateSync(data, { maxOutputLength: Math.min(Math.ceil(limit), constants.MAX_LENGTH) })
@@ -99,21 +97,26 @@ export function dataOf({ data, flags, size }: Message, limit: number): Buffer {
   }
 }
 
+/** The error for a message whose annotations and data have more than `limit` bytes. */
+export function sizeRefusal(size: number, limit: number): TooLarge | undefined {
+  return size > limit ? tooLarge(`has ${size} bytes`, limit) : undefined
+}
+
 function tooLarge(what: string, limit: number): TooLarge {
   return new TooLarge(`The Pyro message ${what}: the limit is ${limit} bytes (maxMessageSize)`)
 }
 
 /** Cuts the bytes of a connection into messages. Its memory grows with what arrives, not with what a header announces. */
 export class MessageReader {
-  /** The maximum size of the next message. */
-  limit: number
+  readonly #refusal: (size: number) => Error | undefined
   #buffer: Buffer = EMPTY
   #start = 0
   #end = 0
   #toDiscard = 0
 
-  constructor(limit: number) {
-    this.limit = limit
+  /** `refusal` is called with the size in a header, again and again until the message is complete. */
+  constructor(refusal: (size: number) => Error | undefined) {
+    this.#refusal = refusal
   }
 
   /** The number of bytes that wait. */
@@ -148,16 +151,16 @@ export class MessageReader {
       throw new BadRequest(`The peer does not speak Pyro5 (protocol ${VERSION})`)
     if (held < HEADER) return null
     const size = bytes.readUInt32BE(at + 12) + bytes.readUInt32BE(at + 16)
-    const fits = size <= this.limit
-    if (fits && held < HEADER + size) return null
+    const refusal = this.#refusal(size)
+    if (!refusal && held < HEADER + size) return null
     this.#toDiscard = Math.max(0, HEADER + size - held)
     this.#start = Math.min(this.#end, at + HEADER + size)
     if (this.#start === this.#end) this.#buffer = EMPTY
-    return messageAt(bytes, at, fits)
+    return messageAt(bytes, at, refusal)
   }
 }
 
-function messageAt(bytes: Buffer, at: number, hasBody: boolean): Message {
+function messageAt(bytes: Buffer, at: number, refusal: Error | undefined): Message {
   const flags = bytes.readUInt16BE(at + 8)
   const start = at + HEADER + bytes.readUInt32BE(at + 16)
   const end = start + bytes.readUInt32BE(at + 12)
@@ -171,9 +174,8 @@ function messageAt(bytes: Buffer, at: number, hasBody: boolean): Message {
     sequence: bytes.readUInt16BE(at + 10),
     correlationId: id?.replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-'),
     annotations:
-      hasBody && start > at + HEADER ? annotationsIn(bytes.subarray(at + HEADER, start)) : undefined,
-    size: end - at - HEADER,
-    data: hasBody ? bytes.subarray(start, end) : null,
+      !refusal && start > at + HEADER ? annotationsIn(bytes.subarray(at + HEADER, start)) : undefined,
+    data: refusal ?? bytes.subarray(start, end),
   }
 }
 

@@ -2,10 +2,12 @@
 import type { Introspection } from '../interface/introspection.ts'
 import { attribute, callable, type Member, type Members } from '../interface/members.ts'
 import { malformed, namesIn } from './values/builder.ts'
-import { dict, isRecord, PyroObject, type Python, Tuple } from './values/python.ts'
+import { type Dict, dict, isRecord, Tuple } from './values/python.ts'
 
 /** The one method of the object that stands for a function. */
 export const CALL = 'call'
+/** Pyro's default for a handshake and its answer. */
+export const HELLO = 'hello'
 
 const method = (name: string, oneway: boolean, args: readonly string[] = []): Member =>
   callable(name, () => undefined, { oneway, args })
@@ -16,9 +18,7 @@ function membersWith(methods: readonly Member[], attributes: readonly string[]):
   return new Map(all.map((each) => [each.name, each]))
 }
 
-export function functionMembers(): Members {
-  return membersWith([method(CALL, false)], [])
-}
+export const FUNCTION_MEMBERS: Members = membersWith([method(CALL, false)], [])
 
 export function membersOfMetadata(metadata: unknown): Members {
   if (!isRecord(metadata)) throw malformed('it has no metadata')
@@ -34,7 +34,11 @@ export function membersOfIntrospection({ methods, attributes }: Introspection): 
   return membersWith(all, attributes)
 }
 
-function namesOf(members: Members | null): { oneway: string[]; methods: string[]; attrs: string[] } {
+export function metadataOf(members: Members | undefined): {
+  oneway: string[]
+  methods: string[]
+  attrs: string[]
+} {
   const names = (test: (member: Member) => boolean): string[] =>
     [...(members?.values() ?? [])].filter(test).map((each) => each.name)
   return {
@@ -44,14 +48,11 @@ function namesOf(members: Members | null): { oneway: string[]; methods: string[]
   }
 }
 
-export function metadataOf(members: Members): Python {
-  return dict(namesOf(members))
-}
-
 /** A proxy for Python. Without members, it asks for them when it connects. */
-export function proxyObject(uri: string, members: Members | null): PyroObject {
-  const { oneway, methods, attrs } = namesOf(members)
-  return new PyroObject('Pyro5.client.Proxy', {
-    state: new Tuple([uri, oneway, methods, attrs, 'hello', null]),
+export function proxyObject(uri: string, members: Members | undefined): Dict {
+  const { oneway, methods, attrs } = metadataOf(members)
+  return dict({
+    __class__: 'Pyro5.client.Proxy',
+    state: new Tuple([uri, oneway, methods, attrs, HELLO, null]),
   })
 }

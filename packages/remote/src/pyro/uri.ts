@@ -8,9 +8,14 @@ export interface TcpLocation {
   readonly port: number
 }
 
+export interface DirectUri {
+  readonly object: string
+  readonly location: Location
+}
+
 /** A parsed URI. For names and tags, `location` is that of the nameserver, if the URI has one. */
 export type Uri =
-  | { readonly protocol: 'PYRO'; readonly object: string; readonly location: Location }
+  | (DirectUri & { readonly protocol: 'PYRO' })
   | {
       readonly protocol: 'PYRONAME' | 'PYROMETA'
       readonly object: string
@@ -19,6 +24,8 @@ export type Uri =
 
 export const NAMESERVER_PORT = 9090
 const LONGEST = 4096
+/** The prefix of an IPv4 address that is written as IPv6. */
+const MAPPED = /^::ffff:(?=\d+\.)/
 
 /** @throws {@link ConfigurationError} */
 export function parseUri(text: string): Uri {
@@ -34,12 +41,17 @@ export function parseUri(text: string): Uri {
   )
 }
 
-/** Parses `host:port`, `[::1]:port` or `./u:path`. Throws {@link ConfigurationError}. */
+/** Parses `host:port` or `[::1]:port`. */
+export function tcpLocationOf(text: string, defaultPort?: number): TcpLocation | null {
+  const [, six, host = six, digits] = /^(?:\[([\w:.%]+)\]|([^\s:/@[\]]+))(?::(\d+))?$/.exec(text) ?? []
+  const port = Number(digits ?? defaultPort)
+  return host !== undefined && port >= 1 && port <= 65_535 ? { host, port } : null
+}
+
+/** Also parses `./u:path`. Throws {@link ConfigurationError}. */
 export function parseLocation(text: string, defaultPort?: number): Location {
-  if (/^\.\/u:./.test(text)) return { path: text.slice(4) }
-  const [, six, four, digits] = /^(?:\[([\w:.%]+)\]|([^\s:/@[\]]+))(?::(\d+))?$/.exec(text) ?? []
-  const [host, port] = [six ?? four, Number(digits ?? defaultPort)]
-  if (host !== undefined && port >= 1 && port <= 65_535) return { host, port }
+  const location = /^\.\/u:./.test(text) ? { path: text.slice(4) } : tcpLocationOf(text, defaultPort)
+  if (location) return location
   throw new ConfigurationError(
     `${JSON.stringify(text)} is not a Pyro address: use host:port, [IPv6 address]:port or ./u:path`,
   )
@@ -47,7 +59,7 @@ export function parseLocation(text: string, defaultPort?: number): Location {
 
 export function locationText(location: Location): string {
   if ('path' in location) return `./u:${location.path}`
-  const host = location.host.replace(/^::ffff:(?=\d+\.)/, '')
+  const host = location.host.replace(MAPPED, '')
   return `${host.includes(':') ? `[${host}]` : host}:${location.port}`
 }
 
@@ -55,21 +67,14 @@ export function uriAt(object: string, location: Location): string {
   return `PYRO:${object}@${locationText(location)}`
 }
 
-/**
- * The address for the URIs that we hand out: `advertise`, as `host` or `host:port`, or else `own`.
- *
- * @throws {@link ConfigurationError}
- */
-export function advertised(advertise: string | undefined, own: TcpLocation): TcpLocation {
-  if (advertise === undefined) return { host: own.host.replace(/^::ffff:(?=\d+\.)/, ''), port: own.port }
-  const location = parseLocation(advertise, own.port)
-  if ('host' in location) return location
-  throw new ConfigurationError('advertise must be host or host:port')
+/** The address for the URIs that we hand out: `advertise`, as `host` or `host:port`, or else `own`. */
+export function advertised(advertise: string | undefined, { host, port }: TcpLocation): TcpLocation {
+  return tcpLocationOf(advertise ?? '', port) ?? { host: host.replace(MAPPED, ''), port }
 }
 
 /** A host to listen on, without the brackets of an IPv6 address. */
-export function bareHost(host: string | undefined): string | undefined {
-  return host?.replace(/^\[(.*)\]$/, '$1')
+export function bareHost(host: string): string {
+  return host.replace(/^\[(.*)\]$/, '$1')
 }
 
 /** Whether a host stands for all addresses of the machine. */

@@ -152,6 +152,21 @@ describeWithPyro('a PyroClient that calls Pyro5', () => {
         assert.equal(await lab.add(1), 11)
       })
 
+      it('reports an OSError as Python prints it', async () => {
+        const messages = {
+          "raise OSError(2, 'no')": '[Errno 2] no',
+          "raise OSError(2, 'no', 'a: b')": "[Errno 2] no: 'a: b'",
+          "raise OSError('no number')": 'no number',
+          "raise ValueError(2, 'no') from OSError(2, 'no')": '2, no',
+        }
+        for (const [code, message] of Object.entries(messages))
+          await assert.rejects(lab.run(code), { message })
+        await assert.rejects(
+          batch(lab, (each) => [each.run("raise OSError(2, 'no')")]),
+          { type: 'FileNotFoundError', message: '[Errno 2] no', data: [2, 'no'] },
+        )
+      })
+
       it('reads streams, and closes those that it leaves', async () => {
         assert.deepEqual(await all(lab.items(3)), [0, 1, 2])
         for await (const each of lab.items(1000)) if (each === 1) break
@@ -221,6 +236,13 @@ describeWithPyro('a PyroClient that calls Pyro5', () => {
     controller.abort()
     await assert.rejects(cancelled, { name: 'Cancelled' })
     assert.equal(await next, 1)
+  })
+
+  it('releases a connection after the calls that were made before', async () => {
+    const lab = client().proxy<Lab>(uri)
+    const before = [lab.count(), lab.count()]
+    release(lab)
+    assert.deepEqual(await Promise.all([...before, lab.count()]), [1, 2, 1])
   })
 
   it('ends the connection of a proxy that is garbage-collected', async () => {

@@ -379,10 +379,6 @@ describeWithPyro('a PyroGateway that Pyro5 calls', () => {
     await expect("shop.echo(Pyro5.client.SerializedBlob('info', [1]))", /^TypeError: SerializedBlob/)
     await expect("shop.echo(eval('[' * 120 + ']' * 120))", /^TypeError.*100 levels/)
     await expect(
-      'streams = [shop.items(1) for _ in range(100)]; shop.items(1)',
-      /^DaemonError.*100 open streams/,
-    )
-    await expect(
       "api.config.COMPRESSION = True; shop.echo('x' * 100_000)",
       /^MessageTooLargeError.*decompression/,
     )

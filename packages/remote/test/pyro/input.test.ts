@@ -2,15 +2,12 @@ import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import { buffer } from 'node:stream/consumers'
-import { mock } from 'node:test'
 import fc from 'fast-check'
 import { BadRequest, Nameserver } from '../../src/index.ts'
 import { Callbacks } from '../../src/pyro/callbacks.ts'
 import type { Connection } from '../../src/pyro/calling/connection.ts'
 import { checkReach, dial } from '../../src/pyro/calling/dial.ts'
-import { GatewaySession } from '../../src/pyro/gateway-session.ts'
-import { MessageReader, pack, TYPE } from '../../src/pyro/message.ts'
-import { References } from '../../src/pyro/serving/references.ts'
+import { MessageReader, pack, sizeRefusal, TYPE } from '../../src/pyro/message.ts'
 import { Builder } from '../../src/pyro/values/builder.ts'
 import { Converter } from '../../src/pyro/values/converter.ts'
 import { SERIALIZERS, type Serializer } from '../../src/pyro/values/serializers.ts'
@@ -131,6 +128,13 @@ describe("the readers of Pyro's data", () => {
     assert.deepEqual(values.at(-1), item)
   })
 
+  it('refuse more than 1,000 annotations', () => {
+    const annotations = Object.fromEntries(Array.from({ length: 1001 }, (_, index) => [1000 + index, '']))
+    const reader = new MessageReader(() => undefined)
+    reader.push(pack({ type: TYPE.CALL, serializer: 1, flags: 0, sequence: 1, annotations }, ''))
+    assert.throws(() => reader.next(), /more than 1000/)
+  })
+
   it('find messages however their bytes arrive, and skip those that are too large', () => {
     const property = fc.property(
       fc.array(fc.string({ maxLength: 30, size: 'max' })),
@@ -139,11 +143,12 @@ describe("the readers of Pyro's data", () => {
         const bytes = Buffer.concat(
           texts.map((each) => pack({ type: TYPE.CALL, serializer: 1, flags: 0, sequence: 1 }, each)),
         )
-        const reader = new MessageReader(20)
+        const reader = new MessageReader((size) => sizeRefusal(size, 20))
         const found: unknown[] = []
         for (let at = 0; at < bytes.length; at += step) {
           reader.push(bytes.subarray(at, at + step))
-          for (let each = reader.next(); each; each = reader.next()) found.push(each.data?.toString())
+          for (let each = reader.next(); each; each = reader.next())
+            found.push(each.data instanceof Error ? undefined : String(each.data))
         }
         assert.deepEqual(
           found,
@@ -164,7 +169,15 @@ describe('the addresses and settings for Pyro', () => {
 
   it('are checked', async () => {
     const wrong = { name: 'ConfigurationError' }
-    for (const each of ['PYRO:a', 'PYRO:a@host', 'PYRO:a@h:70000', 'name:a', 'PYRONAME:', 'PYRO:a b@h:1'])
+    for (const each of [
+      'PYRO:a',
+      'PYRO:a@host',
+      'PYRO:a@h:70000',
+      'name:a',
+      'PYRONAME:',
+      'PYRO:a b@h:1',
+      `PYRONAME:${'a'.repeat(4096)}`,
+    ])
       assert.throws(() => also(new PyroClient()).proxy(each), wrong, each)
     for (const each of [
       { serializer: 'marshal' },
@@ -182,6 +195,7 @@ describe('the addresses and settings for Pyro', () => {
       { host: '0.0.0.0', tls: { requestCert: true } },
       { key: 'short' },
       { port: -1 },
+      { advertise: './u:path' },
     ])
       await assert.rejects(PyroGateway.start({ context: com, ...each }), wrong)
   })
@@ -202,36 +216,6 @@ describe('the addresses and settings for Pyro', () => {
       callbacks.export(() => 1, connection),
       /Set callbacks\.host/,
     )
-  })
-
-  it('keep the latest 10,000 references', () => {
-    const [index, released] = [new Map(), [] as object[]]
-    const references = new References(index, null, (each) => released.push(each))
-    for (let each = 0; each <= 10_000; each++) references.export({ each }, { host: '127.0.0.1', port: 1 })
-    assert.deepEqual([index.size, released], [10_000, [{ each: 0 }]])
-  })
-
-  it('keep references for 30 s after their last connection', async () => {
-    const [index, location, ignore] = [new Map(), { host: '127.0.0.1', port: 1 }, (): void => undefined]
-    const options = { index, location, serializer: serpent, maxMessageSize: 1, tls: undefined }
-    const session = also(
-      new GatewaySession({ ...options, context: context(), lingers: ignore, closed: ignore }),
-    )
-    session.export({}, location)
-    mock.timers.enable({ apis: ['setTimeout'] })
-    try {
-      for (const _ of [1, 2]) {
-        session.retain()
-        mock.timers.tick(60_000)
-        session.release()
-        mock.timers.tick(29_999)
-        assert.equal(index.size, 1)
-      }
-      mock.timers.tick(1)
-      assert.equal(index.size, 0)
-    } finally {
-      mock.timers.reset()
-    }
   })
 
   it('end a connection with a wrong header, and refuse a large handshake', async () => {

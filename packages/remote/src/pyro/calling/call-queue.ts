@@ -1,28 +1,25 @@
 import { abortedBy, onAbort } from '../../common/abort-signals.ts'
 import { ServiceNotAvailable, Timeout } from '../../common/errors.ts'
-import { after, isForEver } from '../../common/timer.ts'
+import { after } from '../../common/timer.ts'
 import type { Members } from '../../interface/members.ts'
 import { asCalled, copyOf } from '../../protocol/error-codec.ts'
+import { Reply } from '../../session/reply.ts'
 import type { Connection } from './connection.ts'
 
 /** Work that needs the connection to itself. */
 export interface Task {
-  readonly run: (connection: Connection) => Promise<unknown>
+  readonly run: (connection: Connection) => unknown
   /** Whether it is sent without a reply. Such tasks are still run when the client is closed. */
   readonly isOneway?: ((members: Members) => boolean) | undefined
-  readonly timeout: number
+  readonly timeout?: number
   readonly signal?: AbortSignal | undefined
 }
 
 interface Entry {
-  /** Null once it is settled. */
-  task: Task | null
+  readonly task: Task
   readonly resolve: (value: unknown) => void
-  timer?: NodeJS.Timeout
-  unlisten?: () => void
-  next?: Entry
-  /** Whether the connection ends after it. */
-  isLast?: boolean
+  readonly deadline: number
+  readonly unlisten: (() => void) | undefined
 }
 
 export interface QueueOptions {
@@ -33,16 +30,24 @@ export interface QueueOptions {
 
 /** How long `close` sends one-way calls. A call that runs gets half of it; they then use a new connection. */
 const FLUSH = 1000
+/** A timer keeps its queue from being garbage-collected. */
+const LONGEST_WAIT = 60_000
+const NEVER = Number.POSITIVE_INFINITY
+const RELEASE: Task = { run: (connection) => connection.close() }
+
+export const closed = (): Error => new ServiceNotAvailable('The Pyro client is closed')
 
 /** Runs the calls of one proxy in their order, and keeps its connection. Calls are never repeated. */
 export class CallQueue {
   readonly #options: QueueOptions
-  #connection: Connection | null = null
-  #attempt: AbortController | null = null
-  /** The entry that runs. */
-  #first: Entry | undefined
-  #last: Entry | undefined
+  /** Those that are not settled, in their order. */
+  readonly #entries = new Set<Entry>()
+  #running: Entry | undefined
   #drained: Promise<void> | undefined
+  #connection: Connection | undefined
+  #attempt: AbortController | undefined
+  #timer: NodeJS.Timeout | undefined
+  #due = NEVER
   #isClosed = false
 
   constructor(options: QueueOptions) {
@@ -50,48 +55,40 @@ export class CallQueue {
   }
 
   /** Those of the latest connection. */
-  get members(): Members | null {
-    return this.#connection?.members ?? null
+  get members(): Members | undefined {
+    return this.#connection?.members
   }
 
   get isIdle(): boolean {
-    return this.#first === undefined
+    return this.#running === undefined
   }
 
   add(task: Task): Promise<unknown> {
-    return new Promise((resolve) => {
-      const { timeout, signal } = task
+    return new Reply((resolve) => {
+      const { timeout = NEVER, signal } = task
       if (this.#isClosed) throw closed()
       if (signal?.aborted) throw abortedBy(signal.reason)
-      const entry: Entry = { task, resolve }
-      if (this.#last) this.#last.next = entry
-      this.#last = entry
-      if (!this.#first) {
-        this.#first = entry
-        this.#drained = this.#drain()
-      }
-      if (!entry.task) return
-      // The socket keeps the process alive. Without `unref`, Node makes its list of timers anew for each call
-      if (!isForEver(timeout))
-        entry.timer = after(timeout, () => this.#stop(entry, this.#late(timeout))).unref()
-      if (signal) entry.unlisten = onAbort(signal, () => this.#stop(entry, abortedBy(signal.reason)))
+      const unlisten = signal && onAbort(signal, () => this.#stop(entry, abortedBy(signal.reason)))
+      const entry: Entry = { task, resolve, unlisten, deadline: performance.now() + timeout }
+      this.#entries.add(entry)
+      this.#schedule(entry.deadline)
+      if (this.isIdle) this.#drained = this.#drain()
     })
   }
 
-  /** The first entry is not a parameter, which would keep all later ones, and their results, until the queue is empty. */
   async #drain(): Promise<void> {
-    for (; this.#first; this.#first = this.#first.next) {
-      const entry = this.#first
+    for (const entry of this.#entries) {
+      this.#running = entry
       try {
-        const connection = !entry.task || this.#connection?.isOpen ? this.#connection : await this.#connect()
-        if (connection && this.#isClosed && !entry.task?.isOneway?.(connection.members)) throw closed()
-        if (connection) settle(entry, await entry.task?.run(connection))
+        const { task } = entry
+        const known = this.#connection?.isOpen || task === RELEASE ? this.#connection : await this.#connect()
+        if (known && this.#isClosed && !task.isOneway?.(known.members)) throw closed()
+        this.#settle(entry, await (known && task.run(known)))
       } catch (error) {
-        fail(entry, error)
+        this.#fail(entry, error)
       }
-      if (entry.isLast) this.#connection?.close()
     }
-    this.#last = undefined
+    this.#running = undefined
   }
 
   async #connect(): Promise<Connection> {
@@ -105,71 +102,80 @@ export class CallQueue {
     } catch (cause) {
       const error: unknown = attempt.signal.aborted ? attempt.signal.reason : cause
       // Each of the calls that wait would take as long to fail
-      if (this.#first?.task && error instanceof ServiceNotAvailable)
-        for (const each of this.#entries().slice(1)) fail(each, copyOf(error))
+      if (this.#running && this.#entries.has(this.#running) && error instanceof ServiceNotAvailable)
+        for (const each of this.#entries) this.#fail(each, copyOf(error))
       throw error
     } finally {
       clearTimeout(timer)
-      this.#attempt = null
+      this.#attempt = undefined
     }
   }
 
-  #late(timeout: number): Error {
+  /** One timer serves all calls. The socket keeps the process alive. */
+  #schedule(due: number): void {
+    if (due >= this.#due) return
+    clearTimeout(this.#timer)
+    this.#due = due
+    const time = Math.min(LONGEST_WAIT, Math.ceil(due - performance.now()))
+    this.#timer = after(Math.max(1, time), () => this.#expire()).unref()
+  }
+
+  #expire(): void {
+    const now = performance.now()
+    this.#due = NEVER
+    for (const each of this.#entries)
+      if (each.deadline > now) this.#schedule(each.deadline)
+      else this.#stop(each, this.#late(each.task.timeout))
+  }
+
+  #late(timeout: number | undefined): Error {
     return this.#attempt
       ? new ServiceNotAvailable(`${this.#options.label} could not be reached within ${timeout} ms`)
       : new Timeout(`There was no reply within ${timeout} ms`)
   }
 
+  #settle(entry: Entry, value: unknown): void {
+    entry.unlisten?.()
+    if (this.#entries.delete(entry)) entry.resolve(value)
+  }
+
+  #fail(entry: Entry, error: unknown): void {
+    if (this.#entries.has(entry)) this.#settle(entry, asCalled(error))
+  }
+
   /** Pyro cannot cancel, so a call that runs ends the connection. */
   #stop(entry: Entry, error: Error): void {
-    fail(entry, error)
-    if (entry !== this.#first) return
+    this.#fail(entry, error)
+    if (entry !== this.#running) return
     this.#attempt?.abort(error)
     this.#connection?.close(error)
   }
 
-  #entries(): Entry[] {
-    const all: Entry[] = []
-    for (let each = this.#first; each; each = each.next) all.push(each)
-    return all
-  }
-
   /** Ends the connection after the calls that were made so far. */
   release(): void {
-    if (this.#last) this.#last.isLast = true
-    else this.#connection?.close()
+    if (this.isIdle) this.#connection?.close()
+    else this.add(RELEASE).catch(() => undefined)
   }
 
   /** Sends the one-way calls that wait, fails all others, and ends the connection. */
   async close(): Promise<void> {
     this.#isClosed = true
-    const members = this.#attempt ? null : this.members
+    const members = this.#attempt ? undefined : this.members
     const mayBeOneway = ({ task }: Entry): boolean =>
-      task?.isOneway !== undefined && (!members || task.isOneway(members))
+      task.isOneway !== undefined && (!members || task.isOneway(members))
     const end = (): void => {
-      for (const each of this.#entries().slice(this.#attempt ? 0 : 1)) fail(each, closed())
+      for (const each of this.#entries)
+        if (this.#attempt || each !== this.#running) this.#fail(each, closed())
       this.#attempt?.abort(closed())
       this.#connection?.close()
     }
-    if (!this.#entries().some(mayBeOneway)) end()
-    const running = this.#first
-    const skip = (): void => void (running?.task && !mayBeOneway(running) && this.#connection?.close())
+    if (![...this.#entries].some(mayBeOneway)) end()
+    const running = this.#running
+    const skip = (): void =>
+      void (running && running === this.#running && !mayBeOneway(running) && this.#connection?.close())
     const timers = [after(FLUSH / 2, skip), after(FLUSH, end)]
     await this.#drained
-    for (const each of timers) clearTimeout(each)
+    for (const each of [...timers, this.#timer]) clearTimeout(each)
     end()
   }
-}
-
-const closed = (): Error => new ServiceNotAvailable('The Pyro client is closed')
-
-function settle(entry: Entry, value: unknown): void {
-  entry.task = null
-  clearTimeout(entry.timer)
-  entry.unlisten?.()
-  entry.resolve(value)
-}
-
-function fail(entry: Entry, error: unknown): void {
-  if (entry.task) settle(entry, asCalled(error))
 }

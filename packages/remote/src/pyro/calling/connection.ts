@@ -3,31 +3,35 @@ import { ConnectionLost } from '../../common/errors.ts'
 import type { Members } from '../../interface/members.ts'
 import { errorFromJson } from '../../protocol/error-codec.ts'
 import { failureOf, refusalOf, SECURITY_ERROR } from '../errors.ts'
-import { DAEMON, dataOf, FLAG, type Header, type Message, MessageReader, pack, TYPE } from '../message.ts'
+import {
+  DAEMON,
+  dataOf,
+  FLAG,
+  type Header,
+  type Message,
+  MessageReader,
+  pack,
+  sizeRefusal,
+  TYPE,
+} from '../message.ts'
 import { membersOfMetadata } from '../metadata.ts'
 import { Builder, type Importer, malformed } from '../values/builder.ts'
 import { dict, isRecord, type Python, Tuple } from '../values/python.ts'
 import { MARSHAL, type Serializer } from '../values/serializers.ts'
 
-/** A call as Pyro has it. `kwargs` is null for attributes and batches. */
-export interface Request extends Pick<Header, 'annotations' | 'correlationId'> {
+/** A call as Pyro has it. */
+export interface Request extends Partial<Pick<Header, 'annotations' | 'correlationId' | 'flags'>> {
   /** Default: the object of the connection. */
   readonly object?: string
   readonly method: string
   readonly args: Python[]
-  readonly kwargs: Python
-  readonly flags: number
+  /** Null for attributes and batches. Default: an empty dict. */
+  readonly kwargs?: Python
 }
 
 export interface ConnectionOptions {
-  readonly object: string
   readonly serializer: Serializer
   readonly maxMessageSize: number
-}
-
-interface Awaited {
-  readonly resolve: (message: Message) => void
-  readonly reject: (error: unknown) => void
 }
 
 /** After it has sent one of these, a daemon closes the connection. A call that we sent meanwhile would be lost. */
@@ -38,15 +42,16 @@ export class Connection {
   readonly socket: Socket
   members: Members = new Map()
   importer: Importer | undefined
+  readonly #object: string
   readonly #options: ConnectionOptions
-  readonly #reader: MessageReader
+  readonly #reader = new MessageReader((size) => sizeRefusal(size, this.#options.maxMessageSize))
   #sequence = 0
-  #awaited: Awaited | null = null
+  #awaited: { resolve: (message: Message) => void; reject: (error: unknown) => void } | null = null
 
-  constructor(socket: Socket, options: ConnectionOptions) {
+  constructor(socket: Socket, object: string, options: ConnectionOptions) {
     this.socket = socket
+    this.#object = object
     this.#options = options
-    this.#reader = new MessageReader(options.maxMessageSize)
     const lost = (cause?: unknown): void => this.close(lostError(cause))
     socket.on('data', (chunk: Buffer) => this.#receive(chunk))
     socket.on('error', lost).on('end', lost)
@@ -67,34 +72,43 @@ export class Connection {
     try {
       this.#reader.push(chunk)
       for (let message = this.#reader.next(); message && this.isOpen; message = this.#reader.next()) {
-        const awaited = this.#awaited
         // A daemon that refuses may not have read the sequence number
-        if (!awaited || (message.sequence !== this.#sequence && message.type !== TYPE.REFUSED))
+        if (!this.#awaited || (message.sequence !== this.#sequence && message.type !== TYPE.REFUSED))
           throw malformed('it is not the reply to our call')
+        this.#awaited.resolve(message)
         this.#awaited = null
-        if (message.data === null) this.close()
-        awaited.resolve(message)
+        if (message.data instanceof Error) this.close()
       }
     } catch (error) {
       this.close(lostError(error))
     }
   }
 
-  #pack(type: number, data: string | Buffer, request?: Request): Buffer {
+  #pack(
+    type: number,
+    value: Python,
+    { flags = 0, annotations, correlationId }: Partial<Request> = {},
+  ): Buffer {
+    const { serializer } = this.#options
     this.#sequence = (this.#sequence + 1) & 0xffff
-    const { flags = 0, annotations, correlationId } = request ?? {}
-    const serializer = this.#options.serializer.id
-    return pack({ type, serializer, flags, sequence: this.#sequence, annotations, correlationId }, data)
+    const header = {
+      type,
+      serializer: serializer.id,
+      flags,
+      sequence: this.#sequence,
+      annotations,
+      correlationId,
+    }
+    return pack(header, serializer.write(value))
   }
 
   #packCall(request: Request): Buffer {
-    const { serializer } = this.#options
-    const { object = this.#options.object, method, args, kwargs } = request
-    const call =
-      serializer.name === 'json'
-        ? dict({ object, method, params: args, kwargs })
-        : new Tuple([object, method, new Tuple(args), kwargs])
-    return this.#pack(TYPE.CALL, serializer.write(call), request)
+    const { object = this.#object, method, args, kwargs = dict({}) } = request
+    const isJson = this.#options.serializer.name === 'json'
+    const call = isJson
+      ? dict({ object, method, params: args, kwargs })
+      : new Tuple([object, method, args, kwargs])
+    return this.#pack(TYPE.CALL, call, request)
   }
 
   #exchange(bytes: Buffer): Promise<Message> {
@@ -106,27 +120,21 @@ export class Connection {
   }
 
   #read(message: Message): unknown {
-    const { serializer, maxMessageSize } = this.#options
-    return serializer.read(dataOf(message, maxMessageSize), new Builder(this.importer))
+    const data = dataOf(message, this.#options.maxMessageSize)
+    if (message.serializer === MARSHAL && message.type === TYPE.REFUSED) return marshalText(data)
+    return this.#options.serializer.read(data, new Builder(this.importer))
   }
 
   /** Sends the handshake, and returns the daemon's answer. */
   async greet(handshake: Python, uri: string): Promise<unknown> {
-    const { object, serializer, maxMessageSize } = this.#options
-    const reply = await this.#exchange(
-      this.#pack(TYPE.CONNECT, serializer.write(dict({ handshake, object }))),
-    )
-    if (reply.type === TYPE.REFUSED)
-      throw refusalOf(
-        reply.serializer === MARSHAL ? marshalText(dataOf(reply, maxMessageSize)) : this.#read(reply),
-        uri,
-      )
-    const accepted = this.#read(reply)
-    if (reply.type !== TYPE.ACCEPTED || !isRecord(accepted))
+    const reply = await this.#exchange(this.#pack(TYPE.CONNECT, dict({ handshake, object: this.#object })))
+    const value = this.#read(reply)
+    if (reply.type === TYPE.REFUSED) throw refusalOf(value, uri)
+    if (reply.type !== TYPE.ACCEPTED || !isRecord(value))
       throw malformed('it is not the reply to a handshake')
-    const request = { object: DAEMON, method: 'get_metadata', args: [object], kwargs: dict({}), flags: 0 }
-    this.members = membersOfMetadata(accepted.meta ?? this.resultOf(await this.call(request)))
-    return accepted.handshake
+    const request = { object: DAEMON, method: 'get_metadata', args: [this.#object] }
+    this.members = membersOfMetadata(value.meta ?? this.resultOf(await this.call(request)))
+    return value.handshake
   }
 
   call(request: Request): Promise<Message> {
@@ -135,14 +143,14 @@ export class Connection {
 
   /** Makes a one-way call. Resolves when the system has taken it. */
   send(request: Request): Promise<undefined> {
-    const bytes = this.#packCall({ ...request, flags: request.flags | FLAG.ONEWAY })
+    const bytes = this.#packCall({ ...request, flags: (request.flags ?? 0) | FLAG.ONEWAY })
     return new Promise((resolve, reject) => {
       this.socket.write(bytes, (error) => (error ? reject(lostError(error)) : resolve(undefined)))
     })
   }
 
   ping(): Promise<Message> {
-    return this.#exchange(this.#pack(TYPE.PING, 'ping'))
+    return this.#exchange(this.#pack(TYPE.PING, null))
   }
 
   /** The value of a reply. Throws the error that it has instead. */

@@ -1,62 +1,55 @@
 import { randomInt } from 'node:crypto'
-import type { Socket } from 'node:net'
 import type { ConnectionOptions as TlsOptions } from 'node:tls'
 import { ConnectionLost, RemoteError, ServiceNotAvailable, ServiceNotFound } from '../../common/errors.ts'
 import type { ClientHandshake } from '../../protocol/handshake.ts'
 import { NAMING_ERROR } from '../errors.ts'
 import { NAMESERVER } from '../message.ts'
-import { type Location, locationText, parseUri, type Uri, uriAt } from '../uri.ts'
+import { HELLO } from '../metadata.ts'
+import { type DirectUri, type Location, locationText, parseUri, type Uri, uriAt } from '../uri.ts'
 import { type Importer, malformed } from '../values/builder.ts'
 import { Converter } from '../values/converter.ts'
-import { dict, isRecord } from '../values/python.ts'
-import type { Serializer } from '../values/serializers.ts'
-import { Connection } from './connection.ts'
+import { isRecord } from '../values/python.ts'
+import { Connection, type ConnectionOptions } from './connection.ts'
 import { dial, isRemote } from './dial.ts'
 
 /** Where a URI is from. */
 export interface Origin {
   /** Whether a peer on another machine has named it. */
   readonly isRemote: boolean
-  /** The daemon that may get our handshake, as `address:port`; true for any, and null for none. */
-  readonly trusted: string | true | null
+  /** The daemon that may get our handshake, as `address:port`; true for any. */
+  readonly trusted?: string | boolean
   /** What other daemons get: the handshake that came with the proxy. */
-  readonly handshake: unknown
+  readonly handshake?: unknown
 }
 
-export interface ConnectorOptions {
+export interface ConnectorOptions extends ConnectionOptions {
   readonly nameserver: Location
-  readonly serializer: Serializer
-  readonly maxMessageSize: number
-  readonly handshake: ClientHandshake
-  readonly tls: TlsOptions | undefined
-  /** For the proxies that a daemon sends. */
-  readonly importerFor: (origin: Omit<Origin, 'handshake'>) => Importer
+  readonly handshake?: ClientHandshake | undefined
+  readonly tls?: TlsOptions | undefined
 }
 
-export const HELLO = 'hello'
+/** One attempt to connect. */
+interface Attempt extends ConnectorOptions {
+  readonly signal: AbortSignal
+  /** For the proxies that a daemon sends. */
+  readonly importerFor: (origin: Origin) => Importer
+}
 
 /** Looks a URI up, connects and makes the handshake. */
-export async function connectTo(
-  uri: Uri,
-  origin: Origin,
-  options: ConnectorOptions,
-  signal: AbortSignal,
-): Promise<Connection> {
-  const open = (object: string, location: Location, from: Origin): Promise<Connection> =>
-    openConnection({ object, location }, from, options, signal)
-  if (uri.protocol === 'PYRO') return open(uri.object, uri.location, origin)
-  const names = await open(NAMESERVER, uri.location ?? options.nameserver, { ...origin, handshake: HELLO })
+export async function connectTo(uri: Uri, origin: Origin, attempt: Attempt): Promise<Connection> {
+  if (uri.protocol === 'PYRO') return open(uri, origin, attempt)
+  const location = uri.location ?? attempt.nameserver
+  const names = await open({ object: NAMESERVER, location }, { isRemote: origin.isRemote }, attempt)
   const from = { ...origin, isRemote: origin.isRemote || isRemote(names.socket) }
-  const found = await lookUp(uri, names).finally(() => names.close())
-  return open(found.object, found.location, from)
+  return open(await lookUp(uri, names).finally(() => names.close()), from, attempt)
 }
 
-async function lookUp({ protocol, object }: Uri, names: Connection): Promise<Uri & { protocol: 'PYRO' }> {
+async function lookUp({ protocol, object }: Uri, names: Connection): Promise<DirectUri> {
   const [method, args] =
     protocol === 'PYRONAME' ? ['lookup', [object]] : ['yplookup', [object.split(','), null, false]]
   let result: unknown
   try {
-    result = names.resultOf(await names.call({ method, args, kwargs: dict({}), flags: 0 }))
+    result = names.resultOf(await names.call({ method, args }))
   } catch (cause) {
     if (cause instanceof ConnectionLost) throw unavailable('the Pyro nameserver', cause)
     if (!(cause instanceof RemoteError) || cause.type !== NAMING_ERROR) throw cause
@@ -71,21 +64,17 @@ async function lookUp({ protocol, object }: Uri, names: Connection): Promise<Uri
   throw malformed(`the nameserver has no PYRO: URI for ${protocol}:${object}`)
 }
 
-async function openConnection(
-  { object, location }: { object: string; location: Location },
-  origin: Origin,
-  { serializer, maxMessageSize, handshake, tls, importerFor }: ConnectorOptions,
-  signal: AbortSignal,
-): Promise<Connection> {
+async function open({ object, location }: DirectUri, origin: Origin, attempt: Attempt): Promise<Connection> {
+  const { serializer, handshake = {}, importerFor } = attempt
   const uri = uriAt(object, location)
-  const socket = await dial(location, { tls, isNamedRemotely: origin.isRemote, signal }).catch(
-    (cause: unknown) => {
-      throw cause instanceof RemoteError ? cause : unavailable(uri, cause)
-    },
-  )
-  const connection = new Connection(socket, { object, serializer, maxMessageSize })
+  const socket = await dial(location, { ...attempt, isNamedRemotely: origin.isRemote }).catch((cause) => {
+    throw cause instanceof RemoteError ? cause : unavailable(uri, cause)
+  })
+  const connection = new Connection(socket, object, attempt)
   try {
-    const address = addressOf(socket, location)
+    // The same for all names of a daemon
+    const { remoteAddress: host, remotePort: port } = socket
+    const address = locationText(host && port ? { host, port } : location)
     const isTrusted = object !== NAMESERVER && (origin.trusted === true || origin.trusted === address)
     const { data = HELLO, check } = isTrusted ? handshake : { data: origin.handshake, check: undefined }
     const place = { endpoint: uri, key: undefined }
@@ -94,7 +83,7 @@ async function openConnection(
     check?.(answer, place)
     connection.importer = importerFor({
       isRemote: origin.isRemote || isRemote(socket),
-      trusted: isTrusted ? address : null,
+      trusted: isTrusted && address,
     })
     return connection
   } catch (error) {
@@ -103,11 +92,6 @@ async function openConnection(
     const hint = serializer.name === 'msgpack' ? '. Is msgpack installed in its Python?' : ''
     throw unavailable(uri, error.cause ?? new Error(`it ended the connection during the handshake${hint}`))
   }
-}
-
-/** The same for all names of a daemon. */
-function addressOf({ remoteAddress: host, remotePort: port }: Socket, location: Location): string {
-  return locationText(host === undefined || port === undefined ? location : { host, port })
 }
 
 function unavailable(what: string, cause: unknown): ServiceNotAvailable {

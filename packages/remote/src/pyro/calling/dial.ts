@@ -22,22 +22,24 @@ export function checkReach(location: Location, addresses: readonly LookupAddress
 }
 
 export interface DialOptions {
-  readonly tls: ConnectionOptions | undefined
+  readonly tls?: ConnectionOptions | undefined
   /** Whether a peer on another machine has named the location. */
   readonly isNamedRemotely: boolean
   /** Destroys the socket, also later. */
   readonly signal: AbortSignal
 }
 
+/** All sockets read into it. Without `onread`, Node allocates 64 KiB for each read, and passes it through a stream. */
+const READ = Buffer.allocUnsafeSlow(256 * 1024)
+
 /** Opens a socket. */
-export async function dial(
-  location: Location,
-  { tls, isNamedRemotely, signal }: DialOptions,
-): Promise<Socket> {
+export async function dial(location: Location, options: DialOptions): Promise<Socket> {
+  const { tls, isNamedRemotely, signal } = options
   const checked = isNamedRemotely ? { lookup: await checkedLookup(location), autoSelectFamily: true } : {}
   signal.throwIfAborted()
-  const options = { ...location, ...checked }
-  const socket = tls ? connectTls({ ...tls, ...options }) : connect(options)
+  const callback = (size: number): boolean => socket.emit('data', Buffer.from(READ.subarray(0, size)))
+  const all = { ...location, ...checked, onread: { buffer: READ, callback } }
+  const socket: Socket = tls ? connectTls({ ...tls, ...all }) : connect(all)
   signal.addEventListener('abort', () => socket.destroy(signal.reason as Error), { once: true })
   await once(socket, tls ? 'secureConnect' : 'connect')
   return socket.setNoDelay().setKeepAlive(true, 30_000)

@@ -1,27 +1,30 @@
 import { makeFunction, makeProxy } from '../../client/proxy.ts'
-import { ConfigurationError, ServiceNotAvailable } from '../../common/errors.ts'
+import { ConfigurationError } from '../../common/errors.ts'
 import { outsideCalls } from '../../interface/call-context.ts'
 import { CALL } from '../metadata.ts'
 import { parseUri } from '../uri.ts'
 import { type Importer, malformed, type ProxyState } from '../values/builder.ts'
-import { CallQueue } from './call-queue.ts'
+import { CallQueue, closed } from './call-queue.ts'
 import type { Connection } from './connection.ts'
-import { type ConnectorOptions, connectTo, HELLO, type Origin } from './connector.ts'
+import { type ConnectorOptions, connectTo, type Origin } from './connector.ts'
 import { checkReach } from './dial.ts'
 import { PyroRoute, type RouteOptions } from './route.ts'
 
-export interface ProxiesOptions extends Omit<ConnectorOptions, 'importerFor'>, Pick<RouteOptions, 'export'> {
-  readonly timeout: number
-  readonly connectTimeout: number
+export interface ProxiesOptions extends ConnectorOptions, RouteOptions {
+  readonly timeout?: number
+  readonly connectTimeout?: number
   /** The original for the id of an object that we have handed out. */
   readonly original: (id: string) => object | undefined
   /** How many connections stay open without a call. Each takes a thread of its daemon. */
-  readonly mostIdle: number
+  readonly mostIdle?: number
 }
+
+const TIMEOUT = 5000
 
 /** Makes Pyro proxies, and ends their connections. */
 export class Proxies {
-  readonly #options: ProxiesOptions & ConnectorOptions
+  readonly #options: ProxiesOptions
+  readonly #calls: { timeout: number }
   /** The queues that have connected, or try to; the oldest first. */
   readonly #active = new Set<CallQueue>()
   /** What {@link stubFor} has made. */
@@ -30,31 +33,32 @@ export class Proxies {
   #isClosed = false
 
   constructor(options: ProxiesOptions) {
-    this.#options = { ...options, importerFor: (origin) => this.importerFor(origin) }
+    this.#options = options
+    this.#calls = { timeout: options.timeout ?? TIMEOUT }
   }
 
   /** A proxy for a URI of the user. */
   proxy(uri: string): object {
     if (this.#isClosed) throw new ConfigurationError('The Pyro client is closed')
-    return this.#proxyBy(this.#route(uri, { isRemote: false, trusted: true, handshake: HELLO }))
+    return makeProxy(this.#route(uri, { isRemote: false, trusted: true }), this.#calls)
   }
 
   /** Makes proxies of those that a peer sends. */
-  importerFor(origin: Omit<Origin, 'handshake'>): Importer {
-    return (state) => this.#original(state) ?? this.#proxyBy(this.#routeFor(state, origin))
+  importerFor(origin: Origin): Importer {
+    return (state) => this.#original(state) ?? makeProxy(this.#routeFor(state, origin), this.#calls)
   }
 
   /**
    * What a service gets for a proxy of Python: a function if its only method is `call`. The same URI gives the same
    * stub, so that a service can find a listener that it has to remove.
    */
-  stubFor(state: ProxyState, origin: Omit<Origin, 'handshake'>): object {
+  stubFor(state: ProxyState, origin: Origin): object {
     const { uri, methods, attributes } = state
     const known = this.#original(state) ?? this.#stubs.get(uri)?.deref()
     if (known) return known
     const route = this.#routeFor(state, origin)
     const isFunction = methods.length === 1 && methods[0] === CALL && attributes.length === 0
-    const stub = isFunction ? makeFunction(route, { timeout: this.#options.timeout }) : this.#proxyBy(route)
+    const stub = isFunction ? makeFunction(route, this.#calls) : makeProxy(route, this.#calls)
     this.#stubs.set(uri, new WeakRef(stub))
     this.#forgetWith(stub, uri)
     return stub
@@ -70,11 +74,7 @@ export class Proxies {
     return id === undefined ? undefined : this.#options.original(id)
   }
 
-  #proxyBy(route: PyroRoute): object {
-    return makeProxy(route, { timeout: this.#options.timeout })
-  }
-
-  #routeFor({ uri, handshake }: ProxyState, origin: Omit<Origin, 'handshake'>): PyroRoute {
+  #routeFor({ uri, handshake }: ProxyState, origin: Origin): PyroRoute {
     try {
       if (origin.isRemote) checkReach(parseUri(uri).location ?? this.#options.nameserver)
       return this.#route(uri, { ...origin, handshake })
@@ -85,25 +85,26 @@ export class Proxies {
 
   #route(text: string, origin: Origin): PyroRoute {
     const uri = parseUri(text)
-    const { connectTimeout, serializer, export: exporter } = this.#options
+    const { connectTimeout = TIMEOUT } = this.#options
     const connect = async (signal: AbortSignal): Promise<Connection> => {
-      if (this.#isClosed && !this.#active.has(queue))
-        throw new ServiceNotAvailable('The Pyro client is closed')
+      if (this.#isClosed && !this.#active.has(queue)) throw closed()
       this.#activate(queue)
+      const attempt = { ...this.#options, signal, importerFor: (each: Origin) => this.importerFor(each) }
       // The socket would otherwise keep the context of the call in which it was opened
-      return outsideCalls(() => connectTo(uri, origin, this.#options, signal))
+      return outsideCalls(() => connectTo(uri, origin, attempt))
     }
     const queue: CallQueue = new CallQueue({ label: text, connectTimeout, connect })
-    const route = new PyroRoute(text, queue, { serializer: serializer.name, export: exporter })
+    const route = new PyroRoute(text, queue, this.#options)
     // Not the proxy: its methods, its streams and the results of `call` also use the route
     this.#collected.register(route, () => this.#deactivate(queue))
     return route
   }
 
   #activate(queue: CallQueue): void {
+    const { mostIdle = Number.POSITIVE_INFINITY } = this.#options
     this.#active.delete(queue)
     for (const each of this.#active) {
-      if (this.#active.size < this.#options.mostIdle) break
+      if (this.#active.size < mostIdle) break
       if (each.isIdle) this.#deactivate(each)
     }
     this.#active.add(queue)

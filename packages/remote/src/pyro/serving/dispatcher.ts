@@ -1,62 +1,42 @@
-import {
-  AccessDenied,
-  BadRequest,
-  Busy,
-  ConnectionLost,
-  Gone,
-  MethodNotFound,
-  ServiceNotAvailable,
-  SessionExpired,
-  Timeout,
-  TooLarge,
-} from '../../common/errors.ts'
+import { AccessDenied, BadRequest, Busy, Gone, MethodNotFound } from '../../common/errors.ts'
 import type { AnyIterator } from '../../session/outflow.ts'
 import type { BatchOptions } from '../../session/route.ts'
 import { iteratorOf } from '../../session/stream-sources.ts'
-import { exception, exceptionOf, WRAPPER } from '../errors.ts'
-import { DAEMON, dataOf, FLAG, type Message, pack, TYPE } from '../message.ts'
+import { exception, exceptionOf, isUndelivered, WRAPPER } from '../errors.ts'
+import { DAEMON, dataOf, FLAG, type Header, type Message, pack, TYPE } from '../message.ts'
 import { metadataOf } from '../metadata.ts'
-import { Builder, type Importer } from '../values/builder.ts'
-import { Converter, type Exporter } from '../values/converter.ts'
-import { PyroObject, type Python } from '../values/python.ts'
+import { Builder } from '../values/builder.ts'
+import { Converter } from '../values/converter.ts'
+import { Converted, dict, type Python } from '../values/python.ts'
 import type { Serializer } from '../values/serializers.ts'
+import type { Access, Greeting } from './access.ts'
 import { randomId } from './references.ts'
 import { callOf, type Request, requestOf, runBatch } from './requests.ts'
 import type { Target } from './target.ts'
-
-/** What an accepted connection may use. */
-export interface Access {
-  /** An error if the caller may not even learn the members. Each call then raises it. */
-  readonly target: Target | Error
-  readonly exporter?: Exporter
-  readonly importer?: Importer
-  /** Whether it lacks a key that others need. It then keeps the limits of a connection without a handshake. */
-  readonly isAnonymous?: boolean
-  /** Called once, when the connection has ended and its one-way calls are made. */
-  readonly release?: () => void
-}
 
 /** Closes a stream, by its id. It is one for all connections, because Python may close a stream over a second one. */
 export type StreamIndex = Map<string, () => void>
 
 export interface DispatcherOptions {
-  /** The id of the handshake. Calls can name any other, and are refused then. */
-  readonly object: string
+  readonly greeting: Greeting
   readonly access: Access
+  /** An error if the caller may not even learn the members. */
+  readonly target: Target | Error
   readonly streams: StreamIndex
-  readonly timeout: number
+  readonly timeout?: number | undefined
   readonly maxMessageSize: number
-  readonly stacks: boolean
+  /** Returns an error if there is no memory for a call that has been decoded. */
+  readonly reserve: (bytes: number) => Error | undefined
 }
 
-interface Reply {
+/** The header of a reply, and how its values are converted. */
+interface Reply extends Header {
   flags: number
-  annotations?: Readonly<Record<string, unknown>>
+  annotations: Header['annotations']
+  readonly converter: Converter
 }
 
 const MOST_STREAMS = 100
-/** The errors of a one-way call that has not reached its service. */
-const UNDELIVERED = [TooLarge, ServiceNotAvailable, ConnectionLost, SessionExpired, Timeout]
 
 /** Makes the calls of one accepted connection. */
 export class Dispatcher {
@@ -74,75 +54,88 @@ export class Dispatcher {
 
   /** Cancels the running call, unless it is one-way, and closes the streams. */
   end(): void {
-    this.#ended.abort(new Error('The Pyro client has disconnected'))
+    if (!this.#ended.signal.aborted) this.#ended.abort(new Error('The Pyro client has disconnected'))
     for (const id of this.#streams.keys()) this.#closeStream(id)
   }
 
   /** Makes a call, and returns the reply. Rejects if a one-way call is lost, because only the end of the connection can report that. */
-  async dispatch(message: Message, serializer: Serializer): Promise<Buffer> {
-    const reply: Reply = { flags: 0 }
-    let data: string | Buffer
-    try {
-      data = serializer.write(await this.#run(message, serializer, reply))
-    } catch (error) {
-      if (message.flags & FLAG.ONEWAY && UNDELIVERED.some((each) => error instanceof each)) throw error
-      reply.flags = FLAG.EXCEPTION
-      data = serializer.write(exceptionOf(error, serializer.name, this.#options))
+  async dispatch(message: Message, serializer: Serializer): Promise<Buffer | null> {
+    const { access, greeting, timeout = Number.POSITIVE_INFINITY } = this.#options
+    const { sequence, correlationId, annotations } = message
+    const converter = new Converter(serializer.name, access.exporter)
+    const reply: Reply = {
+      type: TYPE.RESULT,
+      serializer: serializer.id,
+      sequence,
+      correlationId,
+      flags: 0,
+      annotations: undefined,
+      converter,
     }
-    const { sequence, correlationId } = message
-    const { flags, annotations } = reply
-    return pack(
-      { type: TYPE.RESULT, serializer: serializer.id, sequence, correlationId, flags, annotations },
-      data,
-    )
+    const oneway = (message.flags & FLAG.ONEWAY) !== 0
+    const signal = oneway ? undefined : this.#ended.signal
+    const annotated = (given: Header['annotations']): void => {
+      reply.annotations = given
+    }
+    const options = { timeout, oneway, signal, annotations, correlationId, annotated }
+    try {
+      const run = (): unknown => this.#run(this.#read(message, serializer), reply, options)
+      const result = await (access.around ? access.around(run, options) : run())
+      const iterator = typeof result === 'object' && result !== null ? iteratorOf(result) : null
+      if (iterator && oneway) close(iterator)
+      if (oneway) return null
+      const value = iterator ? this.#openStream(iterator, reply) : converter.convert(result)
+      return pack(reply, serializer.write(value))
+    } catch (error) {
+      if (oneway && isUndelivered(error)) throw error
+      reply.flags = FLAG.EXCEPTION
+      return oneway ? null : pack(reply, serializer.write(exceptionOf(error, serializer.name, greeting)))
+    }
   }
 
-  async #run(message: Message, serializer: Serializer, reply: Reply): Promise<Python> {
-    const { object, access, maxMessageSize, timeout } = this.#options
-    if (access.target instanceof Error) throw access.target
+  #read(message: Message, serializer: Serializer): Request {
+    const { access, maxMessageSize, reserve } = this.#options
     if (message.flags & FLAG.BLOB)
       throw new BadRequest('SerializedBlob is not supported. Send the value itself')
-    const request = requestOf(serializer.read(dataOf(message, maxMessageSize), new Builder(access.importer)))
-    const converter = new Converter(serializer.name, access.exporter)
-    if (request.object === DAEMON) return this.#runAtDaemon(request, access.target, converter, reply)
-    if (request.object !== object) throw new AccessDenied(`This connection can call only ${object}`)
-    const oneway = (message.flags & FLAG.ONEWAY) !== 0
-    const options: BatchOptions = {
-      timeout,
-      oneway,
-      signal: oneway ? undefined : this.#ended.signal,
-      annotations: message.annotations,
-      correlationId: message.correlationId,
-      annotated: (annotations) => {
-        reply.annotations = annotations
-      },
-    }
-    if (message.flags & FLAG.BATCH) {
-      const { values, failure } = await runBatch(access.target, request.args, options)
-      reply.flags = FLAG.BATCH
-      return oneway ? null : this.#batchResults(values, failure, converter, serializer)
-    }
-    const result = await access.target.call(callOf(access.target, request), options)
-    const iterator = typeof result === 'object' && result !== null ? iteratorOf(result) : null
-    if (iterator && oneway) close(iterator)
-    if (oneway) return null
-    return iterator ? this.#openStream(iterator, reply) : converter.convert(result)
+    const [data, builder] = [dataOf(message, maxMessageSize), new Builder(access.importer)]
+    const request = requestOf(serializer.read(data, builder))
+    const refusal = reserve(data.length + builder.memory)
+    if (refusal) throw refusal
+    return request
   }
 
-  #batchResults(
-    values: readonly unknown[],
-    failure: { error: unknown } | undefined,
-    converter: Converter,
-    { name }: Serializer,
-  ): Python {
+  #run(request: Request, reply: Reply, options: BatchOptions): unknown {
+    const { greeting, target } = this.#options
+    if (target instanceof Error) throw target
+    if (request.object === DAEMON) return this.#runAtDaemon(request, target, reply)
+    // Each call names an object, and could otherwise get past the key
+    if (request.object !== greeting.object)
+      throw new AccessDenied(`This connection can call only ${greeting.object}`)
+    if (request.method === '<batch>')
+      return this.#batchResults(runBatch(target, request.args, options), reply)
+    return target.call(callOf(target, request), options)
+  }
+
+  async #batchResults(values: AsyncIterable<unknown>, reply: Reply): Promise<Converted> {
     const results: Python[] = []
     try {
-      for (const each of values) results.push(converter.convert(each))
-      if (failure) throw failure.error
+      for await (const each of values) results.push(reply.converter.convert(each))
     } catch (error) {
-      results.push(new PyroObject(WRAPPER, { exception: exceptionOf(error, name, this.#options) }).fields)
+      if (results.length === 0 && isUndelivered(error)) throw error
+      const exception = exceptionOf(error, reply.converter.serializer, this.#options.greeting)
+      results.push(dict({ __class__: WRAPPER, exception }))
     }
-    return results
+    reply.flags = FLAG.BATCH
+    return new Converted(results)
+  }
+
+  #runAtDaemon({ method, args }: Request, target: Target, reply: Reply): unknown {
+    const id = typeof args[0] === 'string' ? args[0] : ''
+    if (method === 'get_next_stream_item') return this.#nextItem(id, reply)
+    if (method === 'get_metadata' && id === this.#options.greeting.object) return metadataOf(target.members)
+    if (method === 'close_stream') return this.#options.streams.get(id)?.()
+    if (method === 'ping') return null
+    throw new MethodNotFound(`${DAEMON} does not support this call`)
   }
 
   #openStream(iterator: AnyIterator, reply: Reply): Python {
@@ -158,36 +151,27 @@ export class Dispatcher {
     return exception('Pyro5.errors.ProtocolError', ['result of call is an iterator'])
   }
 
+  async #nextItem(id: string, reply: Reply): Promise<Converted> {
+    const iterator = this.#streams.get(id)
+    if (!iterator) throw new Gone('The stream has ended, or belongs to another connection')
+    try {
+      const { value, done } = await iterator.next()
+      const item = reply.converter.convert(value)
+      if (!done) return new Converted(item)
+      this.#closeStream(id)
+      reply.flags = FLAG.EXCEPTION
+      return new Converted(exception('builtins.StopIteration', value === undefined ? [] : [item]))
+    } catch (error) {
+      this.#closeStream(id)
+      throw error
+    }
+  }
+
   #closeStream(id: string): void {
     const iterator = this.#streams.get(id)
     this.#streams.delete(id)
     this.#options.streams.delete(id)
     if (iterator) close(iterator)
-  }
-
-  async #runAtDaemon(
-    { method, args }: Request,
-    target: Target,
-    converter: Converter,
-    reply: Reply,
-  ): Promise<Python> {
-    const id = typeof args[0] === 'string' ? args[0] : ''
-    if (method === 'get_metadata' && id === this.#options.object) return metadataOf(target.members)
-    if (method === 'close_stream') this.#options.streams.get(id)?.()
-    if (method === 'close_stream' || method === 'ping') return null
-    if (method !== 'get_next_stream_item') throw new MethodNotFound(`${DAEMON} does not support this call`)
-    const iterator = this.#streams.get(id)
-    if (!iterator) throw new Gone('The stream has ended, or belongs to another connection')
-    try {
-      const { value, done } = await iterator.next()
-      if (!done) return converter.convert(value)
-      this.#closeStream(id)
-      reply.flags = FLAG.EXCEPTION
-      return exception('builtins.StopIteration', value === undefined ? [] : [converter.convert(value)])
-    } catch (error) {
-      this.#closeStream(id)
-      throw error
-    }
   }
 }
 

@@ -6,31 +6,25 @@ import { after } from '../../common/timer.ts'
 import { outsideCalls } from '../../interface/call-context.ts'
 import { isRemote } from '../calling/dial.ts'
 import { NO_WORKERS } from '../errors.ts'
-import type { TcpLocation } from '../uri.ts'
-import type { Access, StreamIndex } from './dispatcher.ts'
-import { type Greeting, HANDSHAKE_TIME, Peer } from './peer.ts'
-
-/** A client, and the address of ours that it has used. */
-export interface Caller {
-  readonly isRemote: boolean
-  readonly used: TcpLocation
-}
+import { advertised } from '../uri.ts'
+import type { Access, Greeting } from './access.ts'
+import type { StreamIndex } from './dispatcher.ts'
+import { MemoryBudget } from './memory.ts'
+import { HANDSHAKE_TIME, Peer } from './peer.ts'
 
 export interface ListenerOptions {
-  /** Without it, or for `localhost`: both loopback addresses, because Python tries only the first that the name has. */
-  readonly host: string | undefined
-  readonly port: number
-  readonly tls: TlsOptions | undefined
-  readonly timeout: number
+  /** For `localhost`: both loopback addresses, because Python tries only the first that the name has. */
+  readonly host: string
+  readonly port?: number | undefined
+  readonly advertise?: string | undefined
+  readonly tls?: TlsOptions | undefined
+  readonly timeout?: number | undefined
   readonly maxMessageSize: number
   readonly maxConnections: number
-  /** Checks a client's credentials, and returns what opens its access. Both throw to refuse it. */
-  readonly admit: (greeting: Greeting, caller: Caller) => Admission
-}
-
-export interface Admission {
-  readonly isAnonymous?: boolean
-  readonly open: () => Promise<Access>
+  /** The size of the {@link MemoryBudget}. */
+  readonly memory: number
+  /** Checks a client's credentials, and throws to refuse it. */
+  readonly admit: (greeting: Greeting) => Access
 }
 
 /** Connections that have not shown a key. They do not count as connections, so they cannot keep others out. */
@@ -43,15 +37,15 @@ export class Listener {
   readonly #servers: Server[] = []
   /** Also those whose TLS handshake is incomplete. */
   readonly #sockets = new Set<Socket>()
-  readonly #peers = new Set<Peer>()
   readonly #anonymous = new Set<Peer>()
   readonly #admitted = new Set<Peer>()
   readonly #streams: StreamIndex = new Map()
+  readonly #budget: MemoryBudget
   #port = 0
-  #emptied: (() => void) | undefined
 
   private constructor(options: ListenerOptions) {
     this.#options = options
+    this.#budget = new MemoryBudget(options.memory)
   }
 
   static async start(options: ListenerOptions): Promise<Listener> {
@@ -63,7 +57,7 @@ export class Listener {
       } catch (error) {
         await listener.close(0)
         // A port that is free for IPv4 may be taken for IPv6
-        if (codeOf(error) !== 'EADDRINUSE' || options.port !== 0 || attempt === PORT_ATTEMPTS) throw error
+        if (codeOf(error) !== 'EADDRINUSE' || options.port || attempt === PORT_ATTEMPTS) throw error
       }
     }
   }
@@ -73,7 +67,7 @@ export class Listener {
   }
 
   async #listen(): Promise<void> {
-    const { host = 'localhost', port } = this.#options
+    const { host, port = 0 } = this.#options
     this.#port = await this.#listenAt(host === 'localhost' ? '127.0.0.1' : host, port)
     if (host !== 'localhost') return
     await this.#listenAt('::1', this.#port).catch((error: unknown) => {
@@ -99,53 +93,52 @@ export class Listener {
   }
 
   #accept(socket: Socket): void {
-    const { timeout, maxMessageSize } = this.#options
     // A socket that is reset already has no addresses
     const caller = {
       isRemote: socket.remoteAddress === undefined || isRemote(socket),
-      used: { host: socket.localAddress ?? '', port: this.#port },
+      location: advertised(this.#options.advertise, { host: socket.localAddress ?? '', port: this.#port }),
     }
-    const peer: Peer = new Peer(socket, {
-      timeout,
-      maxMessageSize,
+    const admit = (greeting: Greeting): Access => this.#admit(peer, greeting)
+    const peer = new Peer(socket, {
+      ...this.#options,
       streams: this.#streams,
-      stacks: !caller.isRemote,
-      admit: (greeting) => this.#admit(peer, greeting, caller),
-      // Not when the socket ends: a client could then leave any number of sessions and one-way calls behind
-      finished: () => {
-        this.#anonymous.delete(peer)
-        this.#admitted.delete(peer)
-        this.#peers.delete(peer)
-        if (this.#peers.size === 0) this.#emptied?.()
-      },
+      budget: this.#budget,
+      caller,
+      admit,
     })
-    this.#peers.add(peer)
-    if (this.#anonymous.add(peer).size > MOST_ANONYMOUS) this.#anonymous.values().next().value?.destroy()
-    if (this.#emptied) peer.destroy()
+    // Not when the socket ends: a client could then leave any number of sessions and one-way calls behind
+    void peer.finished.then(() => this.#anonymous.delete(peer) || this.#admitted.delete(peer))
+    if (this.#anonymous.add(peer).size > MOST_ANONYMOUS) {
+      const [oldest = peer] = this.#anonymous
+      this.#anonymous.delete(oldest)
+      oldest.destroy()
+    }
+    if (!this.#servers[0]?.listening) peer.destroy()
   }
 
-  async #admit(peer: Peer, greeting: Greeting, caller: Caller): Promise<Access> {
+  #admit(peer: Peer, greeting: Greeting): Access {
     const { admit, maxConnections } = this.#options
-    const { isAnonymous = false, open } = admit(greeting, caller)
-    if (isAnonymous) return { ...(await open()), isAnonymous }
-    if (this.#admitted.size >= maxConnections)
+    const access = admit(greeting)
+    if (access.isAnonymous) return access
+    if (this.#admitted.size >= maxConnections) {
+      access.release?.()
       throw new Busy(`${NO_WORKERS}: the limit is ${maxConnections} connections (maxConnections)`)
+    }
     this.#anonymous.delete(peer)
     this.#admitted.add(peer)
-    return open()
+    return access
   }
 
   /** Stops accepting, gives calls and streams `grace` milliseconds to finish, and ends all connections. */
   async close(grace: number): Promise<void> {
     const closed = this.#servers.map((each) => new Promise((resolve) => each.close(resolve)))
-    let timer: NodeJS.Timeout | undefined
+    const peers = [...this.#anonymous, ...this.#admitted]
+    for (const each of peers) each.drain()
     await new Promise<void>((resolve) => {
-      this.#emptied = resolve
-      timer = after(this.#peers.size === 0 ? 0 : grace, resolve)
-      for (const each of this.#peers) each.drain()
+      const timer = after(grace, resolve)
+      void Promise.all(peers.map((each) => each.finished)).then(() => resolve(clearTimeout(timer)))
     })
-    clearTimeout(timer)
-    for (const each of [...this.#peers, ...this.#sockets]) each.destroy()
+    for (const each of [...peers, ...this.#sockets]) each.destroy()
     await Promise.all(closed)
   }
 }

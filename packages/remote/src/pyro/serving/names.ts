@@ -1,26 +1,26 @@
 import type { Context } from '../../client/context.ts'
 import { AccessDenied, ServiceNotFound } from '../../common/errors.ts'
 import { LinearRegExp } from '../../common/linear-regexp.ts'
-import type { Services } from '../../gateway/services.ts'
+import type { Exposure } from '../../gateway/exposure.ts'
 import { callable } from '../../interface/members.ts'
 import { METRICS } from '../../services/metrics.ts'
 import { NAMESERVER } from '../message.ts'
 import { type TcpLocation, uriAt } from '../uri.ts'
 import { namesIn } from '../values/builder.ts'
-import { PyroObject, Tuple } from '../values/python.ts'
+import { Converted, dict, Tuple } from '../values/python.ts'
 import { localTarget, type Target } from './target.ts'
 
 export interface NamesOptions {
   readonly context: Context
-  readonly services: Services
+  readonly exposure: Exposure
   /** Where the caller reaches the gateway. */
   readonly location: TcpLocation
   /** Whether the caller lacks the key. `locate_ns()` and `PYRONAME:` cannot send one. */
   readonly isAnonymous: boolean
 }
 
-/** For each name, the tags of each service that provides it. */
-type Entries = Map<string, (readonly string[])[]>
+/** The tags of each service that provides a name. */
+type Tags = (readonly string[])[]
 
 /** Pyro's parameters. */
 const METHODS = {
@@ -32,7 +32,7 @@ const METHODS = {
   register: ['name', 'uri', 'safe?', 'metadata?'],
   remove: ['name?', 'prefix?', 'regex?'],
   set_metadata: ['name', 'metadata'],
-} satisfies Record<keyof Names, string[]>
+}
 
 const MEMBERS = new Map(
   Object.entries(METHODS).map(([name, args]) => [name, callable(name, () => null, { args })]),
@@ -40,104 +40,80 @@ const MEMBERS = new Map(
 
 /** The object `Pyro.NameServer`: a read-only view of the interfaces that a gateway shows. */
 export function namesTarget(options: NamesOptions): Target {
-  return localTarget(NAMESERVER, new Names(options), MEMBERS)
+  const names: Record<keyof typeof METHODS, unknown> = {
+    ping: () => null,
+    count: async () => (await entries(options)).size,
+    lookup: (name: unknown, withTags: unknown) => lookup(options, name, withTags),
+    list: (prefix: unknown, regex: unknown, withTags: unknown) =>
+      listed(options, () => byName(prefix, regex), withTags),
+    yplookup: (all: unknown, any: unknown, withTags: unknown = true) =>
+      listed(options, () => byTags(all, any), withTags),
+    register: readOnly,
+    remove: readOnly,
+    set_metadata: readOnly,
+  }
+  return localTarget(NAMESERVER, names, MEMBERS)
 }
 
-class Names {
-  readonly #options: NamesOptions
-
-  constructor(options: NamesOptions) {
-    this.#options = options
-  }
-
-  ping(): null {
-    return null
-  }
-
-  async count(): Promise<number> {
-    return (await this.#entries()).size
-  }
-
-  /** Without the key, every name has the same answer, which reveals nothing. */
-  async lookup(name: unknown, withTags: unknown): Promise<unknown> {
-    const { location, isAnonymous } = this.#options
-    if (typeof name !== 'string') throw new TypeError('The name must be a string')
-    const tags = isAnonymous ? [] : (await this.#entries(name)).get(name)
-    if (!tags) throw new ServiceNotFound(`unknown name: ${name}`)
-    const uri = new PyroObject('Pyro5.core.URI', {
-      state: new Tuple(['PYRO', name, null, location.host, location.port]),
-    })
-    return withTags ? new Tuple([uri, new Set(tags.flat())]) : uri
-  }
-
-  async list(prefix: unknown, regex: unknown, withTags: unknown): Promise<unknown> {
-    if (prefix && regex) throw new RangeError('Filter by prefix or by regex, not by both')
-    const [start, pattern] = [prefix ?? '', regex ?? '']
-    if (typeof start !== 'string' || typeof pattern !== 'string')
-      throw new TypeError('The filter must be a string')
-    const entries = await this.#entries()
-    const expression = pattern === '' ? null : atStart(pattern)
-    return this.#listed(entries, (name) => expression?.test(name) ?? name.startsWith(start), withTags)
-  }
-
-  async yplookup(all: unknown, any: unknown, withTags: unknown = true): Promise<unknown> {
-    const [needed, wanted] = [namesIn(all ?? []), new Set(namesIn(any ?? []))]
-    if (needed.length > 0 && wanted.size > 0) throw new RangeError('Use meta_all or meta_any, not both')
-    const distinct = [...new Set(needed)]
-    const matches = (tags: readonly string[]): boolean =>
-      needed.length > 0
-        ? distinct.every((each) => tags.includes(each))
-        : tags.some((each) => wanted.has(each))
-    return this.#listed(await this.#entries(), (_, tags) => tags.some(matches), withTags)
-  }
-
-  register(): never {
-    throw new ServiceNotFound('This nameserver is a read-only view of the services of @czmq/remote')
-  }
-
-  remove(): never {
-    return this.register()
-  }
-
-  set_metadata(): never {
-    return this.register()
-  }
-
-  async #entries(only?: string): Promise<Entries> {
-    const { context, services, isAnonymous } = this.#options
-    if (isAnonymous) throw new AccessDenied("Names are listed only with the key: _pyroHandshake = {'key': …}")
-    const entries: Entries = new Map([[NAMESERVER, []]])
-    if (only === NAMESERVER) return entries
-    for (const { interfaces, metadata } of await context.list(only === undefined ? {} : { interface: only }))
-      for (const name of interfaces.filter((each) => services.shows(each))) {
-        const tags = entries.get(name) ?? []
-        entries.set(name, tags)
-        // `PYROMETA:` chooses among all matches, and should not find the metrics of a service
-        if (name !== METRICS) tags.push(metadata)
-      }
-    return entries
-  }
-
-  #listed(
-    entries: Entries,
-    test: (name: string, tags: (readonly string[])[]) => boolean,
-    withTags: unknown,
-  ): unknown {
-    const found = [...entries].filter(([name, tags]) => test(name, tags))
-    return new Map(
-      found.map(([name, tags]) => {
-        const uri = uriAt(name, this.#options.location)
-        return [name, withTags ? new Tuple([uri, new Set(tags.flat())]) : uri]
-      }),
-    )
-  }
+function readOnly(): never {
+  throw new ServiceNotFound('This nameserver is a read-only view of the services of @czmq/remote')
 }
 
-/** As Python's `re.match`. */
-function atStart(pattern: string): LinearRegExp {
+async function entries(
+  { context, exposure, isAnonymous }: NamesOptions,
+  only?: string,
+): Promise<Map<string, Tags>> {
+  if (isAnonymous) throw new AccessDenied("Names are listed only with the key: _pyroHandshake = {'key': …}")
+  const found = new Map<string, Tags>([[NAMESERVER, []]])
+  if (only === NAMESERVER) return found
+  for (const { interfaces, metadata } of await context.list(only === undefined ? {} : { interface: only }))
+    for (const name of interfaces.filter((each) => exposure.has(each))) {
+      const tags = found.get(name) ?? []
+      found.set(name, tags)
+      // `PYROMETA:` chooses among all matches, and should not find the metrics of a service
+      if (name !== METRICS) tags.push(metadata)
+    }
+  return found
+}
+
+/** Without the key, every name has the same answer, which reveals nothing. */
+async function lookup(options: NamesOptions, name: unknown, withTags: unknown): Promise<unknown> {
+  if (typeof name !== 'string') throw new TypeError('The name must be a string')
+  const tags = options.isAnonymous ? [] : (await entries(options, name)).get(name)
+  if (!tags) throw new ServiceNotFound(`unknown name: ${name}`)
+  const state = new Tuple(['PYRO', name, null, options.location.host, options.location.port])
+  const uri = new Converted(dict({ __class__: 'Pyro5.core.URI', state }))
+  return withTags ? new Tuple([uri, new Set(tags.flat())]) : uri
+}
+
+type Filter = (name: string, tags: Tags) => boolean
+
+/** The filter is made after the check of the key, so that only callers with it can have a regex compiled. */
+async function listed(options: NamesOptions, filter: () => Filter, withTags: unknown): Promise<unknown> {
+  const [all, matches, found] = [await entries(options), filter(), new Map<string, unknown>()]
+  for (const [name, tags] of all) {
+    const uri = uriAt(name, options.location)
+    if (matches(name, tags)) found.set(name, withTags ? new Tuple([uri, new Set(tags.flat())]) : uri)
+  }
+  return found
+}
+
+/** A regex matches at the start, as with Python's `re.match`. */
+function byName(prefix: unknown, regex: unknown): Filter {
+  if (prefix && regex) throw new RangeError('Filter by prefix or by regex, not by both')
+  const text = prefix || regex || ''
+  if (typeof text !== 'string') throw new TypeError('The filter must be a string')
   try {
-    return new LinearRegExp(`^(?:${pattern})`)
+    const expression = regex ? new LinearRegExp(`^(?:${text})`) : null
+    return (name) => expression?.test(name) ?? name.startsWith(text)
   } catch (cause) {
     throw new ServiceNotFound((cause as Error).message, { cause })
   }
+}
+
+function byTags(all: unknown, any: unknown): Filter {
+  const [needed, wanted] = [[...new Set(namesIn(all ?? []))], new Set(namesIn(any ?? []))]
+  if (needed.length > 0 && wanted.size > 0) throw new RangeError('Use meta_all or meta_any, not both')
+  if (needed.length === 0) return (_, tags) => tags.flat().some((each) => wanted.has(each))
+  return (_, tags) => tags.some((ofOne) => needed.every((each) => ofOne.includes(each)))
 }

@@ -1,7 +1,8 @@
 import { randomBytes } from 'node:crypto'
-import { functionMembers, proxyObject } from '../metadata.ts'
+import { asPyroProxy } from '../calling/route.ts'
+import { FUNCTION_MEMBERS, proxyObject } from '../metadata.ts'
 import { type Location, uriAt } from '../uri.ts'
-import type { PyroObject } from '../values/python.ts'
+import type { Dict } from '../values/python.ts'
 
 /** An id that cannot be guessed. To know it is the permission to use what it stands for. */
 export function randomId(prefix: string): string {
@@ -32,7 +33,9 @@ export class References<Owner> {
   }
 
   /** The proxy for Python, which reaches us at `location`. */
-  export(value: object, location: Location): PyroObject {
+  export(value: object, location: Location): Dict {
+    const known = asPyroProxy(value)
+    if (known) return known
     const id = this.#ids.get(value) ?? randomId('obj_')
     this.#ids.delete(value)
     this.#ids.set(value, id)
@@ -43,7 +46,7 @@ export class References<Owner> {
       this.#index.delete(itsId)
       this.#evicted?.(oldest)
     }
-    return proxyObject(uriAt(id, location), typeof value === 'function' ? functionMembers() : null)
+    return proxyObject(uriAt(id, location), typeof value === 'function' ? FUNCTION_MEMBERS : undefined)
   }
 
   clear(): void {

@@ -5,7 +5,7 @@ import type { Member } from '../../interface/members.ts'
 import type { BatchOptions } from '../../session/route.ts'
 import { malformed } from '../values/builder.ts'
 import { isRecord } from '../values/python.ts'
-import type { BatchResults, Target, TargetCall } from './target.ts'
+import type { Target, TargetCall } from './target.ts'
 
 export interface Request {
   readonly object: unknown
@@ -50,26 +50,21 @@ function argumentsOf({ name, args: declared }: Member, args: readonly unknown[],
   return { ...Object.fromEntries(named), ...kwargs }
 }
 
-/** Makes the calls of a batch until one fails, as a Pyro daemon does. */
-export async function runBatch(
+/** Makes the calls of a batch until one fails, as a Pyro daemon does. Yields their results, and throws that failure. */
+export async function* runBatch(
   target: Target,
   list: readonly unknown[],
   options: BatchOptions,
-): Promise<BatchResults> {
+): AsyncGenerator<unknown> {
   const calls: TargetCall[] = []
-  const values: unknown[] = []
-  let failure: BatchResults['failure']
+  let refusal: unknown
   try {
     for (const each of list)
       calls.push(callOf(target, requestOf(Array.isArray(each) ? [null, ...each] : null)))
   } catch (error) {
-    failure = { error }
+    refusal = error
   }
-  if (target.batch && calls.length > 0) return { failure, ...(await target.batch(calls, options)) }
-  try {
-    for (const each of calls) values.push(await target.call(each, options))
-  } catch (error) {
-    failure = { error }
-  }
-  return { values, failure }
+  if (target.batch && calls.length > 0) yield* await target.batch(calls, options)
+  else for (const each of calls) yield target.call(each, options)
+  if (refusal) throw refusal
 }

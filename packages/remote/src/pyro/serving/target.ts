@@ -9,7 +9,7 @@ import { callable, type Member, type Members } from '../../interface/members.ts'
 import { thrownFromJson } from '../../protocol/error-codec.ts'
 import { type Bound, boundIfAny } from '../../session/forwarding.ts'
 import type { BatchOptions } from '../../session/route.ts'
-import { CALL, functionMembers, membersOfIntrospection } from '../metadata.ts'
+import { CALL, FUNCTION_MEMBERS, membersOfIntrospection } from '../metadata.ts'
 
 export interface TargetCall {
   readonly member: Member
@@ -18,24 +18,24 @@ export interface TargetCall {
   readonly args: Arguments
 }
 
-/** The results of a batch, up to the first failure. */
-export interface BatchResults {
-  readonly values: unknown[]
-  readonly failure?: { readonly error: unknown } | undefined
-}
-
 export interface Target {
   readonly name: string
   readonly members: Members
   call(call: TargetCall, options: BatchOptions): unknown
-  /** Without it, the calls are made one by one. */
-  batch?(calls: readonly TargetCall[], options: BatchOptions): Promise<BatchResults>
+  /** The results throw the first failure. Without it, the calls are made one by one. */
+  batch?(calls: readonly TargetCall[], options: BatchOptions): Promise<Iterable<unknown>>
 }
 
 const LONGEST_PAUSE = 1000
 
 export function localTarget(name: string, object: object, members: Members): Target {
-  return { name, members, call: ({ member, method, args }) => invokeMember(object, member, method, args) }
+  const call = async ({ member, method, args }: TargetCall): Promise<unknown> =>
+    invokeMember(object, member, method, args)
+  return {
+    name,
+    members,
+    call: (made) => (made.member.oneway ? void call(made).catch(() => undefined) : call(made)),
+  }
 }
 
 /** The target for a proxy of an interface, or of an object by reference. */
@@ -45,28 +45,27 @@ export function proxyTarget(proxy: object, about: Introspection, name: string): 
     const send = (): Promise<unknown> => route.batch(calls, { ...own, ...options }, true)
     return options.oneway ? untilAccepted(send) : send()
   }
+  const call: Target['call'] = (made, options) => {
+    const { member, method, args } = made
+    // In Node 20, two spreads make an object that is slow to create and to read
+    const send = (): Promise<unknown> => route.call(method, args, Object.assign({}, own, options)).result
+    if (!member.oneway && !options.oneway) return send()
+    // A daemon confirms these two at once. So Python cannot send faster than it reads, and nothing is lost when the session ends
+    const isDeclared = member.oneway && route.uri !== undefined
+    return isDeclared ? untilAccepted(send) : batch([made], { ...options, oneway: true })
+  }
   return {
     name,
     members: membersOfIntrospection(about),
-    call(call, options) {
-      const { member, method, args } = call
-      // In Node 20, two spreads make an object that is slow to create and to read
-      const all = Object.assign({}, own, options)
-      const send = (): Promise<unknown> => route.call(method, args, all).result
-      if (!member.oneway && !options.oneway) return send()
-      // A daemon confirms these two at once. So Python cannot send faster than it reads, and nothing is lost when the session ends
-      const isDeclared = member.oneway && route.uri !== undefined
-      return isDeclared ? untilAccepted(send) : batch([call], { ...options, oneway: true })
-    },
-    async batch(calls, options) {
-      const entries = (await batch(calls, options)) ?? []
-      const values: unknown[] = []
-      for (const { value, failure } of entries as { value?: unknown; failure?: object }[]) {
-        if (failure) return { values, failure: { error: thrownFromJson(failure, (each) => each) } }
-        values.push(value)
-      }
-      return { values }
-    },
+    call,
+    batch: (...all) => batch(...all).then(resultsOf),
+  }
+}
+
+function* resultsOf(entries: unknown): Generator<unknown> {
+  for (const { value, failure } of (entries ?? []) as { value?: unknown; failure?: object }[]) {
+    if (failure) throw thrownFromJson(failure, (each) => each)
+    yield value
   }
 }
 
@@ -94,7 +93,7 @@ export async function referenceTarget(value: object): Promise<Target> {
     return localTarget(name, { [CALL]: value }, new Map([[CALL, callable(CALL, value as () => void, {})]]))
   return {
     name,
-    members: functionMembers(),
+    members: FUNCTION_MEMBERS,
     call({ args }, options) {
       if (!Array.isArray(args)) throw new BadRequest('A function by reference takes no keyword arguments')
       return bound.route.call('', args, { ...bound.options, ...options }).result

@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer'
 import { BadRequest, TooLarge } from '../../common/errors.ts'
 import { mayBeIndex, sparseObject } from '../../common/sparse-object.ts'
 import { codecNamed, DEEPEST, isForbidden } from '../../protocol/type-codecs.ts'
@@ -25,6 +26,12 @@ export function malformed(what: string): BadRequest {
   return new BadRequest(`The Pyro message is malformed: ${what}`)
 }
 
+export function utf8Of(bytes: Buffer, start: number, end: number): string {
+  const text = bytes.toString('utf8', start, end)
+  if (text.includes('\ufffd') && !isUtf8(bytes.subarray(start, end))) throw malformed('it is not UTF-8')
+  return text
+}
+
 /** The strings in a list or set. */
 export function namesIn(value: unknown): string[] {
   const all: unknown[] = Array.isArray(value) || value instanceof Set ? [...value] : [null]
@@ -39,6 +46,11 @@ export class Builder {
 
   constructor(importer?: Importer) {
     this.#importer = importer
+  }
+
+  /** About how many bytes the values take. */
+  get memory(): number {
+    return 8 * (MOST_VALUES - this.#left)
   }
 
   /** Counts any value. */
@@ -94,9 +106,7 @@ export class Builder {
 
   #map(keys: readonly unknown[], values: readonly unknown[]): Map<unknown, unknown> {
     this.#checkKeys(keys)
-    const map = new Map<unknown, unknown>()
-    for (let index = 0; index < keys.length; index++) map.set(keys[index], values[index])
-    return map
+    return new Map(keys.map((key, index) => [key, values[index]]))
   }
 
   /** V8 hashes only the lowest 64 bits of a bigint, so keys that share them take quadratic time. */

@@ -3,19 +3,29 @@ import { isBytes, isUrl } from '../../common/realms.ts'
 import { codecFor, DEEPEST } from '../../protocol/type-codecs.ts'
 import { isReference } from '../../session/reference-table.ts'
 import { isStream } from '../../session/stream-sources.ts'
-import { Complex, Float, isRecord, Keywords, MOST_DIGITS, PyroObject, type Python, Tuple } from './python.ts'
-import type { SerializerName } from './serializers.ts'
+import {
+  Complex,
+  Converted,
+  type Dict,
+  Float,
+  isRecord,
+  Keywords,
+  MOST_DIGITS,
+  type Python,
+  type SerializerName,
+  Tuple,
+} from './python.ts'
 
 /** Makes the proxy that Python gets for an object or function by reference. */
-export type Exporter = (value: object) => PyroObject
+export type Exporter = (value: object) => Dict
 
 /** Converts values for a serializer. Everything that it cannot write is refused here, before anything is queued. */
 export class Converter {
-  readonly #serializer: SerializerName
+  readonly serializer: SerializerName
   readonly #exporter: Exporter | undefined
 
   constructor(serializer: SerializerName, exporter?: Exporter) {
-    this.#serializer = serializer
+    this.serializer = serializer
     this.#exporter = exporter
   }
 
@@ -26,7 +36,7 @@ export class Converter {
       case 'boolean':
         return value
       case 'string':
-        if (this.#serializer === 'msgpack' && /\p{Surrogate}/u.test(value))
+        if (this.serializer === 'msgpack' && /\p{Surrogate}/u.test(value))
           throw this.#lacks('lone surrogates')
         return value
       case 'bigint':
@@ -43,7 +53,7 @@ export class Converter {
   }
 
   #lacks(what: string): TypeError {
-    return new TypeError(`The serializer ${this.#serializer} cannot send ${what}. Use serpent`)
+    return new TypeError(`The serializer ${this.serializer} cannot send ${what}. Use serpent`)
   }
 
   #object(value: object, depth: number): Python {
@@ -51,8 +61,8 @@ export class Converter {
     if (depth > DEEPEST)
       throw new TypeError(`A value that is circular, or has more than ${DEEPEST} levels, cannot be sent`)
     if (Array.isArray(value)) return this.#list(value, depth)
-    if (value instanceof Tuple) return new Tuple(this.#list(value.items, depth))
-    if (value instanceof PyroObject) return value.fields
+    if (value instanceof Tuple) return new Tuple(this.#list(value.value, depth))
+    if (value instanceof Converted) return value.value
     const codec = codecFor(Object.getPrototypeOf(value) as object)
     if (codec) return this.#registered(codec.name, codec.encode(value), depth)
     if (isRecord(value)) return isReference(value) ? this.#reference(value) : this.#record(value, depth)
@@ -73,19 +83,17 @@ export class Converter {
   #record(value: Readonly<Record<string, unknown>>, depth: number): Python {
     const { __class__: name, real, imag } = value
     const isComplex = name === 'complex' && typeof real === 'number' && typeof imag === 'number'
-    // The other serializers have no form for it that Python reads
-    if (isComplex && this.#serializer === 'serpent' && !Number.isNaN(real) && !Number.isNaN(imag))
-      return new Complex(real, imag)
-    return isComplex && this.#serializer === 'msgpack'
-      ? new Complex(real, imag)
-      : this.#dict(Object.entries(value), depth)
+    // json has no form for it that Python reads, and serpent has none with NaN
+    const hasForm =
+      this.serializer === 'serpent' ? ![real, imag].includes(Number.NaN) : this.serializer !== 'json'
+    return isComplex && hasForm ? new Complex([real, imag]) : this.#dict(Object.entries(value), depth)
   }
 
   #dict(entries: Iterable<readonly [unknown, unknown]>, depth: number): Python {
     const dict = new Map<Python, Python>()
     for (const [given, each] of entries) {
       const key = this.#hashable(this.convert(given, depth))
-      if (typeof key !== 'string' && this.#serializer !== 'serpent')
+      if (typeof key !== 'string' && this.serializer !== 'serpent')
         throw this.#lacks('keys that are not strings')
       dict.set(key, this.convert(each, depth))
     }
@@ -98,21 +106,18 @@ export class Converter {
 
   /** A key of a dict, or an item of a set. */
   #hashable(value: Python): Python {
-    if (this.#serializer !== 'serpent') return value
+    if (this.serializer !== 'serpent') return value
     if (Array.isArray(value) || value instanceof Tuple)
-      return new Tuple((Array.isArray(value) ? value : value.items).map((each) => this.#hashable(each)))
-    if (
-      value instanceof Map ||
-      value instanceof Set ||
-      Number.isNaN(value instanceof Float ? value.value : value)
-    )
+      return new Tuple((Array.isArray(value) ? value : value.value).map((each) => this.#hashable(each)))
+    const isNan = Number.isNaN(value instanceof Float ? value.value : value)
+    if (value instanceof Map || value instanceof Set || isNan)
       throw new TypeError('An object, a Map, a Set or NaN cannot be a key or an item of a set in Python')
     return value
   }
 
   #builtIn(value: object, depth: number): Python | undefined {
     if (isBytes(value) || types.isArrayBuffer(value)) {
-      if (this.#serializer === 'json') throw this.#lacks('bytes')
+      if (this.serializer === 'json') throw this.#lacks('bytes')
       return isBytes(value) ? value : new Uint8Array(value)
     }
     if (types.isTypedArray(value)) {
@@ -120,10 +125,7 @@ export class Converter {
       return isFloat ? Array.from(value, (each) => new Float(each)) : this.#list(value, depth)
     }
     if (types.isMap(value)) return this.#dict(value, depth)
-    if (types.isSet(value)) {
-      const items = this.#list([...value], depth)
-      return new Set(items.map((each) => this.#hashable(each)))
-    }
+    if (types.isSet(value)) return new Set(this.#list([...value], depth).map((each) => this.#hashable(each)))
     if (!types.isDate(value)) return isUrl(value) ? value.href : undefined
     if (Number.isNaN(value.getTime())) throw new TypeError('An invalid Date cannot be sent to Python')
     return value.toISOString().replace('Z', '+00:00')
@@ -132,7 +134,7 @@ export class Converter {
   #reference(value: object): Python {
     if (value instanceof Keywords) throw new TypeError('kwargs() must be the last argument of a call')
     if (isStream(value)) throw new TypeError('Pyro has streams only as the whole result of a single call')
-    if (isReference(value) && this.#exporter) return this.#exporter(value).fields
+    if (isReference(value) && this.#exporter) return this.#exporter(value)
     if (isReference(value))
       throw new TypeError('A handshake cannot contain objects or functions by reference')
     const name = (value.constructor as { name?: string } | undefined)?.name ?? 'an unknown class'

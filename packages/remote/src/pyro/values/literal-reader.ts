@@ -1,6 +1,6 @@
 // Reads Python's literals as serpent writes them, and Pyro's json, which has NaN, Infinity and integers of any size.
-import { isUtf8 } from 'node:buffer'
-import { type Builder, malformed } from './builder.ts'
+import { type Builder, malformed, utf8Of } from './builder.ts'
+import type { Syntax } from './literal-writer.ts'
 
 const NUMBER = /-?\d+(?:\.\d*)?(?:[eE][-+]?\d+)?/y
 const PLAIN = { "'": /[^'\\]*/y, '"': /[^"\\]*/y }
@@ -21,19 +21,17 @@ const ESCAPES = new Map(
 const HEX_DIGITS: Readonly<Record<string, number>> = { x: 2, u: 4, U: 8 }
 
 /** @throws BadRequest, TooLarge */
-export function readLiteral(data: Buffer, builder: Builder, syntax: 'serpent' | 'json'): unknown {
-  const text = data.toString()
-  if (text.includes('\ufffd') && !isUtf8(data)) throw malformed('it is not UTF-8')
-  return new LiteralReader(text, builder, syntax).all()
+export function readLiteral(data: Buffer, builder: Builder, syntax: Syntax): unknown {
+  return new LiteralReader(utf8Of(data, 0, data.length), builder, syntax).all()
 }
 
 class LiteralReader {
   readonly #text: string
   readonly #builder: Builder
-  readonly #syntax: 'serpent' | 'json'
+  readonly #syntax: Syntax
   #at: number
 
-  constructor(text: string, builder: Builder, syntax: 'serpent' | 'json') {
+  constructor(text: string, builder: Builder, syntax: Syntax) {
     this.#text = text
     this.#builder = builder
     this.#syntax = syntax

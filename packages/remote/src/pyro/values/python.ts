@@ -15,55 +15,33 @@ export type Python =
   | Tuple<Python>
   | Python[]
   | Set<Python>
-  | Map<Python, Python>
+  | Dict
+
+export type Dict = Map<Python, Python>
+
+/** The names of Pyro's serializers that are supported. */
+export type SerializerName = 'serpent' | 'json' | 'msgpack'
 
 /** Python's own limit for the digits of an integer. */
 export const MOST_DIGITS = 4300
 
-export class Float {
-  readonly value: number
+/** A value whose class says how it is sent. */
+class Marked<Value> {
+  declare readonly value: Value
 
-  constructor(value: number) {
+  constructor(value: Value) {
     this.value = value
   }
 }
 
-export class Complex {
-  readonly real: number
-  readonly imag: number
+export class Float extends Marked<number> {}
+export class Complex extends Marked<readonly [real: number, imag: number]> {}
+export class Tuple<Item = unknown> extends Marked<readonly Item[]> {}
+export class Keywords extends Marked<Readonly<Record<string, unknown>>> {}
+/** A value of our own, which is sent unchecked. Users' data may not imitate Pyro's classes. */
+export class Converted extends Marked<Python> {}
 
-  constructor(real: number, imag: number) {
-    this.real = real
-    this.imag = imag
-  }
-}
-
-export class Tuple<Item = unknown> {
-  readonly items: readonly Item[]
-
-  constructor(items: readonly Item[]) {
-    this.items = items
-  }
-}
-
-export class Keywords {
-  readonly values: Readonly<Record<string, unknown>>
-
-  constructor(values: Readonly<Record<string, unknown>>) {
-    this.values = values
-  }
-}
-
-/** An instance of one of Pyro's own classes, which users' data may not imitate. */
-export class PyroObject {
-  readonly fields: Map<Python, Python>
-
-  constructor(name: string, fields: Readonly<Record<string, Python>>) {
-    this.fields = dict({ __class__: name, ...fields })
-  }
-}
-
-export function dict(fields: Readonly<Record<string, Python>>): Map<Python, Python> {
+export function dict(fields: Readonly<Record<string, Python>>): Dict {
   return new Map(Object.entries(fields))
 }
 

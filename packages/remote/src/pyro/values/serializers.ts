@@ -1,11 +1,8 @@
 import type { Builder } from './builder.ts'
 import { readLiteral } from './literal-reader.ts'
-import { JSON_SYNTAX, SERPENT, writeLiteral } from './literal-writer.ts'
+import { writeLiteral } from './literal-writer.ts'
 import { readMsgpack, writeMsgpack } from './msgpack.ts'
-import type { Python } from './python.ts'
-
-/** The names of Pyro's serializers that are supported. */
-export type SerializerName = 'serpent' | 'json' | 'msgpack'
+import type { Python, SerializerName } from './python.ts'
 
 export interface Serializer {
   readonly name: SerializerName
@@ -22,19 +19,17 @@ export const SERIALIZERS: Readonly<Record<SerializerName, Serializer>> = {
     name: 'serpent',
     id: 1,
     read: (data, builder) => readLiteral(data, builder, 'serpent'),
-    write: (value) => `# serpent utf-8 python3.2\n${writeLiteral(value, SERPENT)}`,
+    write: (value) => `# serpent utf-8 python3.2\n${writeLiteral(value, 'serpent')}`,
   },
   json: {
     name: 'json',
     id: 3,
     read: (data, builder) => readLiteral(data, builder, 'json'),
-    write: (value) => writeLiteral(value, JSON_SYNTAX),
+    write: (value) => writeLiteral(value, 'json'),
   },
   msgpack: { name: 'msgpack', id: 4, read: readMsgpack, write: writeMsgpack },
 }
 
-const byId = new Map(Object.values(SERIALIZERS).map((each) => [each.id, each]))
-
-export function serializerWith(id: number): Serializer | undefined {
-  return byId.get(id)
-}
+export const BY_ID: ReadonlyMap<number, Serializer> = new Map(
+  Object.values(SERIALIZERS).map((each) => [each.id, each]),
+)

@@ -200,7 +200,8 @@ export class CallContext {
 
   /** Milliseconds until the deadline: at least 0. */
   get remaining(): number {
-    return Math.max(0, this.#deadline - Date.now())
+    const deadline = this.#deadline
+    return deadline === Number.POSITIVE_INFINITY ? deadline : Math.max(0, deadline - Date.now())
   }
 
   /** Releases a resource when the session ends, unless {@link untrack} is called before. */

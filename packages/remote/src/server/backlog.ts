@@ -58,7 +58,7 @@ export class Backlog {
     if (looksAhead) this.#fallBehind(now)
     if (!this.#isBehind || !hasCalls) this.cancellations.clear()
     for (let index = handled; index < messages.length; index++) {
-      const message = messages[index] as Incoming
+      const message = copyOf(messages[index] as Incoming)
       if (isCall(message)) this.#calls++
       this.#queues.push({ message, arrived: now - waited, size: sizeOf(message.frames) })
     }
@@ -140,6 +140,14 @@ export class Backlog {
   flush(): void {
     while (this.#queues.length > 0) this.#handleNext(performance.now())
   }
+}
+
+/**
+ * Only copies wait. If the objects of a transport survived here, V8 would allocate all later ones in its old generation (pretenuring), and
+ * one-way calls would take half as long again from then on.
+ */
+function copyOf({ frames, key }: Incoming): Incoming {
+  return { frames: frames.slice(), key }
 }
 
 function isCall({ frames }: Incoming): boolean {

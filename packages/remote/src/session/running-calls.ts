@@ -190,7 +190,7 @@ export class RunningCalls {
       this.decline(header)
       return
     }
-    const context = this.#context(header, attachments)
+    const context = this.#context({ id: header.id, extensions: header.extensions }, attachments)
     context.answered()
     const task: Task = { header, attachments, context, isRead: false }
     try {

@@ -4,8 +4,8 @@ import { readInteger } from '../raw/io/socket-option-access.ts'
 import type { Pointer } from '../raw/types.ts'
 
 /**
- * Which addresses sockets are bound or connected to. Some types of sockets cannot be connected to such an address again: `zmq_connect`
- * then succeeds and does nothing (`connect_internal` in `socket_base.cpp`).
+ * Tracks the addresses that each socket is bound or connected to. These socket types cannot connect to such
+ * an address again: `zmq_connect` succeeds and does nothing (`connect_internal` in `socket_base.cpp`).
  */
 
 const ATTACHED_ONCE = [DEALER, PUB, REQ, SUB]

@@ -13,19 +13,19 @@ import { ignoresConnect, rememberAddress } from './attached-addresses.ts'
 import { noteBound } from './bound-endpoints.ts'
 import { waitUntilFree } from './released-endpoints.ts'
 
-/** What binding and connecting have in common for all classes of sockets; only the C function differs. */
+/** The steps of binding and connecting that all socket classes share; only the C function differs. */
 
-/** A socket, by its handle and as libzmq knows it. */
+/** A socket's handle and its libzmq pointer. */
 export interface Attachable {
   readonly handle: AnyHandle
   readonly socket: Pointer
 }
 
 /**
- * Binds a socket by `bind`, which throws a {@link bindFailure}. Blocks for a moment if this thread has just given up
- * the address, until libzmq has closed what listened there.
+ * Binds a socket by calling `bind`, which must throw a {@link bindFailure} if it fails. If this thread has
+ * just released the address, blocks until libzmq has closed the previous listener.
  *
- * @returns What `bind` has returned, and the real endpoint.
+ * @returns The result of `bind`, and the actual endpoint.
  */
 export function checkedBind<Result>(
   { handle, socket }: Attachable,
@@ -58,7 +58,7 @@ export function bindFailure(syscall: string, socket: Pointer, address: string, t
   return failure(syscall, { address })
 }
 
-/** Connects a socket by `connect`, which throws if that fails. */
+/** Connects a socket by calling `connect`, which must throw if it fails. */
 export function checkedConnect({ handle, socket }: Attachable, address: string, connect: () => void): void {
   refuseConnect(socket, address)
   withIpv6(socket, address, () => withWireLimit(socket, connect))

@@ -5,10 +5,12 @@ import type { Pointer } from '../raw/types.ts'
 import { forgetAddress } from './attached-addresses.ts'
 import { giveUp } from './released-endpoints.ts'
 
-/** Where sockets are bound: as the program has said it, and as libzmq knows it, which takes nothing else for `unbind`. */
+/**
+ * A bound endpoint, as the program wrote it and as libzmq resolved it. libzmq unbinds only the resolved form.
+ */
 
 interface Bound {
-  /** The address that the program has given, and the same with the port that was found for it. */
+  /** The address that the program passed, and the same address with the chosen port. */
   readonly written: readonly string[]
   readonly real: string
 }
@@ -35,7 +37,10 @@ function endpointsOf(handle: AnyHandle, socket: Pointer): Bound[] {
   return endpoints
 }
 
-/** A name inside the process is free at once if it is given up before the socket is closed. */
+/**
+ * Releases the endpoints of a socket that is about to close. Unbinding an `inproc://` name first frees it at
+ * once.
+ */
 function leave(socket: Pointer, endpoints: Bound[]): void {
   for (const { real } of endpoints) {
     if (real.startsWith('inproc://')) C.zmq_unbind(socket, real)
@@ -44,11 +49,11 @@ function leave(socket: Pointer, endpoints: Bound[]): void {
 }
 
 /**
- * Unbinds a socket by `unbind`, which is given the endpoint as libzmq knows it. To unbind what is connected, and not
- * bound, is to disconnect.
+ * Unbinds a socket by calling `unbind` with the resolved endpoint. If the socket is connected to the address
+ * instead of bound to it, this disconnects the socket.
  *
- * @returns That endpoint.
- * @throws {@link CzmqError} `ENOTSUP`; what `unbind` throws.
+ * @returns The resolved endpoint.
+ * @throws {@link CzmqError} `ENOTSUP`, or the error that `unbind` throws.
  */
 export function unbinding(
   handle: AnyHandle,

@@ -18,7 +18,9 @@ export function hasHostName(address: string): boolean {
   return host !== undefined && !Object.hasOwn(networkInterfaces(), host)
 }
 
-/** Replaces the host name by an IP address, which is of IPv6 only if the socket has that option. Can block. */
+/**
+ * Replaces the host name with an IP address. Uses IPv6 only if the socket's `ipv6` option is set. Can block.
+ */
 export function withNumericHost(socket: Pointer, address: string): string {
   if (!hasHostName(address) || isPatched()) return address
   const host = hostOf(address)

@@ -3,14 +3,14 @@ import { monotonicTime, sleep } from '../common/timers.ts'
 import { tryAbstractName, tryPort } from '../raw/system/ports.ts'
 
 /**
- * Endpoints that this thread has just given up. libzmq's own threads close what a socket listened on, some time after
- * `unbind` or `close` has returned. Until then the port is taken, or the abstract name of a local socket. So a program that
- * binds such an endpoint again waits for that. The file of a local socket can be replaced at once.
+ * Endpoints that this thread has just released. libzmq's I/O threads close a listener some time after
+ * `unbind` or `close` has returned. Until then its port, or its abstract IPC name, is still in use, so
+ * binding the endpoint again has to wait. An IPC file can be replaced at once.
  */
 
-/** How long to wait at most, in milliseconds. A busy machine needs up to a tenth of that. */
+/** The longest wait, in milliseconds. A busy machine needs up to a tenth of it. */
 const LONGEST = 1000
-/** Milliseconds between two looks. */
+/** The pause between two checks, in milliseconds. */
 const PAUSE = 1
 
 interface GivenUp {
@@ -18,10 +18,12 @@ interface GivenUp {
   since: number
 }
 
-/** The last one for each place, the earliest first. */
+/** The last released endpoint for each port or abstract name, oldest first. */
 const givenUp = new Map<string, GivenUp>()
 
-/** Notes that a socket is about to stop listening on an endpoint, given as libzmq's option `last_endpoint` has it. */
+/**
+ * Records that a socket is about to stop listening on an endpoint, written as in libzmq's `last_endpoint`.
+ */
 export function giveUp(endpoint: string): void {
   const place = placeOf(endpoint)
   if (place === null) return
@@ -38,13 +40,16 @@ function forgetOld(): void {
   }
 }
 
-/** What endpoints compete for: a port, whatever the interface, or the abstract name of a local socket; null if they do not. */
+/**
+ * Returns the resource that an endpoint occupies: its port, on any interface, or its abstract IPC name;
+ * otherwise null.
+ */
 function placeOf(endpoint: string): string | null {
   const [, port, name] = /^(?:(?:tcp|wss?):\/\/.*:([1-9]\d*)(?:\/.*)?|ipc:\/\/@(.+))$/s.exec(endpoint) ?? []
   return port ?? name ?? null
 }
 
-/** Blocks until an address can be bound again that this thread has just given up; at most a second. */
+/** If this thread has just released the address, blocks until it can be bound again, for at most a second. */
 export function waitUntilFree(address: string): void {
   if (!isBlocked(address)) return
   const nothing = new Int32Array(new SharedArrayBuffer(4))
@@ -71,7 +76,7 @@ function isBlocked(address: string): boolean {
   return false
 }
 
-/** Whether libzmq has closed what listened on an endpoint. */
+/** Whether libzmq has closed the listener of an endpoint. */
 function isClosed(endpoint: string): boolean {
   if (endpoint.startsWith('ipc:')) return tryAbstractName(endpoint.slice(7)) !== -system.errno.EADDRINUSE
   const [, address = '', port] = /^\w+:\/\/\[?([^\]/]*)\]?:(\d+)/.exec(endpoint) ?? []

@@ -4,7 +4,7 @@ import { monotonicTime, setImmediate } from '../common/timers.ts'
 export const LONGEST_SPIN = 10_000
 /** Spinning stops after this many waits in a row that took longer than the limit. */
 const MOST_MISSES = 4
-/** It is then tried once in this many waits, because sleeping may be what makes the waits long. */
+/** Spinning is then retried once in this many waits, because sleeping may be the cause of the long waits. */
 const RETRY_EVERY = 32
 
 /** What a {@link Spinner} waits for. */
@@ -37,7 +37,7 @@ export class Spinner {
     this.#target = target
   }
 
-  /** Begins a wait, unless it spins already. */
+  /** Begins a wait, unless one is already spinning. */
   begin(): void {
     if (this.#isWaiting && this.#isScheduled) return
     this.#isWaiting = true
@@ -71,7 +71,9 @@ export class Spinner {
     if (this.#isInTime) this.#schedule()
   }
 
-  /** Returns when the wait is over, also if the next one has begun, or when the event loop has other work. */
+  /**
+   * Spins until this wait is over, even if the next wait has begun, or until the event loop has other work.
+   */
   #spin(): void {
     const deadline = this.#deadline
     while (this.#isInTime) {

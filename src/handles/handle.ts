@@ -125,7 +125,7 @@ export function borrow<Name extends string>(
 /**
  * Like {@link borrow}, for a socket that is known only by its address.
  *
- * @throws {@link CzmqError} `ERR_CZMQ_THREAD` when a handle of another thread has it.
+ * @throws {@link CzmqError} `ERR_CZMQ_THREAD` if a handle in another thread owns the socket.
  */
 export function borrowSocket<Name extends string>(kind: Kind<Name>, pointer: Pointer): Handle<Name> {
   if (isElsewhere(pointer))

@@ -34,7 +34,7 @@ for (const name of dataSymbols) Object.defineProperty(C, name, dataProperty(name
 
 type FunctionName = Exclude<keyof CFunctions, keyof DataSymbols>
 
-/** Runs once a name, because what it makes becomes a property of `C` itself. */
+/** Runs once per name, because the result is stored as an own property of `C`. */
 function checkOnAccess(_: object, name: string | symbol): unknown {
   const call: unknown = Object.hasOwn(BOUNDED, name) ? BOUNDED[String(name)] : unchecked[name as FunctionName]
   if (typeof call !== 'function') return call
@@ -45,14 +45,14 @@ function checkOnAccess(_: object, name: string | symbol): unknown {
   return value
 }
 
-/** C polls as many items as it is told. */
+/** `zmq_poll` with a bounds check, because C trusts `nitems`. */
 function pollWithin(items: PollItem[] | PollItem, nitems: number, timeout: number): number {
   const count = Array.isArray(items) ? items.length : 1
   if (nitems > count) throw outOfRange('nitems', `at most ${count}, the number of items`, nitems)
   return unchecked.zmq_poll(items as PollItem[], nitems, timeout)
 }
 
-/** Four bytes become five characters, with a NUL behind them all. */
+/** `zmq_z85_encode` with a bounds check: `dest` needs five bytes for every four of `data`, plus a NUL. */
 function encodeWithin(dest: Memory, data: Memory, size: number | bigint): string | null {
   requireRoom(dest, Math.floor((Number(size) * 5) / 4) + 1)
   return unchecked.zmq_z85_encode(dest, data, size)
@@ -68,7 +68,7 @@ function requireRoom(dest: Memory, bytes: number): void {
     throw outOfRange('dest', `memory of at least ${bytes} bytes`, dest)
 }
 
-/** Functions that are told, or have to know, how far they may go. */
+/** The functions that need a bounds check of their own. */
 const BOUNDED: Readonly<Record<string, Callable>> = {
   zmq_poll: pollWithin as Callable,
   zmq_z85_encode: encodeWithin as Callable,

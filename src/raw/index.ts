@@ -9,15 +9,16 @@ import { type DataSymbols, dataProperty, dataSymbols } from './library/data-symb
 export interface CFunctions extends NativeFunctions, ComposedFunctions, LibcFunctions, DataSymbols {}
 
 /**
- * The functions for the modules of this package, which check what they are given by themselves. What programs get is in
- * `checked.ts`. Each is bound when it is first used, because declaring all of them at the start would cost more than the rest of the package.
+ * The unchecked functions, for the modules of this package, which check their own arguments. Programs get the
+ * version in `checked.ts`. Each function is bound on first use, because binding all of them would take longer
+ * than loading the rest of the package.
  */
 export const C: CFunctions = Object.create(
   new Proxy({}, { get: bindOnAccess, has: isAvailable }),
 ) as CFunctions
 for (const name of dataSymbols) Object.defineProperty(C, name, dataProperty(name))
 
-/** Runs once a name, because what it binds becomes a property of `C` itself. */
+/** Runs once per name, because the bound function is stored as an own property of `C`. */
 function bindOnAccess(_: object, name: string | symbol): Callable | undefined {
   if (typeof name !== 'string') return undefined
   const bound = find(name)

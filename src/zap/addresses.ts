@@ -1,9 +1,11 @@
 import { BlockList, isIP } from 'node:net'
 import { type Range, unmapped, unmappedRange } from './ip.ts'
 
-/** IP addresses, ranges of them (`10.0.0.0/8`, `2001:db8::/32`), and other text, which must be the same letter by letter. */
+/**
+ * A set of IP addresses, ranges (`10.0.0.0/8`, `2001:db8::/32`), and other strings, which must match exactly.
+ */
 export class Addresses {
-  /** Each family by itself: whether a range of one has addresses of the other must not depend on the version of Node. */
+  /** One list per family, because matching across families must not depend on the version of Node. */
   readonly #lists = { ipv4: new BlockList(), ipv6: new BlockList() }
   readonly #texts = new Set<string>()
   #empty = true
@@ -24,8 +26,8 @@ export class Addresses {
   }
 
   /**
-   * Whether an address is among them. An IPv4 address is the same as itself mapped to IPv6 (`::ffff:127.0.0.1`), and in
-   * no range of IPv6: which of the two libzmq tells depends on the socket.
+   * Whether the set contains an address. An IPv4-mapped address (`::ffff:127.0.0.1`) is treated as IPv4, and
+   * matches no IPv6 range, because the form that libzmq reports depends on the socket.
    */
   has(address: string): boolean {
     if (this.#texts.has(address)) return true
@@ -38,8 +40,8 @@ export class Addresses {
 }
 
 /**
- * What text says about IP addresses; null when it is neither one of them nor a range. With an interface (`fe80::1%eth0`) it
- * is none: whoever allows an address on one interface does not mean all.
+ * Parses an IP address or range; returns null for anything else. An address with an interface
+ * (`fe80::1%eth0`) also gives null, because allowing it on one interface must not allow it on all.
  */
 export function parseRange(address: string): Range | null {
   const [, network = '', digits] = /^([^/]+)(?:\/(\d{1,3}))?$/.exec(address) ?? []
@@ -54,7 +56,7 @@ function familyOf(version: number): 'ipv4' | 'ipv6' {
   return version === 4 ? 'ipv4' : 'ipv6'
 }
 
-/** Link-local addresses come with their interface: `fe80::1%eth0`. */
+/** Removes the interface from a link-local address such as `fe80::1%eth0`. */
 function withoutZone(address: string): string {
   return address.replace(/%[^/]*$/, '')
 }

@@ -1,24 +1,29 @@
 import { randomUUID } from 'node:crypto'
 
-/** The domain of what holds for all domains. */
+/** The wildcard domain, whose settings apply to all domains. */
 export const ALL_DOMAINS = '*'
 
 const PREFIX = 'czmq.private.'
 
 /**
- * A ZAP domain for one socket, which nobody can guess, and which no other socket has ever had or will have. What is said for
- * all domains is not for it.
+ * Returns a unique, unguessable ZAP domain for one socket. The settings for all domains do not apply to it.
  */
 export function newPrivateDomain(): string {
   return PREFIX + randomUUID()
 }
 
-/** Whether a domain was made by {@link newPrivateDomain}, perhaps in another thread, or for a socket that is no more. */
+/**
+ * Whether a domain came from {@link newPrivateDomain}, even in another thread or for a socket that is now
+ * closed.
+ */
 export function isPrivateDomain(domain: string): boolean {
   return domain.startsWith(PREFIX)
 }
 
-/** For each domain one of something; what is there for all domains serves those that have none of their own. */
+/**
+ * One value per domain. A domain without a value falls back to the value for all domains, unless it is
+ * private.
+ */
 export class Domains<T> {
   readonly #entries = new Map<string, T>()
 

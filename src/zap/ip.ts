@@ -7,7 +7,7 @@ export interface Range {
   readonly family: 'ipv4' | 'ipv6'
 }
 
-/** The bits before the IPv4 address in an IPv6 address that stands for it. */
+/** The number of bits before the IPv4 address in an IPv4-mapped IPv6 address. */
 const MAPPED_BITS = 96
 
 /** The eight numbers of an IPv6 address without an interface. */
@@ -18,7 +18,7 @@ function groupsOf(address: string): number[] {
   return [...first, ...Array<number>(gap).fill(0), ...last]
 }
 
-/** An IPv4 address at the end becomes two numbers like the others. */
+/** Rewrites a trailing IPv4 address as two hexadecimal groups. */
 function hexadecimal(address: string): string {
   return address.replace(/(\d+)\.(\d+)\.(\d+)\.(\d+)$/, (_, ...bytes: string[]) => {
     const [a = 0, b = 0, c = 0, d = 0] = bytes.slice(0, 4).map(Number)
@@ -30,7 +30,7 @@ function numbersOf(part: string): number[] {
   return part === '' ? [] : part.split(':').map((each) => Number.parseInt(each, 16))
 }
 
-/** The IPv4 address for which an IPv6 address stands (`::ffff:127.0.0.1`); anything else as it is. */
+/** Converts an IPv4-mapped address (`::ffff:127.0.0.1`) to IPv4; returns any other address unchanged. */
 export function unmapped(address: string): string {
   if (!isIPv6(address) || address.includes('%')) return address
   const groups = groupsOf(address)
@@ -42,7 +42,7 @@ export function unmapped(address: string): string {
     .join('.')
 }
 
-/** The range of IPv4 addresses for which a range of IPv6 stands; anything else as it is. */
+/** Converts a range of IPv4-mapped addresses to IPv4; returns any other range unchanged. */
 export function unmappedRange(range: Range): Range {
   const network = unmapped(range.network)
   if (network === range.network || range.prefix < MAPPED_BITS) return range
@@ -50,8 +50,9 @@ export function unmappedRange(range: Range): Range {
 }
 
 /**
- * Who an address belongs to, as far as one can tell: an IPv4 address is somebody's, of IPv6 everybody has at least 2^64
- * (a `/64`, on one interface), and a client by ipc is a user of this system, whichever process it is.
+ * Returns a key for the probable owner of an address. For IPv4 that is the address. For IPv6 it is the `/64`
+ * network and the interface, because every owner has at least 2^64 addresses. For IPC it is the local user,
+ * whatever the process.
  */
 export function ownerOf(address: string): string {
   const [plain = '', zone = ''] = unmapped(address).split('%')

@@ -3,12 +3,12 @@ import type { Metadata } from '../certificates/metadata.ts'
 import type { Warn } from './link.ts'
 import { isTransient, TemporaryFailure } from './temporary-failure.ts'
 
-/** Which clients may come in with CURVE. */
+/** The allowed CURVE clients. */
 export interface Keys {
   /**
-   * What is known about a key, 40 characters of Z85; null when it may not come in.
+   * Returns the metadata of a key (40 characters of Z85); null if the key is not allowed.
    *
-   * @param moment - Requests of the same moment had all come before the first of them was looked at.
+   * @param moment - Identifies a batch of requests, all of which arrived before the first was examined.
    * @throws TemporaryFailure
    */
   lookup(publicKey: string, moment: number): Metadata | null
@@ -16,7 +16,7 @@ export interface Keys {
 
 const NOTHING: Metadata = new Map()
 
-/** Every client that knows the server's key. */
+/** Allows every client that knows the server's key. */
 export const ANY_KEY: Keys = { lookup: () => NOTHING }
 
 /** Keys in memory. */
@@ -33,8 +33,9 @@ export class KeyMap implements Keys {
 }
 
 /**
- * The certificates in a directory and the directories in it, read again when a file has come, gone or changed; so whoever
- * is removed does not come in any more. Bad files are skipped, with a warning that names them; while there is no directory, nobody comes in.
+ * The certificates in a directory and its subdirectories. They are read again when a file is added, removed
+ * or changed, so a client whose certificate is removed can no longer connect. Invalid files are skipped, with
+ * a warning that names them. While the directory is missing, no client is accepted.
  */
 export class KeyDirectory implements Keys {
   readonly #path: string
@@ -61,8 +62,8 @@ export class KeyDirectory implements Keys {
   }
 
   /**
-   * The state is taken before reading: what is written meanwhile is read next time. So is what could not be read, and what
-   * was not there.
+   * Reads the certificates if the directory has changed. Its state is recorded first, so that changes during
+   * reading are noticed next time. A missing directory or a temporary failure also causes another read.
    */
   #refresh(): void {
     const passing: Error[] = []
@@ -80,7 +81,7 @@ export class KeyDirectory implements Keys {
     if (passing.length > 0) throw new TemporaryFailure()
   }
 
-  /** Each is reported once, until it is fixed. */
+  /** Warns of each problem once, and again only if it returns after being fixed. */
   #tell(problems: ReadonlySet<string>): void {
     for (const each of problems)
       if (!this.#told.has(each)) this.#warn(`A client's certificate was skipped: ${each}`)

@@ -1,38 +1,38 @@
 import type { Verdict, ZapStatus } from './reply.ts'
 import type { Credentials, ZapRequest } from './request.ts'
 
-/** Reports what the owner of a file should know. It never has a password or a key in it. */
+/** Reports a problem to the owner of a file. The message never contains a password or a key. */
 export type Warn = (message: string) => void
 
-/** What an agent asks: about a request that has passed so far. */
+/** A request that has passed the agent's checks, forwarded to the program for a decision. */
 export interface Question {
   readonly question: number
   readonly request: ZapRequest
-  /** What the agent would answer by itself. */
+  /** The agent's own verdict. */
   readonly verdict: Verdict
 }
 
-/** The answer to a question. */
+/** The program's reply to a {@link Question}. */
 export interface Answer {
   readonly question: number
   readonly verdict: Verdict
 }
 
-/** What was decided about a request; it has neither password nor key of the server. */
+/** The report of a decision. It contains neither a password nor the server's key. */
 export interface Told {
   readonly address: string
   readonly domain: string
   readonly mechanism: Credentials['mechanism']
-  /** The client's, with CURVE. */
+  /** The client's public key, with CURVE. */
   readonly publicKey: string | null
   readonly routingId: Uint8Array
   readonly status: ZapStatus
   readonly text: string
   readonly userId: string
   readonly metadata: ReadonlyMap<string, string>
-  /** The question that this is the answer to. */
+  /** The number of the {@link Question} that led to this decision, if any. */
   readonly question: number | null
 }
 
-/** From the agent. */
+/** A message from the agent. */
 export type FromAgent = Question | { decision: Told }

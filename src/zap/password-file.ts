@@ -10,18 +10,18 @@ import { LineProblems, type PasswordTable, readPasswordLines } from './password-
 import { matches, type Passwords } from './passwords.ts'
 import { isTransient, TemporaryFailure } from './temporary-failure.ts'
 
-/** What is secret in a file of passwords. */
+/** The name for a password file's secrets in error messages. */
 export const PASSWORDS = 'the passwords'
 
-/** A larger file is not read: it would hold up authentication. This is enough for some 20 million users. */
+/** The maximum file size, enough for about 20 million users. Reading more would hold up authentication. */
 const LARGEST = 2 ** 30
-/** A file that was changed more recently than this many milliseconds can change again without a new time stamp. */
+/** For this many milliseconds after a change, a file can change again without getting a new timestamp. */
 const SETTLED = 100
 const LF = 0x0a
 
 /**
- * Passwords in a file, which is read again when it has changed. While it cannot be read, is too large, or is exposed although
- * that is refused, no client is accepted.
+ * The passwords in a file, which is read again when it changes. No client is accepted while the file is
+ * unreadable, too large, or exposed despite `refuseExposed`.
  */
 export class PasswordFile implements Passwords {
   readonly #source: PasswordFileSource
@@ -33,7 +33,7 @@ export class PasswordFile implements Passwords {
   constructor(source: PasswordFileSource, warn: Warn) {
     this.#source = source
     this.#warn = warn
-    // Not at once: whoever gives a file of a million users would wait for a second
+    // Deferred, because a file with a million users would block the caller for a second
     setImmediate(() => this.#readAhead())
   }
 
@@ -41,7 +41,7 @@ export class PasswordFile implements Passwords {
     try {
       this.#refresh()
     } catch {
-      // The first client has it tried again
+      // The first client's request tries again
     }
   }
 
@@ -50,7 +50,10 @@ export class PasswordFile implements Passwords {
     return matches(this.#lines.table, username, password)
   }
 
-  /** The state is taken before reading: what is written meanwhile is read next time. */
+  /**
+   * Reads the file if it has changed. Its state is recorded first, so that changes during reading are noticed
+   * next time.
+   */
   #refresh(): void {
     try {
       const state = stateOf(this.#source.file)
@@ -66,7 +69,7 @@ export class PasswordFile implements Passwords {
     }
   }
 
-  /** Once, until something else is wrong. */
+  /** Warns of a problem, unless it is the same as the previous one. */
   #tell(problem: string, before: string): void {
     if (problem !== '' && problem !== this.#told)
       this.#warn(`Passwords in '${this.#source.file}'${before}${problem}`)
@@ -74,17 +77,20 @@ export class PasswordFile implements Passwords {
   }
 }
 
-/** What was read of a file. Large ones mostly grow at their end, so if the known lines are the same, only new ones are read. */
+/**
+ * The parsed lines of a file. Large files usually grow at the end, so if the known lines are unchanged, only
+ * the new lines are parsed.
+ */
 class KnownLines {
   readonly table: PasswordTable = new Map()
   readonly problems: LineProblems = new LineProblems()
   #size = 0
   #digest = ''
   #next = 1
-  /** Whether the last line has an end. Otherwise it can go on, or be another one. */
+  /** Whether the last line ends with a line break. If not, that line may still change. */
   #complete = false
 
-  /** What is known when this is in the file. */
+  /** Returns the parsed lines for the file's new content. */
   with(content: Buffer): KnownLines {
     const seen = createHash('sha256').update(content.subarray(0, this.#size))
     const grows = this.#complete && content.length >= this.#size && seen.copy().digest('hex') === this.#digest
@@ -102,14 +108,16 @@ class KnownLines {
   }
 }
 
-/** Text that is another one when the file has changed; null when that cannot be known. */
+/**
+ * Returns a string that changes whenever the file changes; null if the last change is too recent to be sure.
+ */
 function stateOf(path: string): string | null {
   const { ino, size, mtimeNs, ctimeNs, ctimeMs } = statSync(path, { bigint: true })
   if (Math.abs(Date.now() - Number(ctimeMs)) < SETTLED) return null
   return `${ino} ${size} ${mtimeNs} ${ctimeNs}`
 }
 
-/** Reading a pipe or a device may never end, and no client would be authenticated meanwhile. */
+/** Reads a regular file. Reading a pipe or a device might never end, and would block all authentication. */
 function readRegular({ file, refuseExposed }: PasswordFileSource): Buffer {
   const descriptor = openSync(file, READ)
   try {
@@ -123,7 +131,7 @@ function readRegular({ file, refuseExposed }: PasswordFileSource): Buffer {
 }
 
 /**
- * Refuses what cannot be a file of passwords.
+ * Throws if a file cannot be a password file.
  *
  * @throws {@link CzmqError} `EISDIR`, `EINVAL` for a pipe or a device, `EFBIG`.
  */

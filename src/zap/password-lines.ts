@@ -2,11 +2,12 @@ import { isUtf8 } from 'node:buffer'
 import { hash } from 'node:crypto'
 
 /**
- * Lines `user=password`, as CZMQ's `zhash_save` writes them: every byte counts, `#` begins a comment, and of two lines with
- * the same user the last is valid. So a line that was meant otherwise keeps its user out; such lines are reported.
+ * Parses `user=password` lines, as CZMQ's `zhash_save` writes them. Every byte is significant, a line that
+ * starts with `#` is a comment, and the last line for a user applies. A stray space or quote would lock a
+ * user out, so such lines are reported.
  */
 
-/** Digests by username; names and digests are bytes, each one character. */
+/** Password digests by username. Both are Latin-1 strings, with one character per byte. */
 export type PasswordTable = Map<string, string>
 
 const LF = 0x0a
@@ -17,18 +18,23 @@ const TAB = 0x09
 const CR = 0x0d
 /** The longest username or password that PLAIN can send. */
 const LONGEST = 255
-/** More numbers of lines make a message no clearer. */
+/** The maximum number of line numbers in a message about one problem. */
 const SHOWN = 5
 /** The first bytes of `"`, `'` and typographic quotes. */
 const QUOTES: readonly (number | undefined)[] = [0x22, 0x27, 0xe2]
 const QUOTED = /^(?:".*"|'.*'|[\u2018-\u201f].*[\u2018-\u201f])$/s
 
-/** The only form in which passwords are kept, so that passwords of any length take as long to compare. */
+/**
+ * Returns a password's digest. Only digests are stored, so comparing takes the same time for passwords of any
+ * length.
+ */
 export function digest(password: Uint8Array | string): string {
   return hash('sha256', password, 'binary')
 }
 
-/** Lines that may keep their users out. It never has anything that is in them. */
+/**
+ * The problems of lines that may lock their users out. It stores line numbers, never the content of a line.
+ */
 export class LineProblems {
   readonly #lines = new Map<string, number[]>()
   readonly #counts = new Map<string, number>()
@@ -51,14 +57,15 @@ export class LineProblems {
   }
 }
 
-/** Adds what the lines say to a table. Answers the number of the next line. */
+/** Parses lines into a table. Returns the number of the next line. */
 export function readPasswordLines(
   lines: Buffer,
   table: PasswordTable,
   problems: LineProblems,
   first: number,
 ): number {
-  // Of the whole at once, because most files are clean, and looking at each byte would take longer than all the rest
+  // Check the whole buffer once: most files are clean, and checking each byte would take longer than all the
+  // rest
   const clean = { text: isUtf8(lines), controls: !lines.includes(0) && !lines.includes(CR) }
   let number = first
   for (let start = 0; start < lines.length; number++) {
@@ -66,7 +73,7 @@ export function readPasswordLines(
     const end = found < 0 ? lines.length : found
     if (end > start && lines[start] !== HASH) {
       const equals = equalsIn(lines, start, end)
-      // A longer user can never come, and would be a long string
+      // PLAIN cannot send a longer username, so storing it would only waste memory
       if (equals > start && equals < end && equals - start <= LONGEST)
         table.set(lines.toString('latin1', start, equals), digest(lines.subarray(equals + 1, end)))
       const problem = problemOf(lines, start, equals, end, clean)
@@ -77,7 +84,7 @@ export function readPasswordLines(
   return number
 }
 
-/** `indexOf` would look through all lines behind one that has none. */
+/** Finds `=` within one line. If the line has no `=`, `indexOf` would search all the following lines. */
 function equalsIn(lines: Buffer, start: number, end: number): number {
   let at = start
   while (at < end && lines[at] !== EQUALS) at++
@@ -118,7 +125,7 @@ function isSpace(byte: number | undefined): boolean {
   return byte === SPACE || byte === TAB
 }
 
-/** Those that come of other encodings and line ends. */
+/** Whether a line contains NUL or CR, which come from other encodings and line endings. */
 function hasControls(line: Buffer): boolean {
   return line.includes(0) || line.includes(CR)
 }

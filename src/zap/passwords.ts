@@ -1,7 +1,7 @@
 import { timingSafeEqual } from 'node:crypto'
 import { digest, type PasswordTable } from './password-lines.ts'
 
-/** Who may come in with PLAIN. */
+/** The allowed PLAIN users. */
 export interface Passwords {
   /** @throws TemporaryFailure */
   accepts(username: Uint8Array, password: Uint8Array): boolean
@@ -24,7 +24,10 @@ export class PasswordMap implements Passwords {
 
 const NOBODY = digest('')
 
-/** It takes as long for a name that does not exist, and tells nothing about how much of a password is right. */
+/**
+ * Checks a password. The time taken reveals neither whether the user exists nor how much of the password is
+ * right.
+ */
 export function matches(table: PasswordTable, username: Uint8Array, password: Uint8Array): boolean {
   const expected = table.get(latin1(username))
   const equal = timingSafeEqual(bytes(digest(password)), bytes(expected ?? NOBODY))

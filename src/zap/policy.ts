@@ -6,8 +6,9 @@ import { accepted, REFUSED, type Verdict } from './reply.ts'
 import type { ZapRequest } from './request.ts'
 
 /**
- * Who may come in to one context. Addresses come first: when some are allowed all others are denied, and of what is
- * allowed nothing is denied. Then the mechanism decides: NULL and GSSAPI pass, PLAIN and CURVE must have been configured.
+ * The access control of one context. The address is checked first: if any addresses are allowed, only those
+ * pass and the denied list is ignored. Then the mechanism decides: NULL and GSSAPI pass, while PLAIN and
+ * CURVE must have been configured.
  */
 export class Policy {
   readonly allowed: Addresses = new Addresses()
@@ -15,14 +16,14 @@ export class Policy {
   readonly passwords: Domains<Passwords> = new Domains<Passwords>()
   readonly keys: Domains<Keys> = new Domains<Keys>()
 
-  /** Decides; `moment` is as {@link Keys} has it. */
+  /** Decides on a request; see {@link Keys} for `moment`. */
   decide(request: ZapRequest, moment: number): Verdict {
     return this.#admits(request.address) ? this.#byMechanism(request, moment) : REFUSED
   }
 
   /**
-   * Whether nobody has said yet who may come in with the request's mechanism, only its address was looked at. For a
-   * private domain somebody has, if only to an authenticator before this one.
+   * Whether the request's address passes, but its mechanism (PLAIN or CURVE) has not been configured yet. A
+   * private domain always counts as configured, if only in an earlier authenticator.
    */
   leavesOpen({ address, domain, credentials: { mechanism } }: ZapRequest): boolean {
     if (!this.#admits(address) || isPrivateDomain(domain)) return false
@@ -55,7 +56,7 @@ export class Policy {
   }
 }
 
-/** What of bytes can be handed on as text: up to the first NUL. */
+/** Decodes bytes as a string, up to the first NUL. */
 function textOf(bytes: Uint8Array): string {
   return Buffer.from(bytes).toString().replace(/\0.*$/s, '')
 }

@@ -7,32 +7,37 @@ export type ZapStatus = 200 | 300 | 400 | 500
 /** What is decided about a client. */
 export interface Verdict {
   readonly status: ZapStatus
-  /** A word for people. */
+  /** The status text, for people to read. */
   readonly text: string
-  /** Who the client is: what messages of its connection tell as `'User-Id'`. */
+  /** The client's identity, which the messages of its connection report as `'User-Id'`. */
   readonly userId: string
-  /** What else messages of its connection tell. */
+  /** Further properties that the messages of its connection report. */
   readonly metadata: Metadata
 }
 
 const NOTHING: Metadata = new Map()
 
-/** Answers without a user. */
+/** The verdicts that do not accept the client. */
 export const REFUSED: Verdict = { status: 400, text: 'NO ACCESS', userId: '', metadata: NOTHING }
 export const LATER: Verdict = { status: 300, text: 'TRY LATER', userId: '', metadata: NOTHING }
 export const FAILED: Verdict = { status: 500, text: 'INTERNAL ERROR', userId: '', metadata: NOTHING }
 
-/** A client that may come in. */
+/** Returns the verdict that accepts a client. */
 export function accepted(userId: string, metadata: Metadata = NOTHING): Verdict {
   return { status: 200, text: 'OK', userId, metadata }
 }
 
-/** A name of metadata, as certificates have them; its size is one byte on the wire. */
+/** A valid metadata name, as in certificates. Its length is sent in one byte. */
 const NAME = /^[A-Za-z0-9$\-_@.&+/]{1,255}$/
-/** More than that no application wants to be told about a connection, and each message refers to it. */
+/**
+ * The maximum size of metadata. No application needs more for a connection, and each message refers to it.
+ */
 const MOST_BYTES = 65_535
 
-/** The frames of a reply, behind its envelope. A user and metadata go only with status 200. */
+/**
+ * Returns the frames of a reply, without the envelope. The user id and metadata are sent only with status
+ * 200.
+ */
 export function encodeReply(requestId: Uint8Array, verdict: Verdict): (Uint8Array | string)[] {
   const { status, text, userId, metadata } = verdict
   const known = status === 200
@@ -46,7 +51,7 @@ export function encodeReply(requestId: Uint8Array, verdict: Verdict): (Uint8Arra
   ]
 }
 
-/** What is wrong with metadata; null when it can be encoded. */
+/** Returns the reason why metadata is invalid; null if it can be encoded. */
 export function metadataProblem(metadata: Metadata): string | null {
   const entries = [...metadata]
   if (entries.some(([name]) => typeof name !== 'string' || !NAME.test(name)))

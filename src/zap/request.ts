@@ -1,26 +1,26 @@
 import { KEY_BYTES, keyText } from '../certificates/curve-keys.ts'
 
-/** What libzmq asks about a client that wants to connect: a request of ZAP (RFC 27), version 1.0. */
+/** libzmq's request to authenticate a connecting client (ZAP 1.0, RFC 27). */
 export interface ZapRequest {
-  /** To be given back with the answer. */
+  /** The id to send back with the reply. */
   readonly requestId: Uint8Array
-  /** Of the socket that the client wants to connect to; may be empty. */
+  /** The ZAP domain of the socket that the client connects to; may be empty. */
   readonly domain: string
-  /** The client's IP address; of a client by `ipc://` what libzmq makes of its process. */
+  /** The client's IP address. For `ipc://`, libzmq's description of the client's process. */
   readonly address: string
-  /** By RFC 27 the client's routing id; libzmq sends that of the socket. May be empty. */
+  /** RFC 27 specifies the client's routing id, but libzmq sends the server socket's. May be empty. */
   readonly routingId: Uint8Array
   readonly credentials: Credentials
 }
 
-/** What the client shows, by the mechanism that it uses. */
+/** The client's credentials, which depend on its mechanism. */
 export type Credentials =
   | { readonly mechanism: 'NULL' }
   | { readonly mechanism: 'PLAIN'; readonly username: Uint8Array; readonly password: Uint8Array }
   | { readonly mechanism: 'CURVE'; readonly publicKey: string }
   | { readonly mechanism: 'GSSAPI'; readonly principal: Uint8Array }
 
-/** A request that cannot be understood; where there is an id, it can be answered. */
+/** A request that cannot be parsed. If it has an id, a reply can still be sent. */
 export interface Malformed {
   readonly malformed: string
   readonly requestId: Uint8Array | null
@@ -28,12 +28,12 @@ export interface Malformed {
 
 /** The version of the protocol, first in requests and replies. */
 export const ZAP_VERSION = '1.0'
-/** Longer ids, domains, addresses and credentials than these libzmq never sends. */
+/** The maximum length of the ids, domains, addresses and credentials that libzmq sends. */
 const LONGEST_FRAME = 255
-/** Of the principal of GSSAPI it sends what it gets. */
+/** The maximum length of a GSSAPI principal, which libzmq does not limit. */
 const LONGEST_PRINCIPAL = 65_535
 
-/** Reads the frames of a request, behind its envelope. Whoever sent them may have meant harm. */
+/** Parses the frames of a request, without the envelope. They are untrusted input. */
 export function parseRequest(frames: readonly Uint8Array[]): ZapRequest | Malformed {
   const [version, requestId, domain, address, routingId, mechanism, ...rest] = frames
   if (!version || !requestId || !domain || !address || !routingId || !mechanism)

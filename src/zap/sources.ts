@@ -34,9 +34,10 @@ export interface PasswordOptions {
 }
 
 /**
- * Checks who may come in with PLAIN. No password is in any error.
+ * Validates the allowed PLAIN users. Errors never contain a password.
  *
- * @throws {@link CzmqError} `ERR_CZMQ_EXPOSED`, `ENOENT`, `EACCES`, `EISDIR`, `EINVAL`, `EFBIG` as `options` say.
+ * @throws {@link CzmqError} With `refuseExposed`: `ERR_CZMQ_EXPOSED`, `ENOENT`, `EACCES`, `EISDIR`, `EINVAL`,
+ *   `EFBIG`.
  */
 export function passwordSource(value: unknown, { refuseExposed = false }: PasswordOptions): PasswordSource {
   if (typeof value === 'string') return passwordFile(path('passwords', value), refuseExposed)
@@ -48,7 +49,7 @@ export function passwordSource(value: unknown, { refuseExposed = false }: Passwo
   return { passwords }
 }
 
-/** Later it is the agent's business that the file is there. */
+/** Checks the file now only with `refuseExposed`. The agent handles a file that is missing later. */
 function passwordFile(file: string, refuseExposed: boolean): PasswordFileSource {
   if (refuseExposed) {
     const { mode } = readable(file)
@@ -57,7 +58,7 @@ function passwordFile(file: string, refuseExposed: boolean): PasswordFileSource 
   return { file, refuseExposed }
 }
 
-/** A file that can be read now. */
+/** Returns the stats of a password file; throws if the file cannot be read now. */
 function readable(file: string): Stats {
   try {
     accessSync(file, constants.R_OK)
@@ -76,7 +77,7 @@ function short(what: string, value: unknown): string {
   return value
 }
 
-/** Checks who may come in with CURVE. No key is in any error. */
+/** Validates the allowed CURVE clients. Errors never contain a key. */
 export function keySource(name: string, value: unknown): KeySource {
   if (typeof value === 'string') {
     refuseKey(name, value, 'give an array of public keys')
@@ -91,7 +92,10 @@ export function keySource(name: string, value: unknown): KeySource {
   return { keys }
 }
 
-/** Bytes are no clients; of a proxy nobody knows what it would do. */
+/**
+ * Checks that a value is iterable. Refuses bytes, which are not clients, and proxies, whose behaviour is
+ * unpredictable.
+ */
 function iterable(name: string, value: unknown): Iterable<unknown> {
   if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value) || types.isProxy(value))
     throw invalidType(name, 'the path of a directory, or an iterable of clients', value)
@@ -113,7 +117,7 @@ function addClient(
   keys.set(publicKey(name, key), known)
 }
 
-/** A public key as text. */
+/** Validates a public key in Z85, and returns it. */
 export function publicKey(name: string, value: unknown): string {
   if (typeof value !== 'string' || !isKey(value))
     throw invalidValue(name, `must have public keys of ${KEY_CHARACTERS} characters of Z85`)
@@ -122,13 +126,13 @@ export function publicKey(name: string, value: unknown): string {
   return value
 }
 
-/** Refuses what is a key, or was meant to be one, in the place of a path; otherwise errors would show it. */
+/** Refuses a path that looks like a key and does not exist, because later errors would print it. */
 export function refuseKey(name: string, value: string, instead: string): void {
   if (mayHoldKey(value) && !existsSync(value))
     throw invalidValue(name, `looks like a key, and no such path exists; ${instead}`)
 }
 
-/** It is the same whatever the working directory becomes. */
+/** Returns an absolute path, which does not depend on later changes of the working directory. */
 function path(name: string, value: string): string {
   const checked = text(name, value)
   if (checked === '') throw invalidValue(name, 'must not be empty')

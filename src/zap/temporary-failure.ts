@@ -1,10 +1,13 @@
-/** Of what goes by: neither descriptors nor memory, a disk that fails. */
+/** The codes of temporary errors: a lack of descriptors or memory, or a disk failure. */
 const PASSING = new Set<unknown>(['EMFILE', 'ENFILE', 'ENOMEM', 'EAGAIN', 'EIO'])
 
-/** Who may come in cannot be read at the moment: the client is to try again, where a refusal would be for good. */
+/**
+ * The allowed clients cannot be read at the moment. The client should retry, whereas a rejection would be
+ * final.
+ */
 export class TemporaryFailure extends Error {}
 
-/** Whether what went wrong says nothing about the file. */
+/** Whether an error is temporary, and not a problem with the file itself. */
 export function isTransient(error: unknown): boolean {
   return PASSING.has((error as NodeJS.ErrnoException).code)
 }

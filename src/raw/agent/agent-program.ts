@@ -1,4 +1,4 @@
-// What a worker thread runs as an agent; see start.ts.
+// The program of an agent's worker thread; see threads/agents.ts.
 
 import { workerData } from 'node:worker_threads'
 import { errnoName } from '../../common/errors.ts'
@@ -35,7 +35,7 @@ function link(endpoint: string): Pointer {
   return socket
 }
 
-/** Until it is told to end, or its context ends. */
+/** Serves until the command `end` arrives or the context is terminated. */
 function serve(): void {
   for (;;) {
     const message = receiveAll(control)
@@ -45,7 +45,7 @@ function serve(): void {
   }
 }
 
-/** False at the end. */
+/** Runs a command and sends the reply. Returns false after `end`. */
 function obey([id = '', command = '', args = '[]']: string[]): boolean {
   if (command === 'end') {
     const farewell = JSON.stringify({ value: null })
@@ -67,7 +67,10 @@ function attempt(command: string, args: string): Reply {
   }
 }
 
-/** In slices, because a worker can be terminated only between two steps of JavaScript. False when the context ends. */
+/**
+ * Waits for work, for at most one time slice, because a worker cannot be terminated during a C call. Returns
+ * false if the context was terminated.
+ */
 function rest(): boolean {
   const { items, most } = engine.interests()
   const own = { socket: control, fd: 0, events: zmq.POLLIN, revents: 0 }

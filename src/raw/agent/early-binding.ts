@@ -8,8 +8,8 @@ import { ProxyLane } from './proxy-lane.ts'
 import { bindTo, setOptions } from './socket-set-up.ts'
 
 /**
- * Uses every function that agents use. One that is bound while its worker is being terminated ends the process
- * (`napi_throw`); afterwards none is bound any more.
+ * Calls every C function that agents use, so that none has to be bound later. Binding a function while its
+ * worker is being terminated aborts the process (`napi_throw`).
  */
 export function bindEarly(context: Pointer<'zctx_t'>, control: string): void {
   const address = `${control}.early-binding`

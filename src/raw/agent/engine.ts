@@ -1,11 +1,11 @@
 import type { PollItem } from '../types.ts'
 
-/** What an agent does besides answering. Nothing in it may block. */
+/** The work that is specific to one kind of agent. None of its methods may block. */
 export interface Engine {
   /** Carries out a command. `end` closes its sockets. */
   command: (name: string, args: unknown[]) => unknown
-  /** Does what can be done now; false when nothing is left to do. */
+  /** Does the work that is possible without waiting; returns false if there was none. */
   work: () => boolean
-  /** What else to wait for, and how long at most, in milliseconds. */
+  /** Returns the items to poll besides the control socket, and the longest wait in milliseconds. */
   interests: () => { items: PollItem[]; most: number }
 }

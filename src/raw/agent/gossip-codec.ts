@@ -1,6 +1,6 @@
 /**
- * The messages of the gossip protocol, one frame each: a signature, which message it is, and the version; PUBLISH has
- * a key, a value and a time to live, which nobody uses.
+ * The messages of the gossip protocol. Each is one frame that starts with a signature, the message type and
+ * the version. PUBLISH adds a key, a value and an unused time to live.
  */
 
 /** A message of the gossip protocol. */
@@ -12,9 +12,12 @@ const SIGNATURE = 0xaaa0
 const VERSION = 1
 const TYPES = [undefined, 'HELLO', 'PUBLISH', 'PING', 'PONG', 'INVALID'] as const
 const HEADER_SIZE = 4
-/** The length of a key is one byte. */
+/** The maximum size of a key, whose length is sent in one byte. */
 export const LONGEST_KEY = 255
-/** Gossip is for small values, and what unauthenticated peers send must be limited. */
+/**
+ * The maximum size of a value. Gossip is meant for small values, and input from unauthenticated peers needs a
+ * limit.
+ */
 export const LARGEST_VALUE = 1 << 20
 
 /** The frame of a message. */
@@ -27,7 +30,7 @@ export function encodeGossip(message: GossipMessage): Buffer {
   return Buffer.concat([header, Buffer.from([key.length]), key, size, value, Buffer.alloc(4)])
 }
 
-/** The message in a frame; null for anything else, which no gossip node has sent. */
+/** Decodes a frame; returns null if it is not a gossip message. */
 export function decodeGossip(frame: Buffer): GossipMessage | null {
   if (frame.length < HEADER_SIZE || frame.readUInt16BE(0) !== SIGNATURE || frame[3] !== VERSION) return null
   const type = TYPES[frame[2] ?? 0]

@@ -9,11 +9,11 @@ import type { Engine } from './engine.ts'
 import { decodeGossip, encodeGossip, type GossipMessage, LARGEST_VALUE, LONGEST_KEY } from './gossip-codec.ts'
 import { bindTo, connectTo, type Security, setOptions } from './socket-set-up.ts'
 
-/** How often a server hears of us. A native one forgets clients that are silent. */
+/** The interval between pings to a server, in milliseconds. A native server forgets silent clients. */
 const PING_INTERVAL = 500
-/** How many messages of one socket are taken before the next one gets its turn. */
+/** The maximum number of messages to receive from one socket before serving the next socket. */
 const TURN = 256
-/** A PUBLISH with the longest key and the largest value. */
+/** The size of a PUBLISH with the longest key and the largest value. */
 const LARGEST_MESSAGE = LARGEST_VALUE + LONGEST_KEY + 13
 
 interface Tuple {
@@ -22,13 +22,13 @@ interface Tuple {
 }
 
 /**
- * One node of a gossip network: it keeps what its program and its peers publish, tells the program of everything new,
- * and passes it on to all peers. Anything that is not a gossip message is ignored.
+ * One node of a gossip network. It stores the tuples that its program and its peers publish. It delivers each
+ * new tuple to the program and forwards it to the peers. It ignores anything that is not a gossip message.
  */
 export class GossipEngine implements Engine {
   readonly #context: Pointer<'zctx_t'>
   readonly #news: Pointer
-  /** By the bytes of their keys. */
+  /** The tuples, indexed by the bytes of their keys. */
   readonly #tuples = new Map<string, Tuple>()
   #router: Pointer | null = null
   #port = 0
@@ -99,7 +99,7 @@ export class GossipEngine implements Engine {
     if (this.#verbose) C.zsys_info('%s', `${this.#name}: ${text}`)
   }
 
-  /** Without limits, because an agent never waits. */
+  /** Creates a socket without high-water marks, because an agent must never block. */
   #create(type: number, options: Security): Pointer {
     const socket: Pointer | null = C.zsocket_new(this.#context, type)
     if (!socket) throw new AgentFailure(lastErrno(), 'zmq_socket')
@@ -128,7 +128,7 @@ export class GossipEngine implements Engine {
     this.#remotes.length = 0
   }
 
-  /** Says hello, which the peer answers with all that it knows, and tells what is known here. */
+  /** Sends HELLO, to which the peer replies with all its tuples, and then sends all tuples of this node. */
   #introduce(remote: Pointer): void {
     sendAll(remote, [encodeGossip({ type: 'HELLO' })])
     for (const { key, value } of this.#tuples.values())
@@ -136,8 +136,9 @@ export class GossipEngine implements Engine {
   }
 
   /**
-   * What is new is kept, delivered and passed on; what is known is not, so that it does not go round for ever. Who told
-   * it is not told: two nodes that change a key at once would answer each other without end.
+   * Stores, delivers and forwards a new tuple. A known tuple is ignored, so that it does not circulate
+   * forever. The tuple is not sent back to its source: two nodes that change a key at the same time would
+   * exchange their values forever.
    */
   #accept(key: Buffer, value: Buffer, from: Buffer | Pointer | null): void {
     const name = key.toString('latin1')
@@ -151,7 +152,7 @@ export class GossipEngine implements Engine {
     for (const remote of this.#remotes) if (remote !== source) sendAll(remote, [frame])
   }
 
-  /** A client that is gone is forgotten. */
+  /** Sends a frame to a client, and forgets the client if it has disconnected. */
   #tell(client: Buffer, frame: Buffer): void {
     if (this.#router && !sendAll(this.#router, [client, frame]))
       this.#clients.delete(client.toString('latin1'))
@@ -177,7 +178,7 @@ export class GossipEngine implements Engine {
     return true
   }
 
-  /** A message of a client. */
+  /** Handles a message from a client. */
   #heard([client, frame, ...rest]: Buffer[]): void {
     const message = frame && rest.length === 0 ? decodeGossip(frame) : null
     if (!client || !message) return
@@ -198,7 +199,7 @@ export class GossipEngine implements Engine {
     this.#tell(client, encodeGossip(message))
   }
 
-  /** A message of a server. One that has forgotten us, or started anew, calls what we say invalid. */
+  /** Handles a message from a server. A server that has restarted or forgotten this node replies INVALID. */
   #answered(remote: Pointer, [frame, ...rest]: Buffer[]): void {
     const message = frame && rest.length === 0 ? decodeGossip(frame) : null
     if (message?.type === 'PUBLISH') this.#accept(message.key, message.value, remote)

@@ -10,17 +10,17 @@ import type { Engine } from './engine.ts'
 import { ProxyLane } from './proxy-lane.ts'
 import { bindTo, connectTo, type Security, setOption, setOptions } from './socket-set-up.ts'
 
-/** Which end of a proxy. */
+/** One side of a proxy. */
 export type Side = 'frontend' | 'backend'
 
-/** How an end of a proxy is made. */
+/** The configuration of one side of a proxy. */
 export interface Configuration {
   type: number
-  /** What to bind and connect it to. */
+  /** The addresses to bind or connect to. */
   endpoints: { action: 'bind' | 'connect'; address: string }[]
-  /** For SUB. */
+  /** The topics that a SUB socket subscribes to. */
   topics: string[]
-  /** Its security. */
+  /** The socket's security options. */
   options: Security
 }
 
@@ -71,7 +71,7 @@ export class ProxyEngine implements Engine {
     return { frontend: { received: forth, sent: back }, backend: { received: back, sent: forth } }
   }
 
-  /** The new socket takes the place of the old one when everything has succeeded. */
+  /** Creates the socket for one side. It replaces the old socket only if every step has succeeded. */
   #configure(side: Side, configuration: Configuration): number {
     const socket = this.#create(configuration.type)
     try {
@@ -94,7 +94,9 @@ export class ProxyEngine implements Engine {
     }
   }
 
-  /** Sockets that another thread made for us and uses no more; their context says how long they linger. */
+  /**
+   * Takes over two sockets that another thread created and no longer uses, with the linger of their context.
+   */
   #adopt([frontend, backend, linger]: [string, string, number]): void {
     C.zctx_set_linger(this.#context, linger)
     this.#frontend = BigInt(frontend) as Pointer
@@ -148,7 +150,10 @@ export class ProxyEngine implements Engine {
     return (lane.waiting || (eventsOf(from) & zmq.POLLIN) !== 0) && (eventsOf(to) & zmq.POLLOUT) !== 0
   }
 
-  /** What has a message is waited for only when that could go on; else the one that has no room. */
+  /**
+   * In each direction, waits for the destination to become writable if a message is pending, and otherwise
+   * for the source to become readable.
+   */
   interests(): { items: PollItem[]; most: number } {
     const most = Number.POSITIVE_INFINITY
     const front = this.#frontend
@@ -172,7 +177,7 @@ function item(socket: Pointer, events: number): PollItem {
   return { socket, fd: 0, events, revents: 0 }
 }
 
-/** Sets options, subscribes and attaches; answers the port that was bound last, 0 if there is none. */
+/** Sets options, subscribes, and binds or connects. Returns the last bound port, or 0. */
 function prepare(socket: Pointer, { endpoints, topics, options }: Configuration): number {
   setOptions(socket, options)
   for (const topic of topics) setOption(socket, zmq.SUBSCRIBE, Buffer.from(topic))

@@ -6,19 +6,19 @@ import { eventsOf } from '../io/socket-state.ts'
 import { lastErrno } from '../library/errno.ts'
 import { cast, MSG_T_SIZE, type Pointer } from '../types.ts'
 
-/** How many messages may go one way before the other way, and commands, get their turn. */
+/** The maximum number of messages to forward before the other direction and the commands are served. */
 const TURN = 256
 
-/** One way through a proxy. Frames are handed on inside libzmq: JavaScript neither sees nor copies them. */
+/** One direction of a proxy. Frames are forwarded inside libzmq: JavaScript neither sees nor copies them. */
 export class ProxyLane {
   messages = 0
   bytes = 0
   readonly #frame = newMessage()
   readonly #copy = newMessage()
-  /** The size of the frame on its way for which there was no room, else -1. */
+  /** The size of the frame that was received but could not be sent yet; -1 if there is no such frame. */
   #held = -1
 
-  /** Whether a frame waits for room. */
+  /** Whether a received frame is still waiting to be sent. */
   get waiting(): boolean {
     return this.#held >= 0
   }
@@ -31,7 +31,10 @@ export class ProxyLane {
     }
   }
 
-  /** Moves messages while there are any and there is room; false when there was none. */
+  /**
+   * Forwards messages until either socket would block, at most {@link TURN}. Returns whether it forwarded
+   * any.
+   */
   move(from: Pointer, to: Pointer, capture: Pointer | null): boolean {
     for (let moved = 0; moved < TURN; moved++) if (!this.#moveOne(from, to, capture)) return moved > 0
     return true
@@ -57,12 +60,17 @@ export class ProxyLane {
     return true
   }
 
-  /** The size of a frame, -1 when there is none: also where sockets of this type never receive. */
+  /**
+   * Receives a frame and returns its size; -1 if no frame is available or this socket type cannot receive.
+   */
   #receive(from: Pointer): number {
     return C.zmq_msg_recv(this.#frame, from, DONTWAIT)
   }
 
-  /** Sends a frame and shows a copy; false when there is no room. A message that a socket refuses for good is dropped. */
+  /**
+   * Sends a frame, and a copy to the capture socket. Returns false if sending would block. After any other
+   * error, the frame is dropped.
+   */
   #pass(to: Pointer, capture: Pointer | null, more: boolean): boolean {
     const flags = more ? DONTWAIT | SNDMORE : DONTWAIT
     if (capture) C.zmq_msg_copy(this.#copy, this.#frame)

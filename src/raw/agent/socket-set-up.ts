@@ -5,7 +5,7 @@ import { lastErrno } from '../library/errno.ts'
 import { AgentFailure } from '../threads/agent-link.ts'
 import type { Pointer } from '../types.ts'
 
-/** Security of a socket, as an agent is told of it. */
+/** The security options of an agent's socket. */
 export interface Security {
   zapDomain?: string
   plainServer?: boolean
@@ -15,7 +15,7 @@ export interface Security {
   serverKey?: string
 }
 
-/** Sets what is given. */
+/** Sets the options that are present. */
 export function setOptions(socket: Pointer, options: Security): void {
   const { zapDomain, plainServer, curveServer, publicKey, secretKey, serverKey } = options
   const texts = [
@@ -39,7 +39,7 @@ export function setOption(socket: Pointer, option: number, value: Uint8Array): v
     throw new AgentFailure(lastErrno(), 'zmq_setsockopt')
 }
 
-/** Binds a socket and answers its port, 0 for transports without ports. */
+/** Binds a socket and returns its port; 0 for transports without ports. */
 export function bindTo(socket: Pointer, address: string): number {
   const port = withIpv6(socket, address, () => {
     const result = C.zsocket_bind(socket, '%s', address)

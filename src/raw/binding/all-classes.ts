@@ -3,7 +3,7 @@
 import { classes } from '../generated/index.ts'
 import type { VariadicKind } from './declaration.ts'
 
-/** What the header of a class declares. */
+/** The declarations from the header of one class. */
 export interface GeneratedClass {
   prototypes: Readonly<Record<string, string>>
   variadics?: Readonly<Record<string, VariadicKind>>

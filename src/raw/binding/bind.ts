@@ -31,7 +31,7 @@ export function bindDeclared(name: string): Callable {
   return bind(name, prototype, found?.variadics?.[name])
 }
 
-/** How a header declares a function; null where none does. */
+/** Returns the declaration of a function; null if no header declares it. */
 export function declarationOf(name: string): Declaration | null {
   const found = declaringClass(name)
   const prototype = found?.prototypes[name]
@@ -39,7 +39,7 @@ export function declarationOf(name: string): Declaration | null {
   return { name, prototype, variadic: found?.variadics?.[name], callbacks: callbacksOf(name) }
 }
 
-/** Binds a function by its prototype, as koffi writes it. */
+/** Binds a function, given its prototype in koffi's syntax. */
 export function bind(name: string, prototype: string, kind?: VariadicKind): Callable {
   if (!isExported(name)) throw missing(name)
   if (prototype.includes('czmq_pollitem')) pollItem()

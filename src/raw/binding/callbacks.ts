@@ -7,34 +7,37 @@ import type { Callable } from './declaration.ts'
 import { pollItem } from './structs.ts'
 
 /**
- * JavaScript functions that C calls. After an exception in one, koffi would stop calling JavaScript, and `zloop` would spin for ever. So
- * each is wrapped: the exception is kept, C is told to stop, and the call on the stack throws it. What CZMQ calls on another thread cannot be
- * JavaScript, because `zactor_new` would wait for it for ever. A function of `C` itself can be given: `C.zactor_new(C.zproxy, null)`.
+ * JavaScript functions that C calls. After an exception in a callback, koffi would stop calling JavaScript,
+ * and `zloop` would spin forever. So a wrapper stores the exception and returns a failure to C; the enclosing
+ * call then throws the exception.
+ *
+ * A callback that CZMQ calls on another thread cannot be JavaScript, because `zactor_new` would wait for it
+ * indefinitely. A function of `C` can be passed instead: `C.zactor_new(C.zproxy, null)`.
  */
 
 type CallbackName = keyof typeof callbackTypes
 type Moment = 'during the call' | 'until destroyed' | 'foreign thread'
 
-/** Functions of `C`, so that one can be given where C wants a function pointer. */
+/** The addresses of the functions of `C`, so that they can be passed as function pointers. */
 const addresses = new WeakMap<Callable, () => Pointer>()
-/** Trampolines by the object that may call them; given back when it is destroyed. */
+/** The trampolines that each C object may call. They are unregistered when the object is destroyed. */
 const registered = new Map<Pointer, bigint[]>()
-/** koffi's types are per thread and made when first needed. */
+/** The callback types. They are created on first use in each thread, because koffi's types are per thread. */
 const types = new Map<CallbackName, TypeObject>()
 let thrown: { error: unknown } | undefined
 
-/** Remembers where a function of `C` is in the library. */
+/** Records how to find the address of a function of `C` in the library. */
 export function rememberAddress(name: string, callable: Callable): void {
   addresses.set(callable, () => library().address(name) as Pointer)
 }
 
-/** Remembers that a function stands for another one. */
+/** Records that `callable` has the same C address as `other`. */
 export function sameAddress(callable: Callable, other: Callable): void {
   const address = addresses.get(other)
   if (address) addresses.set(callable, address)
 }
 
-/** Which parameters of a function are callbacks. */
+/** Returns the indexes of a function's callback parameters. */
 export function callbacksOf(name: string): number[] {
   return parametersOf(name).map(([index]) => index)
 }
@@ -46,14 +49,14 @@ function parametersOf(name: string): readonly CallbackParameter[] {
   return callbackParameters[name as keyof typeof callbackParameters]
 }
 
-/** Whether calls of this function may end up in JavaScript functions given earlier. */
+/** Whether this function may call JavaScript callbacks, including those registered earlier. */
 export function callsBack(name: string): boolean {
   return /^(zloop|zlistx?|zhashx?)_|^zmq_timers_/.test(name) || name in callbackParameters
 }
 
 /**
- * Lets the function take JavaScript functions for its callbacks. An exception in one of them would make koffi stop
- * calling JavaScript and zloop spin for ever; so it is caught, C is told to stop, and the call throws it afterwards.
+ * Wraps a function so that it accepts JavaScript callbacks. If a callback throws, C receives a failure, and
+ * the wrapper throws the exception after C has returned.
  */
 export function withCallbacks(name: string, call: Callable): Callable {
   const parameters = parametersOf(name)

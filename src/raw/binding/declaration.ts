@@ -1,7 +1,7 @@
 // biome-ignore lint/suspicious/noExplicitAny: what a function takes and returns, its prototype says
 export type Callable = (...args: any[]) => any
 
-/** How a function's variable arguments are read, as the notes of the generator name it. */
+/** The kind of a function's variadic arguments, as named in the generator's notes. */
 export type VariadicKind =
   | 'format'
   | 'strings'

@@ -4,7 +4,7 @@ import { library } from '../library/library.ts'
 import type { Memory, Pointer, Ref } from '../types.ts'
 import type { Callable } from './declaration.ts'
 
-/** What CZMQ's `FILE *` parameters and fresh memory need from the C library. */
+/** The C library's functions that are needed for CZMQ's `FILE *` parameters and for freeing fresh memory. */
 export interface LibcFunctions {
   /** C: `FILE *fopen(const char *path, const char *mode)`; fresh. */
   fopen(path: string, mode: string): Pointer<'FILE'> | null
@@ -14,7 +14,10 @@ export interface LibcFunctions {
   fclose(stream: Pointer<'FILE'>): number
   /** C: `int fflush(FILE *stream)`. */
   fflush(stream: Pointer<'FILE'> | null): number
-  /** C: `int getsockopt(int fd, int level, int option, void *value, socklen_t *size)`; of a socket of the system. */
+  /**
+   * C: `int getsockopt(int fd, int level, int option, void *value, socklen_t *size)`; for an operating system
+   * socket, not a ZeroMQ socket.
+   */
   getsockopt(fd: number, level: number, option: number, value: Memory, size: Ref<number>): number
   /** C: `void free(void *memory)`; takes memory. */
   free(memory: Pointer): void
@@ -35,7 +38,7 @@ export function isLibc(name: string): name is keyof LibcFunctions {
   return Object.hasOwn(prototypes, name)
 }
 
-/** How it is declared; null for other functions. */
+/** Returns the prototype of a C library function; null for any other name. */
 export function libcPrototype(name: string): string | null {
   return isLibc(name) ? prototypes[name] : null
 }

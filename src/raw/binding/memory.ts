@@ -10,24 +10,24 @@ export function readPointer(cell: BigUint64Array): Pointer | null {
   return value ? (value as unknown as Pointer) : null
 }
 
-/** Copies a fresh NUL-terminated string and frees C's. */
+/** Copies a fresh NUL-terminated string, and frees the original. */
 export function freeString(pointer: Pointer): string {
   const text = koffi.decode(pointer, 'char', -1) as string
   free(pointer)
   return text
 }
 
-/** Copies a NUL-terminated string that stays C's. */
+/** Copies a NUL-terminated string that C continues to own. */
 export function copyString(pointer: Pointer): string {
   return koffi.decode(pointer, 'char', -1) as string
 }
 
-/** Memory that C may keep: it neither moves nor goes away until {@link free}. */
+/** Allocates memory that C may keep: its address stays valid until {@link free}. */
 export function allocate(size: number): Pointer {
   return heap().allocate(size)
 }
 
-/** Frees what {@link allocate} or C's `malloc` gave. */
+/** Frees memory from {@link allocate} or from C's `malloc`. */
 export function free(pointer: Pointer): void {
   heap().free(pointer)
 }
@@ -39,7 +39,7 @@ interface Heap {
 
 let ownHeap: Heap | undefined
 
-/** That of libczmq, which on Windows is not koffi's. */
+/** Returns libczmq's heap. On Windows, koffi uses a different heap. */
 function heap(): Heap {
   ownHeap ??= platform.isWindows ? heapOfLibrary() : { allocate: allocateByKoffi, free: koffi.free }
   return ownHeap

@@ -2,7 +2,10 @@ import type { NativeFunctions } from '../generated/index.ts'
 import { bindDeclared } from './bind.ts'
 import type { Callable } from './declaration.ts'
 
-/** The functions that compositions are made of, bound when first used. Not `C` itself: that is above. */
+/**
+ * The library's own functions, bound on first use. The compatibility functions call these, because `C` is in
+ * a higher layer.
+ */
 export const native: NativeFunctions = Object.create(new Proxy({}, { get: bindOnAccess })) as NativeFunctions
 
 function bindOnAccess(_: object, name: string | symbol): Callable {

@@ -5,13 +5,14 @@ import { MSG_T_SIZE, type PollItem } from '../types.ts'
 import type { Callable, Declaration } from './declaration.ts'
 
 /**
- * What can be known of an argument before C is entered. koffi takes a number or a text for a pointer, and `undefined` for
- * NULL; C then reads whatever is there. A pointer of the right type that points nowhere is nobody's to know.
- * The prototypes say what each parameter is, and the names of their parameters whether it may be NULL. A check costs 4 ns for a pointer, and
- * about 45 ns for `zmq_send`.
+ * Checks arguments before a C call. koffi accepts a number or a string as a pointer, and `undefined` as NULL;
+ * C would then read arbitrary memory. A dangling pointer cannot be detected.
+ *
+ * The prototype gives each parameter's type, and the parameter's name shows whether it may be NULL. A check
+ * costs 4 ns for a pointer, and about 45 ns for `zmq_send`.
  */
 
-/** The types that prototypes have, as far as JavaScript tells them apart. */
+/** The parameter types that JavaScript can distinguish. */
 const POINTER = 1
 const MEMORY = 2
 const FUNCTION = 3
@@ -23,7 +24,7 @@ const SIZE = 8
 const FLAG = 9
 const LIST = 10
 const COUNTER = 11
-/** Added to a type that may be NULL. */
+/** A flag that is added to a type if the parameter may be NULL. */
 const OR_NULL = 16
 
 const EXPECTED: Record<number, string> = {
@@ -43,13 +44,13 @@ const EXPECTED: Record<number, string> = {
 interface Parameter {
   readonly name: string
   readonly type: number
-  /** How many bytes C reads or writes there: {@link AS_NEXT}, or 0 where that is not known. */
+  /** The number of bytes that C reads or writes through this pointer, or {@link AS_NEXT}; 0 if unknown. */
   readonly bytes: number
 }
 
-/** The next parameter says how many. */
+/** Means that the next parameter holds the number of bytes. */
 const AS_NEXT = -1
-/** Memory of the same size everywhere, by the names of parameters: a `zmq_msg_t`, keys as bytes and as text. */
+/** The sizes of fixed-size buffers, by parameter name: a `zmq_msg_t`, binary keys and Z85 keys. */
 const BYTES: Record<string, number> = {
   msg: MSG_T_SIZE,
   public_key: 32,
@@ -61,14 +62,17 @@ const BYTES: Record<string, number> = {
   z85_secret_key: 41,
 }
 
-/** Reads a prototype. In the names of its parameters `null_` says that it may be NULL, `memory_` that it is of any type. */
+/**
+ * Parses a prototype. In a parameter's name, the prefix `null_` allows NULL, and `memory_` allows memory of
+ * any type.
+ */
 function parametersOf({ prototype, callbacks, variadic }: Declaration): Parameter[] {
   const list = prototype.slice(prototype.indexOf('(') + 1, -1)
   if (list === '') return []
   const fixed = list.split(', ').filter((each) => each !== '...')
   return fixed.map((each, index) => {
     const [, declared = '', marks = '', name = ''] = /^(.*?) ?((?:null_)?(?:memory_)?)(\w+)$/.exec(each) ?? []
-    // The first of those into which C writes texts has a name of its own
+    // The first output string is a named parameter; only the others are variadic
     const isOut = index === fixed.length - 1 && (variadic === 'string-refs' || variadic === 'matches')
     const special = callbacks.includes(index) ? FUNCTION : isOut ? LIST : null
     const type = special ?? typeOf(declared, marks.includes('memory_'))
@@ -77,10 +81,10 @@ function parametersOf({ prototype, callbacks, variadic }: Declaration): Paramete
   })
 }
 
-/** See `bytes` of {@link Parameter}. */
+/** Returns the value of `bytes` for a {@link Parameter}. */
 function bytesOf(prototype: string, name: string, next: string): number {
   if (/ zmq_msg_(copy|move)\(/.test(prototype)) return MSG_T_SIZE
-  // Behind an array C writes how much there was
+  // A size can also be a reference, into which C writes the actual size
   const isSize = /^(size_t|_Inout_ (size_t|unsigned int) \*) \w*(size|len)/.test(next)
   return BYTES[name] ?? (isSize ? AS_NEXT : 0)
 }
@@ -106,7 +110,7 @@ function isNumber(value: unknown): boolean {
   return typeof value === 'number' ? Number.isFinite(value) : typeof value === 'bigint'
 }
 
-/** Whether a value can be such an argument. */
+/** Whether a value is a valid argument of this type. */
 function fits(type: number, value: unknown): boolean {
   if (isNothing(value)) return type > OR_NULL
   switch (type & (OR_NULL - 1)) {
@@ -141,12 +145,12 @@ function isNothing(value: unknown): boolean {
   return value === null || value === undefined
 }
 
-/** A proxy may change what it has between two looks. */
+/** Whether a value is an array. A proxy is refused, because its elements can change after the check. */
 function isList(value: unknown): value is unknown[] {
   return !types.isProxy(value) && Array.isArray(value)
 }
 
-/** A `zmq_pollitem_t`. */
+/** Whether a value is a valid `zmq_pollitem_t`. */
 function isItem(value: unknown): boolean {
   if (typeof value !== 'object' || value === null || types.isProxy(value)) return false
   const { socket, fd, events } = value as Partial<PollItem>
@@ -159,12 +163,12 @@ function refuse({ name, type }: Omit<Parameter, 'bytes'>, value: unknown): never
   throw invalidType(name, `${EXPECTED[plain]}${type > OR_NULL ? ', or null' : ''}`, value)
 }
 
-/** What is missing is refused as the argument that it should be. */
+/** Throws for too many arguments. A missing argument fails its own type check instead. */
 function refuseMore(name: string, most: number): never {
   throw invalidValue(`arguments[${most}]`, `is one too many for ${name}`)
 }
 
-/** C must not go beyond the end of an array. */
+/** Throws if C would read or write past the end of a buffer. */
 function checkSize({ name, bytes }: Parameter, value: unknown, next: unknown): void {
   if (typeof value !== 'object' || value === null) return
   const there = bytesIn(value)
@@ -177,12 +181,15 @@ function checkSize({ name, bytes }: Parameter, value: unknown, next: unknown): v
     throw outOfRange('size', `at most ${there}, the size of the buffer`, size)
 }
 
-/** How many bytes C may use of a view. */
+/** Returns the size of a typed array or DataView in bytes. */
 export function bytesIn(value: object): number {
   return types.isDataView(value) ? viewSize(value) : sizeOf(value as Uint8Array)
 }
 
-/** Whatever its own `byteLength` says; 0 where the memory is gone, which the real one throws for. */
+/**
+ * Returns the actual size, even if `byteLength` is overridden. Returns 0 for detached memory, for which the
+ * built-in getter throws.
+ */
 function viewSize(view: DataView): number {
   try {
     return Reflect.get(DataView.prototype, 'byteLength', view) as number
@@ -191,7 +198,7 @@ function viewSize(view: DataView): number {
   }
 }
 
-/** The same function, which throws a TypeError or a RangeError with a code for what cannot be its arguments. */
+/** Wraps a function so that invalid arguments throw a TypeError or a RangeError with a code. */
 export function checked(declaration: Declaration, call: Callable): Callable {
   const { name, variadic } = declaration
   const parameters = parametersOf(declaration)
@@ -210,7 +217,10 @@ function check(parameter: Parameter, value: unknown, next: unknown): void {
   if (parameter.bytes !== 0) checkSize(parameter, value, next)
 }
 
-/** One for each number of arguments, because to make an array of them would take longer than the call. */
+/**
+ * Returns a wrapper for exactly this number of arguments, because creating an argument array would take
+ * longer than the call.
+ */
 function checkedFew(name: string, parameters: readonly Parameter[], call: Callable): Callable {
   const [a, b, c, d] = parameters as readonly [Parameter, Parameter, Parameter, Parameter]
   switch (parameters.length) {
@@ -252,7 +262,7 @@ function checkedFew(name: string, parameters: readonly Parameter[], call: Callab
   }
 }
 
-/** Checks variable arguments, of which each comes behind its type. A text or a pointer may be NULL. */
+/** Checks variadic arguments, given as pairs of type and value. A string or a pointer may be NULL. */
 export function checkPairs(pairs: readonly unknown[]): void {
   for (let index = 0; index < pairs.length; index += 2) {
     const plain = typeOf(String(pairs[index]), true)

@@ -5,8 +5,8 @@ import { library } from '../library/library.ts'
 let item: TypeObject | undefined
 
 /**
- * `zmq_pollitem_t`. Prototypes refer to it by name, and koffi's names are global in a thread: where another copy of
- * this package already defined it, that one is the same.
+ * Returns the type `zmq_pollitem_t`. Prototypes refer to it by name, and koffi's names are global within a
+ * thread. If another copy of this package has already defined the type, its identical definition is used.
  */
 export function pollItem(): TypeObject {
   item ??= define()
@@ -25,7 +25,8 @@ function define(): TypeObject {
 let isDefined = false
 
 /**
- * A prototype whose fresh string is freed by libczmq's C library. koffi's `str!` frees with its own, which is the same except on Windows.
+ * Rewrites a prototype so that libczmq's C library frees the fresh string that it returns. koffi's `str!`
+ * uses koffi's C library, which is a different one on Windows.
  */
 export function withOwnStrings(prototype: string): string {
   if (!platform.isWindows || !prototype.startsWith('str!')) return prototype

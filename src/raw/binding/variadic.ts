@@ -7,13 +7,14 @@ import { free, freeString, readPointer } from './memory.ts'
 import { checkPairs } from './parameters.ts'
 
 /**
- * Variable arguments. koffi needs the type of each: a printf format or a picture gives them, and a list of strings or pointers ends with NULL.
- * A format that does not match its arguments is refused, and so is `%n`, because in C both would corrupt memory.
+ * Variadic arguments. koffi needs the type of each argument. A printf format or a picture gives the types; a
+ * list of strings or pointers ends with NULL. A format that does not match its arguments is refused, and so
+ * is `%n`, because both would corrupt memory.
  */
 
 type Pairs = unknown[]
 
-/** A function that takes its variable arguments as C does, and gives koffi the type of each. */
+/** Binds a variadic function. The wrapper takes the same arguments as C, and passes their types to koffi. */
 export function variadic(name: string, prototype: string, kind: VariadicKind): Callable {
   const plain = library().handle.func(prototype) as unknown as Callable
   const fixed = prototype.slice(prototype.indexOf('(')).split(',').length - 1
@@ -59,7 +60,7 @@ const CALLERS: Record<VariadicKind, (call: Callable, fixed: number, name: string
       receive(call, self, picture, args, BRECV),
 }
 
-/** NULL ends the list in C; it may be given or left away. */
+/** Ends a list with the NULL that C needs. The caller may pass that NULL or omit it. */
 function terminated(type: string, args: unknown[]): Pairs {
   const end = args.indexOf(null)
   const given = end < 0 ? args : args.slice(0, end)
@@ -87,12 +88,12 @@ const UNSIGNED: Record<string, string> = {
   t: 'uint64_t',
 }
 const FLOATING: Record<string, string> = { '': 'double', l: 'double' }
-/** With a length C would read wide characters. */
+/** The conversions that allow no length modifier, with which C would read wide characters. */
 const PLAIN: Record<string, string> = { c: 'int', s: 'const char *', p: 'void *' }
 
 /**
- * The types of printf arguments, from the format itself. A format that wants more or other arguments than it is
- * given would read the stack; that, and `%n`, is refused.
+ * Derives the types of printf arguments from the format. Refuses `%n`, and a format that does not match its
+ * arguments, with which C would read the stack.
  */
 function formatPairs(name: string, format: unknown, args: unknown[]): Pairs {
   if (format === null && args.length === 0) return []
@@ -142,7 +143,7 @@ function references(call: Callable, fixed: number, read: (pointer: Pointer) => s
   }
 }
 
-/** Before C is entered, because what it has written would be lost. */
+/** Checks an output reference. This must happen before the call, or the value that C writes would be lost. */
 function checkReference(value: unknown): void {
   if (!Array.isArray(value)) throw invalidType('variadic', 'an array, whose first element is written', value)
 }
@@ -201,7 +202,7 @@ function pictureCount(picture: unknown, wanted: number, got: number): TypeError 
   return invalidValue('picture', `'${String(picture)}' wants ${wanted} arguments and got ${got}`)
 }
 
-/** Where C writes one value of a picture, and how it is read from there. */
+/** The memory into which C writes one value of a picture, and the function that reads the value. */
 interface Slot {
   /** How many arguments the letter takes: `b` takes the bytes and their size. */
   arguments: number
@@ -274,7 +275,7 @@ function freeBytes(from: Pointer, length: number): Buffer {
   return copy
 }
 
-/** Gives C a cell for each value, and when it succeeded moves the values into the caller's references. */
+/** Passes C a cell for each value. If the call succeeds, moves the values into the caller's references. */
 function receive(
   call: Callable,
   self: unknown,

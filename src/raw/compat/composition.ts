@@ -2,11 +2,11 @@ import type { Callable, VariadicKind } from '../binding/declaration.ts'
 
 /** A function of CZMQ 2 or 3. */
 export interface CompatFunction {
-  /** How koffi declares it, for a library that exports it. */
+  /** The koffi prototype, used if the library exports the function. */
   prototype: string
-  /** The library exports it, but koffi cannot call it. */
+  /** Always use `compose`, even if the library exports the function: for example, if koffi cannot call it. */
   isOurs?: true
   variadic?: VariadicKind
-  /** What it does where the library does not export it. */
+  /** The implementation to use if the library does not export the function. */
   compose: Callable
 }

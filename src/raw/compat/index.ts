@@ -14,9 +14,12 @@ import type { ZsocketOptionFunctions } from './zsocket-option-functions.ts'
 import type { ZsockoptFunctions } from './zsockopt.ts'
 
 /**
- * Functions of CZMQ 2 and 3 that libczmq 4 does not export, made of those that it does. If the loaded library exports one, that is used.
- * Every `zctx_t` is a ZeroMQ context of its own, made with its first socket; its linger overrides that of its sockets when they are closed.
- * Functions with a `va_list`, which only C can make, take an array.
+ * Functions of CZMQ 2 and 3 that libczmq 4 does not export, built from the functions that it does export. If
+ * the loaded library has such a function, the library's version is used.
+ *
+ * Each `zctx_t` has its own ZeroMQ context, created with its first socket. When a socket is closed, the
+ * context's linger overrides the socket's. Functions with a `va_list`, which only C can create, take an array
+ * instead.
  */
 export interface ComposedFunctions
   extends ZctxFunctions,
@@ -32,10 +35,10 @@ export interface ComposedFunctions
 
 /** Functions of libzmq, `zsock` and `zsys` are not composed, except those with a `va_list`. */
 const NATIVE = /^z(?:mq|sock|sys)_/
-/** Enough for asynchronous sockets. */
+/** The compatibility functions that asynchronous sockets need. */
 const common: Record<string, CompatFunction> = { ...zctx, ...zsocket, ...vaLists }
 
-/** Whether `C` composes this function where the library does not export it. */
+/** Whether `C` has its own implementation of this function, for a library that does not export it. */
 export function isComposed(name: string): boolean {
   return compositionOf(name) !== null
 }
@@ -45,13 +48,15 @@ export function composedNames(): string[] {
   return Object.keys(allCompositions())
 }
 
-/** How `C` composes a function; null for others. */
+/** Returns the compatibility function with this name, or null. */
 export function compositionOf(name: string): CompatFunction | null {
   const compositions = Object.hasOwn(common, name) || NATIVE.test(name) ? common : allCompositions()
   return Object.hasOwn(compositions, name) ? (compositions[name] ?? null) : null
 }
 
-/** The library's own function where it exports the name (CZMQ 2 and 3), else ours. */
+/**
+ * Returns the library's function if the library exports it (CZMQ 2 and 3), otherwise this package's version.
+ */
 export function bindComposed(name: string): Callable {
   const { prototype, variadic, isOurs, compose } = compositionOf(name) as CompatFunction
   return !isOurs && isExported(name) ? bind(name, prototype, variadic) : compose

@@ -8,11 +8,11 @@ import { formatted } from './zsocket.ts'
 
 /** Authentication of CZMQ 2: one agent per context decides which peers may connect to its sockets. */
 export interface ZauthCompatFunctions {
-  /** C: `zauth_t *zauth_new(zctx_t *ctx)`; fresh. NULL when the context has an agent already. */
+  /** C: `zauth_t *zauth_new(zctx_t *ctx)`; fresh. NULL if the context already has an agent. */
   zauth_new(ctx: Pointer<'zctx_t'>): Pointer<'zauth_t'> | null
   /** C: `void zauth_destroy(zauth_t **self_p)`. */
   zauth_destroy(self_p: Ref<Pointer<'zauth_t'>>): void
-  /** C: `void zauth_allow(zauth_t *self, char *address)`; from then on all others are denied. */
+  /** C: `void zauth_allow(zauth_t *self, char *address)`; afterwards only allowed addresses can connect. */
   zauth_allow(self: Pointer<'zauth_t'>, address: string): void
   /** C: `void zauth_deny(zauth_t *self, char *address)`. */
   zauth_deny(self: Pointer<'zauth_t'>, address: string): void
@@ -30,21 +30,21 @@ export interface ZauthCompatFunctions {
     location: string,
     ...variadic: Variadic[]
   ): void
-  /** C: `void zauth_set_verbose(zauth_t *self, bool verbose)`; to CZMQ's log. */
+  /** C: `void zauth_set_verbose(zauth_t *self, bool verbose)`; writes to CZMQ's log. */
   zauth_set_verbose(self: Pointer<'zauth_t'>, verbose: boolean): void
 }
 
-/** What `zauth_t` is here. */
+/** The state behind a `zauth_t *`. */
 interface Authentication {
   readonly agent: ZapAgent
-  /** It does not end with its context any more. */
+  /** Cancels the cleanup that would run when the context is destroyed. */
   readonly forget: () => void
 }
 
 const EMFILE = 24
 const ALL_DOMAINS = '*'
 const ANY = '*'
-/** By the address of a little memory that stands for the `zauth_t`. */
+/** Indexed by the `zauth_t *`, which is the address of a small placeholder allocation. */
 const authentications = new Map<Pointer, Authentication>()
 
 /** The agent behind a `zauth_t *`. */
@@ -79,7 +79,7 @@ function end(self: Pointer): void {
   agent.close()
 }
 
-/** Ends an authentication without waiting for it: the collector must not block the program. */
+/** Ends an authentication without waiting, because the garbage collector must not block the program. */
 export function abandonZauth(self: Pointer): void {
   const { agent } = dismiss(self)
   agent.abandon()
@@ -93,7 +93,10 @@ function dismiss(self: Pointer): Authentication {
   return found
 }
 
-/** Never the library's own, which ends the process over a second one. */
+/**
+ * Declares a function that never uses the library's version, because a second authenticator would abort the
+ * process there.
+ */
 function ours(prototype: string): Pick<CompatFunction, 'prototype' | 'isOurs'> {
   return { prototype, isOurs: true }
 }

@@ -13,44 +13,55 @@ import type { Pointer } from '../types.ts'
 import { type ActorContext, newActorContext } from './zbeacon-context.ts'
 
 /**
- * libczmq 4's `zbeacon` on a thread of its own. It has one socket for commands, which end the process when they are
- * wrong, and for what it receives. So that nobody who receives can send commands, that socket is a DEALER with two
- * peers: ours for commands, and a PULL for everybody. A DEALER gives its messages to all peers in turn, but not to
- * one whose queue is full: that of ours is filled before the actor starts, and nobody ever reads it.
- * A full queue drops beacons; with the pipe of `zactor` it would block the actor, and its commands with it. All signals are
- * blocked in the thread, because one that reaches it would end the actor.
+ * libczmq 4's `zbeacon`, on its own thread. It uses one socket both for commands and for received beacons,
+ * and an invalid command aborts the process. So that readers of beacons cannot send commands, that socket is
+ * a DEALER with two peers: `control` for commands, and the PULL socket `output` for readers.
+ *
+ * A DEALER sends to its peers in turn, but skips a peer whose queue is full. So the queue of `control` is
+ * filled before the actor starts, and is never read. If the queue of `output` is full too, beacons are
+ * dropped; the pipe of a `zactor` would block the actor and its commands instead.
+ *
+ * All signals are blocked in the thread, because a signal would stop the actor.
  */
 export interface Actor {
-  /** The actor's end. */
+  /** The actor's own socket. */
   readonly pipe: Pointer<'void'>
-  /** Where commands go in. */
+  /** The socket for sending commands. */
   readonly control: Pointer<'void'>
-  /** Where messages come out: the sender's address, and data. Messages that nobody receives are dropped when it is full. */
+  /**
+   * The socket for receiving beacons, as the sender's address and the data. If its queue is full, beacons are
+   * dropped.
+   */
   readonly output: Pointer<'void'>
   readonly thread: bigint
   readonly context: ActorContext
-  /** The end of this thread does not end it any more. */
+  /** Cancels the cleanup that would stop the actor when this thread ends. */
   readonly forget: () => void
 }
 
-/** How long to wait for what an actor does at once. */
+/** The timeout in milliseconds for steps that an actor normally completes at once. */
 const PATIENCE = 5000
 
 let refusal = 0
 
-/** Whether the system has room for the descriptors and threads of two actors; if not, errno says why. */
+/** Whether the system can provide the descriptors and threads for two actors. If not, errno is set. */
 export function hasRoomForActors(): boolean {
   const hasRoom = hasRoomFor(5)
   refusal = hasRoom ? 0 : lastErrno()
   return hasRoom
 }
 
-/** What {@link hasRoomForActors} has said last, as errno or 0: asked again, there may be room that was just given back. */
+/**
+ * Returns the errno of the last {@link hasRoomForActors}, or 0. A new check could succeed, because resources
+ * may have been released since.
+ */
 export function lastRefusal(): number {
   return refusal
 }
 
-/** Starts an actor on a UDP port; null when it cannot listen there. {@link hasRoomForActors} is asked before. */
+/**
+ * Starts an actor on a UDP port; returns null if it cannot listen there. Call {@link hasRoomForActors} first.
+ */
 export function startActor(port: number): { actor: Actor; hostname: string } | null {
   const sockets = connectedSockets()
   if (!sockets) return null
@@ -70,7 +81,10 @@ function keep({ pipe, control, output, context: { context } }: Sockets, thread: 
   return context === null ? () => undefined : keepActor({ context, thread, sockets: [output, control, pipe] })
 }
 
-/** The address of the interface; empty or null when there is none, or the port is taken. */
+/**
+ * Configures the actor's port, and returns the address of its interface. The result is empty or null if there
+ * is no interface or the port is in use.
+ */
 function configure({ output, control }: Actor, port: number): string | null {
   const started = uninterrupted(() => receiveBytes(output, 0)) !== null
   if (!started || !command({ control }, 'CONFIGURE', String(port))) return null
@@ -81,7 +95,9 @@ function configure({ output, control }: Actor, port: number): string | null {
 
 const EINTR = 4
 
-/** A signal with a listener interrupts no waiting that is as short as this. */
+/**
+ * Retries a receive after `EINTR`. The wait is so short that even a signal with a listener need not end it.
+ */
 function uninterrupted<Result>(receive: () => Result | null): Result | null {
   let result: Result | null
   do result = receive()
@@ -91,7 +107,7 @@ function uninterrupted<Result>(receive: () => Result | null): Result | null {
 
 type Sockets = Omit<Actor, 'thread' | 'forget'>
 
-/** Null when there are too many. */
+/** Creates and connects the actor's sockets; returns null if too many sockets are open. */
 function connectedSockets(): Sockets | null {
   const context = newActorContext()
   const made = [zmq.DEALER, zmq.DEALER, zmq.PULL].map((type) => context.open(type))
@@ -106,7 +122,10 @@ function connectedSockets(): Sockets | null {
   return sockets
 }
 
-/** The name is taken back at the end, so that nobody else can connect to the actor. */
+/**
+ * Connects the three sockets, and then unbinds the endpoint, so that no other socket can connect to the
+ * actor.
+ */
 function connect({ pipe, control, output }: Sockets): void {
   const endpoint = `inproc://zbeacon-${randomUUID()}`
   for (const each of [pipe, control, output]) set(each, zmq.LINGER, 0)
@@ -123,14 +142,14 @@ function connect({ pipe, control, output }: Sockets): void {
   native.zmq_unbind(pipe, endpoint)
 }
 
-/** How many messages may wait at least, besides those of the receiving side's high-water mark. */
+/** The minimum number of queued messages, in addition to the receiver's high-water mark. */
 const QUEUE = 1000
 
 function set(socket: Pointer, option: number, value: number): void {
   native.zmq_setsockopt(socket, option, new Uint8Array(Int32Array.of(value).buffer), 4)
 }
 
-/** Sends a command; false when the actor does not take it. */
+/** Sends a command; returns false if the actor does not accept it. */
 export function command({ control }: Pick<Actor, 'control'>, ...frames: (string | Uint8Array)[]): boolean {
   return frames.every((frame, index) => {
     const bytes = typeof frame === 'string' ? Buffer.from(frame) : frame
@@ -139,7 +158,10 @@ export function command({ control }: Pick<Actor, 'control'>, ...frames: (string 
   })
 }
 
-/** The actor owns its sockets for as long as its thread lives; if that does not end, they stay open. */
+/**
+ * Stops an actor. If its thread does not end in time, its sockets stay open, because the thread still owns
+ * them.
+ */
 export function stopActor(actor: Actor): void {
   actor.forget()
   command(actor, '$TERM')
@@ -158,7 +180,7 @@ interface SignalCalls {
 
 let calls: SignalCalls | undefined
 
-/** A signal that came to the actor's thread would end it; so it gets none. */
+/** Starts the actor's thread with all signals blocked, because a signal would stop the actor. */
 function startThread(pipe: Pointer): bigint | null {
   if (platform.isWindows) return null
   const libc = koffi.load(null)
@@ -174,16 +196,16 @@ function startThread(pipe: Pointer): bigint | null {
   return thread
 }
 
-/** At least a `sigset_t`. */
+/** At least the size of a `sigset_t`. */
 const SIGSET_SIZE = 128
 const { SIG_SETMASK } = platform.constants
 
-/** One message of an actor, or of whatever else its output is connected to; null when none has come. */
+/** Receives one message from an actor's output, whichever peer sent it; returns null if none has arrived. */
 export function receiveBeacon(socket: Pointer, flags: number): { address: string; data: Buffer } | null {
   for (;;) {
     const address = receiveText(socket, flags)
     if (address === null) return null
-    // One frame only: the rest of a message whose beginning someone else has taken
+    // A single frame is the rest of a message that another reader has begun
     if (!moreFollows()) continue
     const data = receiveBytes(socket, flags)
     if (data === null) return null

@@ -6,17 +6,17 @@ import { endsContexts } from '../threads/worker-cleanup.ts'
 import type { Pointer } from '../types.ts'
 
 /**
- * The 0MQ context of an actor's sockets. In the main thread it is CZMQ's own, which ends with the process. A worker that
- * is terminated runs no more JavaScript: there it is one of the actor's own, which the system shuts down, and that ends
- * the actor.
+ * The ZeroMQ context of an actor's sockets. The main thread uses CZMQ's own context, which ends with the
+ * process. In a worker, each actor has its own context, because a terminated worker runs no more JavaScript:
+ * native cleanup shuts that context down, which stops the actor.
  */
 export interface ActorContext {
-  /** Null for CZMQ's own. */
+  /** The ZeroMQ context; null if CZMQ's own context is used. */
   readonly context: Pointer | null
-  /** A socket; null when there are too many. */
+  /** Opens a socket; returns null if too many are open. */
   readonly open: (type: number) => Pointer<'void'> | null
   readonly close: (socket: Pointer) => void
-  /** After its sockets were closed. */
+  /** Ends the context. Call it after closing the sockets. */
   readonly end: () => void
 }
 
@@ -24,7 +24,7 @@ export function newActorContext(): ActorContext {
   return isMainThread ? PROCESS : contextOfItsOwn()
 }
 
-/** zsys makes and closes them, because it counts them. */
+/** CZMQ's own context. Its sockets must be opened and closed through zsys, which counts them. */
 const PROCESS: ActorContext = {
   context: null,
   open: (type) => native.zsys_socket(type, null, 0),
@@ -32,7 +32,7 @@ const PROCESS: ActorContext = {
   end: () => undefined,
 }
 
-/** Without I/O threads, because it has `inproc://` alone. */
+/** Creates a context without I/O threads, because it uses only `inproc://`. */
 function contextOfItsOwn(): ActorContext {
   const context = native.zmq_ctx_new() as Pointer<'void'>
   native.zmq_ctx_set(context, zmq.IO_THREADS, 0)

@@ -13,7 +13,7 @@ interface Calls {
 
 let calls: Calls | undefined
 
-/** Why there is no beacon on this port, which libczmq does not say: an errno value. */
+/** Returns the errno that explains why a beacon could not start on this port. libczmq does not report it. */
 export function refusalOf(port: number): number {
   const { ENOTSUP, ENODEV } = os.constants.errno
   if (platform.isWindows) return ENOTSUP
@@ -33,7 +33,7 @@ function interfaceAddresses(name: string): string[] {
     .map(({ address }) => address)
 }
 
-/** What binding a socket with CZMQ's settings to an address says: 0 or errno. */
+/** Tries to bind a UDP socket with CZMQ's settings to an address; returns 0 or errno. */
 function bindError(address: string, port: number): number {
   const libc = koffi.load(null)
   calls ??= { bind: libc.func('int bind(int, void *, unsigned int)'), close: libc.func('int close(int)') }

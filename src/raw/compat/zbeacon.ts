@@ -7,7 +7,10 @@ import { contextOf } from './zctx.ts'
 
 /** Beacons of CZMQ 2: UDP broadcasts by which programs in a network find each other. */
 export interface ZbeaconCompatFunctions {
-  /** C: `zbeacon_t *zbeacon_new(zctx_t *ctx, int port_nbr)`; fresh. NULL without a usable interface, and for a taken port. */
+  /**
+   * C: `zbeacon_t *zbeacon_new(zctx_t *ctx, int port_nbr)`; fresh. NULL if there is no usable interface, or
+   * the port is in use.
+   */
   zbeacon_new(ctx: Pointer<'zctx_t'>, port_nbr: number): Pointer<'zbeacon_t'> | null
   /** C: `void zbeacon_destroy(zbeacon_t **self_p)`. */
   zbeacon_destroy(self_p: Ref<Pointer<'zbeacon_t'>>): void
@@ -25,29 +28,31 @@ export interface ZbeaconCompatFunctions {
   zbeacon_subscribe(self: Pointer<'zbeacon_t'>, filter: Uint8Array | null, size: number): void
   /** C: `void zbeacon_unsubscribe(zbeacon_t *self)`. */
   zbeacon_unsubscribe(self: Pointer<'zbeacon_t'>): void
-  /** C: `void *zbeacon_socket(zbeacon_t *self)`; borrowed. Its messages: the sender's address, and data. */
+  /**
+   * C: `void *zbeacon_socket(zbeacon_t *self)`; borrowed. Each message has the sender's address and the data.
+   */
   zbeacon_socket(self: Pointer<'zbeacon_t'>): Pointer<'void'>
 }
 
 /**
- * What `zbeacon_t` is in CZMQ 2. The actor of libczmq 4 drops its own beacons, where CZMQ 2 receives them unless told
- * otherwise: so one actor listens, and another one speaks until there is to be no echo.
+ * The state behind a `zbeacon_t *`. An actor of libczmq 4 drops its own beacons, but CZMQ 2 receives them by
+ * default. So one actor listens and a second actor publishes, until `zbeacon_noecho` is called.
  */
 interface Beacon {
   readonly listener: Actor
-  /** Null when there is to be no echo. */
+  /** The publishing actor; null after `zbeacon_noecho`. */
   speaker: Actor | null
   readonly hostname: string
-  /** Milliseconds. */
+  /** The interval between beacons, in milliseconds. */
   interval: number
-  /** What is being published; null for silence. */
+  /** The data being published; null if the beacon is silent. */
   transmit: Uint8Array | null
-  /** The beacon does not end with its context any more. */
+  /** Cancels the cleanup that would run when the context is destroyed. */
   readonly forget: () => void
 }
 
 const DEFAULT_INTERVAL = 1000
-/** By the address of a little memory that stands for the `zbeacon_t`. */
+/** Indexed by the `zbeacon_t *`, which is the address of a small placeholder allocation. */
 const beacons = new Map<Pointer, Beacon>()
 
 function beaconOf(self: Pointer): Beacon {
@@ -89,7 +94,10 @@ function tell(actor: Actor, ...frames: (string | Uint8Array)[]): void {
     throw new CzmqError('EAGAIN', 'EAGAIN: the beacon no longer accepts commands')
 }
 
-/** From the listener, once there is to be no echo: it drops what it sends itself. */
+/**
+ * Publishes the beacon's data. After `zbeacon_noecho` the listener publishes, because it drops its own
+ * beacons.
+ */
 function transmit({ listener, speaker, interval, transmit }: Beacon): void {
   if (transmit) tell(speaker ?? listener, 'PUBLISH', transmit, String(interval))
 }

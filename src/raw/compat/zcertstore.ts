@@ -4,7 +4,10 @@ import type { CompatFunction } from './composition.ts'
 
 /** Functions that had another name in CZMQ 2. */
 export interface ZcertstoreCompatFunctions {
-  /** C: `void zcertstore_dump(zcertstore_t *self)`; to CZMQ's log, with secret keys, as `zcertstore_print` does. */
+  /**
+   * C: `void zcertstore_dump(zcertstore_t *self)`; like `zcertstore_print`, writes the certificates to CZMQ's
+   * log, including secret keys.
+   */
   zcertstore_dump(self: Pointer<'zcertstore_t'>): void
 }
 

@@ -18,11 +18,14 @@ import type { CompatFunction } from './composition.ts'
 
 /** The context class of CZMQ 2 and 3. */
 export interface ZctxFunctions {
-  /** C: `zctx_t *zctx_new(void)`; fresh. The 0MQ context is made with the first socket or shadow. */
+  /** C: `zctx_t *zctx_new(void)`; fresh. The ZeroMQ context is created with the first socket or shadow. */
   zctx_new(): Pointer<'zctx_t'>
   /** C: `void zctx_destroy(zctx_t **self_p)`; can block while messages linger. Closes the context's sockets. */
   zctx_destroy(self_p: Ref<Pointer<'zctx_t'>>): void
-  /** C: `zctx_t *zctx_shadow(zctx_t *self)`; fresh. Another context around the same 0MQ context; NULL without one. */
+  /**
+   * C: `zctx_t *zctx_shadow(zctx_t *self)`; fresh. The shadow shares the ZeroMQ context; NULL if that cannot
+   * be created.
+   */
   zctx_shadow(self: Pointer<'zctx_t'>): Pointer<'zctx_t'> | null
   /** C: `zctx_t *zctx_shadow_zmq_ctx(void *zmqctx)`; fresh. */
   zctx_shadow_zmq_ctx(zmqctx: Pointer): Pointer<'zctx_t'>
@@ -30,11 +33,11 @@ export interface ZctxFunctions {
   zctx_set_iothreads(self: Pointer<'zctx_t'>, iothreads: number): void
   /** C: `void zctx_set_linger(zctx_t *self, int linger)`; milliseconds, for each socket when it is closed. */
   zctx_set_linger(self: Pointer<'zctx_t'>, linger: number): void
-  /** C: `void zctx_set_pipehwm(zctx_t *self, int pipehwm)`; messages. */
+  /** C: `void zctx_set_pipehwm(zctx_t *self, int pipehwm)`; a number of messages. */
   zctx_set_pipehwm(self: Pointer<'zctx_t'>, pipehwm: number): void
-  /** C: `void zctx_set_sndhwm(zctx_t *self, int sndhwm)`; messages, for sockets made afterwards. */
+  /** C: `void zctx_set_sndhwm(zctx_t *self, int sndhwm)`; a number of messages, for later sockets. */
   zctx_set_sndhwm(self: Pointer<'zctx_t'>, sndhwm: number): void
-  /** C: `void zctx_set_rcvhwm(zctx_t *self, int rcvhwm)`; messages, for sockets made afterwards. */
+  /** C: `void zctx_set_rcvhwm(zctx_t *self, int rcvhwm)`; a number of messages, for later sockets. */
   zctx_set_rcvhwm(self: Pointer<'zctx_t'>, rcvhwm: number): void
   /** C: `void *zctx_underlying(zctx_t *self)`; borrowed. NULL before the first socket or shadow. */
   zctx_underlying(self: Pointer<'zctx_t'>): Pointer<'void'> | null
@@ -42,27 +45,30 @@ export interface ZctxFunctions {
   zctx_test(verbose: boolean): number
 }
 
-/** What `zctx_t` is in CZMQ 3. */
+/** The state behind a `zctx_t *`, as in CZMQ 3. */
 export interface Context {
   underlying: Pointer<'void'> | null
   shadow: boolean
-  /** A socket was made in it, and with the first one its threads. */
+  /** Whether a socket has been created in the context. The first socket starts the context's threads. */
   started: boolean
   iothreads: number
-  /** `null` leaves each socket its own. */
+  /** With `null`, each socket keeps its own linger. */
   linger: number | null
   pipehwm: number
   sndhwm: number
   rcvhwm: number
   sockets: Set<Pointer>
-  /** What ends agents of this context, which must not outlive it. */
+  /** The functions that stop this context's agents, which must not outlive it. */
   agents: Set<() => void>
 }
 
-/** By the address of a little memory that stands for the `zctx_t`, so that a pointer is never reused while it lives. */
+/**
+ * Indexed by the `zctx_t *`, which is the address of a small placeholder allocation. So no other object can
+ * have that address while the context exists.
+ */
 const contexts = new Map<Pointer, Context>()
 
-/** The context behind a `zctx_t *`; like C, there is no way on without one. */
+/** Returns the context behind a `zctx_t *`; throws if the pointer is unknown. */
 export function contextOf(self: Pointer): Context {
   const found = contexts.get(self)
   if (!found) throw new TypeError('not a zctx_t of this thread, or already destroyed')
@@ -86,7 +92,7 @@ function register(values: Partial<Context>): Pointer<'zctx_t'> {
   return self
 }
 
-/** The 0MQ context, made now if it was not yet; null when it cannot be made. */
+/** Returns the ZeroMQ context, and creates it on first use; null if it cannot be created. */
 export function instantiate(context: Context): Pointer<'void'> | null {
   if (context.underlying !== null || !hasDescriptors()) return context.underlying
   context.underlying = native.zmq_init(context.iothreads)
@@ -94,7 +100,10 @@ export function instantiate(context: Context): Pointer<'void'> | null {
   return context.underlying
 }
 
-/** The 0MQ context, ready for a socket; null when it cannot be made, or the system has no room for its threads. */
+/**
+ * Returns the ZeroMQ context, ready for a socket; null if it cannot be created or its threads could not
+ * start.
+ */
 export function start(context: Context): Pointer<'void'> | null {
   const underlying = instantiate(context)
   if (!underlying || context.started) return underlying
@@ -103,12 +112,12 @@ export function start(context: Context): Pointer<'void'> | null {
   return underlying
 }
 
-/** A `zctx_t` around a 0MQ context that others share, whose sockets keep their own linger. */
+/** Wraps a shared ZeroMQ context in a `zctx_t`. Its sockets keep their own linger. */
 export function shareContext(underlying: Pointer<'void'>): Pointer<'zctx_t'> {
   return register({ underlying, shadow: true, linger: null })
 }
 
-/** A `zctx_t` with a 0MQ context of its own, whose sockets keep their own linger; null when that cannot be made. */
+/** Creates a `zctx_t` with its own ZeroMQ context; null on failure. Its sockets keep their own linger. */
 export function newContext(): Pointer<'zctx_t'> | null {
   const underlying = native.zmq_ctx_new() as Pointer<'void'> | null
   if (!underlying) return null
@@ -116,13 +125,13 @@ export function newContext(): Pointer<'zctx_t'> | null {
   return register({ underlying, linger: null })
 }
 
-/** Whether the system has room for the threads of a context; one that the library made itself knows. */
+/** Whether the threads of a context can start. A context that the library created itself is not checked. */
 export function canStart(self: Pointer): boolean {
   const context = contexts.get(self)
   return context === undefined || start(context) !== null
 }
 
-/** Closes a socket; the linger of its context wins over its own. */
+/** Closes a socket. The context's linger, if set, overrides the socket's. */
 export function closeSocket(context: Context, socket: Pointer): void {
   beforeClose(socket)
   if (context.linger !== null) {
@@ -136,13 +145,16 @@ const ZMQ_LINGER = 17
 const ZMQ_IO_THREADS = 1
 const EINTR = 4
 
-/** A 0MQ context whose sockets are closed, and how long their messages may linger; null leaves each its own. */
+/** A ZeroMQ context whose sockets are closed, and its linger; null if each socket keeps its own linger. */
 interface Rest {
   readonly underlying: Pointer<'void'>
   readonly linger: number | null
 }
 
-/** Ends everything in the context and forgets it; answers what is left to be terminated, if anything. */
+/**
+ * Stops the context's agents, closes its sockets and frees it. Returns the ZeroMQ context if that still has
+ * to be terminated.
+ */
 function dismantle(self: Pointer<'zctx_t'>): Rest | null {
   const context = contextOf(self)
   for (const end of context.agents) end()
@@ -154,8 +166,8 @@ function dismantle(self: Pointer<'zctx_t'>): Rest | null {
 }
 
 /**
- * Waits until a context has ended. A signal ends the waiting, so that its listener can run, and so does the end of a
- * Worker; then a native thread waits alone.
+ * Terminates a context, and blocks until it has ended. A signal ends the wait, so that its listener can run;
+ * so does terminating the worker. A native thread then continues to wait.
  */
 function terminate(underlying: Pointer<'void'>): void {
   if (!isInterruptible && terminatePatiently(underlying)) return
@@ -164,9 +176,11 @@ function terminate(underlying: Pointer<'void'>): void {
   }
 }
 
-/** False where that cannot be done. */
+/**
+ * Terminates a context on a native thread, and waits in time slices. Returns false if no thread can start.
+ */
 function terminatePatiently(underlying: Pointer<'void'>): boolean {
-  // Nobody else waits for it: a worker that is terminated meanwhile gives the messages up
+  // Process exit does not wait for it: if this worker is terminated meanwhile, the messages are abandoned
   const hasEnded = startTerminating(underlying)
   if (hasEnded === null) return false
   while (!hasEnded(SLICE) && !isCtrlCPending());
@@ -174,8 +188,9 @@ function terminatePatiently(underlying: Pointer<'void'>): boolean {
 }
 
 /**
- * Destroys a context without waiting for messages that linger: the collector must not block the program. A native
- * thread waits instead; when the process ends first, those messages are lost. False if the library made it itself.
+ * Destroys a context without waiting for unsent messages, because the garbage collector must not block the
+ * program. A native thread waits instead; if the process exits first, the messages are lost. Returns false if
+ * the library created the context itself.
  */
 export function abandon(self: Pointer<'zctx_t'>): boolean {
   if (!contexts.has(self)) return false
@@ -183,17 +198,18 @@ export function abandon(self: Pointer<'zctx_t'>): boolean {
   return rest === null || abandonRest(rest)
 }
 
-/** Nobody waits for its end. */
+/** Terminates a context in the background; blocks only if no thread can start. */
 function abandonRest({ underlying, linger }: Rest): true {
   if (!endContext(underlying, linger) && !runDetached('zmq_ctx_term', underlying)) terminate(underlying)
   return true
 }
 
 /**
- * Closes the sockets of a context at the end of the process, and waits for messages as long as its linger says.
- * Nothing else is waited for, because the system takes the rest back: not for sockets that other threads have in a
- * shadow of it. At the end of a worker the system takes nothing back, so a native thread ends the context. False if the
- * library made it itself.
+ * Closes the sockets of a context at exit, and waits for unsent messages during its linger time. It does not
+ * wait for sockets that other threads have in a shadow context, because the operating system frees those.
+ * Nothing is freed when only a worker exits, so there a native thread terminates the context.
+ *
+ * Returns false if the library created the context itself.
  */
 export function endAtExit(self: Pointer<'zctx_t'>): boolean {
   const context = contexts.get(self)
@@ -201,7 +217,7 @@ export function endAtExit(self: Pointer<'zctx_t'>): boolean {
   const rest = dismantle(self)
   if (!rest) return true
   const { underlying, linger } = rest
-  // Where that can be, the end of the process waits for a worker's messages, and the worker does not
+  // If possible, process exit waits for a worker's messages, so that the worker need not wait
   if (!isMainThread && endContext(underlying, linger)) return true
   if (linger === 0) return isMainThread || abandonRest(rest)
   waitAtExit(underlying, linger)
@@ -231,7 +247,7 @@ export const zctx: Record<keyof ZctxFunctions, CompatFunction> = {
       const self = ref[0]
       if (!self) return
       ref[0] = null
-      // From here on this thread waits itself
+      // This thread waits for the messages itself, so worker cleanup must not wait for them
       const context = contexts.get(self)
       if (context) setKeptLinger(withSockets(context), 0)
       const rest = dismantle(self)
@@ -262,12 +278,15 @@ export const zctx: Record<keyof ZctxFunctions, CompatFunction> = {
   zctx_test: { prototype: 'int zctx_test(bool verbose)', compose: selfTest },
 }
 
-/** What a self-test found wrong; C would end the process. */
+/** Throws if a check of the self-test fails. C would abort the process. */
 function expect(condition: boolean, what: string): void {
   if (!condition) throw new Error(`zctx_test: ${what}`)
 }
 
-/** A context instantiates lazily, shadows share it, sockets get its marks, destroying twice is harmless. */
+/**
+ * Checks that a context is created lazily, that a shadow shares it and its settings, and that destroying it
+ * twice is harmless.
+ */
 function selfTest(): number {
   const ref: Ref<Pointer<'zctx_t'>> = [register({ iothreads: 1, linger: 5 })]
   const context = contextOf(ref[0] as Pointer)

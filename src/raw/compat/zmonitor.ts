@@ -11,9 +11,15 @@ import { closeSocket, contextOf, start } from './zctx.ts'
 
 /** The monitor class of CZMQ 3. The library's own `zmonitor` is an actor. */
 export interface ZmonitorCompatFunctions {
-  /** C: `zmonitor_t *zmonitor_new(zctx_t *ctx, void *socket, int events)`; fresh; keeps socket. NULL when it cannot be. */
+  /**
+   * C: `zmonitor_t *zmonitor_new(zctx_t *ctx, void *socket, int events)`; fresh; keeps socket. NULL on
+   * failure.
+   */
   zmonitor_new(ctx: Pointer<'zctx_t'>, socket: Pointer, events: number): Pointer<'zmonitor_t'> | null
-  /** C: `void zmonitor_destroy(zmonitor_t **self_p)`; before its socket, or after its context. */
+  /**
+   * C: `void zmonitor_destroy(zmonitor_t **self_p)`; call it before closing the monitored socket, or after
+   * destroying the context.
+   */
   zmonitor_destroy(self_p: Ref<Pointer<'zmonitor_t'>>): void
   /**
    * C: `zmsg_t *zmonitor_recv(zmonitor_t *self)`; fresh. Four frames of text: the number of the event, its value, the
@@ -22,17 +28,17 @@ export interface ZmonitorCompatFunctions {
   zmonitor_recv(self: Pointer<'zmonitor_t'>): Pointer<'zmsg_t'> | null
   /** C: `void *zmonitor_socket(zmonitor_t *self)`; borrowed. For polling. */
   zmonitor_socket(self: Pointer<'zmonitor_t'>): Pointer<'void'>
-  /** C: `void zmonitor_set_verbose(zmonitor_t *self, bool verbose)`; to CZMQ's log. */
+  /** C: `void zmonitor_set_verbose(zmonitor_t *self, bool verbose)`; writes to CZMQ's log. */
   zmonitor_set_verbose(self: Pointer<'zmonitor_t'>, verbose: boolean): void
 }
 
-/** What `zmonitor_t` is here. */
+/** The state behind a `zmonitor_t *`. */
 interface Monitor {
   readonly context: Pointer
   readonly socket: Pointer
   readonly pair: Pointer<'void'>
   verbose: boolean
-  /** Its context, and with it its sockets, are gone. */
+  /** Whether monitoring has stopped, because the monitor or its context was destroyed. */
   ended: boolean
   readonly forget: () => void
 }
@@ -56,7 +62,7 @@ const DESCRIPTIONS = new Map<number, string>([
   [zmq.EVENT_MONITOR_STOPPED, 'the monitor was stopped'],
 ])
 
-/** By the address of a little memory that stands for the `zmonitor_t`. */
+/** Indexed by the `zmonitor_t *`, which is the address of a small placeholder allocation. */
 const monitors = new Map<Pointer, Monitor>()
 
 function monitorOf(self: Pointer): Monitor {
@@ -84,13 +90,13 @@ function create(ctx: Pointer, socket: Pointer, events: number): Pointer<'zmonito
   return self
 }
 
-/** Connecting first leaves no time in which an event has nowhere to go. */
+/** Connects the PAIR socket before monitoring starts, so that every event has a receiver. */
 function connect(socket: Pointer, pair: Pointer, events: number): boolean {
   const address = `inproc://czmq.monitor.${randomUUID()}`
   return native.zmq_connect(pair, address) === 0 && native.zmq_socket_monitor(socket, address, events) === 0
 }
 
-/** libzmq must not send to a socket that is gone; the context closes that. */
+/** Stops monitoring before the PAIR socket is closed, because libzmq must not send to a closed socket. */
 function stop(self: Pointer): void {
   const monitor = monitorOf(self)
   if (monitor.ended) return

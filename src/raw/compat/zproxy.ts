@@ -14,7 +14,10 @@ export interface ZproxyCompatFunctions {
   zproxy_new(ctx: Pointer<'zctx_t'>, frontend: Pointer, backend: Pointer): Pointer<'zproxy_t'> | null
   /** C: `void zproxy_destroy(zproxy_t **self_p)`; closes both sockets. */
   zproxy_destroy(self_p: Ref<Pointer<'zproxy_t'>>): void
-  /** C: `void zproxy_capture(zproxy_t *self, const char *endpoint)`; to a PULL socket that is bound there. */
+  /**
+   * C: `void zproxy_capture(zproxy_t *self, const char *endpoint)`; copies messages to a PULL socket that is
+   * bound to the endpoint.
+   */
   zproxy_capture(self: Pointer<'zproxy_t'>, endpoint: string): void
   /** C: `void zproxy_pause(zproxy_t *self)`. */
   zproxy_pause(self: Pointer<'zproxy_t'>): void
@@ -22,7 +25,7 @@ export interface ZproxyCompatFunctions {
   zproxy_resume(self: Pointer<'zproxy_t'>): void
 }
 
-/** How to forget that its context ends a proxy. */
+/** For each proxy, the function that cancels its cleanup by the context. */
 const forgetting = new Map<Pointer, () => void>()
 
 function create(ctx: Pointer, frontend: Pointer, backend: Pointer): Pointer<'zproxy_t'> | null {

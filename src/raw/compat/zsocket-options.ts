@@ -13,7 +13,7 @@ export const binaryOptions = ['connect_rid', 'curve_publickey', 'curve_secretkey
 
 const TEXTS: readonly string[] = ['text', 'bytes', 'key']
 
-/** What the C function returns. */
+/** Reads an option, and returns the same value as CZMQ's getter. */
 export function readOption(zocket: Pointer, name: OptionName): number | string {
   const { number, type, unreadable, standsFor }: SocketOption = socketOptions[name]
   if (standsFor) return readOption(zocket, standsFor[0])
@@ -43,7 +43,7 @@ function untilNul(value: string): string {
   return value.split('\0', 1)[0] ?? ''
 }
 
-/** Does what the C function does; a context that is ending is no error. */
+/** Sets an option like CZMQ's setter. `ETERM`, from a terminated context, is ignored. */
 export function writeOption(zocket: Pointer, name: OptionName, value: number | string | Pointer): void {
   const { number, type, standsFor }: SocketOption = socketOptions[name]
   for (const each of standsFor ?? []) writeOption(zocket, each, value)
@@ -75,7 +75,7 @@ function writeFrame(zocket: Pointer, option: number, frame: Pointer<'zframe_t'>)
   )
 }
 
-/** C reads 32 bytes, however few there are. */
+/** Sets a binary option. A shorter value is refused, because C always reads 32 bytes. */
 function writeBinary(zocket: Pointer, name: (typeof binaryOptions)[number], value: Memory): void {
   if (typeof value !== 'bigint' && value.length < access.KEY_SIZE)
     throw new RangeError(`${name}: fewer than 32 bytes`)
@@ -93,7 +93,7 @@ function refused(name: OptionName, syscall: string): CzmqError {
   return new CzmqError(code, `${code}: ${native.zmq_strerror(errno)}, ${syscall} ${name}`, { errno, syscall })
 }
 
-/** An option of libzmq 2 that libzmq 4 does not have. */
+/** The error for an option of libzmq 2 that libzmq 4 does not have. */
 export function lost(name: OptionName): CzmqError {
   const { successor }: SocketOption = socketOptions[name]
   return new CzmqError('ENOTSUP', `libzmq has no ${name} since version 3; use ${successor}`)
@@ -125,7 +125,7 @@ function accessors(name: OptionName): [string, CompatFunction][] {
 
 const names = Object.keys(socketOptions) as OptionName[]
 
-/** By name. The interface is made from the same table. */
+/** The getters and setters, by name. Their interface is generated from the same table. */
 export const zsocketOptions = Object.fromEntries([
   ...names.flatMap(accessors),
   ...binaryOptions.map(binarySetter),

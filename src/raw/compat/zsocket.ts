@@ -12,11 +12,17 @@ import { closeSocket, contextOf, start } from './zctx.ts'
 
 /** The socket class of CZMQ 2 and 3: a libzmq socket that a `zctx_t` closes. */
 export interface ZsocketFunctions {
-  /** C: `void *zsocket_new(zctx_t *self, int type)`; fresh. NULL for a bad type, or when there are too many. */
+  /**
+   * C: `void *zsocket_new(zctx_t *self, int type)`; fresh. NULL if the type is invalid, or too many sockets
+   * are open.
+   */
   zsocket_new(self: Pointer<'zctx_t'>, type: number): Pointer<'void'>
   /** C: `void zsocket_destroy(zctx_t *self, void *socket)`; takes socket. */
   zsocket_destroy(self: Pointer<'zctx_t'>, socket: Pointer | null): void
-  /** C: `int zsocket_bind(void *socket, const char *format, ...)`; the port, 0 if there is none, or -1. */
+  /**
+   * C: `int zsocket_bind(void *socket, const char *format, ...)`; returns the port, 0 for a transport without
+   * ports, or -1 on failure.
+   */
   zsocket_bind(socket: Pointer, format: string, ...variadic: Variadic[]): number
   /** C: `int zsocket_unbind(void *socket, const char *format, ...)`. */
   zsocket_unbind(socket: Pointer, format: string, ...variadic: Variadic[]): number
@@ -36,7 +42,7 @@ export interface ZsocketFunctions {
   zsocket_wait(socket: Pointer): number
 }
 
-/** Where CZMQ looks for a free port: the dynamic ports of IANA. */
+/** The range in which CZMQ looks for a free port: IANA's dynamic ports. */
 export const DYNAMIC_PORTS = { first: 0xc000, last: 0xffff }
 
 const TYPE_NAMES = [
@@ -66,9 +72,9 @@ const TYPE_NAMES = [
 const FRAME_MORE = 1
 const FRAME_DONTWAIT = 4
 
-/** What `printf` makes of a format; without arguments and `%` it is text. */
+/** Formats like `printf`. A format without arguments and without `%` is returned unchanged. */
 export function formatted(format: string, args: Variadic[]): string {
-  // The namespaces always call it like this, and need not load what reads formats
+  // The namespaces always pass '%s', so this shortcut spares them loading the format parser
   if (format === '%s' && args.length === 1 && typeof args[0] === 'string') return args[0]
   return args.length === 0 && !format.includes('%') ? format : (native.zsys_sprintf(format, ...args) ?? '')
 }
@@ -96,7 +102,7 @@ function bind(socket: Pointer, endpoint: string): number {
   return Number.parseInt(endpoint.slice(endpoint.lastIndexOf(':') + 1), 10) || 0
 }
 
-/** The first free port from 49152 on; a failure that another port would not avoid ends the search. */
+/** Binds the first free port from 49152 upwards. Any error except `EADDRINUSE` ends the search. */
 function bindDynamic(socket: Pointer, prefix: string): number {
   for (let port = DYNAMIC_PORTS.first; port <= DYNAMIC_PORTS.last; port++) {
     if (native.zmq_bind(socket, prefix + port) === 0) return port

@@ -8,7 +8,10 @@ import { readOption, writeOption } from './zsocket-options.ts'
 
 /** The self-test of the socket options of CZMQ 2 and 3. */
 export interface ZsockoptFunctions {
-  /** C: `int zsockopt_test(bool verbose)`; sets and reads every option, and throws when one is not as it was set. */
+  /**
+   * C: `int zsockopt_test(bool verbose)`; sets every option, and throws if reading it returns a different
+   * value.
+   */
   zsockopt_test(verbose: boolean): number
 }
 

@@ -7,13 +7,14 @@ import type { Pointer } from '../types.ts'
 import { readBytes, readInteger, writeBytes, writeInteger } from './socket-option-access.ts'
 
 /**
- * Why `zmq_bind` failed. A monitor hides it: libzmq sends it the event before it returns, and sending can leave EAGAIN in
- * errno, which no bind fails with. So the reason is found out by a second socket, which nobody monitors.
+ * Finds out why `zmq_bind` failed. A monitor can hide the reason: libzmq sends the monitor an event before it
+ * returns, which can overwrite errno with EAGAIN. A bind never fails with EAGAIN, so in that case the bind is
+ * repeated on a second, unmonitored socket.
  */
 
 const { EADDRINUSE, EAGAIN } = system.errno
 
-/** Call it first thing after a failure: puts the real reason into errno, from where everything else reads it. */
+/** Sets errno to the actual reason for a failed bind. Call it directly after the failure. */
 export function restoreBindErrno(socket: Pointer, address: string): void {
   if (lastErrno() !== EAGAIN) return
   if (hasRoomFor(1)) setErrno(reasonFor(socket, address))
@@ -27,7 +28,7 @@ function reasonFor(socket: Pointer, address: string): number {
   writeInteger(trial, IPV6, readInteger(socket, IPV6) ?? 0)
   const device = readBytes(socket, BINDTODEVICE)
   if (device && device.length > 1) writeBytes(trial, BINDTODEVICE, device, device.length - 1)
-  // If it succeeds, the reason has just gone away, and only a port can do that
+  // If this bind succeeds, the cause was temporary, so it must have been a port in use
   const errno = native.zmq_bind(trial, address) === -1 ? lastErrno() : EADDRINUSE
   native.zmq_close(trial)
   native.zmq_ctx_term(context)

@@ -7,9 +7,10 @@ import { typeOf } from './socket-state.ts'
 const NOTHING = new Uint8Array(0)
 
 /**
- * Ends a message of which libzmq has refused a frame in the middle with EAGAIN, because the peer that got the first ones
- * has disconnected. PUSH and DEALER sockets then drop whatever comes next, up to a frame that no other one follows
- * (`lb.cpp:122` in 4.3.4): without this the next message, which may be for another peer. Keeps errno.
+ * Ends a partly sent message. If the peer disconnects in the middle of a message, libzmq refuses the next
+ * frame with EAGAIN. PUSH and DEALER sockets then drop all frames up to and including a final frame
+ * (`lb.cpp:122` in 4.3.4). Without this call they would drop the next message, which may be for another peer.
+ * Preserves errno.
  */
 export function endBrokenMessage(socket: Pointer): void {
   const type = typeOf(socket)

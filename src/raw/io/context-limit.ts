@@ -3,12 +3,12 @@ import { MAX_MSGSZ, MAXMSGSIZE } from '../generated/constants.ts'
 import type { Pointer } from '../types.ts'
 import { writeInt64 } from './socket-option-access.ts'
 
-/** What a context has at first. */
+/** The default `ZMQ_MAX_MSGSZ` of a context. */
 const WITHOUT_LIMIT = 2 ** 31 - 1
 
 /**
- * Gives a new socket the largest message size of its 0MQ context as its own `ZMQ_MAXMSGSIZE`. libzmq itself only stores the
- * `ZMQ_MAX_MSGSZ` of a context.
+ * Copies a context's `ZMQ_MAX_MSGSZ` to the `ZMQ_MAXMSGSIZE` of a new socket. libzmq stores the context's
+ * limit, but does not apply it.
  */
 export function inheritMessageLimit(context: Pointer, socket: Pointer): void {
   const most = native.zmq_ctx_get(context, MAX_MSGSZ)

@@ -6,7 +6,7 @@ import { library } from '../library/library.ts'
 import { MSG_T_SIZE, type Pointer } from '../types.ts'
 import { bindReceive } from './receive.ts'
 
-/** Where {@link drainFrames} puts frames: as the addon does. */
+/** The memory into which {@link drainFrames} puts frames, in the same layout as the addon. */
 export interface FrameRoom {
   slab: Buffer
   offset: number
@@ -18,7 +18,7 @@ const DONTWAIT = 1
 const FRAME_MORE = 1
 const FRAME_LARGE = 2
 const SMALL_SIZE = 4096
-/** After so many bytes of large frames a drain is over. */
+/** A drain stops after this many bytes of large frames. */
 const LARGE_BUDGET = 1 << 20
 
 /** A message above this size is freed at once instead of when the next one is received. */
@@ -56,13 +56,13 @@ function bound(): Calls {
   return calls
 }
 
-/** Binds what this needs. */
+/** Binds the C functions of this module in advance. */
 export function bindDrain(): void {
   bound()
 }
 
 /**
- * What the addon's `drain` does, with one call for each step: the number of frames, or -errno.
+ * The addon's `drain`, implemented with koffi. Returns the number of frames, or -errno.
  *
  * @param properties - The connection properties whose values are appended to each message as frames.
  */
@@ -124,7 +124,10 @@ function freeCopied(size: number): void {
   initialise(message)
 }
 
-/** What the addon's `into` does: one frame to memory of the caller where it fits and no other follows. */
+/**
+ * The addon's `receiveInto`, implemented with koffi. Receives a frame into `room` if it fits and is the last
+ * of its message; otherwise into a new buffer.
+ */
 export function receiveInto(socket: Pointer, room: Uint8Array, more: Int32Array): number | Buffer {
   const { receive, more: follows, copy, data, message } = bound()
   const size = receive(message, socket, DONTWAIT) as number

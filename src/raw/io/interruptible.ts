@@ -11,19 +11,22 @@ import type { Pointer } from '../types.ts'
 import { isCtrlCPending, isSignalled } from './signals.ts'
 
 /**
- * Blocking calls in Worker threads. Node ends a Worker (`worker.terminate()`, `process.exit()` of the main thread)
- * only between two steps of JavaScript and waits for that, so a Worker blocked in C would hang the whole process.
- * There every wait is cut into slices. The main thread needs none: a signal interrupts its calls. On Windows nothing
- * does, so there it waits in slices too, and checks for Ctrl-C between them.
+ * Blocking calls in worker threads. Node cannot end a worker during a C call, and both `worker.terminate()`
+ * and the main thread's `process.exit()` wait for the worker. A worker blocked in C would hang the whole
+ * process, so workers wait in time slices. The main thread needs no slices, because a signal interrupts its
+ * calls. On Windows nothing interrupts them, so there the main thread also waits in slices, and checks for
+ * Ctrl-C between them.
  *
- * Signals also interrupt calls when nobody listens to them: those of a profiler, a thousand in a second, and that of a child
- * which has ended. Then a call goes on. Its time begins anew with the first of them, because to look at the clock before
- * each call would take as long as to receive a message.
+ * Signals without a listener also interrupt calls: a profiler sends a thousand per second, and a child
+ * process sends one when it exits. The call is then retried. Its timeout restarts at the first such signal,
+ * because reading the clock before each call would take as long as receiving a message.
  */
 
-/** Milliseconds until a blocked Worker notices that it shall end. */
+/**
+ * The length of a time slice in milliseconds: the longest delay before a blocked worker can be terminated.
+ */
 export const SLICE = 50
-/** Whether this thread may wait in one call of C, because a signal interrupts it. */
+/** Whether this thread may block in a single C call, because a signal can interrupt the call. */
 export const isInterruptible: boolean = isMainThread && !platform.isWindows
 const LONGEST = isInterruptible ? Number.POSITIVE_INFINITY : SLICE
 const { EAGAIN, EINTR } = system.errno
@@ -46,16 +49,19 @@ function bound(): Options {
   return options
 }
 
-/** Binds what waits need: koffi ends the process when it binds a function while a Worker is being terminated. */
+/**
+ * Binds the C functions of this module in advance. koffi aborts the process if it binds a function while a
+ * worker is being terminated.
+ */
 export function bindPatience(): void {
   bound()
 }
 
 /**
- * Makes a function of libzmq patient, whose last argument are flags.
+ * Makes a blocking libzmq function interruptible. Its last argument must be the flags.
  *
- * @param socketAt - Which argument is the socket.
- * @param option - Its timeout: `RCVTIMEO` or `SNDTIMEO`.
+ * @param socketAt - The index of the socket argument.
+ * @param option - The socket's timeout: `RCVTIMEO` or `SNDTIMEO`.
  */
 export function interruptible(call: Callable, socketAt: number, option: number): Callable {
   const now = retryOnEintr(call)
@@ -69,7 +75,8 @@ export function interruptible(call: Callable, socketAt: number, option: number):
 }
 
 /**
- * Makes one call patient that takes no flags. It fails with -1 or NULL.
+ * Runs a blocking call that has no flags so that it can be interrupted. The call must return -1 or NULL on
+ * failure.
  *
  * @param option - The socket's timeout: `RCVTIMEO` or `SNDTIMEO`.
  */
@@ -80,11 +87,11 @@ export function callInterruptibly<Result>(call: () => Result, socket: Pointer, o
 }
 
 /**
- * Makes a wait patient whose time is an argument.
+ * Runs a wait that takes a timeout so that it can be interrupted.
  *
- * @param milliseconds - The whole time; -1 waits for ever.
- * @param wait - Waits so many milliseconds.
- * @param isNothing - Whether its time is over without anything.
+ * @param milliseconds - The total timeout; -1 waits indefinitely.
+ * @param wait - Waits for at most the given number of milliseconds.
+ * @param isNothing - Whether a result means that the wait timed out.
  */
 export function waitPatiently<Result>(
   milliseconds: number,
@@ -92,7 +99,7 @@ export function waitPatiently<Result>(
   isNothing: (result: Result) => boolean,
 ): Result {
   if (isInterruptible) {
-    // What only finds nothing leaves errno as it was
+    // A wait that times out does not change errno
     setErrno(0)
     const result = wait(milliseconds)
     if (!goesOn(result)) return result
@@ -105,7 +112,7 @@ export function waitPatiently<Result>(
   return result
 }
 
-/** Whether another slice follows. After Ctrl-C none does, and errno is EINTR. */
+/** Whether to wait for another slice. After Ctrl-C, returns false and sets errno to EINTR. */
 function mayWaitUntil(deadline: number): boolean {
   if (!isCtrlCPending()) return monotonicTime() < deadline
   setErrno(EINTR)
@@ -116,7 +123,7 @@ function deadlineIn(milliseconds: number): number {
   return milliseconds < 0 ? Number.POSITIVE_INFINITY : monotonicTime() + milliseconds
 }
 
-/** How long to wait at once; -1 for ever. */
+/** Returns the timeout of the next slice; -1 means no limit. */
 function sliceUntil(deadline: number): number {
   const slice = Math.min(LONGEST, deadline - monotonicTime())
   return slice === Number.POSITIVE_INFINITY ? -1 : Math.ceil(Math.max(0, slice))
@@ -126,7 +133,7 @@ function wouldBlock(result: unknown): boolean {
   return (result === -1 || result === null) && lastErrno() === EAGAIN
 }
 
-/** Whether a call has failed only because of a signal that nobody listens to. */
+/** Whether a call failed only because of a signal without a listener. */
 function goesOn(result: unknown): boolean {
   if ((result !== -1 && result !== null && result !== false) || lastErrno() !== EINTR) return false
   const signalled = isSignalled()
@@ -134,7 +141,7 @@ function goesOn(result: unknown): boolean {
   return !signalled
 }
 
-/** Lets libzmq wait itself, with a short timeout again and again, until the socket's own one is over. */
+/** Repeats a blocking call with a short socket timeout, until the socket's original timeout has expired. */
 function sliced<Result>(attempt: () => Result, socket: Pointer, option: number): Result {
   const timeout = timeoutOf(socket, option)
   const deadline = deadlineIn(timeout)

@@ -8,10 +8,10 @@ import type { Pointer } from '../types.ts'
 import { readInteger, writeInteger } from './socket-option-access.ts'
 
 /**
- * Whether a ROUTER has a peer with a routing id. A libzmq without drafts has no function for that. But with
- * `ZMQ_ROUTER_MANDATORY` it refuses the first frame of a message to a peer that it does not have. If it takes the frame, the
- * message has to be ended, and the peer's program must not get it. So the last frame has one of the flags that libzmq gives to
- * frames of its own.
+ * Finds out whether a ROUTER has a peer with a given routing id. Without drafts, libzmq has no function for
+ * that. But with `ZMQ_ROUTER_MANDATORY`, it refuses the first frame of a message to an unknown peer. If it
+ * accepts the frame, the message must be completed without reaching the peer's program. So the last frame
+ * carries one of libzmq's internal flags.
  */
 
 const EINTR = 4
@@ -19,27 +19,31 @@ const { EAGAIN } = constants.errno
 /** The size of a `zmq_msg_t`. */
 const MESSAGE_SIZE = 64
 
-/** A frame that its reader drops. */
+/** A frame that the receiving libzmq discards. */
 interface Unseen {
   readonly flags: number
   readonly content: string
 }
 
-/** Over a network: the command PONG of ZMTP 3, which peers may send at any time; the flag is `command` of libzmq's `msg_t`. */
+/**
+ * For network peers: the ZMTP 3 command PONG, which may be sent at any time. The flag is `command` of
+ * libzmq's `msg_t`.
+ */
 const PONG: Unseen = { flags: 2, content: '\x04PONG' }
 /**
- * Inside the process, where commands are messages: `credential`, which sockets skip, and `routing_id`, with which the frame
- * does not count as a message. A connection over a network would end the process when it is closed after such a frame.
+ * For `inproc://` peers, which would receive a command as a message. Sockets skip a frame with the flag
+ * `credential`, and `routing_id` keeps it from counting as a message. Closing a network connection after such
+ * a frame would abort the process.
  */
 const SKIPPED: Unseen = { flags: 32 | 64, content: '' }
 
 /**
- * Asks a ROUTER, not in the middle of a message.
+ * Whether a ROUTER has a peer with this routing id. Do not call it in the middle of a message.
  *
  * @param isInside - Whether all its peers are in this process.
  */
 export function hasPeer(router: Pointer, id: Uint8Array, isInside: boolean): boolean {
-  // Takes in the peers that have connected meanwhile
+  // Makes libzmq register the peers that have connected meanwhile
   readInteger(router, EVENTS)
   if (native.zmq_has('draft') === 1) return native.zmq_socket_get_peer_state(router, id, id.length) !== -1
   const last = isInside ? SKIPPED : PONG
@@ -50,7 +54,7 @@ export function hasPeer(router: Pointer, id: Uint8Array, isInside: boolean): boo
   return found
 }
 
-/** Whether a message to a peer can be begun, now or when there is room for it. */
+/** Whether libzmq accepts a message for this peer, now or once its queue has space. */
 function canBegin(router: Pointer, id: Uint8Array, last: Unseen): boolean {
   while (native.zmq_send(router, id, id.length, SNDMORE | DONTWAIT) === -1) {
     const errno = lastErrno()
@@ -69,7 +73,7 @@ function end(router: Pointer, { flags, content }: Unseen): void {
   while (native.zmq_msg_send(message, router, DONTWAIT) === -1 && lastErrno() === EINTR);
 }
 
-/** Where the flags of an empty message are: the byte by which libzmq tells that more frames follow. */
+/** Returns the offset of the flags in a `zmq_msg_t`, by finding the byte that `zmq_msg_more` reads. */
 function flagsOf(message: Uint8Array): number {
   return message.findIndex((before, place) => {
     message[place] = before | 1

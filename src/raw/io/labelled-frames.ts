@@ -11,12 +11,15 @@ import type { FrameRoom } from './drain.ts'
 import { bindReceive } from './receive.ts'
 
 /**
- * Messages of draft sockets, which have one frame and a label that is no part of it: the number of a peer, or a group.
- * Here the label is a frame: before the content where a message is sent, behind it where one is received. And the
- * messages of DGRAM sockets, which `zmq_send` must not send: it ends the process where the socket is not bound.
+ * Messages of draft sockets. Each has one frame and a separate label: a peer's routing id, or a group. This
+ * module treats the label as a frame, which comes before the content when sending and after it when
+ * receiving.
+ *
+ * It also sends the messages of DGRAM sockets, because `zmq_send` aborts the process if such a socket is not
+ * bound.
  */
 
-/** What the label of a message is. An address is a frame of its own. */
+/** The kind of a message's label. An address is a separate frame in libzmq, too. */
 export type Label = 'routingId' | 'group' | 'address'
 
 /** The largest datagram: libzmq copies it to memory of this size unchecked (`udp_engine.cpp`). */
@@ -25,9 +28,9 @@ export const LARGEST_DATAGRAM = 8192
 const DONTWAIT = 1
 const FRAME_MORE = 1
 const FRAME_LARGE = 2
-/** After so many bytes a drain is over. */
+/** A drain stops after this many bytes. */
 const BUDGET = 1 << 20
-/** The bytes of a routing id. */
+/** The size of a routing id in bytes. */
 const ID_SIZE = 4
 const { EINVAL, EMSGSIZE, ENOTCONN } = os.constants.errno
 
@@ -72,7 +75,7 @@ function bound(): Calls {
   return calls
 }
 
-/** Receives what has come as {@link drainFrames} does, two frames for each message: the content and the label. */
+/** Like {@link drainFrames}, but each message becomes two frames: the content and the label. */
 export function drainLabelled(socket: Pointer, label: Label, into: FrameRoom, most: number): number {
   const { receive, initialise, close, message } = bound()
   let frames = 0
@@ -113,8 +116,8 @@ function labelOf(message: Buffer, label: Label): Buffer {
 type Send = (frame: Uint8Array | string, flags?: number) => number | undefined
 
 /**
- * How labelled messages are sent on a socket: the label is the first frame, the content the second and last. Answers
- * undefined, or errno.
+ * Returns the send function for labelled messages: the first frame is the label, and the second is the
+ * content. The function returns undefined, or errno.
  */
 export function labelledSender(socket: Pointer, label: Label): Send {
   let held: Uint8Array | null = null
@@ -180,7 +183,10 @@ function sendMessage(socket: Pointer, message: Buffer, flags: number): number | 
   return (bound().send(message, socket, flags) as number) < 0 ? closeAfter(message) : undefined
 }
 
-/** A DGRAM socket that is not bound closes the message, and says nothing. */
+/**
+ * Closes a message after a failure, and returns errno. An unbound DGRAM socket has already closed the message
+ * without reporting why, which gives `ENOTCONN`.
+ */
 function closeAfter(message: Buffer): number {
   const errno = lastErrno()
   return bound().close(message) === 0 ? errno : ENOTCONN
@@ -191,7 +197,7 @@ export function changeGroup(socket: Pointer, group: Uint8Array, action: 'join' |
   return bound()[action](socket, ended(group)) as number
 }
 
-/** With the NUL that C wants at the end. */
+/** Returns a NUL-terminated copy. */
 function ended(text: Uint8Array): Buffer {
   return Buffer.concat([text, Buffer.alloc(1)])
 }

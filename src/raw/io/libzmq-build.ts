@@ -2,7 +2,7 @@ import { native } from '../binding/native.ts'
 
 let patched: boolean | undefined
 
-/** Whether the loaded libzmq is that of a native package, which has `packages/native/patches`. */
+/** Whether the loaded libzmq comes from a native package, and so includes `packages/native/patches`. */
 export function isPatched(): boolean {
   patched ??= native.zmq_has('czmq-patches') === 1
   return patched

@@ -13,8 +13,8 @@ import { bindPatience, callInterruptibly, interruptible, isInterruptible } from 
 import { bindReceive } from './receive.ts'
 
 /**
- * The shortest way of one frame between JavaScript and libzmq. `zstr_recv` ends text at its first NUL; receiving here
- * knows its size. `benchmark/` says what each costs beside C.
+ * Sends and receives single frames through koffi. `zstr_recv` cuts a string at its first NUL; these functions
+ * use the frame's size instead. `benchmark/` compares their cost with C.
  */
 
 /** A message above this size is freed at once instead of when the next one is received. */
@@ -23,7 +23,7 @@ const KEPT_SIZE = 1 << 16
 interface Calls {
   send: Callable
   sendText: Callable
-  /** In a Worker a wait must be cut into slices, which `zstr_send` cannot be. */
+  /** Null if this thread must wait in time slices, which `zstr_send` does not support. */
   sendString: Callable | null
   receive: Callable
   data: Callable
@@ -32,10 +32,13 @@ interface Calls {
   initialise: Callable
 }
 
-/** One `zmq_msg_t` a thread: no JavaScript runs between a receive and the copy of what it received. */
+/**
+ * One `zmq_msg_t` per thread is enough, because no other JavaScript runs between receiving a frame and
+ * copying it.
+ */
 const message = Buffer.alloc(MSG_T_SIZE)
 let calls: Calls | undefined
-/** What a message that was freed already said about the next frame. */
+/** The "more" flag of the last frame, if that frame was already freed. */
 let droppedMore: boolean | null = null
 
 function bound(): Calls {
@@ -60,7 +63,7 @@ function bound(): Calls {
   return calls
 }
 
-/** Binds what this needs. */
+/** Binds the C functions of this module in advance. */
 export function bindMessages(): void {
   bound()
 }
@@ -126,7 +129,7 @@ export function moreFollows(): boolean {
   return droppedMore ?? bound().more(message) !== 0
 }
 
-/** Frees the memory of the message received last, keeping what is known about it. */
+/** Frees the last received frame, and keeps its "more" flag. */
 function drop(): void {
   const { close, initialise, more } = bound()
   droppedMore = more(message) !== 0

@@ -3,14 +3,17 @@ import type { Pointer } from '../types.ts'
 import { poll } from './poll.ts'
 import { descriptorOf, eventsOf } from './socket-state.ts'
 
-/** Longer than a thread waits for a processor on a busy machine, in milliseconds. */
+/** The longest wait in milliseconds: more than a thread waits for a CPU core on a busy machine. */
 const LONGEST = 100
 
 /**
- * Has a socket learn that it owns the listener or the connection that `zmq_bind` or `zmq_connect` has just made. libzmq
- * sends it a command for that, and `zmq_unbind` and `zmq_disconnect` ignore what is not owned yet: the port would stay taken
- * until the socket is closed (`own.cpp:116` in 4.3.4). They read commands first, but miss this one while an I/O
- * thread is about to signal an earlier one. So the signal is waited for here; mostly it is there already.
+ * Makes a socket take ownership of the listener or connection that `zmq_bind` or `zmq_connect` has just
+ * created. libzmq sends the socket a command for that. Until the command is processed, `zmq_unbind` and
+ * `zmq_disconnect` ignore the endpoint, and the port would stay in use until the socket is closed
+ * (`own.cpp:116` in 4.3.4).
+ *
+ * Both functions process commands first, but they miss this command while an I/O thread is about to signal an
+ * earlier one. So this function waits for that signal, which has usually arrived already.
  */
 export function takeOwnership(socket: Pointer, address: string): void {
   if (address.startsWith('inproc:')) return

@@ -4,7 +4,7 @@ import { uninterrupted } from '../binding/eintr.ts'
 import { library } from '../library/library.ts'
 import type { PollItem } from '../types.ts'
 
-/** `zmq_pollitem_t`: a pointer, a descriptor, two shorts. */
+/** The layout of a `zmq_pollitem_t`: a pointer, a descriptor and two shorts. */
 const DESCRIPTOR_SIZE = platform.descriptorSize
 const EVENTS = 8 + DESCRIPTOR_SIZE
 const REVENTS = EVENTS + 2
@@ -14,8 +14,8 @@ const PROTOTYPE = 'int zmq_poll(void * items, int nitems, long timeout)'
 let zmqPoll: Callable | undefined
 
 /**
- * As `C.zmq_poll`, with items in memory of their own: writing into JavaScript objects at the end of a call crashes a
- * Worker that was terminated while it waited.
+ * Like `C.zmq_poll`, but copies the items into a buffer. Writing into JavaScript objects at the end of the
+ * call would crash a worker that was terminated while it waited.
  */
 export function poll(items: readonly PollItem[], timeout: number): number {
   zmqPoll ??= uninterrupted('zmq_poll', library().handle.func(PROTOTYPE) as Callable)

@@ -1,10 +1,13 @@
 import type { Callable } from '../binding/declaration.ts'
 import { library } from '../library/library.ts'
 
-/** What `zmq_msg_recv` answers for all messages that are as large or larger. */
+/** The largest size that `zmq_msg_recv` returns, even for larger frames. */
 const LARGEST = 2 ** 31 - 1
 
-/** `zmq_msg_recv (message, socket, flags)`, but for the size, which is right. */
+/**
+ * Binds a version of `zmq_msg_recv(message, socket, flags)` that returns the correct size for frames of 2 GiB
+ * or more.
+ */
 export function bindReceive(): Callable {
   const { handle } = library()
   const receive = handle.func('int zmq_msg_recv(void *, void *, int)')

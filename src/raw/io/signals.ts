@@ -5,8 +5,9 @@ import { dataProperty } from '../library/data-symbols.ts'
 const interrupted = dataProperty('zsys_interrupted')
 
 /**
- * Whether a signal that has interrupted a call concerns the program: a listener is to run, or CZMQ's own handler was called.
- * Without the addon nothing tells which signal came, so any listener counts; but that of Node for the size of a terminal.
+ * Whether the signal that interrupted a call concerns the program: it has a listener, or CZMQ's own handler
+ * ran. Without the addon the signal is unknown, so any signal listener counts, except one for SIGWINCH, which
+ * Node installs for the terminal size.
  */
 export function isSignalled(): boolean {
   if (interrupted.get?.() !== 0) return true
@@ -14,7 +15,7 @@ export function isSignalled(): boolean {
   return found ? found.signalled() : process.eventNames().some(isListenedTo)
 }
 
-/** Whether a listener for Ctrl-C is still to be called on Windows, where no call of C reports that. */
+/** Whether a Ctrl-C listener is waiting to run on Windows, where Ctrl-C does not interrupt C calls. */
 export function isCtrlCPending(): boolean {
   return platform.isWindows && addon()?.signalled() === true
 }

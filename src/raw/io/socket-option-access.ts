@@ -1,16 +1,19 @@
 import { native } from '../binding/native.ts'
 import type { Memory, Pointer } from '../types.ts'
 
-/** Reading and writing socket options of a libzmq socket. Failure is `null` or -1, and errno tells why. */
+/**
+ * Reads and writes the options of a libzmq socket. On failure, the functions return `null` or -1 and set
+ * errno.
+ */
 
 const int64 = new BigInt64Array(1)
 const int = new Int32Array(int64.buffer)
 const number = new Uint8Array(int64.buffer)
-/** Enough for nearly every text; an endpoint can be longer. */
+/** The buffer sizes to try. The first fits nearly every string, but an endpoint can be longer. */
 const TEXT_SIZES = [256, 4096, 65_536, 1_048_576]
-/** A binary key. */
+/** The size of a binary key. */
 export const KEY_SIZE = 32
-/** A key as text and its NUL: libzmq answers text for exactly this size. */
+/** The size of a Z85 key with its NUL. libzmq returns a key in Z85 only for exactly this size. */
 export const KEY_TEXT_SIZE = 41
 
 /** Writes an `int`. */

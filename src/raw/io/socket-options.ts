@@ -1,26 +1,26 @@
 import * as zmq from '../generated/constants.ts'
 
 /**
- * The socket options of CZMQ 4.2 as libzmq 4 has them, with the limits that all APIs and their documentation share. CZMQ's own
- * accessors end the process when libzmq refuses a value. And libzmq accepts numbers that the system, or a peer, refuses or
- * misreads later; then there is no connection, and no error. The limits are therefore the narrower ones, those of Linux, and the same
- * on every system.
+ * The socket options of CZMQ 4.2 on libzmq 4, with the limits that all APIs and their documentation share.
+ * CZMQ's own accessors abort the process if libzmq refuses a value. libzmq also accepts numbers that the
+ * system or a peer later refuses or misreads; connections then fail without an error. So this table has the
+ * narrower limits, which are those of Linux, on every system.
  */
 
 /** The largest number of seconds, and of probes, that Linux takes for TCP keepalive. */
 const KEEPALIVE_SECONDS = 32_767
 const KEEPALIVE_PROBES = 127
 /**
- * The time to live of heartbeats. It is sent in steps of 100 ms, and a libzmq that receives it counts the milliseconds in 16 bits: it takes
- * 65.6 s for 64 ms, and ends the connection.
+ * The range of a heartbeat's time to live. The value is sent in steps of 100 ms, and the receiving libzmq
+ * stores it as 16-bit milliseconds. So 65.6 s would overflow to 64 ms, and the peer would disconnect.
  */
 const TIME_TO_LIVE = { least: 100, most: 65_535 } as const
-/** The size of an IP packet: every IPv4 network carries the smallest, and none is larger. */
+/** The range of IP packet sizes: from the size that every IPv4 network must carry to the largest possible. */
 const PACKET = { least: 68, most: 65_535 } as const
-/** In kbit/s: libzmq counts bits per second in an `int`. */
+/** The highest multicast rate in kbit/s, because libzmq stores bits per second in an `int`. */
 const MULTICAST_RATE = 2_147_483
 
-/** What libzmq wants and gives. */
+/** The type of an option's value in libzmq. */
 export type OptionType =
   /** A C `int`. */
   | 'int'
@@ -32,7 +32,7 @@ export type OptionType =
   | 'descriptor'
   /** Text without NUL. */
   | 'text'
-  /** Bytes; CZMQ takes text for them, which ends at its first NUL. */
+  /** Bytes. CZMQ takes them as a string, which ends at its first NUL. */
   | 'bytes'
   /** A CURVE key: 40 characters of Z85, or 32 bytes. */
   | 'key'
@@ -41,7 +41,7 @@ export type OptionType =
 
 /** One socket option. */
 export interface SocketOption {
-  /** What libzmq knows it by; `null` when libzmq 4 does not have it. */
+  /** The option's number in libzmq; `null` if libzmq 4 does not have it. */
   readonly number: number | null
   readonly type: OptionType
   readonly access: 'r' | 'w' | 'rw'
@@ -51,19 +51,21 @@ export interface SocketOption {
   readonly least?: number
   /** The highest number, or the most bytes. */
   readonly most?: number
-  /** A number below the lowest one that has a meaning of its own, such as "never" or "as the system does". */
+  /** An allowed value below `least` with a special meaning, such as "never" or "use the system's setting". */
   readonly special?: number
-  /** Whether a libzmq 4 may be without it: it came late, is a draft, or needs another library. */
+  /**
+   * Whether some builds of libzmq 4 lack the option, because it is recent, a draft, or needs another library.
+   */
   readonly optional?: true
-  /** Whether CZMQ has a getter although libzmq answers none. */
+  /** Whether CZMQ has a getter although libzmq cannot read the option. */
   readonly unreadable?: true
-  /** The options that do the work of one that libzmq 4 does not have. */
+  /** For an option that libzmq 4 does not have: the options that are used in its place. */
   readonly standsFor?: readonly ['sndhwm', 'rcvhwm']
-  /** What to use instead of one that libzmq 4 does not have. */
+  /** For an option that libzmq 4 does not have: the alternative that the error message suggests. */
   readonly successor?: string
 }
 
-/** By the name that CZMQ gives them. */
+/** All socket options, by their names in CZMQ. */
 export const socketOptions = {
   priority: { number: zmq.PRIORITY, type: 'int', access: 'rw', least: 0, optional: true },
   reconnect_stop: {

@@ -5,7 +5,7 @@ import * as zmq from '../generated/constants.ts'
 import { library } from '../library/library.ts'
 import type { Pointer } from '../types.ts'
 
-/** An `int`, or the beginning of a `SOCKET` of Windows, which is not larger. */
+/** Holds an `int`, or a Windows `SOCKET`, whose value fits in the first element. */
 const value = new Int32Array(2)
 const size = new BigUint64Array(1)
 let getsockopt: Callable | undefined
@@ -19,8 +19,8 @@ function integerOption(socket: Pointer, option: number, bytes = 4n): number {
 }
 
 /**
- * `ZMQ_EVENTS`: takes in pending commands and answers `ZMQ_POLLIN` and `ZMQ_POLLOUT`; both when the socket is ending, because
- * the next operation will tell.
+ * Reads `ZMQ_EVENTS`, which also processes pending commands. On failure, as in a terminated context, returns
+ * both `ZMQ_POLLIN` and `ZMQ_POLLOUT`, so that the next operation reports the error.
  */
 export function eventsOf(socket: Pointer): number {
   const events = integerOption(socket, zmq.EVENTS)
@@ -28,19 +28,22 @@ export function eventsOf(socket: Pointer): number {
 }
 
 /**
- * Has libzmq process the commands for the socket: peers that have connected or disconnected, and their subscriptions. False when the
- * context was terminated, because then it processes no more.
+ * Makes libzmq process the socket's pending commands: connections, disconnections and subscriptions. Returns
+ * false if the context was terminated, after which libzmq processes no more commands.
  */
 export function takeCommands(socket: Pointer): boolean {
   return integerOption(socket, zmq.EVENTS) >= 0
 }
 
-/** `ZMQ_TYPE`; -1 when the socket is ending. */
+/** Reads `ZMQ_TYPE`; -1 if the context was terminated. */
 export function typeOf(socket: Pointer): number {
   return integerOption(socket, zmq.TYPE)
 }
 
-/** `ZMQ_FD`: readable when commands have come for the socket; -1 when it has none. */
+/**
+ * Reads `ZMQ_FD`, which becomes readable when commands arrive for the socket; -1 if the socket has no
+ * descriptor.
+ */
 export function descriptorOf(socket: Pointer): number {
   return integerOption(socket, zmq.FD, BigInt(platform.descriptorSize))
 }

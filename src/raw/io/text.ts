@@ -10,12 +10,15 @@ import { receiveText as receiveByKoffi, sendText as sendByKoffi, tooLong } from 
 import { isSignalled } from './signals.ts'
 
 /**
- * Frames of text by one call of the addon, which costs a third of the three calls through koffi; by koffi where there
- * is no addon. `CZMQ_EVENT_LOOP=poll` chooses that too. C's `zstr_recv` is not used, because it ends a string at its first NUL.
- * Each of the sockets used last has functions of its own: an address as an argument would cost a fifth of the call.
+ * Sends and receives strings with one call of the addon, which costs a third as much as three calls through
+ * koffi. koffi is used if the addon is missing, or with `CZMQ_EVENT_LOOP=poll`. C's `zstr_recv` is not used,
+ * because it cuts a string at its first NUL.
+ *
+ * Each recently used socket has its own functions, because passing its address would cost a fifth of the
+ * call.
  */
 
-/** How the addon speaks to one socket. */
+/** The addon's functions for one socket. */
 interface Line {
   receive: ReturnType<Addon['receiver']>
   send: ReturnType<Addon['sender']>
@@ -23,12 +26,15 @@ interface Line {
 }
 
 const MOST_LINES = 256
-/** By address, so one serves whatever socket is there: whoever gives a pointer here has proved it alive. */
+/**
+ * Indexed by address. An entry also works for a later socket at that address, because callers pass only live
+ * pointers.
+ */
 const lines = new Map<Pointer, Line>()
 let last: Pointer | undefined
 let lastLine: Line | null = null
 
-/** The line to a socket; mostly it is the one of the call before. */
+/** Returns the functions for a socket, which is usually the socket of the previous call. */
 function lineTo(socket: Pointer): Line | null {
   if (socket !== last) {
     last = socket
@@ -50,7 +56,7 @@ function newLine(socket: Pointer): Line | null {
   return made
 }
 
-/** In a Worker and on Windows a wait must be cut into slices (patience.ts), so a call of the addon may not wait there. */
+/** Workers and Windows must wait in time slices (interruptible.ts), so the addon must not block there. */
 const WAIT = isInterruptible ? 0 : DONTWAIT
 
 /** Sends one frame; -1 when it failed, and errno says why. `text` must not contain NUL. */
@@ -80,7 +86,10 @@ export function receiveText(socket: Pointer, flags: number): string | null {
   return null
 }
 
-/** Whether it failed only because this thread must wait in another way, or of a signal that nobody listens to. */
+/**
+ * Whether to retry through koffi: this thread must wait in time slices, or a signal without a listener
+ * interrupted the call.
+ */
 function mayWait(errno: number, flags: number): boolean {
   if (isInterruptible) return errno === system.errno.EINTR && !isSignalled()
   return (flags & DONTWAIT) === 0 && errno === system.errno.EAGAIN

@@ -8,19 +8,23 @@ import { signalReader } from '../system/descriptors.ts'
 import type { Pointer } from '../types.ts'
 
 /**
- * Draft sockets that several threads may use have no `ZMQ_FD`. A poller of libzmq with the socket in it has: libzmq
- * counts there how often commands have come. `zmq_poller_wait` takes one of many off that count, so the descriptor
- * would stay readable; reading from it takes all. Nobody waits for the poller, so nobody misses them.
+ * Thread-safe draft sockets have no `ZMQ_FD`, but a libzmq poller that contains the socket has a descriptor.
+ * libzmq increments a counter in that descriptor when commands arrive. `zmq_poller_wait` only decrements the
+ * counter by one, so the descriptor would stay readable; reading the descriptor resets the counter. That
+ * loses no wake-up, because no thread waits on the poller.
  */
 
-/** What becomes readable when commands have come for a socket. */
+/** A descriptor that becomes readable when commands arrive for a socket. */
 export interface Signal {
   readonly descriptor: number
-  /** The poller, as `zmq_poller_destroy` takes it: a `void **`. It knows the socket, so it must end before that. */
+  /**
+   * The poller, as the `void **` that `zmq_poller_destroy` takes. It must be destroyed before its socket is
+   * closed.
+   */
   readonly poller: Pointer
-  /** It is not readable any more, until more commands come. */
+  /** Makes the descriptor unreadable until more commands arrive. */
   readonly clear: () => void
-  /** Ends it; again, it does nothing. */
+  /** Destroys the poller. Further calls do nothing. */
   readonly end: () => void
 }
 
@@ -32,7 +36,7 @@ interface Calls {
 }
 
 let calls: Calls | undefined
-/** Memory for the pointers of pollers. */
+/** Unused cells for poller pointers, kept for reuse. */
 const spare: Pointer[] = []
 
 function bound(): Calls {
@@ -46,10 +50,10 @@ function bound(): Calls {
   return calls
 }
 
-/** The signal of a thread-safe socket; null when it cannot be made, and errno tells why. */
+/** Creates the signal of a thread-safe socket. On failure, returns null and sets errno. */
 export function signalOf(socket: Pointer): Signal | null {
   const { create, add, descriptor, destroy } = bound()
-  // Now, because koffi ends the process when it binds a function while a worker is terminated
+  // Bind it now: koffi aborts the process if it binds a function while a worker is being terminated
   const drain = signalReader()
   const pointer = create() as Pointer
   const poller = spare.pop() ?? allocate(8)

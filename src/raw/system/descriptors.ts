@@ -3,17 +3,19 @@ import { platform } from '../../common/platform.ts'
 import type { Callable } from '../binding/declaration.ts'
 import { koffi } from '../library/koffi.ts'
 
-/** What waiting for descriptors without an addon needs of the system. */
+/** The system calls for waiting on descriptors without the addon. */
 export interface DescriptorCalls {
   /** Two descriptors: what is written to the second can be read from the first. Neither blocks. */
   pipe: () => [number, number]
-  /** Writes one byte, unless there are enough. */
+  /** Writes one byte, unless the pipe is full. */
   poke: (descriptor: number) => void
-  /** Reads what was written. */
+  /** Reads and discards pending bytes. */
   drain: (descriptor: number) => void
-  /** Waits on one of libuv's threads until a descriptor can be read, or the time is over; then calls back. */
+  /**
+   * Waits in libuv's thread pool until a descriptor is readable or the timeout expires; then calls `done`.
+   */
   poll: (descriptors: readonly number[], milliseconds: number, done: (ready: boolean[]) => void) => void
-  /** Which of them can be read now. */
+  /** Returns for each descriptor whether it is readable, without waiting. */
   look: (descriptors: readonly number[]) => boolean[]
   /** Lets other threads run; returns whether that worked. */
   yieldCore: () => boolean
@@ -28,7 +30,10 @@ const F_SETFL = 4
 let calls: DescriptorCalls | undefined
 let reader: ((descriptor: number) => void) | undefined
 
-/** Reads what was written to a pipe, or to what libzmq has in its place: on Windows a socket. */
+/**
+ * Returns a function that discards the pending bytes of a pipe, or of the socket that libzmq uses instead on
+ * Windows.
+ */
 export function signalReader(): (descriptor: number) => void {
   reader ??= bindReader()
   return reader
@@ -44,7 +49,7 @@ function bindReader(): (descriptor: number) => void {
   return (descriptor) => read(descriptor, bin, bin.length)
 }
 
-/** Bound when first used. */
+/** Returns the system calls, and binds them on first use. */
 export function descriptorCalls(): DescriptorCalls {
   calls ??= bind()
   return calls
@@ -81,7 +86,10 @@ function bind(): DescriptorCalls {
   }
 }
 
-/** Node does not move the memory of a Buffer, and the call holds on to it. */
+/**
+ * Creates an array of `struct pollfd`. An asynchronous call can use it: the call keeps the Buffer alive, and
+ * Node does not move its memory.
+ */
 function pollMemory(descriptors: readonly number[]): Buffer {
   const memory = Buffer.alloc(descriptors.length * POLLFD_SIZE)
   descriptors.forEach((descriptor, index) => {

@@ -10,16 +10,20 @@ import type { Pointer } from '../types.ts'
 import { join, runJoinable } from './native-threads.ts'
 
 /**
- * libzmq ends the process when it can neither open a descriptor for the machinery of a context nor start a thread of
- * it (`Too many open files (src/epoll.cpp:65)`). So it is tried before, by opening and starting as many of them.
+ * libzmq aborts the process if it cannot open a context's descriptors or start its threads
+ * (`Too many open files (src/epoll.cpp:65)`). So this module checks first, by opening as many descriptors and
+ * starting as many threads.
  */
 
-/** A mailbox takes two descriptors where there is no eventfd, a poll set one; the context and its reaper, and a socket. */
+/**
+ * The descriptors of a context, its reaper and one socket. A mailbox needs two without eventfd, and a poll
+ * set needs one.
+ */
 const CONTEXT_DESCRIPTORS = 7
 const IO_THREAD_DESCRIPTORS = 3
 /**
- * What a context takes before it starts, and a socket when it is bound: to tell an address from the name of an
- * interface, libzmq asks the system with a descriptor of its own, and ends the process without one.
+ * The descriptors needed to create a context or to bind a socket. When binding, libzmq opens a descriptor to
+ * look up interface names, and aborts the process if that fails.
  */
 const FEW = 2
 /** Enough for a `pthread_rwlock_t` on every platform (56 bytes on Linux x64, 200 on macOS). */
@@ -50,17 +54,20 @@ function bound(): Calls {
 }
 
 /**
- * Whether a 0MQ context of so many I/O threads can start, with a first socket; errno says why not. Another thread may
- * take the room away until then.
+ * Whether a ZeroMQ context with this many I/O threads can start and open one socket. If not, errno is set.
+ * Another thread may still use up the resources after the check.
  */
 export function hasRoomFor(iothreads: number): boolean {
   return hasRoom(CONTEXT_DESCRIPTORS + IO_THREAD_DESCRIPTORS * iothreads, iothreads + 1)
 }
 
-/** More than these the addon does not try. */
+/** The maximum number of descriptors or threads that the addon can check. */
 const MOST_PROBES = 256
 
-/** In a worker in one step where that is possible: if it is terminated between two, what was opened stays. */
+/**
+ * Runs the check. A worker uses a single call of the addon if possible, because being terminated between two
+ * calls would leak what was opened.
+ */
 function hasRoom(descriptors: number, threads: number): boolean {
   if (platform.isWindows) return true
   const found = isMainThread || Math.max(descriptors, threads) > MOST_PROBES ? null : addon()
@@ -70,15 +77,21 @@ function hasRoom(descriptors: number, threads: number): boolean {
   return errno === 0
 }
 
-/** A worker thread of Node without descriptors or threads would end the process, or not start; it needs less than this. */
+/**
+ * A worker thread needs fewer resources than this many I/O threads. Without them, Node would abort the
+ * process or fail to start the worker.
+ */
 const WORKER = 8
 
-/** Whether a worker thread can start; errno says why not. */
+/** Whether a worker thread can start. If not, errno is set. */
 export function hasRoomForWorker(): boolean {
   return hasRoomFor(WORKER)
 }
 
-/** Whether a few descriptors can be opened; if not, errno says why. Another thread may take them until then. */
+/**
+ * Whether a few descriptors can be opened. If not, errno is set. Another thread may still use them up after
+ * the check.
+ */
 export function hasDescriptors(): boolean {
   return hasRoom(FEW, 0)
 }
@@ -94,7 +107,7 @@ function canOpen(count: number): boolean {
   return opened.length >= count
 }
 
-/** Threads that wait for a lock until all of them exist. */
+/** Whether this many threads can exist at once. Each waits for a lock until all have started. */
 function canStart(count: number): boolean {
   const { initialise, lock, unlock, destroy } = bound()
   const memory = allocate(LOCK_MEMORY)
@@ -119,5 +132,5 @@ function startAll(count: number, memory: Pointer): bigint[] {
   return threads
 }
 
-/** What `pthread_create` answers when there are too many threads. */
+/** The error that `pthread_create` returns if there are too many threads. */
 const { EAGAIN } = constants.errno

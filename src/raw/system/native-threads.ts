@@ -35,8 +35,8 @@ function bound(): Calls {
 }
 
 /**
- * Calls `name(argument)`, a C function of one pointer, on a native thread of its own that nobody waits for: neither
- * the event loop, nor libuv's thread pool, nor the end of the process. False where no thread could be made.
+ * Calls the C function `name` with one pointer argument on a new, detached thread. Neither the event loop,
+ * libuv's thread pool nor process exit waits for it. Returns false if no thread can start.
  */
 export function runDetached(name: string, argument: Pointer): boolean {
   const thread = start(name, argument, PTHREAD_CREATE_DETACHED)
@@ -62,7 +62,10 @@ function boundJoin(): TimedJoin {
   return timed
 }
 
-/** Binds what this thread needs at its end: in a worker that is being terminated that fails, or ends the process. */
+/**
+ * Binds in advance the C functions that this thread needs at exit. In a worker that is being terminated,
+ * binding fails or aborts the process.
+ */
 export function bindThreads(): void {
   if (platform.isWindows) windowsThreads()
   else bound()
@@ -73,12 +76,12 @@ export function bindThreads(): void {
 /** CLOCK_MONOTONIC. */
 const MONOTONIC = 1
 
-/** By a clock that nobody sets; null where glibc is older than 2.31, and where there is musl. */
+/** Binds a timed join that uses the monotonic clock; null with musl, or with glibc before 2.31. */
 function monotonicJoin(): TimedJoin | null {
   try {
     const { handle } = library()
     const call = handle.func('int pthread_clockjoin_np(size_t, void *, int, void *)')
-    // The clock of `process.hrtime` is this one in Node alone
+    // Only in Node does `process.hrtime` use this clock
     const time = handle.func('int clock_gettime(int, void *)')
     return (thread, milliseconds) => {
       const at = new BigInt64Array(2)
@@ -92,18 +95,21 @@ function monotonicJoin(): TimedJoin | null {
   }
 }
 
-/** By the time of day: when somebody sets it back meanwhile, it takes that much longer. */
+/**
+ * Binds a timed join that uses the system time. If the time is set back during a wait, the wait takes that
+ * much longer.
+ */
 function realtimeJoin(): TimedJoin {
   const call = library().handle.func('int pthread_timedjoin_np(size_t, void *, void *)')
   return (thread, milliseconds) => call(thread, null, timespec(Date.now() + milliseconds)) === 0
 }
 
-/** A `struct timespec` of milliseconds. */
+/** Converts milliseconds to a `struct timespec`. */
 function timespec(at: number): BigInt64Array {
   return BigInt64Array.of(BigInt(Math.floor(at / 1000)), BigInt(at % 1000) * 1_000_000n)
 }
 
-/** As {@link runDetached}; answers the thread, for which someone must wait with {@link join}. */
+/** Like {@link runDetached}, but returns the thread, which the caller must {@link join}. */
 export function runJoinable(name: string, argument: Pointer): bigint | null {
   if (hasTimedJoin) return start(name, argument, PTHREAD_CREATE_JOINABLE)
   const call = observedCall(name, argument)

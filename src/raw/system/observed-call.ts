@@ -73,7 +73,7 @@ function isSetWithin(counter: Pointer, milliseconds: number): boolean {
 
 function destroy(list: Pointer, counter: Pointer): void {
   const { pop, destroyList, destroyCounter } = bindObservedCalls()
-  // Destroying the list would make the calls that are still in it
+  // Destroying the list would run the calls that are still in it
   while (pop(list));
   destroyList(BigUint64Array.of(list))
   destroyCounter(BigUint64Array.of(counter))

@@ -4,7 +4,7 @@ import type { Callable } from '../binding/declaration.ts'
 import { lastErrno } from '../library/errno.ts'
 import { koffi, type LibraryHandle } from '../library/koffi.ts'
 
-/** Whether an address can be bound: asked of the system by binding it and letting it go again, without ever listening. */
+/** Checks whether an address can be bound, by binding a socket and closing it again without listening. */
 
 const AF_UNIX = 1
 const AF_INET = 2
@@ -50,24 +50,25 @@ function errnoOfWinsock(library: LibraryHandle): () => number {
   }
 }
 
-/** How an address is tried. */
+/** The settings of the socket that tries an address. */
 export interface Trial {
   type: keyof typeof SOCKET_TYPES
-  /** Whether others may have bound it, unless they listen. */
+  /** Whether to use `SO_REUSEADDR`, with which only a listening socket counts as a conflict. */
   shared: boolean
 }
 
 /**
- * Binds an IPv4 or IPv6 address and lets it go again: the port, which the system has chosen for 0, or -errno.
+ * Binds an IPv4 or IPv6 address and releases it again. Returns the port (for port 0, the system's choice), or
+ * -errno.
  *
- * @param address - Numeric; of IPv6 with the interface if it has one (`fe80::1%eth0`).
+ * @param address - A numeric address. An IPv6 address may include its interface (`fe80::1%eth0`).
  */
 export function tryPort(address: string, port: number, trial: Trial): number {
   const name = address.includes(':') ? ipv6Address(address, port) : ipv4Address(address, port)
   return tryName(name, trial)
 }
 
-/** {@link tryPort} for an abstract name of Linux's local sockets: 0, or -errno. */
+/** Like {@link tryPort}, for an abstract Unix socket name on Linux. Returns 0, or -errno. */
 export function tryAbstractName(name: string): number {
   const bytes = Buffer.from(`\0\0\0${name}`)
   bytes.writeUInt16LE(AF_UNIX)
@@ -78,7 +79,7 @@ function tryName(name: Buffer, { type, shared }: Trial): number {
   const { socket, bind, option, close, errno } = bound()
   const descriptor = socket(familyOf(name), SOCKET_TYPES[type], 0) as number
   if (descriptor < 0) return -errno()
-  // On Windows it would take an address from those who listen there
+  // On Windows, SO_REUSEADDR would take the address from a listening socket
   if (shared && !platform.isWindows) option(descriptor, SOL_SOCKET, SO_REUSEADDR, Int32Array.of(1), 4)
   const result = bind(descriptor, name, name.length) === 0 ? portOf(descriptor, name) : -errno()
   close(descriptor)

@@ -4,8 +4,8 @@ import { lastErrno } from '../library/errno.ts'
 import { koffi } from '../library/koffi.ts'
 
 /**
- * What the system may refuse to libzmq, which ends the process then: so it is tried before, and taken back. On Linux; other
- * systems refuse other things, and are not asked.
+ * libzmq aborts the process if the system refuses certain settings. So this module tries each setting first,
+ * and then undoes it. It checks only on Linux, because other systems have different rules.
  */
 
 const AF_INET = 2
@@ -15,12 +15,12 @@ const SO_PRIORITY = 12
 const PRIO_PROCESS = 0
 const SCHED_FIFO = 1
 const SCHED_RR = 2
-/** Without privileges a thread cannot leave it again, but every thread may enter it. */
+/** Any thread may enter this policy, but leaving it needs privileges. */
 const SCHED_IDLE = 5
 /** The lowest nice value, which libzmq asks for. */
 const HIGHEST_PRIORITY = -20
 const EPERM = 1
-/** The size of a `cpu_set_t`, which has 1024 processors. */
+/** The size in bytes of a `cpu_set_t`, which covers 1024 CPUs. */
 const PROCESSORS = 128
 const SCHED_DEADLINE = 6
 const SCHED_RESET_ON_FORK = 0x40000000
@@ -61,7 +61,7 @@ function bound(): Calls {
   return calls
 }
 
-/** Why the packets of a socket cannot have a priority: an errno, 0 if they can. */
+/** Tries to set this packet priority on a socket; returns 0 or errno. */
 export function packetPriorityErrno(priority: number): number {
   if (!platform.isLinux) return 0
   const { socket, option, close } = bound()
@@ -73,8 +73,8 @@ export function packetPriorityErrno(priority: number): number {
 }
 
 /**
- * Why a thread of libzmq cannot be scheduled like that: an errno, 0 if it can. The system calls are about the calling
- * thread, for as long as they take.
+ * Checks whether a libzmq thread could use this policy and priority; returns 0 or errno. The check briefly
+ * applies them to the calling thread.
  */
 export function schedulingErrno(policy: number | undefined, priority: number | undefined): number {
   if (!platform.isLinux) return 0
@@ -94,14 +94,14 @@ export function schedulingErrno(policy: number | undefined, priority: number | u
 function nicenessErrno(): number {
   const { niceness, setNiceness } = bound()
   const before = niceness(PRIO_PROCESS, 0) as number
-  // libzmq takes the result -1 of nice(3) for a failure
+  // libzmq treats the result -1 of nice(3) as a failure
   if (before + HIGHEST_PRIORITY === -1) return EPERM
   if (setNiceness(PRIO_PROCESS, 0, HIGHEST_PRIORITY) === -1) return EPERM
   setNiceness(PRIO_PROCESS, 0, before)
   return 0
 }
 
-/** Why a thread cannot run on these processors only: an errno, 0 if it can. */
+/** Checks whether a thread can be restricted to these CPUs; returns 0 or errno. */
 export function affinityErrno(processors: Iterable<number>): number {
   if (!platform.isLinux) return 0
   const { affinity, setAffinity } = bound()
@@ -121,7 +121,7 @@ function maskOf(processors: Iterable<number>): Uint8Array {
 /** Whether the system knows a scheduling policy. */
 export function isSchedulingPolicy(policy: number): boolean {
   if (!platform.isLinux) return true
-  // Deadlines need parameters that libzmq does not have
+  // SCHED_DEADLINE needs parameters that libzmq cannot pass
   return policy !== SCHED_DEADLINE && bound().highest(policy & ~SCHED_RESET_ON_FORK) !== -1
 }
 

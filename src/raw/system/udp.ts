@@ -3,13 +3,13 @@ import { platform } from '../../common/platform.ts'
 import type { Callable } from '../binding/declaration.ts'
 import { koffi } from '../library/koffi.ts'
 
-/** What libzmq does not report: when it has bound a UDP port. */
+/** Finds out whether libzmq has bound a UDP port, which libzmq does not report. */
 
 const SOCKETS = '/proc/net/udp'
 
-/** How many sockets are bound to an IPv4 address and port; null where the system does not say so. */
+/** Counts the sockets that are bound to an IPv4 address and port; null if the system does not report them. */
 export function countUdpSockets(address: string, port: number): number | null {
-  // As the kernel prints it: the number that the bytes of the address are in memory
+  // The kernel prints the four bytes of the address as one integer in host byte order
   const [number = 0] = new Uint32Array(Uint8Array.from(address.split('.').map(Number)).buffer)
   if (platform.isWindows) return countOnWindows(number, port)
   if (!platform.isLinux) return null

@@ -2,20 +2,23 @@ import { DONTWAIT, SNDMORE } from '../generated/constants.ts'
 import { moreFollows, receiveBytes, sendBytes } from '../io/messages.ts'
 import type { Pointer } from '../types.ts'
 
-/** What both ends of a link between a thread of the program and an agent do: messages of text on a PAIR socket. */
+/**
+ * The link between a thread of the program and an agent: text messages on a PAIR socket. Both sides use this
+ * module.
+ */
 
-/** What an agent is told when it starts. */
+/** The `workerData` of an agent. */
 export interface AgentData {
   agent: 'proxy' | 'gossip'
-  /** The 0MQ context in which its sockets live. */
+  /** The ZeroMQ context of the agent's sockets. */
   context: bigint
-  /** Where the program waits for it. */
+  /** The endpoint of the program's control socket. */
   control: string
-  /** Where it tells the program of what has come, `''` if it never does. */
+  /** The endpoint to which the agent delivers updates; `''` if it has no updates. */
   news: string
 }
 
-/** What an agent answers: a value, or what failed. */
+/** An agent's reply: a value, or a failure. */
 export type Reply = { value: unknown } | { failed: { errno: number; syscall: string; address?: string } }
 
 /** A C call that failed inside an agent. */

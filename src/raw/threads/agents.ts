@@ -16,24 +16,28 @@ import { closeAtThreadEnd } from './thread-end.ts'
 import { closeCounted, closeSocket, closesCounted, openCounted, openSocket } from './worker-cleanup.ts'
 
 /**
- * Agents: what CZMQ's actors do, in a worker thread. The native ones abort or hang the process if a port is in use, a
- * peer is slow or an unauthenticated peer sends four bytes; docs/internals/c-library-faults.md has the list. An agent works while the
- * program blocks in C, does not keep the process alive, and never waits for a peer.
+ * Agents do the work of CZMQ's actors in a worker thread. The native actors abort or hang the process if a
+ * port is in use, a peer is slow or an unauthenticated peer sends four bytes;
+ * docs/internals/c-library-faults.md has the list. An agent works while the program blocks in C, does not
+ * keep the process alive, and never waits for a peer.
  */
 
 /** One agent, as the thread that started it sees it. */
 export interface Agent {
-  /** Commands and their answers. */
+  /** The socket for commands and their replies. */
   readonly control: Pointer<'void'>
-  /** What the agent tells by itself. */
+  /** The socket on which the agent delivers updates, if it has any. */
   readonly news: Pointer<'void'> | null
-  /** Where it works. */
+  /** The agent's worker thread. */
   readonly thread: ProgramThread
 }
 
-/** How long an agent may take to start, or to answer. It needs milliseconds, but a busy machine may let it wait. */
+/**
+ * The timeout in milliseconds for an agent to start or reply. It normally needs a few, but longer on a busy
+ * machine.
+ */
 const PATIENCE = 30_000
-/** How long the end of the process waits for it. */
+/** How long process exit waits for an agent, in milliseconds. */
 const LAST_PATIENCE = 3000
 
 const agents = new Map<Pointer, Agent>()
@@ -48,13 +52,13 @@ export function agentOf(control: Pointer): Agent {
 }
 
 /**
- * Starts an agent in a 0MQ context, and waits until it is there.
+ * Starts an agent in a ZeroMQ context, and blocks until it is ready.
  *
  * @throws {@link CzmqError} `EMFILE`, `EAGAIN` when no thread can be started, `ETERM`, `ETIMEDOUT`; `EPIPE` when the
  *   thread has ended.
  */
 export function startAgent(kind: AgentData['agent'], context: Pointer): Agent {
-  // Now, because koffi ends the process when it binds a function while a worker is being terminated
+  // Bind them now: koffi aborts the process if it binds a function while a worker is being terminated
   bindMessages()
   if (!hasRoomForWorker()) throw failed(lastErrno(), 'an agent')
   const name = `inproc://czmq.agent.${randomUUID()}`
@@ -73,7 +77,10 @@ export function startAgent(kind: AgentData['agent'], context: Pointer): Agent {
   }
 }
 
-/** Nothing may limit what an agent tells, because it never waits. It lingers, so that the last command arrives. */
+/**
+ * Binds a PAIR socket for an agent. It has no high-water marks, because an agent never waits. It lingers, so
+ * that the last command arrives.
+ */
 function pair(context: Pointer, endpoint: string): Pointer<'void'> {
   const socket = hasDescriptors() ? newSocket(context) : null
   if (!socket) throw failed(lastErrno(), 'zmq_socket')
@@ -88,7 +95,10 @@ function pair(context: Pointer, endpoint: string): Pointer<'void'> {
   return socket
 }
 
-/** CZMQ counts sockets of its own context, so that `zsys_shutdown` does not wait for them. */
+/**
+ * Opens a PAIR socket. In CZMQ's own context, CZMQ must count the socket, or `zsys_shutdown` would wait for
+ * it.
+ */
 function newSocket(context: Pointer): Pointer<'void'> | null {
   if (context !== native.zsys_init() || !closesCounted()) return openSocket(context, PAIR, null)
   const socket = openCounted(PAIR)
@@ -101,7 +111,7 @@ function close(socket: Pointer): void {
   else closeSocket(socket)
 }
 
-/** Whoever started it learns of its end by the answer that does not come. */
+/** Starts an agent's thread. Its errors are ignored, because the caller notices the missing reply. */
 function launch(data: AgentData): ProgramThread {
   const thread = new ProgramThread('agent-program', { workerData: data, name: `czmq ${data.agent}` })
   thread.worker.on('error', () => undefined)
@@ -109,10 +119,10 @@ function launch(data: AgentData): ProgramThread {
 }
 
 /**
- * Has an agent do something and answers what it says.
+ * Sends a command to an agent, and blocks until it can return the result.
  *
- * @throws {@link CzmqError} What failed there; `ETERM`, `ETIMEDOUT` when the agent does not answer, `EPIPE` when its
- *   thread has ended.
+ * @throws {@link CzmqError} The agent's own error; `ETERM`; `ETIMEDOUT` if the agent does not reply; `EPIPE`
+ *   if its thread has ended.
  */
 export function request(control: Pointer, command: string, ...args: readonly unknown[]): unknown {
   const id = String(++lastId)
@@ -120,7 +130,7 @@ export function request(control: Pointer, command: string, ...args: readonly unk
   return valueIn(replyTo(id, agentOf(control), PATIENCE))
 }
 
-/** Waits for the answer with this number; answers to questions that were given up are passed over. */
+/** Waits for the reply with this id. Late replies to earlier requests are skipped. */
 function replyTo(id: string, { control, thread }: Omit<Agent, 'news'>, milliseconds: number): Reply {
   const deadline = monotonicTime() + milliseconds
   let ended = false
@@ -129,13 +139,13 @@ function replyTo(id: string, { control, thread }: Omit<Agent, 'news'>, milliseco
     if (tag !== undefined && tag.toString() === id) return JSON.parse(String(text)) as Reply
     if (tag !== undefined) continue
     if (ended) throw failed(constants.errno.EPIPE, "the agent's thread has ended")
-    // What it has said last is still looked for
+    // Even if the thread has ended, check once more for its last reply
     ended = !comes(control) && thread.ended
   }
   throw failed(constants.errno.ETIMEDOUT, 'an agent')
 }
 
-/** Waits a little; whether something has come. */
+/** Waits for one time slice; returns whether a message may have arrived. */
 function comes(control: Pointer): boolean {
   const count = poll([{ socket: control, fd: 0, events: POLLIN, revents: 0 }], SLICE)
   if (count !== -1) return count > 0
@@ -161,8 +171,8 @@ function failed(errno: number, syscall: string, address?: string): CzmqError {
 }
 
 /**
- * Ends an agent and waits until its sockets are closed; the end of the process waits a little, the collector not at
- * all.
+ * Stops an agent and waits until its sockets are closed. At exit the wait is shorter, and after garbage
+ * collection there is no wait.
  */
 export function endAgent(control: Pointer, reason: 'asked' | 'collected' | 'exit'): void {
   const agent = agents.get(control)
@@ -173,7 +183,7 @@ export function endAgent(control: Pointer, reason: 'asked' | 'collected' | 'exit
     if (sendAll(control, [id, 'end', '[]']) && reason !== 'collected')
       replyTo(id, agent, reason === 'exit' ? LAST_PATIENCE : PATIENCE)
   } catch {
-    // Its context has ended, or its thread, and the agent with it
+    // The agent has already ended with its context or its thread
   }
   close(control)
   if (agent.news) close(agent.news)

@@ -6,8 +6,8 @@ import { joinWithin, runJoinable } from '../system/native-threads.ts'
 import type { Pointer } from '../types.ts'
 
 /**
- * Terminates a 0MQ context when the process ends and no JavaScript runs any more, in no thread. It waits for messages
- * of its sockets as their linger says.
+ * Terminates a ZeroMQ context at process exit, after JavaScript has stopped in all threads. Exit then waits
+ * for unsent messages during each socket's linger time.
  */
 export function terminateAtExit(context: Pointer): void {
   const found = addon()
@@ -21,8 +21,9 @@ export function terminateAtExit(context: Pointer): void {
 }
 
 /**
- * Terminates a context on a native thread, for which process exit does not wait. Returns a function that waits for it at most so many
- * milliseconds, and says whether it has ended; null if no thread can start.
+ * Terminates a context on a native thread, for which process exit does not wait. Returns null if no thread
+ * can start. Otherwise returns a function that waits up to `milliseconds`, and returns whether the context
+ * has ended.
  */
 export function startTerminating(context: Pointer): ((milliseconds: number) => boolean) | null {
   const found = addon()

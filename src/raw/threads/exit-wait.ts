@@ -18,11 +18,11 @@ import { isAbnormalExit, isNode, noteExit, takeFatalError } from './exit-cause.t
  * which has the same numbers): it runs after Node has printed an uncaught error, and can see whether a peer is reading.
  */
 
-/** Milliseconds that an abnormal exit waits for an absent peer. */
+/** How long an abnormal exit waits for an absent peer, in milliseconds. */
 const LIMIT = 5000
-/** Milliseconds for closing connections, besides the linger time. */
+/** The time in milliseconds for closing connections, in addition to the linger time. */
 const GRACE = 1000
-/** Milliseconds after which the wait is reported, and signals end it. */
+/** The delay in milliseconds before a warning is printed and signals are allowed to kill the process. */
 const WARNING_AFTER = 500
 const WARNING =
   "czmq: waiting for queued messages to be delivered. Check that the peer is running and accepts this connection. To discard the messages, set a finite linger, or the context's blocky to false.\n"
@@ -61,9 +61,9 @@ export function beginExit(code: unknown): void {
 }
 
 /**
- * Terminates a context whose sockets are closed, and has process exit wait for its messages.
+ * Terminates a context whose sockets are closed, and makes process exit wait for its messages.
  *
- * @param linger - Of the context; null if each socket has its own.
+ * @param linger - The context's linger; null if each socket has its own.
  */
 export function waitAtExit(context: Pointer, linger: number | null): void {
   const later = isAbnormalExit() && isNode ? addon() : null
@@ -96,7 +96,7 @@ function printFatalError(): void {
   if (fatal) writeSync(2, `${inspect(fatal.error)}\n`)
 }
 
-/** No listener is called any more, so the signals that ask a process to end must do it themselves. */
+/** Lets SIGHUP, SIGINT and SIGTERM kill the process, because their listeners can no longer run. */
 function letSignalsEnd(): void {
   if (!isMainThread) return
   for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM'] as const) process.removeAllListeners(signal)

@@ -3,14 +3,15 @@ import { existsSync, mkdirSync, renameSync, writeFileSync } from 'node:fs'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { ownRequire, ownUrl } from '../library/own-file.ts'
 
-/** In the repository, so that koffi is found from there. */
+/** The folder for bundled programs. It is inside the repository, so that they can find koffi. */
 const FOLDER = '../../../build/thread-programs/'
 
 const compiled = new Map<string, URL>()
 
 /**
- * A program of the sources as one file of JavaScript: Node 20 does not read TypeScript, and tsx would need a second of processor time
- * for the modules of each thread. Only the repository has sources; the package has the programs as they are built.
+ * Bundles a thread's program from the sources into one JavaScript file. Node 20 cannot read TypeScript, and
+ * tsx would need a second of CPU time for each thread. This is used only in the repository; the package
+ * contains built programs.
  */
 export function fromSources(entry: URL): URL {
   const known = compiled.get(entry.href)
@@ -18,7 +19,7 @@ export function fromSources(entry: URL): URL {
   const { buildSync } = ownRequire('esbuild') as typeof import('esbuild')
   const { outputFiles } = buildSync({
     bundle: true,
-    // The program looks for files where the sources do
+    // The program must resolve files relative to the sources
     define: { 'import.meta.url': JSON.stringify(ownUrl) },
     entryPoints: [fileURLToPath(entry)],
     format: 'esm',
@@ -35,7 +36,7 @@ export function fromSources(entry: URL): URL {
   return file
 }
 
-/** Other processes may be at the same: there is the whole file, or none. */
+/** Writes a file atomically, because other processes may be writing the same file. */
 function save(file: URL, text: string): void {
   mkdirSync(new URL('.', file), { recursive: true })
   const unfinished = pathToFileURL(`${fileURLToPath(file)}.${process.pid}`)

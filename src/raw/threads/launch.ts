@@ -7,8 +7,8 @@ import { ownRequire, ownUrl } from '../library/own-file.ts'
 import { fromSources } from './from-sources.ts'
 
 /**
- * Programs of worker threads that the package starts: where each is among the sources, relative to `library/own-file.ts`. In the package
- * it is a file of its own.
+ * The source paths of the package's worker programs, relative to `library/own-file.ts`. In the built package,
+ * each program is a separate file.
  */
 const PROGRAMS = {
   'zap-agent': '../../zap-agent/main',
@@ -20,12 +20,12 @@ const THREADS = '/proc/self/task'
 /** A worker thread with one of the package's programs. It never keeps the process alive. */
 export class ProgramThread {
   readonly worker: Worker
-  /** The system's numbers of threads that have come with it; null where the system does not tell. */
+  /** The ids of the system threads that started with this worker; null if the system does not report them. */
   readonly #ids: readonly string[] | null
   #ended = false
 
   /**
-   * Starts it. It gets none of this process's own options: a worker cannot have some of them.
+   * Starts the worker, without this process's Node options, because workers do not support all of them.
    *
    * @throws {@link CzmqError} `ERR_CZMQ_BUNDLE` when the program is neither beside a bundle nor installed.
    */
@@ -40,8 +40,8 @@ export class ProgramThread {
   }
 
   /**
-   * Whether it has ended. Linux says so at once; elsewhere it is known only when this thread's event loop hears of it,
-   * which it does not while this thread waits.
+   * Whether the thread has ended. On Linux this is known at once. Elsewhere only the event loop reports it,
+   * so the value does not change while this thread blocks.
    */
   get ended(): boolean {
     if (!this.#ended && this.#ids?.every((each) => !existsSync(`${THREADS}/${each}`))) this.#ended = true
@@ -68,8 +68,8 @@ function startWorker(program: keyof typeof PROGRAMS, options: WorkerOptions): Wo
 }
 
 /**
- * The file of a program: beside the bundle, or in the package, if that is installed for the bundle. Node would report a missing file to the
- * thread's listeners alone, and later.
+ * Finds a program's file beside the bundle, or else in an installed czmq package. Throws if the file is
+ * missing, because Node would report that only later, to the worker's listeners.
  */
 function existing(entry: URL, name: string): URL {
   const found = [entry, inPackage(name)].find((each) => each !== null && existsSync(each))
@@ -85,7 +85,7 @@ function inPackage(name: string): URL | null {
   }
 }
 
-/** Beside the bundle, or in the folder of its sources. */
+/** Returns the expected location of a program: beside the bundle, or among the sources. */
 function entryPoint(program: keyof typeof PROGRAMS): URL {
   const [, extension] = /\/raw\/library\/own-file\.([jt]s)$/.exec(ownUrl) ?? []
   return new URL(extension === undefined ? `./${program}.js` : `${PROGRAMS[program]}.${extension}`, ownUrl)

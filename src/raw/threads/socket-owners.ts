@@ -2,11 +2,11 @@ import { addon } from '../library/addon.ts'
 import type { Pointer } from '../types.ts'
 
 /**
- * Which thread has which socket. The addon knows it for the whole process, because an address says nothing of its thread.
- * Without the addon nobody does.
+ * Records which thread owns each socket, because an address does not reveal that. The addon keeps the record
+ * for the whole process; without the addon there is no record.
  */
 
-/** The socket is this thread's, until {@link disown} or the end of the thread. */
+/** Marks the socket as owned by this thread, until {@link disown} is called or the thread ends. */
 export function own(socket: Pointer): void {
   addon()?.own(socket)
 }

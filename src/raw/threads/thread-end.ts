@@ -8,9 +8,9 @@ import { threadKeys } from '../system/thread-keys.ts'
 import type { Pointer } from '../types.ts'
 
 /**
- * A worker that is terminated runs no more JavaScript, so its sockets would stay open, and their context could never
- * end. The system closes them: a table of everything that is to be done is the value of a thread-specific key, whose
- * destructor is `zhash_destroy`, which calls a C function for each entry.
+ * A terminated worker runs no more JavaScript, so its sockets would stay open and their context could never
+ * end. A thread-specific key solves this: its value is a `zhash` of cleanup steps, and its destructor is
+ * `zhash_destroy`, which calls a C function for each entry when the thread ends.
  */
 
 interface Calls {
@@ -26,13 +26,16 @@ interface Calls {
   sizeOfList: Callable
 }
 
-/** There are 1024 keys in a process. So the threads share one: it is here once the first has made it. */
+/**
+ * The name of the shared memory in which the first thread stores the key. Threads share one key, because a
+ * process has only 1024.
+ */
 const SHARED = 'czmq:thread-end'
 const shared = find()
 let calls: Calls | undefined
 let table: Pointer | undefined
 
-/** A flag and the key. */
+/** Returns the shared memory for the key, and creates it unless it was inherited. */
 function find(): Int32Array {
   const inherited = getEnvironmentData(SHARED)
   const memory = inherited instanceof SharedArrayBuffer ? inherited : new SharedArrayBuffer(8)
@@ -57,18 +60,21 @@ function bound(): Calls {
   return calls
 }
 
-/** The key of the process; 0 when there is none left. Two threads that make one at once agree on the first. */
+/**
+ * Returns the process's key plus 1; 0 if no key is left. If two threads create a key at once, both use the
+ * first.
+ */
 function sharedKey(): number {
   if (Atomics.load(shared, 0) === 0) {
     const made = threadKeys.create(library().address('zhash_destroy'))
     if (made === null) return 0
-    // Key 0 is never used, so that the number says whether there is one
+    // The key is stored plus 1, so that 0 can mean "no key"
     if (Atomics.compareExchange(shared, 0, 0, made + 1) !== 0) threadKeys.remove(made)
   }
   return Atomics.load(shared, 0)
 }
 
-/** This thread's table, known to the system from now on; null when that cannot be. */
+/** Returns this thread's cleanup table, and registers it on first use; null if that fails. */
 function ownTable(): Pointer | null {
   if (table) return table
   const key = sharedKey()
@@ -81,12 +87,15 @@ function ownTable(): Pointer | null {
   return table
 }
 
-/** Binds what is needed for {@link closeDescriptorAtThreadEnd}: a worker that is terminated meanwhile ends the process. */
+/**
+ * Binds in advance the C functions for {@link closeDescriptorAtThreadEnd}. Terminating a worker while it
+ * binds a function aborts the process.
+ */
 export function bindThreadEnd(): void {
   if (!isMainThread) ownTable()
 }
 
-/** Has `name(value)`, a C function of one pointer, called at the end of this thread, if it is a worker. */
+/** In a worker, arranges for the C function `name` to be called with `value` when the thread ends. */
 function atThreadEnd(name: string, value: Pointer): void {
   if (isMainThread) return
   const own = ownTable()
@@ -99,15 +108,16 @@ function entry(name: string, value: Pointer): string {
   return `${name} ${value}`
 }
 
-/** For each socket what the table has: its entry, and the list behind it. */
+/** For each socket, its key in the cleanup table, and its list of cleanup steps if it has a poller. */
 const sockets = new Map<Pointer, { key: string; list: Pointer | null }>()
-/** Memory for the pointers of lists. */
+/** Unused cells for list pointers, kept for reuse. */
 const spare: Pointer[] = []
 
 /**
- * Has the socket closed when this thread ends, if it is a worker. Before that only {@link closeEarly} may close it.
+ * In a worker, arranges for the socket to be closed when the thread ends. Until then, only {@link closeEarly}
+ * may close it.
  *
- * @param poller - A `void **` of a poller that knows the socket: it is destroyed first.
+ * @param poller - The `void **` of a poller that contains the socket. The poller is destroyed first.
  */
 export function closeAtThreadEnd(socket: Pointer, poller?: Pointer): void {
   const keeper = isMainThread ? null : addon()
@@ -126,7 +136,10 @@ export function closeAtThreadEnd(socket: Pointer, poller?: Pointer): void {
   if (table) sockets.set(socket, { key: entry('zlist_destroy', list), list })
 }
 
-/** A `zlist_t *`: emptying the list calls the functions in their order, which a table does not keep. */
+/**
+ * Returns a `zlist_t *` that makes these calls in order when it is emptied. A hash table would not keep the
+ * order.
+ */
 function inOrder(...calls: [name: string, value: Pointer][]): Pointer {
   const { newList, append, setItemFunction } = bound()
   const list = newList() as Pointer
@@ -145,8 +158,8 @@ function cellOf(list: Pointer): Pointer {
 }
 
 /**
- * Closes a socket of {@link closeAtThreadEnd}; false when it is none. One call of C closes and forgets it, because a
- * worker that is terminated stops between two steps of JavaScript.
+ * Closes a socket that was passed to {@link closeAtThreadEnd}; returns false for any other socket. A single C
+ * call closes and unregisters it, because a worker can be terminated between two calls.
  */
 export function closeEarly(socket: Pointer): boolean {
   const found = sockets.get(socket)
@@ -157,31 +170,36 @@ export function closeEarly(socket: Pointer): boolean {
   return true
 }
 
-/** Has the 0MQ context shut down when this thread ends, if it is a worker. */
+/** In a worker, arranges for the ZeroMQ context to be shut down when the thread ends. */
 export function shutDownAtThreadEnd(context: Pointer): void {
   atThreadEnd('zmq_ctx_shutdown', context)
 }
 
-/** Shuts a context of {@link shutDownAtThreadEnd} down; then it may be terminated. */
+/** Shuts down a context that was passed to {@link shutDownAtThreadEnd}. It may then be terminated. */
 export function shutDownEarly(context: Pointer): void {
   if (table) bound().remove(table, entry('zmq_ctx_shutdown', context))
 }
 
-/** Has the descriptor closed when this thread ends, if it is a worker. */
+/** In a worker, arranges for the descriptor to be closed when the thread ends. */
 export function closeDescriptorAtThreadEnd(descriptor: number): void {
   atThreadEnd('close', BigInt(descriptor) as unknown as Pointer)
 }
 
-/** A socket of this thread that another one uses. Whichever of them closes it first, the other one does nothing. */
+/**
+ * A socket that this thread owns and another thread uses. Either thread may close it; the second attempt does
+ * nothing.
+ */
 export interface Lent {
   readonly socket: Pointer
-  /** A `zlist_t *` with the socket in it, until it is closed: one call of C does both. */
+  /**
+   * A `zlist_t *` that contains the socket while it is open. A single C call removes and closes the socket.
+   */
   readonly list: Pointer
-  /** A `zlist_t **` of it. */
+  /** A `zlist_t **` that points to `list`. */
   readonly cell: Pointer
 }
 
-/** Lends a socket to a thread that ends before this one. When this one ends, the socket is closed. */
+/** Lends a socket to a thread that will end first. The socket is closed when the lending thread ends. */
 export function lend(socket: Pointer): Lent {
   const list = inOrder(['zmq_close', socket])
   const cell = cellOf(list)
@@ -189,12 +207,12 @@ export function lend(socket: Pointer): Lent {
   return { socket, list, cell }
 }
 
-/** Whether it is still open. */
+/** Whether a lent socket is still open. */
 export function isLent({ list }: Lent): boolean {
   return Number(bound().sizeOfList(list)) > 0
 }
 
-/** Closes a socket that was lent to this thread; again, it does nothing. */
+/** Closes a socket that was lent to this thread. Further calls do nothing. */
 export function closeLent({ list }: Lent): void {
   bound().purgeList(list)
 }
@@ -206,7 +224,9 @@ export function takeBack({ cell }: Lent): void {
   spare.push(cell)
 }
 
-/** Binds what closing needs: a thread that is being ended must not do that. */
+/**
+ * Binds in advance the C functions for closing, because a thread that is being terminated must not bind any.
+ */
 export function bindClosing(): void {
   bound()
 }

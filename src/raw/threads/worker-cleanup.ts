@@ -7,30 +7,32 @@ import { cast, type Pointer } from '../types.ts'
 import { closeEarly } from './thread-end.ts'
 
 /**
- * Sockets and contexts that end together with the worker which has them. A worker that is terminated runs no more
- * JavaScript, so the addon opens and closes them: between the two it knows of them, whenever the worker ends. The main
- * thread ends its own when the process ends. Where there is no addon, what is left to the system is in `thread-end.ts`.
+ * Sockets and contexts that are closed when their worker ends. A terminated worker runs no more JavaScript,
+ * so the addon opens and closes them, and always knows which are open. The main thread closes its own at
+ * process exit. `thread-end.ts` has the fallback without the addon.
  */
 function keeper(): Addon | null {
   return isMainThread ? null : addon()
 }
 
 /**
- * Opens a socket; null when that fails, and errno says why.
+ * Opens a socket. On failure, returns null and sets errno.
  *
- * @param linger - Of its context: at the end of the worker it wins over the socket's own, unless it is null.
+ * @param linger - The context's linger. Unless it is null, it overrides the socket's when the worker ends.
  */
 export function openSocket(context: Pointer, type: number, linger: number | null): Pointer<'void'> | null {
   const opened = keeper()?.openSocket(KEPT.plain, context, type, linger)
   return opened === undefined ? (native.zmq_socket(context, type) as Pointer<'void'> | null) : result(opened)
 }
 
-/** Closes a socket that was opened here, or that the end of this thread would close. */
+/** Closes a socket from {@link openSocket}, or one that is registered for closing when this thread ends. */
 export function closeSocket(socket: Pointer): void {
   if (!keeper()?.closeSocket(socket) && !closeEarly(socket)) native.zmq_close(socket)
 }
 
-/** {@link openSocket} in CZMQ's own context, which counts its sockets, so that it ends in peace. */
+/**
+ * Like {@link openSocket}, in CZMQ's own context. CZMQ counts the socket, so that it can shut down cleanly.
+ */
 export function openCounted(type: number): Pointer<'void'> | null {
   const opened = keeper()?.openSocket(KEPT.counted, 0n, type, null)
   return opened === undefined ? native.zsys_socket(type, null, 0) : result(opened)
@@ -41,18 +43,18 @@ export function closeCounted(socket: Pointer): void {
   if (!keeper()?.closeSocket(socket)) native.zsys_close(socket, null, 0)
 }
 
-/** A `zsock_t`; where there is no room for it, libczmq ends the process. */
+/** Opens a `zsock_t`. libczmq aborts the process if the socket cannot be created. */
 export function openZsock(type: number): Pointer<'zsock_t'> {
   const opened = keeper()?.openSocket(KEPT.zsock, 0n, type, null)
   return opened === undefined ? native.zsock_new(type) : cast<'zsock_t'>(opened as unknown as Pointer)
 }
 
-/** Destroys what {@link openZsock} has made. */
+/** Destroys a socket from {@link openZsock}. */
 export function closeZsock(socket: Pointer<'zsock_t'>): void {
   if (!keeper()?.closeSocket(socket)) native.zsock_destroy([socket])
 }
 
-/** Another thread has the socket from now on. */
+/** Cancels the cleanup of a socket, because another thread now owns it. */
 export function giveAway(socket: Pointer): void {
   keeper()?.forget(socket)
 }
@@ -68,30 +70,34 @@ export function closesCounted(): boolean {
   return isMainThread || endsContexts()
 }
 
-/** Has a 0MQ context of this thread's own terminated at its end, if it is a worker. */
+/** In a worker, arranges for one of its own ZeroMQ contexts to be terminated when the thread ends. */
 export function keepContext(context: Pointer, linger: number | null): void {
   keeper()?.keepContext(context, linger)
 }
 
-/** Has the context terminated at the end of this thread, if it is a worker, whose address is in this memory then. */
+/**
+ * In a worker, arranges for a context to be terminated when the thread ends. The context's pointer is read
+ * from `address` at that time.
+ */
 export function keepShared(address: BigUint64Array): void {
   if (!isMainThread) unconfigured()?.keepShared(address)
 }
 
-/** Whether the contexts of this worker end with it, and all its sockets. */
+/** Whether this worker's contexts and sockets are all closed when it ends. */
 export function endsContexts(): boolean {
   return keeper() !== null
 }
 
-/** The linger of a context has changed. */
+/** Updates the linger that worker cleanup uses for these contexts and sockets. */
 export function setKeptLinger(addresses: Iterable<Pointer>, linger: number | null): void {
   const found = keeper()
   if (found) for (const each of addresses) found.setLinger(each, linger)
 }
 
 /**
- * Has a 0MQ context terminated on a native thread. Nothing waits for it but the end of the process, as long as its linger says.
- * Answers what tells whether it has ended, after so many milliseconds at most; null where this cannot be done.
+ * Terminates a ZeroMQ context on a native thread. Only process exit waits for it, during its linger time.
+ * Returns null if that is not possible. Otherwise returns a function that waits up to `milliseconds`, and
+ * returns whether the context has ended.
  */
 export function endContext(
   context: Pointer,
@@ -102,14 +108,17 @@ export function endContext(
   return found && ending ? (milliseconds) => found.hasEnded(ending, milliseconds) : null
 }
 
-/** An actor with a 0MQ context of its own. */
+/** An actor with its own ZeroMQ context. */
 export interface KeptActor {
   readonly context: Pointer
   readonly thread: bigint
   readonly sockets: readonly [Pointer, Pointer, Pointer]
 }
 
-/** Has an actor ended when this thread ends, if it is a worker; answers what is called before it is ended otherwise. */
+/**
+ * In a worker, arranges for an actor to be stopped when the thread ends. Returns a function that cancels
+ * this; call it before stopping the actor yourself.
+ */
 export function keepActor({ context, thread, sockets }: KeptActor): () => void {
   const found = keeper()
   found?.keepActor(BigUint64Array.of(context, thread, ...sockets))
@@ -119,8 +128,8 @@ export function keepActor({ context, thread, sockets }: KeptActor): () => void {
 let lastNote = 0
 
 /**
- * Has a text written to stderr when this worker is terminated, which then runs no more JavaScript. Answers how to take it back; null in
- * the main thread, and where there is no addon.
+ * Registers a message that is written to stderr if this worker is terminated and so runs no more JavaScript.
+ * Returns a function that cancels the message; null in the main thread, or without the addon.
  */
 export function setExitMessage(text: string): (() => void) | null {
   const found = isMainThread ? null : unconfigured()

@@ -1,2 +1,2 @@
-/** Where libzmq asks about clients in every context (ZAP, RFC 27). */
+/** The endpoint to which libzmq sends authentication requests in every context (ZAP, RFC 27). */
 export const ZAP_ENDPOINT = 'inproc://zeromq.zap.01'

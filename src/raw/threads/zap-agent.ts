@@ -8,26 +8,30 @@ import type { Lent } from './thread-end.ts'
 import { ZapEndpoint } from './zap-endpoint.ts'
 
 /**
- * This thread's side of the agent that answers libzmq's questions about clients (ZAP, RFC 27). It is one worker thread
- * for all contexts, started when first used, so that clients are let in while this thread blocks in C. It never keeps
- * the process alive. Its program is `src/zap-agent`; nothing here knows what that does.
+ * This thread's side of the agent that replies to libzmq's authentication requests (ZAP, RFC 27). One worker
+ * thread serves all contexts, so clients are authenticated even while this thread blocks in C. The worker
+ * starts on first use, and never keeps the process alive. Its program is `src/zap-agent`; this module does
+ * not depend on how that works.
  */
 
-/** A file of passwords, and whether it is none when every user of the system can read or change it. */
+/**
+ * A password file. With `refuseExposed`, the file is refused if every user of the system can read or change
+ * it.
+ */
 export interface PasswordFileSource {
   readonly file: string
   readonly refuseExposed: boolean
 }
-/** Who may come in with PLAIN; null for nobody. */
+/** The allowed PLAIN users; null allows no user. */
 export type PasswordSource = PasswordFileSource | { passwords: ReadonlyMap<string, string> } | null
-/** Who may come in with CURVE, by public keys of 40 characters of Z85; null for nobody. */
+/** The allowed CURVE clients, by public key (40 characters of Z85); null allows no client. */
 export type KeySource =
   | 'any'
   | { directory: string }
   | { keys: ReadonlyMap<string, ReadonlyMap<string, string>> }
   | null
 
-/** What an agent is told to do. */
+/** A command for an agent. */
 export type AgentCommand =
   | { do: 'open'; lent: Lent; link: AgentLink | null }
   | { do: 'close' }
@@ -35,38 +39,47 @@ export type AgentCommand =
   | { do: 'plain'; domain: string; source: PasswordSource }
   | { do: 'curve'; domain: string; source: KeySource }
   | { do: 'verbose'; verbose: boolean }
-  /** Requests that pass are to be asked about; milliseconds to wait for the answer, or null to ask no more. */
+  /**
+   * Forwards requests that pass the agent's checks to the program. `timeout` is the wait for its reply in
+   * milliseconds; null stops forwarding.
+   */
   | { do: 'ask'; timeout: number | null }
   | { do: 'limit'; pending: number; rate: number }
 
-/** How an agent talks to whoever opened it, besides the answers to commands. */
+/** The channels from an agent to the code that opened it, apart from the replies to commands. */
 export interface AgentLink {
-  /** Where it asks and tells of decisions. */
+  /** The port on which the agent forwards requests and reports decisions. */
   readonly port: MessagePort
-  /** Of {@link newCounters}. */
+  /** The memory from {@link newCounters}. */
   readonly counters: SharedArrayBuffer
 }
 
-/** What an agent counts, in the order of its memory. */
+/** The names of an agent's counters, in the order in which they are stored. */
 export const COUNTERS = ['accepted', 'later', 'refused', 'failed', 'malformed', 'limited', 'missed'] as const
-/** Where after the counters it stands how many more decisions the agent may tell; below 0 when nobody wants to hear of any. */
+/**
+ * The index of the credit: the number of decisions that the agent may still report. It is negative if there
+ * is no listener.
+ */
 export const CREDIT = COUNTERS.length
 
-/** Memory for the counters and the credit, each of 64 bits. Nobody wants to hear of decisions. */
+/** Creates the memory for the counters and the credit, 64 bits each. The credit starts as -1: no listener. */
 export function newCounters(): SharedArrayBuffer {
   const memory = new SharedArrayBuffer((COUNTERS.length + 1) * BigInt64Array.BYTES_PER_ELEMENT)
   new BigInt64Array(memory)[CREDIT] = -1n
   return memory
 }
 
-/** What the worker gets: the command, for which agent, and where it says that it is done; null when nobody waits. */
+/**
+ * A message to the worker: a command, the id of its agent, and the memory for the reply (null if the sender
+ * does not wait).
+ */
 export interface AgentOrder {
   readonly agent: number
   readonly command: AgentCommand
   readonly reply: SharedArrayBuffer | null
 }
 
-/** What the worker says of itself: something that its user should know. */
+/** A warning from the worker, for the user. */
 export interface AgentWarning {
   readonly warning: string
 }
@@ -74,9 +87,9 @@ export interface AgentWarning {
 /** Indexes of 32-bit numbers in a reply. */
 export const DONE = 0
 export const ERRNO = 1
-/** Milliseconds; it takes 50 to start, and microseconds for a command. */
+/** The timeout in milliseconds. The worker needs 50 ms to start, and microseconds for a command. */
 const PATIENCE = 20_000
-/** Milliseconds after which it is looked whether the thread still exists. */
+/** The interval in milliseconds between checks that the thread still exists. */
 const SLICE = 20
 const TIMED_OUT = 'ETIMEDOUT: the authentication thread does not respond'
 const ENDED = 'EPIPE: the authentication thread has ended; destroy this authentication and make another one'
@@ -90,7 +103,7 @@ let agents = 0
 class Host {
   readonly #thread = new ProgramThread('zap-agent')
   #reply: Int32Array<SharedArrayBuffer> = newReply()
-  /** Endpoints that their agents have been told to close; nobody waits for that. */
+  /** The endpoints of agents that are closing in the background, indexed by the memory for their reply. */
   readonly #abandoned = new Map<Int32Array, ZapEndpoint>()
   #told = false
 
@@ -106,18 +119,18 @@ class Host {
     return this.#thread.ended
   }
 
-  /** Sends a command and waits until it is carried out; answers errno, 0 when all went well. */
+  /** Sends a command and blocks until it is done. Returns errno, or 0 on success. */
   order(agent: number, command: AgentCommand, transfer: MessagePort[] = []): number {
     const reply = this.#reply
     Atomics.store(reply, DONE, 0)
     this.#post({ agent, command, reply: reply.buffer }, transfer)
     for (let waited = 0; waited < PATIENCE; waited += SLICE) {
-      // Before looking, so that what it has done last still counts
+      // Read this before the reply, so that a reply written just before the thread ended is not missed
       const last = waited > 0 && this.ended
       if (isDone(reply, last ? 0 : SLICE)) return reply[ERRNO] ?? 0
       if (last) throw new CzmqError('EPIPE', ENDED, { errno: EPIPE })
     }
-    // What it says later is not the answer to another command
+    // A late reply must not be mistaken for the reply to the next command
     this.#reply = newReply()
     throw new CzmqError('ETIMEDOUT', TIMED_OUT)
   }
@@ -127,7 +140,7 @@ class Host {
     this.#post({ agent, command, reply: null })
   }
 
-  /** Has an agent closed, and its endpoint afterwards, without waiting for it. */
+  /** Closes an agent, and later its endpoint, without waiting. */
   abandon(agent: number, endpoint: ZapEndpoint): void {
     const reply = newReply()
     this.#abandoned.set(reply, endpoint)
@@ -147,7 +160,9 @@ class Host {
     }
   }
 
-  /** Nobody comes in until there is another one; and whoever relies on it must hear of it. */
+  /**
+   * Handles the end of the worker. No client is accepted until there is a new agent, so this emits a warning.
+   */
   #end(reason: unknown): void {
     if (this.#told) return
     this.#told = true
@@ -162,8 +177,8 @@ function warn(message: string): void {
 }
 
 /**
- * Waits for a reply, no longer than `milliseconds`. The news of the reply before this one, in the same memory, can come
- * late and wake who waits; so only what is there counts.
+ * Waits up to `milliseconds` for a reply; returns whether it has arrived. A late notification for the
+ * previous reply in the same memory can end the wait, so only the stored flag is trusted.
  */
 export function isDone(reply: Int32Array<SharedArrayBuffer>, milliseconds: number): boolean {
   Atomics.wait(reply, DONE, 0, milliseconds)
@@ -193,7 +208,7 @@ export class ZapAgent {
   }
 
   /**
-   * Blocks until it is carried out, which takes microseconds.
+   * Sends a command and blocks until it is done, which takes microseconds.
    *
    * @throws {@link CzmqError} `EPIPE` when its thread has ended, `ETIMEDOUT`.
    */
@@ -201,12 +216,12 @@ export class ZapAgent {
     this.#host.order(this.#id, command)
   }
 
-  /** {@link order}, without waiting for it, and whether or not it was closed. */
+  /** Like {@link order}, but does not wait, and may be called after the agent was closed. */
   tell(command: AgentCommand): void {
     this.#host.tell(this.#id, command)
   }
 
-  /** Ends it, and its endpoint is free; again, it does nothing. */
+  /** Closes the agent and frees its endpoint. Further calls do nothing. */
   close(): void {
     if (this.#closed) return
     this.#closed = true
@@ -214,7 +229,7 @@ export class ZapAgent {
     this.#endpoint.close()
   }
 
-  /** It need not be there any more. */
+  /** Sends the command `close`. It is not an error if the thread has already ended. */
   #finish(): void {
     try {
       this.#host.order(this.#id, { do: 'close' })
@@ -232,15 +247,15 @@ export class ZapAgent {
 }
 
 /**
- * Opens an agent for a 0MQ context, which must live until it is closed: the agent, or errno. `EADDRINUSE` says that the
- * context has one already.
+ * Opens an agent for a ZeroMQ context, which must outlive the agent. Returns the agent, or errno:
+ * `EADDRINUSE` if the context already has an agent.
  *
  * @throws {@link CzmqError} `EPIPE` when its thread ends while it starts, `ETIMEDOUT`.
  */
 export function openAgent(context: Pointer, link: AgentLink | null = null): ZapAgent | number {
   if (host?.ended) host = undefined
   if (!host && !hasRoomForWorker()) return lastErrno()
-  // First, because Node may refuse a thread, and an endpoint would hold up the end of the context
+  // Start the thread first: if Node refuses it, an open endpoint would keep the context from terminating
   host ??= new Host()
   const endpoint = ZapEndpoint.open(context)
   if (typeof endpoint === 'number') return endpoint
@@ -251,7 +266,9 @@ export function openAgent(context: Pointer, link: AgentLink | null = null): ZapA
   return errno
 }
 
-/** One that is given up must not have the endpoint afterwards. */
+/**
+ * Sends the command `open`. If that throws, the agent is abandoned, so that it does not keep the endpoint.
+ */
 function opened(host: Host, id: number, endpoint: ZapEndpoint, link: AgentLink | null): number {
   try {
     return host.order(id, { do: 'open', lent: endpoint.lent, link }, link ? [link.port] : [])

@@ -7,19 +7,19 @@ import { isLent, type Lent, lend, takeBack } from './thread-end.ts'
 import { ZAP_ENDPOINT } from './zap-address.ts'
 
 /**
- * Where libzmq asks in one context. The thread that opens an agent makes it, and the agent's thread uses it. Should that
- * thread end, it stays bound and does not answer: where nobody is asked, libzmq lets in whoever comes; where there is no
- * answer, nobody.
+ * The ZAP endpoint of one context. The thread that opens an agent creates it, and the agent's thread uses it.
+ * If the agent's thread ends, the endpoint stays bound: libzmq accepts every client if there is no endpoint,
+ * but no client if the endpoint does not reply.
  */
 export class ZapEndpoint {
-  /** What the agent's thread gets. */
+  /** The socket, as it is passed to the agent's thread. */
   readonly lent: Lent
 
   private constructor(lent: Lent) {
     this.lent = lent
   }
 
-  /** The endpoint, bound; or errno. */
+  /** Binds the endpoint; returns errno on failure. */
   static open(context: Pointer): ZapEndpoint | number {
     const socket = hasDescriptors() ? native.zmq_socket(context, ROUTER) : null
     if (!socket) return lastErrno()
@@ -31,7 +31,10 @@ export class ZapEndpoint {
     return errno
   }
 
-  /** Once the agent does not use it any more, or its thread has ended. Unbinding frees it at once, which closing does not. */
+  /**
+   * Closes the endpoint. Call it after the agent has stopped using it, or its thread has ended. It unbinds
+   * first, because closing alone does not free the address at once.
+   */
   close(): void {
     if (isLent(this.lent)) native.zmq_unbind(this.lent.socket, ZAP_ENDPOINT)
     takeBack(this.lent)

@@ -378,8 +378,8 @@ export abstract class Socket {
 }
 
 /**
- * Gets the property `events` from `events/observer.ts`, which imports this module. Extending `Socket` itself from there makes
- * TypeScript 7 lose its `[Symbol.dispose]`.
+ * `events/observer.ts`, which imports this module, adds the property `events` to this interface. If it
+ * extended `Socket` directly, TypeScript 7 would lose the class's `[Symbol.dispose]`.
  */
 // biome-ignore lint/suspicious/noEmptyInterface: another module adds the member
 export interface Observable {}

@@ -16,12 +16,12 @@ export type OptionValue = number | boolean | string | Buffer | null
 
 const UNSET_KEY = '0'.repeat(KEY_TEXT_SIZE - 1)
 
-/** Whether libzmq does not tell the option, so that what was set has to be remembered. */
+/** Whether libzmq cannot read the option, so that the value that was set has to be remembered. */
 export function mustRemember({ access, unreadable }: SocketOption): boolean {
   return access === 'w' || unreadable === true
 }
 
-/** What an option is before it is set, where libzmq does not tell it. */
+/** Returns the default of an option that libzmq cannot read. */
 export function initialValue({ option, initial }: Property): OptionValue {
   return option.type === 'flag' ? initial === true : null
 }
@@ -53,7 +53,7 @@ function readText(pointer: Pointer, name: string, { option, binary }: Property):
   return option.type === 'key' && text === UNSET_KEY ? null : text
 }
 
-/** Writes an option to libzmq; answers what it is now. */
+/** Writes an option to libzmq, and returns its new value. */
 export function write(pointer: Pointer, name: string, property: Property, value: unknown): OptionValue {
   const { option, names } = property
   if (option.type === 'flag' && typeof value !== 'boolean') throw invalidType(name, 'a boolean', value)
@@ -65,7 +65,7 @@ export function write(pointer: Pointer, name: string, property: Property, value:
 
 const KEY_SIZE = 32
 
-/** What zeromq.js accepts, too: bytes for text, and a key as its 32 bytes. */
+/** Converts the other forms that zeromq.js accepts: bytes instead of a string, and a key as 32 bytes. */
 function coerced(name: string, { type }: SocketOption, value: unknown): unknown {
   if (!types.isUint8Array(value) || (type !== 'text' && type !== 'key')) return value
   const bytes = Buffer.from(copyOf(value))

@@ -4,17 +4,19 @@ import { socketOptions as c, type SocketOption } from '../../raw/io/socket-optio
 /** A socket option as a property. */
 export interface Property {
   readonly option: SocketOption
-  /** It does not wait for the next bind or connect. */
+  /** Whether a change applies at once, and not only from the next bind or connect. */
   readonly appliesImmediately?: true
-  /** `null` is given to libzmq; without it a value that was set cannot be unset. */
+  /** Whether libzmq accepts `null`. If not, the option cannot be unset once it has a value. */
   readonly canUnset?: true
-  /** The values by their numbers. */
+  /** The names of the values, indexed by their numbers. */
   readonly names?: readonly (string | null)[]
-  /** What it is before it is set, where libzmq does not tell it and it is not off. */
+  /** Whether a flag that libzmq cannot read is true by default. */
   readonly initial?: true
-  /** The mechanism of authentication that it belongs to: under another one it has no value. */
+  /**
+   * The security mechanism that the option belongs to. With any other mechanism, the option reads as null.
+   */
   readonly mechanism?: number
-  /** Bytes that are shown as they are, not as text. */
+  /** Whether the value is returned as bytes instead of a string. */
   readonly binary?: true
 }
 
@@ -29,7 +31,7 @@ const later = {
   topicsCount: { number: 116, type: 'int', access: 'r', optional: true },
 } as const satisfies Record<string, SocketOption>
 
-/** What every socket has. */
+/** The options of every socket. */
 export const generalProperties = {
   linger: { option: c.linger, appliesImmediately: true },
   affinity: { option: c.affinity },
@@ -100,7 +102,7 @@ export const generalProperties = {
   wssTrustSystem: { option: c.wss_trust_system },
 } as const satisfies Record<string, Property>
 
-/** What only some classes have. */
+/** The options that only some socket classes have. */
 export const classProperties = {
   receiveBufferSize: { option: c.rcvbuf },
   receiveHighWaterMark: { option: c.rcvhwm, appliesImmediately: true },

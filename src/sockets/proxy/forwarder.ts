@@ -33,7 +33,7 @@ function receive(message: Message, from: Core): number {
   if (size >= 0) return size
   const errno = lastErrno()
   const code = errnoName(errno)
-  // The last two: sockets of this type never receive, or it is not their turn
+  // ENOTSUP: this socket type never receives. EFSM: the socket has to send first
   if (code === 'EAGAIN' || code === 'EFSM' || code === 'ENOTSUP') return -1
   throw failureOf(errno, 'zmq_msg_recv')
 }
@@ -46,23 +46,25 @@ function send(message: Message, to: Core, flags: number): boolean {
   throw failureOf(errno, 'zmq_msg_send')
 }
 
-/** What the socket has taken from libzmq and not handed out. From now on it takes one whole message at a time. */
+/**
+ * Takes the messages that the socket has read ahead, and limits it to reading one whole message at a time.
+ */
 function takeAhead(receiver: Receiver): ReceivedMessage[] {
   const ahead: ReceivedMessage[] = []
   receiver.prefetchLimit = 1
   try {
-    // The first may be one that was begun; the call that ends it takes nothing else
+    // The first message may be partly received; the call that completes it reads nothing else
     do {
       const next = receiver.takeUntraced()
       if (next) ahead.push(next)
     } while (receiver.hasMessage)
   } catch {
-    // Sockets of this type never receive, or it is not their turn
+    // This socket type never receives, or the socket has to send first
   }
   return ahead
 }
 
-/** One way through a proxy. Frames are handed on inside libzmq: JavaScript neither sees nor copies them. */
+/** One direction of a proxy. Frames are forwarded inside libzmq: JavaScript neither sees nor copies them. */
 export class Forwarder {
   readonly traffic: Traffic = { messages: 0, bytes: 0 }
   readonly #from: Core
@@ -70,10 +72,10 @@ export class Forwarder {
   readonly #capture: Core | null
   /** Messages that the socket took from libzmq before the proxy began. */
   readonly #ahead: ReceivedMessage[]
-  /** The frame on its way. */
+  /** The frame being forwarded. */
   readonly #message = newMessage()
   readonly #copy = newMessage()
-  /** The size of the frame on its way when there was no room for it, else -1. */
+  /** The size of the frame that was received but could not be sent yet; -1 if there is no such frame. */
   #held = -1
 
   constructor(from: Internals, to: Internals, capture: Internals | null) {
@@ -91,17 +93,19 @@ export class Forwarder {
     }
   }
 
-  /** Whether there are messages of which libzmq knows no more. */
+  /** Whether messages were received from libzmq but not yet forwarded. */
   get hasAhead(): boolean {
     return this.#ahead.length > 0 || this.#held >= 0
   }
 
-  /** Whether it may move more in this turn. */
+  /** Whether more messages may be forwarded in this event loop iteration. */
   get hasBudget(): boolean {
     return this.#from.hasBudget
   }
 
-  /** Moves messages while there are any that can be sent, as many as this turn allows: whether there was one. */
+  /**
+   * Forwards messages until a socket would block or the budget is used up. Returns whether it forwarded any.
+   */
   move(): boolean {
     let moved = false
     while (this.hasBudget && this.#canCapture && this.#moveOne()) {
@@ -123,7 +127,10 @@ export class Forwarder {
     return true
   }
 
-  /** To ask first whether there is room would cost more than the rest, so a frame for which there is none waits here. */
+  /**
+   * Forwards one message. If sending would block, its first frame is kept here; checking beforehand would
+   * cost more than forwarding.
+   */
   #moveFrames(): number {
     let size = this.#held >= 0 ? this.#held : receive(this.#message, this.#from)
     this.#held = -1
@@ -141,7 +148,10 @@ export class Forwarder {
     return size
   }
 
-  /** Sends a frame and shows a copy; false when there is no room, which only the first of a message can meet. */
+  /**
+   * Sends a frame, and a copy to the capture socket. Returns false if sending would block, which can happen
+   * only for the first frame of a message.
+   */
   #pass(more: boolean): boolean {
     const flags = more ? DONTWAIT | SNDMORE : DONTWAIT
     if (this.#capture) C.zmq_msg_copy(this.#copy, this.#message)

@@ -10,15 +10,18 @@ export type { Traffic } from './forwarder.ts'
 
 /** Options of a {@link Proxy}. */
 export interface ProxyOptions {
-  /** Gets a copy of every message that passes, of either direction. It must be bound or connected; it stays open. */
+  /**
+   * A socket that is sent a copy of every message, in both directions. It must be bound or connected, and the
+   * proxy does not close it.
+   */
   capture?: Socket | undefined
 }
 
 /** The traffic through a socket of a proxy. */
 export interface ProxyTraffic {
-  /** From its peers. */
+  /** The traffic from the socket's peers. */
   received: Traffic
-  /** To its peers. */
+  /** The traffic to the socket's peers. */
   sent: Traffic
 }
 
@@ -74,12 +77,12 @@ export class Proxy<F extends Socket = Socket, B extends Socket = Socket> {
     this.#backEnd = backEnd
   }
 
-  /** One of its sockets. */
+  /** The front-end socket. */
   get frontEnd(): F {
     return this.#frontEnd
   }
 
-  /** The other one. */
+  /** The back-end socket. */
   get backEnd(): B {
     return this.#backEnd
   }

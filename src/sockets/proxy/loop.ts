@@ -11,9 +11,10 @@ export interface Ends {
 }
 
 /**
- * A proxy at work, until one of its sockets is closed or fails. It works on the event loop, 512 messages in each direction at a time, and not on a
- * thread. So two threads never use one socket, exit needs nothing special, and capture, pause and statistics need no protocol. Frames stay inside
- * libzmq; JavaScript does not copy them.
+ * A running proxy, until one of its sockets is closed or fails. It runs on the event loop instead of a
+ * thread, and forwards 512 messages in each direction at a time. So two threads never use one socket, exit
+ * needs no special handling, and capture, pause and statistics need no protocol. Frames stay inside libzmq;
+ * JavaScript does not copy them.
  */
 export class ProxyLoop implements WaitQueue {
   readonly done: Promise<void>
@@ -39,7 +40,7 @@ export class ProxyLoop implements WaitQueue {
     for (const { core } of this.#sockets) core.add(this)
   }
 
-  /** What went from the front-end to the back-end, and the other way. */
+  /** The traffic from the front-end to the back-end, and in the opposite direction. */
   get traffic(): { forth: Traffic; back: Traffic } {
     return { forth: this.#forth.traffic, back: (this.#back ?? this.#forth).traffic }
   }
@@ -53,7 +54,10 @@ export class ProxyLoop implements WaitQueue {
     return this.#ended
   }
 
-  /** Moves what there is, and waits for more: on all sockets, because one that was full may have room again. */
+  /**
+   * Forwards the available messages, and then waits on all sockets, because a full socket may become writable
+   * again.
+   */
   serve(): void {
     if (!this.waiting) return
     try {
@@ -65,7 +69,10 @@ export class ProxyLoop implements WaitQueue {
     for (const { core } of this.#sockets) core.wait()
   }
 
-  /** Nothing moving once may be chance: a socket was ready and is not any more. */
+  /**
+   * Forwards until no direction is ready, or two rounds in a row move nothing. One such round may be chance:
+   * a socket can stop being ready.
+   */
   #moveAll(): void {
     for (let idle = 0; idle < 2; ) {
       const ready = this.#ready
@@ -75,8 +82,8 @@ export class ProxyLoop implements WaitQueue {
   }
 
   /**
-   * The ways that are open. Each socket is asked once and after everything else, because asking takes in what its
-   * descriptor would tell: a change that nobody looks at is never heard of again.
+   * The directions that can forward now. Each socket's events are read once, after all other calls. Reading
+   * them clears the descriptor, so a change that is ignored here would never be reported again.
    */
   get #ready(): Forwarder[] {
     const front = this.#ends.front.core.events()

@@ -1,35 +1,72 @@
 // The programs of the dashboard's benchmark: `nameserver`, `services NAMESERVER FIRST LAST` and `gateway NAMESERVER`.
-// Each prints an address, replies to each line of its input with its CPU time in milliseconds, and ends with its input.
+// `nameserver curve` makes all of them use CURVE. Each prints an address, and ends with its input. Each line of the input is
+// a command, or empty; the reply is the program's CPU time in milliseconds.
 
 import { createInterface } from 'node:readline'
-import { Context, Daemon, Nameserver } from '@czmq/remote'
+import { Context, Daemon, Nameserver, type Remote } from '@czmq/remote'
 import { HttpGateway } from '@czmq/remote/http'
+import { Certificate, context } from 'czmq'
+
+type Worker = Record<string, () => string>
 
 const METHODS = ['create', 'read', 'update', 'remove', 'list']
+const ADDRESS = 'tcp://127.0.0.1:*'
+/** The command `fail` affects one in so many instances. */
+const FAILING = 50
+/** The calls of a second are made in so many batches. */
+const BATCHES = 10
+
+const [role, nameserver = '', first, last] = process.argv.slice(2)
+const curve =
+  nameserver === 'curve' || nameserver.includes('#') ? { certificate: Certificate.generate() } : {}
+const proxies: Remote<Worker>[] = []
+let isFailing = false
+
+function workerOf(index: number): Worker {
+  const run = (): string => {
+    if (isFailing && index % FAILING === 1) throw new Error('The database does not respond')
+    return 'done'
+  }
+  return Object.fromEntries(METHODS.map((each) => [each, run]))
+}
 
 /** Daemons with a port each, whose methods have all been called. */
-async function services(nameserver: string, first: number, last: number): Promise<string> {
-  const object = Object.fromEntries(METHODS.map((each) => [each, () => each]))
-  for (let index = first; index <= last; index++) {
+async function services(): Promise<string> {
+  const client = new Context({ timeout: 60_000, connectTimeout: 60_000, heartbeat: { interval: 0 } })
+  for (let index = Number(first); index <= Number(last); index++) {
     const about = { service: `/worker/${index}`, metadata: [`rack-${index % 20}`], metrics: true }
-    const daemon = await Daemon.start({ address: 'tcp://127.0.0.1:*', nameserver, ...about })
-    daemon.provide('com.foo.worker', object)
-    await using client = new Context({ timeout: 60_000, connectTimeout: 60_000 })
-    const proxy = client.connect<typeof object>(daemon.address, 'com.foo.worker')
+    const daemon = await Daemon.start({ address: ADDRESS, nameserver, ...about, ...curve })
+    daemon.provide('com.foo.worker', workerOf(index))
+    const proxy = client.connect<Worker>(withKey(daemon.address), 'com.foo.worker')
     await Promise.all([daemon.registered, ...METHODS.map(async (each) => proxy[each]?.())])
+    proxies.push(proxy)
   }
   return nameserver
 }
 
-async function gateway(nameserver: string): Promise<string> {
-  return (await HttpGateway.start({ context: new Context({ nameserver }) })).url
+function withKey(address: string): string {
+  return curve.certificate ? `${address}#${curve.certificate.publicKey}` : address
 }
 
-const [role, nameserver = '', first, last] = process.argv.slice(2)
-if (role === 'nameserver') console.log((await Nameserver.start({ address: 'tcp://127.0.0.1:*' })).address)
-else if (role === 'services') console.log(await services(nameserver, Number(first), Number(last)))
-else console.log(await gateway(nameserver))
-for await (const _ of createInterface({ input: process.stdin })) {
+/** Calls each daemon once a second, with one method after the other. */
+function callAll(): void {
+  let batch = 0
+  setInterval(() => {
+    const method = METHODS[Math.floor(++batch / BATCHES) % METHODS.length] ?? ''
+    const due = proxies.filter((_, index) => index % BATCHES === batch % BATCHES)
+    void Promise.allSettled(due.map(async (each) => each[method]?.()))
+  }, 1000 / BATCHES)
+}
+
+// As `czmq-remote http` does
+context.maxSockets = 10_000
+if (role === 'services') console.log(await services())
+else if (role === 'gateway')
+  console.log((await HttpGateway.start({ context: new Context({ nameserver, ...curve }) })).url)
+else console.log(withKey((await Nameserver.start({ address: ADDRESS, ...curve })).address))
+for await (const command of createInterface({ input: process.stdin })) {
+  if (command === 'call') callAll()
+  if (command === 'fail') isFailing = true
   const { user, system } = process.cpuUsage()
   console.log((user + system) / 1000)
 }

@@ -63,7 +63,7 @@ export interface ContextOptions {
   /** Where those are who name the services: it connects to none that they would not reach. @internal */
   reach?: NetworkScope
   /** Is told when a connection broke, and when a service has ended. @internal */
-  lost?: () => void
+  lost?: (endpoint: string) => void
 }
 
 const DURATION: Kind = {

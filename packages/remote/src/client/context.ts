@@ -85,7 +85,7 @@ export class Context {
    * A context with the same options, token and hooks, and with its own connections and sessions. It looks up names over the
    * connections of this one. @internal
    */
-  sibling(changes: Pick<ContextOptions, 'heartbeat'> = {}): Context {
+  sibling(changes: Pick<ContextOptions, 'heartbeat' | 'lost'> = {}): Context {
     this.#checkOpen()
     const { nameserver: _, ...options } = this.#options
     const made = new Context({ ...options, ...changes })
@@ -229,7 +229,7 @@ export class Context {
       introductions: this.#introductions,
       handshake: this.#options.handshake,
       opening: (channel) => this.#keep(id, channel),
-      lost: this.#options.lost,
+      lost: () => this.#options.lost?.(endpoint),
     })
     if (this.#channels.size >= MOST_IDLE) this.#forgetIdle()
     this.#channels.set(id, made)

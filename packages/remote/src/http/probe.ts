@@ -3,7 +3,7 @@
 import type { Context } from '../client/context.ts'
 import { call, ping } from '../client/proxy.ts'
 import type { Remote } from '../client/remote-types.ts'
-import { ConnectionLost, RemoteError, ServiceNotAvailable, Timeout } from '../common/errors.ts'
+import { BadRequest, ConnectionLost, RemoteError, ServiceNotAvailable, Timeout } from '../common/errors.ts'
 import { LATENCY_BUCKETS, METRICS, type MethodMetrics } from '../services/metrics.ts'
 import type { NameRecord } from '../services/nameserver-api.ts'
 import { FULL } from '../transport/client-socket.ts'
@@ -34,15 +34,22 @@ export async function proxyAt<T extends object>(
   return call(proxy, { timeout: PROBE_TIMEOUT, retries: 0 }) as Remote<T>
 }
 
+interface MetricsApi {
+  read(onFailures?: () => void): unknown
+}
+
 /** Asks the instance of a record. It keeps its proxy while there are replies; after a failure, it chooses an address again. */
 export class Prober {
   readonly #context: Context
   readonly #record: NameRecord
-  #proxy: Remote<{ read(): unknown }> | null = null
+  #onFailures: (() => void) | undefined
+  #proxy: Remote<MetricsApi> | null = null
 
-  constructor(context: Context, record: NameRecord) {
+  /** @param onFailures - The instance calls it when calls begin to fail, at most once after each probe. */
+  constructor(context: Context, record: NameRecord, onFailures?: () => void) {
     this.#context = context
     this.#record = record
+    this.#onFailures = onFailures
   }
 
   /** Never rejects. */
@@ -51,13 +58,25 @@ export class Prober {
     if (!hasMetrics && this.#record.boot === '')
       return { up: null, methods: null, reason: 'No daemon has registered it, so its protocol is unknown' }
     try {
-      this.#proxy ??= await proxyAt<{ read(): unknown }>(this.#context, this.#record, METRICS)
-      if (hasMetrics) return checked(await this.#proxy.read())
+      this.#proxy ??= await proxyAt<MetricsApi>(this.#context, this.#record, METRICS)
+      if (hasMetrics) return checked(await this.#read(this.#proxy))
       await ping(this.#proxy)
       return { up: true, methods: null }
     } catch (error) {
       this.#proxy = null
       return failed(error, hasMetrics)
+    }
+  }
+
+  async #read(proxy: Remote<MetricsApi>): Promise<unknown> {
+    if (!this.#onFailures) return proxy.read()
+    try {
+      return await proxy.read(this.#onFailures)
+    } catch (error) {
+      if (!(error instanceof BadRequest)) throw error
+      // Older daemons take no argument
+      this.#onFailures = undefined
+      return proxy.read()
     }
   }
 }

@@ -1,8 +1,10 @@
-import { CODES } from '../common/errors.ts'
+import { BadRequest, CODES } from '../common/errors.ts'
 import { isPromise } from '../common/realms.ts'
+import { current } from '../interface/call-context.ts'
 import { method, provides } from '../interface/expose.ts'
 import type { Hook, Invocation } from '../interface/invocation.ts'
 import type { Header } from '../protocol/messages.ts'
+import { FailureWatch } from './failure-watch.ts'
 
 /** The interface by which a daemon's metrics are read. */
 export const METRICS = 'org.czmq.metrics'
@@ -32,15 +34,23 @@ export interface MethodMetrics {
 @provides(METRICS)
 export class Metrics {
   readonly #methods = new Map<string, MethodMetrics>()
+  readonly #failures = new FailureWatch()
   readonly #isKnown: (interfaceName: string, method: string) => boolean
 
   constructor(isKnown: (interfaceName: string, method: string) => boolean) {
     this.#isKnown = isKnown
   }
 
-  /** What was counted, for peers and for {@link Daemon.metrics}. */
-  @method({ args: [], idempotent: true })
-  read(): MethodMetrics[] {
+  /**
+   * What was counted, for peers and for {@link Daemon.metrics}.
+   *
+   * @param onFailures - Is called once, as soon as 5% of the calls after this one have failed. It replaces the earlier function of
+   *   the same session.
+   */
+  @method({ args: ['onFailures?'], idempotent: true })
+  read(onFailures?: () => unknown): MethodMetrics[] {
+    if (typeof onFailures === 'function') this.#failures.add(current(), onFailures)
+    else if (onFailures !== undefined) throw new BadRequest('onFailures must be a function')
     return [...this.#methods.values()].map((each) => ({
       ...each,
       errors: { ...each.errors },
@@ -56,12 +66,12 @@ export class Metrics {
     try {
       const result = next()
       if (!isPromise(result)) {
-        record(counted, begin)
+        this.#record(counted, begin)
         return result
       }
       return this.#later(counted, begin, result)
     } catch (error) {
-      record(counted, begin, codeOf(error))
+      this.#record(counted, begin, codeOf(error))
       throw error
     }
   }
@@ -71,18 +81,33 @@ export class Metrics {
     const name = (header.object ?? header.on) === undefined ? textOf(header.interface) : null
     const counted = this.#of({ interface: name, method: textOf(header.method) })
     counted.inFlight++
-    record(counted, performance.now() - waited, codeOf(error))
+    this.#record(counted, performance.now() - waited, codeOf(error))
   }
 
   async #later(counted: MethodMetrics, begin: number, result: Promise<unknown>): Promise<unknown> {
     try {
       const value = await result
-      record(counted, begin)
+      this.#record(counted, begin)
       return value
     } catch (error) {
-      record(counted, begin, codeOf(error))
+      this.#record(counted, begin, codeOf(error))
       throw error
     }
+  }
+
+  /** Counts a call that has ended; `code` is that of its error. */
+  #record(counted: MethodMetrics, begin: number, code?: number): void {
+    const seconds = (performance.now() - begin) / 1000
+    counted.inFlight--
+    counted.calls++
+    counted.seconds += seconds
+    const found = LATENCY_BUCKETS.findIndex((limit) => seconds <= limit)
+    const index = found === -1 ? LATENCY_BUCKETS.length : found
+    counted.buckets[index] = (counted.buckets[index] ?? 0) + 1
+    if (code !== undefined) counted.errors[code] = (counted.errors[code] ?? 0) + 1
+    if (counted.interface === METRICS) return
+    if (code === undefined) this.#failures.countSuccess()
+    else this.#failures.countFailure()
   }
 
   /** Callers make up names of methods: those share an entry. */
@@ -105,18 +130,6 @@ function textOf(value: unknown): string {
 function newMetrics([name = '', called = '']: readonly string[]): MethodMetrics {
   const buckets = new Array<number>(LATENCY_BUCKETS.length + 1).fill(0)
   return { interface: name, method: called, calls: 0, errors: {}, inFlight: 0, seconds: 0, buckets }
-}
-
-/** Counts a call that has ended; `code` is that of its error. */
-function record(counted: MethodMetrics, begin: number, code?: number): void {
-  const seconds = (performance.now() - begin) / 1000
-  counted.inFlight--
-  counted.calls++
-  counted.seconds += seconds
-  const found = LATENCY_BUCKETS.findIndex((limit) => seconds <= limit)
-  const index = found === -1 ? LATENCY_BUCKETS.length : found
-  counted.buckets[index] = (counted.buckets[index] ?? 0) + 1
-  if (code !== undefined) counted.errors[code] = (counted.errors[code] ?? 0) + 1
 }
 
 /** Users' codes are theirs, and there may be many. */

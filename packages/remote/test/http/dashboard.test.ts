@@ -2,7 +2,18 @@ import assert from 'node:assert/strict'
 import { Certificate } from 'czmq'
 import type { InstanceRow, Reply, Views } from '../../src/http/dashboard/views.ts'
 import { HttpGateway, type HttpGatewayOptions } from '../../src/http.ts'
-import { Busy, Context, call, type Daemon, type DaemonOptions, Nameserver, TABLES } from '../../src/index.ts'
+import {
+  BadRequest,
+  Busy,
+  Context,
+  call,
+  type Daemon,
+  type DaemonOptions,
+  METRICS,
+  Nameserver,
+  TABLES,
+} from '../../src/index.ts'
+import { LATENCY_BUCKETS } from '../../src/services/metrics.ts'
 import { TestBed } from '../../src/testing.ts'
 import { until } from '../helpers/opened.ts'
 
@@ -88,6 +99,30 @@ describe('the data of the dashboard', () => {
       view?.methods.map(({ method, errors }) => [method, errors.map(({ name }) => name)]),
       [['run', ['BUSY']]],
     )
+  })
+
+  it('reads the metrics of an older daemon, which takes no listener', async () => {
+    const methods = [
+      {
+        interface: 'com.foo.a',
+        method: 'run',
+        calls: 7,
+        errors: {},
+        inFlight: 0,
+        seconds: 1,
+        buckets: [7, ...LATENCY_BUCKETS.map(() => 0)],
+      },
+    ]
+    let refused = 0
+    const read = (...args: unknown[]): unknown => {
+      if (args.length === 0) return methods
+      refused++
+      throw new BadRequest(`Method 'read' takes at most 0 arguments, got 1`)
+    }
+    await start('/old', { 'com.foo.a': { run: () => 1 }, [METRICS]: { read } }, { metrics: false })
+    await open()
+    await until(async () => (await rows())[0]?.figures?.rate === 0)
+    assert.deepEqual([(await rows())[0]?.figures?.calls, refused], [7, 1])
   })
 
   it('follows an instance to its new address', async () => {

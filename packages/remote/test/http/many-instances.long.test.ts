@@ -3,9 +3,42 @@ import { once } from 'node:events'
 import { type AddressInfo, createServer } from 'node:net'
 import { join } from 'node:path'
 import { Certificate } from 'czmq'
+import type { Reply } from '../../src/http/dashboard/views.ts'
+import { HttpGateway } from '../../src/http.ts'
 import { Nameserver } from '../../src/index.ts'
-import { opened } from '../helpers/opened.ts'
+import { opened, until } from '../helpers/opened.ts'
 import { typescript } from '../helpers/programs.ts'
+
+describe('the dashboard with many instances', function () {
+  this.timeout(120_000)
+  const { also, context, daemon } = opened()
+
+  it('marks a killed instance and a failing one long before their turn', async () => {
+    const nameserver = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 0 })).address
+    const client = context({ nameserver })
+    const killed = also(typescript(join(import.meta.dirname, 'killed-service.ts'), [nameserver, '/z/killed']))
+    const failing = await daemon({ nameserver, service: '/z/failing', metrics: true, grace: 0 })
+    failing.provide('com.foo.x', { run: () => Promise.reject(new Error('no')) })
+    // These are asked before the other two, and 1,000 instances take 20 s
+    for (let index = 0; index < 1000; index++)
+      await client
+        .nameserver()
+        .register('tcp://127.0.0.1:1', ['com.foo.a'], `/a/${index}`, { lease: 600_000 })
+    await Promise.all([killed.says(), failing.registered])
+    const { url } = also(await HttpGateway.start({ context: client, grace: 0 }))
+    const states = async (): Promise<Reply<'summary'>['summary']['states']> =>
+      ((await (await fetch(`${url}dashboard/summary`)).json()) as Reply<'summary'>).summary.states
+    await until(async () => (await states()).up === 2)
+    const begin = performance.now()
+    await killed.close()
+    await assert.rejects(async () => client.connect<{ run(): void }>(failing.address, 'com.foo.x').run())
+    await until(async () => {
+      const { down, failing } = await states()
+      return down === 1 && failing === 1
+    })
+    assert(performance.now() - begin < 10_000)
+  })
+})
 
 describe('the command czmq-remote http', function () {
   this.timeout(120_000)

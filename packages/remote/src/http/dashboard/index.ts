@@ -16,15 +16,14 @@ export class Dashboard {
 
   constructor(context: Context, exposure: Exposure, health: Health) {
     this.#monitor = new Monitor(context, exposure, health)
-    const { instances } = this.#monitor
     this.#views = {
       summary: () => null,
-      instances: (query) => overview([...instances.values()], query, exposure),
+      instances: (query) => overview(this.#monitor.instances, query, exposure),
       instance: (query) => {
-        const instance = instances.get(query.get('name') ?? '')
+        const instance = this.#monitor.get(query.get('name') ?? '')
         return instance ? instanceView(instance, exposure) : null
       },
-      table: (query) => tableView([...instances.values()], query.get('title') ?? '', query),
+      table: (query) => tableView(this.#monitor.instances, query.get('title') ?? '', query),
     }
   }
 
@@ -34,7 +33,7 @@ export class Dashboard {
     await this.#monitor.view()
     const { instances, hasNameserver } = this.#monitor
     const view = this.#views[name as keyof Views](query)
-    return { summary: summaryOf([...instances.values()], hasNameserver), view }
+    return { summary: summaryOf(instances, hasNameserver), view }
   }
 
   close(): Promise<void> {

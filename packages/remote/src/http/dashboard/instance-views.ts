@@ -19,6 +19,8 @@ import {
 
 /** The most points of a small chart, and of a large one. */
 const [SMALL, LARGE] = [60, 300]
+/** Milliseconds between two requests to an instance that a viewer has opened, and to one in the rows of an overview. */
+const [OPENED, LISTED] = [1000, 5000]
 const CODE_NAMES: ReadonlyMap<string, string> = new Map(
   Object.entries(CODES).map(([name, code]) => [String(code), name]),
 )
@@ -36,7 +38,7 @@ export function summaryOf(instances: readonly Instance[], hasNameserver: boolean
   return summary
 }
 
-/** The overview: by state and name, or by the measure that the query names in `sort`, highest first. */
+/** The overview: by state, or by the measure that the query names in `sort`, highest first; then in the given order. */
 export function overview(
   instances: readonly Instance[],
   query: URLSearchParams,
@@ -48,9 +50,12 @@ export function overview(
     measure ? -(series.figures?.[measure] ?? -1) : STATES.indexOf(state)
   const ranked = instances
     .filter((each) => !query.get('filter') || matches(textOf(each, exposure)))
-    .map((instance) => ({ instance, rank: rankOf(instance), name: instance.record.service }))
-    .sort((one, other) => one.rank - other.rank || compareNames(one.name, other.name))
-  return sliceOf(ranked, query, ({ instance }) => rowOf(instance, SMALL))
+    .map((instance) => ({ instance, rank: rankOf(instance) }))
+    .sort((one, other) => one.rank - other.rank)
+  return sliceOf(ranked, query, ({ instance }) => {
+    instance.wantWithin(LISTED)
+    return rowOf(instance, SMALL)
+  })
 }
 
 function textOf(instance: Instance, exposure: Exposure): string {
@@ -79,6 +84,7 @@ function rowOf({ record, state, note, series }: Instance, points: number): Insta
 
 /** One instance with its methods and tables. From now on, its methods have charts. */
 export function instanceView(instance: Instance, exposure: Exposure): InstanceView {
+  instance.wantWithin(OPENED)
   instance.detailedUntil = performance.now() + HISTORY
   const methods = instance.series.figures ? instance.methods.map((each) => methodRow(instance, each)) : []
   const errorsOf = ({ figures }: MethodRow): number => figures.errors ?? 0

@@ -1,5 +1,6 @@
 import type { Context } from '../../client/context.ts'
 import type { Exposure } from '../../gateway/exposure.ts'
+import { FAILING } from '../../services/failure-watch.ts'
 import { METRICS, type MethodMetrics } from '../../services/metrics.ts'
 import type { NameRecord } from '../../services/nameserver-api.ts'
 import { TABLES, type TablesApi } from '../../services/tables.ts'
@@ -9,8 +10,6 @@ import { type OfferedTable, offeredTables, shortened } from './offered-tables.ts
 import { Series } from './series.ts'
 import type { State } from './views.ts'
 
-/** From this share of errors on, an instance counts as failing. */
-const FAILING = 0.05
 /** Milliseconds between two requests for tables: at least, and for each of their rows. */
 const [TABLES_INTERVAL, ROW_INTERVAL] = [2000, 1]
 
@@ -26,6 +25,8 @@ export class Instance {
   goneAt: number | null = null
   /** When it was last asked; infinite while its reply is awaited. */
   askedAt: number = Number.NEGATIVE_INFINITY
+  /** When it should be asked, even if it is not its turn. */
+  wantedAt: number = Number.POSITIVE_INFINITY
   /** Until when there is a series for each method. For all of very many instances, these would cost too much. */
   detailedUntil = 0
   readonly #exposure: Exposure
@@ -54,8 +55,8 @@ export class Instance {
       this.methods = []
       this.tables = []
     }
+    if (routeOf(record) !== routeOf(this.#record)) this.#prober = null
     this.#record = record
-    this.#prober = null
     this.goneAt = null
   }
 
@@ -85,12 +86,20 @@ export class Instance {
     return [this.series, ...this.#methodSeries.values()]
   }
 
+  /** Has it asked again at the latest so many milliseconds after the last time, if the schedule has room. */
+  wantWithin(time: number): void {
+    if (Number.isFinite(this.askedAt)) this.wantedAt = Math.min(this.wantedAt, this.askedAt + time)
+  }
+
   /** Asks for its metrics, and for its tables if they are due. Never rejects. */
   async ask(context: Context): Promise<void> {
     const [epoch, begin] = [this.#epoch, performance.now()]
     this.askedAt = Number.POSITIVE_INFINITY
     if (begin >= this.#tablesDue) void this.#askForTables(context)
-    this.#prober ??= new Prober(context, this.#record)
+    this.wantedAt = Number.POSITIVE_INFINITY
+    this.#prober ??= new Prober(context, this.#record, () => {
+      if (this.state !== 'failing') this.wantedAt = 0
+    })
     const probed = await this.#prober.probe()
     if (epoch !== this.#epoch) return
     this.askedAt = begin
@@ -170,6 +179,11 @@ export class Instance {
       .filter(({ problems }) => problems > 0)
       .map(({ title, problems }) => `${problems} ${problems === 1 ? 'problem' : 'problems'} in ${title}`)
   }
+}
+
+/** What a {@link Prober} depends on. */
+function routeOf({ address, key, interfaces }: NameRecord): string {
+  return JSON.stringify([address, key, interfaces])
 }
 
 function idOf({ interface: name, method }: MethodMetrics): string {

@@ -4,14 +4,12 @@ import type { Exposure } from '../../gateway/exposure.ts'
 import type { NameChange } from '../../services/nameserver-api.ts'
 import type { Health } from '../health.ts'
 import { Instance } from './instance.ts'
+import { dueOf, SHORTEST_ROUND, TICK } from './schedule.ts'
 import { HISTORY } from './series.ts'
+import { compareNames } from './slices.ts'
 
 /** Milliseconds without a request after which there is no viewer any more. The page asks every second. */
 const IDLE = 4000
-/** Milliseconds between two requests to an instance: at least, and for each instance that there is. */
-const [SHORTEST_ROUND, PER_INSTANCE] = [1000, 5]
-/** Requests are sent in batches of limited size, so that calls through the gateway wait for none for long. */
-const [TICK, MOST_PER_TICK] = [100, 100]
 /** Milliseconds that the first viewer waits for the records. A watch does not report that there are none. */
 const FIRST_RECORDS = 1000
 /** With up to so many instances, all have charts for each method. With more, only those that a viewer opens. */
@@ -32,13 +30,16 @@ interface Run {
 
 /** Follows the nameserver and polls all instances: once for all viewers, and only while there are some. */
 export class Monitor {
-  /** By name. */
-  readonly instances: Map<string, Instance> = new Map()
   /** Whether a nameserver replied when it was last asked. */
   hasNameserver = true
   readonly #context: Context
   readonly #exposure: Exposure
   readonly #health: Health
+  readonly #byName = new Map<string, Instance>()
+  /** Null after a change of `#byName`. */
+  #sorted: readonly Instance[] | null = null
+  /** The endpoints whose connections have broken since the last tick. */
+  readonly #lost = new Set<string>()
   /** The instances of the run before, whose charts continue if they are still registered. */
   #earlier = new Map<string, Instance>()
   #run: Run | null = null
@@ -52,6 +53,18 @@ export class Monitor {
     this.#health = health
   }
 
+  /** In the order of their names. */
+  get instances(): readonly Instance[] {
+    this.#sorted ??= [...this.#byName.values()].sort((one, other) =>
+      compareNames(one.record.service, other.record.service),
+    )
+    return this.#sorted
+  }
+
+  get(name: string): Instance | undefined {
+    return this.#byName.get(name)
+  }
+
   /** Notes that there is a viewer. Resolves when the instances are known. */
   async view(): Promise<void> {
     this.#viewedAt = performance.now()
@@ -60,11 +73,15 @@ export class Monitor {
   }
 
   #start(): Run {
-    const client = this.#context.sibling({ heartbeat: HEARTBEAT })
+    const client = this.#context.sibling({
+      heartbeat: HEARTBEAT,
+      lost: (endpoint) => this.#lost.add(endpoint),
+    })
     const stopped = new AbortController()
     const first = new Promise<void>((resolve) => void this.#follow(stopped.signal, resolve))
     // The records of a watch arrive together, and are all read before the next event loop iteration
     const ready = Promise.race([first.then(() => setImmediate()), this.#withoutRecords(first)])
+    void ready.then(() => stopped.signal.aborted || this.#tick(client))
     return { client, stopped, ready, timer: setInterval(() => this.#tick(client), TICK) }
   }
 
@@ -91,14 +108,19 @@ export class Monitor {
 
   #apply({ type, record }: NameChange): void {
     const { service } = record
-    if (type === 'gone') this.instances.get(service)?.leave()
-    else if (!this.#exposure.hasInstance(record)) this.instances.delete(service)
+    if (type === 'gone') this.#byName.get(service)?.leave()
+    else if (!this.#exposure.hasInstance(record)) this.#delete(service)
     else {
-      const known = this.instances.get(service) ?? this.#earlier.get(service)
+      if (!this.#byName.has(service)) this.#sorted = null
+      const known = this.#byName.get(service) ?? this.#earlier.get(service)
       known?.update(record)
       this.#earlier.delete(service)
-      this.instances.set(service, known ?? new Instance(record, this.#exposure))
+      this.#byName.set(service, known ?? new Instance(record, this.#exposure))
     }
+  }
+
+  #delete(name: string): void {
+    if (this.#byName.delete(name)) this.#sorted = null
   }
 
   #tick(client: Context): void {
@@ -107,27 +129,35 @@ export class Monitor {
       void this.#stop()
       return
     }
-    if (now >= this.#roundAt + SHORTEST_ROUND) {
+    if (now >= this.#roundAt + SHORTEST_ROUND - TICK / 2) {
       this.#roundAt = now
       this.#forgetGone(now)
       void this.#checkNameserver()
     }
     client.token = this.#context.token
-    const { size } = this.instances
-    const before = now - Math.max(SHORTEST_ROUND, size * PER_INSTANCE) + TICK / 2
-    const due = [...this.instances.values()].filter((each) => each.goneAt === null && each.askedAt <= before)
-    if (due.length > MOST_PER_TICK) due.sort((one, other) => one.askedAt - other.askedAt || 0)
-    for (const each of due.slice(0, MOST_PER_TICK)) {
-      if (size <= FEW) each.detailedUntil = now + HISTORY
+    const registered = this.instances.filter(({ goneAt }) => goneAt === null)
+    for (const each of new Set([...this.#takeLost(registered), ...dueOf(registered, now)])) {
+      if (registered.length <= FEW) each.detailedUntil = now + HISTORY
       void each.ask(client)
     }
   }
 
+  /** Instances whose connections have broken do not wait for their turn. */
+  #takeLost(instances: readonly Instance[]): Instance[] {
+    if (this.#lost.size === 0) return []
+    const lost = instances.filter(
+      ({ record, askedAt }) =>
+        Number.isFinite(askedAt) && record.address.some((each) => this.#lost.has(each)),
+    )
+    this.#lost.clear()
+    return lost
+  }
+
   #forgetGone(now: number): void {
-    const gone = [...this.instances.values()].filter(({ goneAt }) => goneAt !== null)
+    const gone = this.instances.filter(({ goneAt }) => goneAt !== null)
     gone.sort((one, other) => (other.goneAt ?? 0) - (one.goneAt ?? 0))
     for (const [index, { goneAt, record }] of gone.entries())
-      if (index >= MOST_GONE || (goneAt ?? 0) < now - HISTORY) this.instances.delete(record.service)
+      if (index >= MOST_GONE || (goneAt ?? 0) < now - HISTORY) this.#delete(record.service)
   }
 
   async #stop(): Promise<void> {
@@ -136,9 +166,10 @@ export class Monitor {
     this.#run = null
     clearInterval(run.timer)
     run.stopped.abort()
-    for (const each of this.instances.values()) each.pause()
-    this.#earlier = new Map(this.instances)
-    this.instances.clear()
+    for (const each of this.instances) each.pause()
+    this.#earlier = new Map(this.#byName)
+    this.#byName.clear()
+    this.#sorted = null
     await run.client.close()
   }
 

@@ -1,0 +1,45 @@
+import assert from 'node:assert/strict'
+import { dueOf, TICK } from '../../src/http/dashboard/schedule.ts'
+
+const NEVER = Number.POSITIVE_INFINITY
+
+/** How often each instance is asked in 20 s. The first `wanted` of them always want to be asked at once. */
+function requests(count: number, wanted: number = 0): number[] {
+  const all = Array.from({ length: count }, (_, index) => ({
+    askedAt: -1000,
+    wantedAt: index < wanted ? 0 : NEVER,
+    asked: 0,
+  }))
+  for (let now = 0; now < 20_000; now += TICK)
+    for (const each of dueOf(all, now)) Object.assign(each, { askedAt: now, asked: each.asked + 1 })
+  return all.map(({ asked }) => asked)
+}
+
+describe('the schedule of the dashboard', () => {
+  it('asks each instance once a second, but only 50 a second', () => {
+    assert.deepEqual(new Set(requests(50)), new Set([20]))
+    assert.deepEqual(new Set(requests(1000)), new Set([1]))
+  })
+
+  it('asks wanted instances out of turn, within the same limit, and leaves room for the others', () => {
+    assert.deepEqual(requests(1000, 2).slice(0, 3), [20, 20, 1])
+    const counts = requests(200, 100)
+    assert.equal(
+      counts.reduce((sum, each) => sum + each),
+      1000,
+    )
+    assert(Math.min(...counts) > 0)
+  })
+
+  it('asks new instances in addition, and none whose reply is awaited', () => {
+    const all = [NEVER, ...new Array<number>(100).fill(-NEVER), ...new Array<number>(100).fill(0)]
+    const due = dueOf(
+      all.map((askedAt) => ({ askedAt, wantedAt: NEVER })),
+      5000,
+    )
+    assert.deepEqual(
+      due.map(({ askedAt }) => askedAt),
+      all.slice(1, 126),
+    )
+  })
+})

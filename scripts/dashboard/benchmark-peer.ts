@@ -1,6 +1,6 @@
-// The programs of the dashboard's benchmark: `nameserver`, `services NAMESERVER FIRST LAST` and `gateway NAMESERVER`.
-// `nameserver curve` makes all of them use CURVE. Each prints an address, and ends with its input. Each line of the input is
-// a command, or empty; the reply is the program's CPU time in milliseconds.
+// The programs of the dashboard's benchmark: `nameserver`, `services NAMESERVER FIRST LAST HEARTBEAT` and
+// `gateway NAMESERVER`. `nameserver curve` makes all of them use CURVE. Each prints an address, and ends with its input. Each
+// line of the input is a command, or empty; the reply is the program's CPU time in milliseconds.
 
 import { createInterface } from 'node:readline'
 import { Context, Daemon, Nameserver, type Remote } from '@czmq/remote'
@@ -16,7 +16,7 @@ const FAILING = 50
 /** The calls of a second are made in so many batches. */
 const BATCHES = 10
 
-const [role, nameserver = '', first, last] = process.argv.slice(2)
+const [role, nameserver = '', first, last, interval] = process.argv.slice(2)
 const curve =
   nameserver === 'curve' || nameserver.includes('#') ? { certificate: Certificate.generate() } : {}
 const proxies: Remote<Worker>[] = []
@@ -33,9 +33,10 @@ function workerOf(index: number): Worker {
 /** Daemons with a port each, whose methods have all been called. */
 async function services(): Promise<string> {
   const client = new Context({ timeout: 60_000, connectTimeout: 60_000, heartbeat: { interval: 0 } })
+  const heartbeat = { interval: Number(interval) }
   for (let index = Number(first); index <= Number(last); index++) {
     const about = { service: `/worker/${index}`, metadata: [`rack-${index % 20}`], metrics: true }
-    const daemon = await Daemon.start({ address: ADDRESS, nameserver, ...about, ...curve })
+    const daemon = await Daemon.start({ address: ADDRESS, nameserver, heartbeat, ...about, ...curve })
     daemon.provide('com.foo.worker', workerOf(index))
     const proxy = client.connect<Worker>(withKey(daemon.address), 'com.foo.worker')
     await Promise.all([daemon.registered, ...METHODS.map(async (each) => proxy[each]?.())])

@@ -1,4 +1,4 @@
-// Measures the dashboard in Chromium with many instances: `npm run benchmark:dashboard -- [INSTANCES] [--curve]`.
+// Measures the dashboard in Chromium with many instances: `npm run benchmark:dashboard -- [INSTANCES] [--curve] [--heartbeat MS]`.
 
 import { spawn } from 'node:child_process'
 import { loadavg } from 'node:os'
@@ -9,7 +9,10 @@ import { parseArgs } from 'node:util'
 import { table, whole } from '../../benchmark/measure.ts'
 import { launchBrowser, openPage } from '../../test/helpers/browser.ts'
 
-const { values, positionals } = parseArgs({ allowPositionals: true, options: { curve: { type: 'boolean' } } })
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: { curve: { type: 'boolean' }, heartbeat: { type: 'string', default: '1000' } },
+})
 const count = Number(positionals[0] ?? 1000)
 if (!Number.isInteger(count) || count < 2)
   throw new RangeError('The number of instances must be an integer of at least 2')
@@ -56,7 +59,7 @@ console.error(`Starting ${whole(count)} daemons; the measurements take about 80 
 using names = await start('nameserver', values.curve ? 'curve' : '')
 const starting = Array.from({ length: Math.ceil(count / PER_PROCESS) }, (_, index) => {
   const [first, last] = [index * PER_PROCESS + 1, Math.min(count, (index + 1) * PER_PROCESS)]
-  return start('services', names.address, String(first), String(last))
+  return start('services', names.address, String(first), String(last), values.heartbeat)
 })
 const services = await Promise.all(starting)
 console.error(`All are registered after ${whole(performance.now() / 1000)} s`)
@@ -101,10 +104,10 @@ await setTimeout(SETTLING)
 const idle = await viewed()
 await Promise.all(services.map((each) => each.send('call')))
 const busy = await viewed()
-const failing = await marked(`${whole(Math.ceil(count / FAILING))} failing`, () =>
+const failing = await marked(`${whole(Math.ceil(count / FAILING))}\u00a0failing`, () =>
   Promise.all(services.map((each) => each.send('fail'))),
 )
-const killed = await marked(`${whole(PER_PROCESS)} down`, () => services[0]?.kill())
+const killed = await marked(`${whole(PER_PROCESS)}\u00a0down`, () => services[0]?.kill())
 await page.focus('.filter')
 const typed = await when('true')
 await page.keyboard.sendCharacter(`/worker/${count}`)

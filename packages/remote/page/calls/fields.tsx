@@ -15,7 +15,7 @@ export function Fields({ method, values, change }: FieldsProps): VNode {
   const { required_arguments: required, optional_arguments: optional, schema } = method
   const types = new Map(Object.entries((schema?.arguments.properties ?? {}) as Record<string, JsonSchema>))
   const names = [...required, ...optional]
-  if (names.length === 0) return <p class="muted">It names no arguments.</p>
+  if (names.length === 0) return <p class="muted">The method declares no arguments.</p>
   return (
     <div class="fields">
       {names.map((name) => {

@@ -70,10 +70,10 @@ function Totals({ summary: { states, rate: calls, failures, inFlight } }: { summ
   return (
     <dl class="tiles">
       <Tile label="Healthy instances" value={`${count(up)} of ${count(total)}`}>
-        {notUp.map(([state, amount]) => `${count(amount)} ${state}`).join(', ') || 'no problems'}
+        {notUp.map(([state, amount]) => `${count(amount)}\u00a0${state}`).join(', ') || 'no problems'}
       </Tile>
       <Tile label="Calls a second" value={rate(calls)}>
-        in the last 10 s
+        on all instances
       </Tile>
       <Tile label="Calls in flight" value={count(inFlight)}>
         on all instances

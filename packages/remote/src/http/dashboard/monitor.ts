@@ -81,7 +81,8 @@ export class Monitor {
     const first = new Promise<void>((resolve) => void this.#follow(stopped.signal, resolve))
     // The records of a watch arrive together, and are all read before the next event loop iteration
     const ready = Promise.race([first.then(() => setImmediate()), this.#withoutRecords(first)])
-    void ready.then(() => stopped.signal.aborted || this.#tick(client))
+    // The first viewer gets its reply before the connections are opened
+    void ready.then(() => setImmediate()).then(() => stopped.signal.aborted || this.#tick(client))
     return { client, stopped, ready, timer: setInterval(() => this.#tick(client), TICK) }
   }
 

@@ -1,7 +1,7 @@
 // Checks what callers pass to engines, so a mistake is an error at its call and not one in another process.
 
 /** How errors name a value that is not what it should be. */
-function shown(value: unknown): string {
+export function shown(value: unknown): string {
   if (typeof value === 'string') return JSON.stringify(value.length > 40 ? `${value.slice(0, 40)}…` : value)
   if (value === null || typeof value !== 'object')
     return typeof value === 'function' ? 'a function' : String(value)

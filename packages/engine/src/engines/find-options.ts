@@ -43,9 +43,12 @@ export function checkFind(options: FindOptions): void {
     throw new TypeError("tags must be a list of strings, such as ['gpu']")
   if (session !== undefined && (typeof session !== 'string' || session === ''))
     throw new TypeError('session must be a name')
-  if (session !== undefined && (options.maxTasks !== undefined || options.maxMemory !== undefined))
+  if (
+    session !== undefined &&
+    (options.maxTasks !== undefined || options.maxMemory !== undefined || options.spin)
+  )
     throw new TypeError(
-      'The engines of a session cannot have maxTasks or maxMemory, because other programs use them, too',
+      'The engines of a session cannot have maxTasks, maxMemory or spin, because other programs use them, too',
     )
   for (const [name, value] of Object.entries({ connectTimeout, patience }))
     if (!(value >= 0 && value <= LONGEST))

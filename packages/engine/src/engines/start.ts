@@ -9,7 +9,7 @@ import { checkNames, type OptionNames } from '../schedule/option-names.ts'
 import type { Setup } from '../schedule/setup.ts'
 import { type AnyFunction, bound } from '../tasks/known.ts'
 import { knownFunction } from '../tasks/source.ts'
-import { checkRecord, checkText, checkTexts } from './checks.ts'
+import { checkRecord, checkText, checkTexts, shown } from './checks.ts'
 import { LinkEngines } from './link-engines.ts'
 import type { Output } from './printing.ts'
 
@@ -45,13 +45,20 @@ export interface StartOptions {
   maxTasks?: number | undefined
   /** Bytes of resident memory above which an engine is replaced after a task. Engines then get no work in advance. */
   maxMemory?: number | undefined
+  /**
+   * Microseconds that an engine polls for its next task, and this program for a result, before they sleep: a whole number
+   * from 0 (off, the default) to 10000. It shortens calls that follow each other, and costs CPU time.
+   */
+  spin?: number | undefined
 }
 
 /** More are refused: each is a process. */
 const MOST_ENGINES = 1024
+/** Microseconds, as for the sockets of czmq. */
+const LONGEST_SPIN = 10_000
 
 export const START_OPTIONS: OptionNames<StartOptions> = {
-  ...{ count: true, language: true, command: true, args: true, env: true, cwd: true },
+  ...{ count: true, language: true, command: true, args: true, env: true, cwd: true, spin: true },
   ...{ group: true, concurrency: true, output: true, setup: true, maxTasks: true, maxMemory: true },
 }
 
@@ -75,6 +82,15 @@ export function checkStart(
     throw new TypeError("output must be 'inherit', 'ignore' or a function")
   checkCommand(options)
   checkLimits(options)
+  checkSpin(options)
+}
+
+function checkSpin({ spin = 0 }: StartOptions): void {
+  if (Number.isInteger(spin) && spin >= 0 && spin <= LONGEST_SPIN) return
+  const message = `spin must be a whole number of microseconds from 0 to ${LONGEST_SPIN}, not ${shown(spin)}`
+  throw typeof spin === 'number'
+    ? Object.assign(new RangeError(message), { code: 'ERR_OUT_OF_RANGE' })
+    : Object.assign(new TypeError(message), { code: 'ERR_INVALID_ARG_TYPE' })
 }
 
 function checkLimits({ maxTasks = 1, maxMemory = 1 }: StartOptions): void {
@@ -133,12 +149,14 @@ export async function startEngines(
   const { language = 'node', command, args, env, cwd, concurrency = 1, output = 'inherit', threads } = options
   const { setup, maxTasks, maxMemory } = options
   const watchesMemory = maxMemory === undefined ? undefined : true
-  const own: EngineOptions = { language, command, args, env, cwd, concurrency, threads, watchesMemory }
+  // Programs share the engines of a session only if their options are equal, so 0 is left out
+  const spin = options.spin || undefined
+  const own: EngineOptions = { language, command, args, env, cwd, concurrency, threads, watchesMemory, spin }
   const linkEngines = new LinkEngines(output)
   const link = connect((message) => linkEngines.receive(message))
   const engines = Array.from({ length: count }, () => link.start(own))
   const ready = engines.map((engine) =>
-    linkEngines.join(link, engine, language, { concurrency, setup, maxTasks, maxMemory }),
+    linkEngines.join(link, engine, language, { concurrency, setup, maxTasks, maxMemory, spin }),
   )
   try {
     return await Promise.all(ready)

@@ -14,13 +14,14 @@ export interface Command {
 
 /** @param files folder for source files that the program sends */
 export function commandFor(options: EngineOptions, files: string): Command {
-  const { language, command, args, cwd, concurrency, watchesMemory } = options
+  const { language, command, args, cwd, concurrency, watchesMemory, spin } = options
   const own = [
     '--concurrency',
     String(concurrency),
     '--files',
     files,
     ...(watchesMemory ? ['--watch-memory'] : []),
+    ...(spin ? ['--spin', String(spin)] : []),
   ]
   if (language === 'python')
     return { program: command ?? 'python3', args: [...(args ?? []), runtime('engine.py'), ...own] }

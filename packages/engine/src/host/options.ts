@@ -14,4 +14,6 @@ export interface EngineOptions {
   threads?: number | undefined
   /** Whether it reports its memory before each answer. */
   watchesMemory?: true | undefined
+  /** Microseconds that it polls for a message before it sleeps. Older hosts ignore it. */
+  spin?: number | undefined
 }

@@ -11,6 +11,7 @@ import { interruptibly, takeLateInterrupt } from './code.ts'
 import { errorBody, interruption, isInterrupt } from './errors.ts'
 import { type AnyFunction, EngineFunction } from './functions.ts'
 import { tellMemory, tellWatchedMemory } from './memory.ts'
+import { type Spinner, spinnerFor } from './spinner.ts'
 import { Streams } from './streams.ts'
 import { CurrentTask, RunningTask } from './task.ts'
 
@@ -30,13 +31,15 @@ export class Engine {
   /** Unwanted tasks that have ended, though the host may not know it yet: its interrupt would hit the next one. */
   readonly #unsafe = new Set<number>()
   readonly #streams = new Streams()
+  readonly #spinner: Spinner | null
   #waiting: (Incoming | undefined)[] = []
   #next = 0
   /** The last task that SIGINT has ended. */
   #interrupted = 0
   #paused = false
 
-  constructor(calls: Calls, concurrency: number) {
+  /** @param spin microseconds */
+  constructor(calls: Calls, concurrency: number, spin: number) {
     const streams = this.#streams
     this.#calls = {
       ...calls,
@@ -45,6 +48,7 @@ export class Engine {
     }
     this.#concurrency = concurrency
     this.#current = new CurrentTask(concurrency)
+    this.#spinner = spinnerFor(spin)
   }
 
   /** The number of the task that runs, or 0. */
@@ -53,6 +57,7 @@ export class Engine {
   }
 
   receive(messages: readonly Incoming[]): void {
+    this.#spinner?.end()
     for (const message of messages) {
       if (message.kind === KIND.DEFINE) this.#define(message)
       else if (message.kind === KIND.CANCEL) this.#cancel(message.task)
@@ -104,7 +109,10 @@ export class Engine {
     const start = performance.now()
     while (this.#running.size < this.#concurrency && !this.#isUnsafe() && !isAbandoned) {
       const message = this.#waiting[this.#next]
-      if (message === undefined) break
+      if (message === undefined) {
+        this.#spinner?.begin()
+        break
+      }
       // The event loop may have read meanwhile that the next one is no longer wanted
       if (performance.now() - start > LONGEST_TURN) {
         this.#workLater()

@@ -215,6 +215,8 @@ class Engine:
             env = {**dict.fromkeys(THREADS, str(self.options['threads'])), **env}
         if self.options.get('watchesMemory'):
             command.append('--watch-memory')
+        if self.options.get('spin'):
+            command += ['--spin', str(self.options['spin'])]
         return subprocess.Popen(
             [*command, '--concurrency', str(self.options['concurrency']), '--files', self.folder],
             stdin=subprocess.DEVNULL,

@@ -24,11 +24,12 @@ const { values: options } = parseArgs({
   options: {
     concurrency: { type: 'string', default: '1' },
     files: { type: 'string', default: '' },
+    spin: { type: 'string', default: '0' },
     'watch-memory': { type: 'boolean' },
   },
 })
 
-const engine = new Engine(callsOf(options.files), Number(options.concurrency))
+const engine = new Engine(callsOf(options.files), Number(options.concurrency), Number(options.spin))
 const messages = new MessageReader()
 const host = new Socket({ fd: 3, readable: true, writable: false })
 

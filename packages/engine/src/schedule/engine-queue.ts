@@ -11,6 +11,7 @@ import {
   PROTOCOL,
   type ReadyBody,
 } from '../message/message.ts'
+import { type Spinner, spinnerFor } from '../runtime/spinner.ts'
 import type { KnownFunction } from '../tasks/known.ts'
 import { EngineDied } from './errors.ts'
 import { Introductions } from './introductions.ts'
@@ -29,6 +30,8 @@ export type Work = jobs.Work<EngineQueue>
 export interface QueueSettings extends Limits {
   concurrency: number
   setup?: Setup | undefined
+  /** Microseconds that the program polls for an answer before it sleeps. */
+  spin?: number | undefined
 }
 
 /** Jobs that an engine has at once, however short they are. */
@@ -53,6 +56,7 @@ export class EngineQueue {
   readonly #sent: ReadonlyMap<number, Sent<EngineQueue>>
   readonly #works = new Set<Work>()
   readonly #introductions = new Introductions()
+  readonly #spinner: Spinner | null
 
   /** Those who wait until it has nothing to do. */
   readonly #awaited: (() => void)[] = []
@@ -74,6 +78,7 @@ export class EngineQueue {
     this.concurrency = settings.concurrency
     this.lifetime = new Lifetime(settings)
     this.#setup = settings.setup
+    this.#spinner = spinnerFor(settings.spin)
     this.#jobs = new SentJobs(this.concurrency, {
       mustLoad: ({ uses }) =>
         protocol >= PROTOCOL && uses !== null && this.#introductions.loading.has(uses.id),
@@ -161,6 +166,7 @@ export class EngineQueue {
     this.#process.hadCalls ||= job.kind === KIND.CALL
     this.#jobs.add(task, job)
     this.#link.send({ kind: job.kind, task, body: job.body, frames: job.frames, engine: this.number })
+    this.#spinner?.begin()
   }
 
   /** Lets the engine release a function that no task will use again. */
@@ -281,6 +287,8 @@ export class EngineQueue {
   #answered(message: Incoming): void {
     const sent = this.#jobs.take(message.task)
     if (sent === undefined) return
+    this.#spinner?.end()
+    if (this.#sent.size > 0) this.#spinner?.begin()
     if (this.#process.isReady) this.lifetime.measure(this.statistics.memory)
     this.#settle(sent, message)
     this.#jobs.watch()
@@ -307,6 +315,7 @@ export class EngineQueue {
   }
 
   #died(cause: DeathBody): void {
+    this.#spinner?.end()
     this.#introductions.clear()
     this.lifetime.reset()
     if (!this.#process.isEnding) this.statistics.died++

@@ -19,6 +19,7 @@ const TASKS = {
   node: {
     setup: async (value: number) => {
       if (value < 0) throw new RangeError('no model')
+      // A slow setup: tasks that did not wait for it would fail
       await new Promise((resolve) => setTimeout(resolve, 20))
       return Object.assign(globalThis, { factor: value, kept: [] })
     },
@@ -42,6 +43,26 @@ const TASKS = {
 const WRITING = {
   node: `file = require('node:fs').createWriteStream(path); setTimeout(() => file.write('row'), 100); process.on('exit', () => console.log('bye'))`,
   python: `import atexit, ctypes\nfile = open(path, 'w'); file.write('row'); atexit.register(ctypes.CDLL(None).puts, b'bye')`,
+}
+
+/**
+ * Prints 20 MB, and closes its connection to `port` when the program has stopped reading: the descriptor for answers is
+ * still full after two echoes, so after a whole iteration of the program's event loop.
+ */
+const PRINTING = `
+import select, socket
+echo = socket.create_connection(('127.0.0.1', port))
+is_full = lambda: not select.select([], [4], [], 0)[1]
+echoed = lambda: echo.send(b'?') and echo.recv(1)
+for _ in range(2000):
+    print('x' * 10000)
+    if echo.fileno() >= 0 and is_full() and echoed() and echoed() and is_full():
+        echo.close()`
+
+/** Counts in `polls` how often an engine polls for a message. */
+const COUNTING = {
+  node: `polls = []; require('node:async_hooks').createHook({ init: (_, type) => type === 'Immediate' && polls.push(0) }).enable()`,
+  python: `from czmq_engine import spinning\npolls = []\nspinning.select = lambda *args, select=spinning.select: polls.append(0) or select(*args)`,
 }
 
 async function failIfExists(path: string): Promise<void> {
@@ -103,6 +124,18 @@ describeWith('python3', HAS_PYTHON, 'the life of engines', () => {
         notEqual(await engines.run(grow, 1), third)
       })
 
+      it('polls for results and for tasks with spin', async function () {
+        if (availableParallelism() === 1) this.skip()
+        const engine = (await start({ language, spin: 10_000 })).at(0) as Engine
+        const immediates = () =>
+          process.getActiveResourcesInfo().filter((name) => name === 'Immediate').length
+        const before = immediates()
+        const counting = engine.execute(COUNTING[language])
+        equal(immediates(), before + 1)
+        await counting
+        ok((await engine.get<number[]>('polls')).length > 0)
+      })
+
       it('rejects with the error of setup', async () => {
         await rejects(start({ language, setup: [setup, -1] }), { name: 'TaskError', message: 'no model' })
       })
@@ -159,9 +192,12 @@ describeWith('python3', HAS_PYTHON, 'the life of engines', () => {
   it('waits while the output of the program is blocked', async () => {
     const { stdout, stderr } = await program(`
       const engines = await Engines.start({ language: 'python', count: 1 })
+      const echo = (await import('node:net')).createServer().listen(0, '127.0.0.1').unref()
+      await new Promise((resolve) => echo.on('listening', resolve))
+      const blocked = new Promise((resolve) => echo.on('connection', (peer) => peer.pipe(peer).on('close', resolve)))
       process.stdout.cork()
-      const printing = engines.at(0).execute('for _ in range(2000): print("x" * 10000)')
-      await Promise.race([printing, new Promise((resolve) => setTimeout(resolve, 1000))])
+      const printing = engines.at(0).execute(${JSON.stringify(PRINTING)}, { port: echo.address().port })
+      await Promise.race([printing, blocked])
       console.error(process.stdout.writableLength)
       process.stdout.uncork()
       await printing`)

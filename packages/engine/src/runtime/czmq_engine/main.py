@@ -84,15 +84,25 @@ def separate() -> dict[str, Any]:
     return main.__dict__
 
 
+def source_of(descriptor: int, spin: int) -> Any:
+    """Returns the unbuffered stream of messages."""
+    if not spin:
+        return os.fdopen(descriptor, 'rb', 0, closefd=False)
+    from .spinning import SpinningSource
+
+    return SpinningSource(descriptor, spin)
+
+
 def start(options: dict[str, str]) -> None:
     """Serves the program until it closes the connection."""
-    source: Any = os.fdopen(3, 'rb', 0, closefd=False)
+    concurrency = int(options.get('--concurrency', 1))
+    # Spinning would take the interpreter lock from the threads of tasks
+    source = source_of(3, int(options.get('--spin', 0)) if concurrency == 1 else 0)
     for descriptor in PRIVATE:
         os.set_inheritable(descriptor, False)
         os.set_blocking(descriptor, True)
     namespace = Namespace(separate(), options.get('--files', ''))
     atexit.register(namespace.remove_folder)
-    concurrency = int(options.get('--concurrency', 1))
     if concurrency > 1:
         from .threaded import ThreadedEngine
 
@@ -122,7 +132,7 @@ def start(options: dict[str, str]) -> None:
 
 
 def main(arguments: list[str]) -> None:
-    """Starts an engine as the arguments say: --concurrency NUMBER, --files FOLDER, --watch-memory."""
+    """Starts an engine as the arguments say: --concurrency NUMBER, --files FOLDER, --spin MICROSECONDS, --watch-memory."""
     options = dict(zip(arguments, [*arguments[1:], '']))
     try:
         start(options)

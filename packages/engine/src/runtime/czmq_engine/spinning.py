@@ -1,0 +1,47 @@
+"""The option `spin`. spinner.ts has the same rules for Node.js."""
+
+from __future__ import annotations
+
+import io
+from os import readv, sched_yield
+from select import select
+from time import perf_counter
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import Any
+
+
+# After so many long waits in a row, spinning stops
+MOST_MISSES = 4
+# It is then tried on one of so many waits. The others do not count: on busy cores, spinning is what makes waits long
+RETRY = 32
+
+
+class SpinningSource(io.RawIOBase):
+    """Reads a blocking descriptor, and polls it for some time before it blocks."""
+
+    def __init__(self, descriptor: int, microseconds: int) -> None:
+        self.descriptor = descriptor
+        self.seconds = microseconds / 1e6
+        self.misses = 0
+        self.skipped = 0
+
+    def readable(self) -> bool:
+        return True
+
+    def readinto(self, buffer: Any) -> int:
+        self.skipped += 1
+        if self.misses < MOST_MISSES or self.skipped == RETRY:
+            self.skipped = 0
+            self.misses = 0 if self.spin() else self.misses + 1
+        return readv(self.descriptor, [buffer])
+
+    def spin(self) -> bool:
+        """Returns whether data arrived in time."""
+        deadline = perf_counter() + self.seconds
+        while not select([self.descriptor], (), (), 0)[0]:
+            sched_yield()
+            if perf_counter() > deadline:
+                return False
+        return True

@@ -63,6 +63,10 @@ export async function contestants(): Promise<{
   const node = await Engines.start({ count: 2 })
   const pythons = await Engines.start({ language: 'python', count: 2, command: '/usr/bin/python3' })
   const one = pythons.slice(0, 1)
+  const spinning = {
+    node: await Engines.start({ count: 2, spin: 200 }),
+    python: await Engines.start({ language: 'python', count: 1, command: '/usr/bin/python3', spin: 200 }),
+  }
   const { Piscina } = await foreign<{ Piscina: PiscinaClass }>('piscina')
   const pool = new Piscina({
     filename: new URL('twice.mjs', import.meta.url).href,
@@ -78,6 +82,8 @@ export async function contestants(): Promise<{
   const twice = (value: number) => value * 2
   const twicePython = python<(value: number) => number>('lambda value: value * 2')
   const sum = python<(values: Float64Array) => number>('lambda values: float(values.sum())')
+  // The other engines and piscina have optimised their code in the first row
+  await Promise.all(numbers(15_000).map((each) => spinning.node.run(twice, each)))
 
   const measurements = new Map<string, Measurement>([
     [
@@ -91,7 +97,11 @@ export async function contestants(): Promise<{
     ],
     ['node map', () => rate(300_000, () => node.map(twice, numbers(300_000)).toArray())],
     ['python map', () => rate(300_000, () => pythons.map(twicePython, numbers(300_000)).toArray())],
+    ['node calls', () => rate(500, () => oneByOne(500, (each) => node.run(twice, each)))],
+    ['node spin', () => rate(500, () => oneByOne(500, (each) => spinning.node.run(twice, each)))],
+    ['piscina calls', () => rate(500, () => oneByOne(500, (each) => pool.run(each)))],
     ['python calls', () => rate(500, () => oneByOne(500, (each) => one.run(sqrt, each)))],
+    ['python spin', () => rate(500, () => oneByOne(500, (each) => spinning.python.run(sqrt, each)))],
     ['pythonia calls', () => rate(500, () => oneByOne(500, (each) => theirs.sqrt(each)))],
     [
       'python together',
@@ -110,7 +120,8 @@ export async function contestants(): Promise<{
   if (peers.joblib) measurements.set('joblib', () => joblib.run(20_000))
   const end = async () => {
     load.exit()
-    await Promise.all([node.close(), pythons.close(), pool.destroy(), executor.end(), joblib.end()])
+    const closing = [node, pythons, spinning.node, spinning.python].map((engines) => engines.close())
+    await Promise.all([...closing, pool.destroy(), executor.end(), joblib.end()])
   }
   return { measurements, end }
 }

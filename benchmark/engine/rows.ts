@@ -25,11 +25,19 @@ export const ROWS: readonly Row[] = [
   { title: 'map(x * 2): Node.js, joblib', unit: 'a second', ours: 'node map', other: 'joblib' },
   { title: 'map(x * 2): Python, joblib', unit: 'a second', ours: 'python map', other: 'joblib' },
   {
+    title: 'x * 2, one after the other: Node.js, piscina',
+    unit: 'a second',
+    ours: 'node calls',
+    other: 'piscina calls',
+  },
+  { title: 'the same with spin: 200', unit: 'a second', ours: 'node spin', other: 'piscina calls' },
+  {
     title: 'math.sqrt in Python, one after the other, pythonia',
     unit: 'a second',
     ours: 'python calls',
     other: 'pythonia calls',
   },
+  { title: 'the same with spin: 200', unit: 'a second', ours: 'python spin', other: 'pythonia calls' },
   {
     title: 'math.sqrt in Python, all at once, pythonia',
     unit: 'a second',

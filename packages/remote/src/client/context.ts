@@ -1,5 +1,3 @@
-import { randomUUID } from 'node:crypto'
-import { Certificate, type Identity } from 'czmq'
 import { ConfigurationError } from '../common/errors.ts'
 import { checkKnownOptions, checkOptions } from '../common/options.ts'
 import type { User } from '../interface/call-context.ts'
@@ -10,12 +8,10 @@ import { NAMESERVER } from '../services/nameserver-api.ts'
 import type { Route } from '../session/route.ts'
 import { checkNameservers, splitKey } from '../transport/curve.ts'
 import { heartbeatOf } from '../transport/heartbeat.ts'
-import { outOfReach, reaches } from '../transport/network-scope.ts'
 import type { Transport } from '../transport/server-socket.ts'
 import { transportTo } from '../transport/sockets.ts'
 import { parseUri, uriAt, uriOfName } from '../transport/uri.ts'
-import { firstToAnswer, usable } from './address-selection.ts'
-import { Channel } from './channel.ts'
+import { ChannelTable } from './channel-table.ts'
 import { ClientToken } from './client-token.ts'
 import {
   CONNECT_OPTIONS,
@@ -52,7 +48,7 @@ const ADDRESS = /^(tcp:\/\/.+:\d+|(ipc|inproc):\/\/.+)$/s
  */
 export class Context {
   readonly #options: ContextOptions
-  readonly #channels = new Map<string, Channel>()
+  readonly #channels: ChannelTable
   readonly #legacy = new Set<ZeroJson10Route>()
   readonly #watches = new Set<NameWatch>()
   #hooks: ClientHook[] = []
@@ -61,7 +57,6 @@ export class Context {
   #isSibling = false
   /** Of other nameservers than the client's own. */
   readonly #locators = new Map<string, Locator>()
-  #certificate: Identity | undefined
   #closed = false
   #closing: Promise<void> | null = null
   readonly #outbox = new Outbox()
@@ -78,6 +73,11 @@ export class Context {
       certificate !== undefined,
       (reach) => new Context({ ...withoutNames(options), reach }),
     )
+    this.#channels = new ChannelTable(options, {
+      token: (target) => this.#token.for(target),
+      introductions: this.#introductions,
+      checkOpen: () => this.#checkOpen(),
+    })
     this.#locator = this.#newLocator(typeof nameserver === 'string' ? [nameserver] : nameserver)
   }
 
@@ -89,7 +89,7 @@ export class Context {
     this.#checkOpen()
     const { nameserver: _, ...options } = this.#options
     const made = new Context({ ...options, ...changes })
-    made.#locator = new Locator(this.#locator.nameservers, (record) => made.#channelOf(record))
+    made.#locator = new Locator(this.#locator.nameservers, (record) => made.#channels.ofRecord(record))
     made.#isSibling = true
     made.#hooks = this.#hooks
     made.token = this.token
@@ -103,11 +103,11 @@ export class Context {
       addresses,
       connect: (address, elsewhere) => this.connect<NameserverApi>(address, NAMESERVER, { elsewhere }),
       timeout,
-      isLost: (address) => this.#isLost(address),
+      isLost: (address) => this.#channels.isFailing(address),
       discovery,
       prove: (address, signal) => this.#prove(address, signal),
     })
-    return new Locator(nameservers, (record) => this.#channelOf(record))
+    return new Locator(nameservers, (record) => this.#channels.ofRecord(record))
   }
 
   #locatorAt(addresses: readonly string[]): Locator {
@@ -116,14 +116,9 @@ export class Context {
     const known = this.#locators.get(id)
     if (known) return known
     const made = this.#newLocator(addresses)
-    if (this.#locators.size >= MOST_IDLE) this.#locators.clear()
+    if (this.#locators.size >= MOST_LOCATORS) this.#locators.clear()
     this.#locators.set(id, made)
     return made
-  }
-
-  #isLost(address: string): boolean {
-    const { endpoint, key } = splitKey(address)
-    return this.#channels.get(channelId(endpoint, key))?.failing === true
   }
 
   /** Adds a hook that wraps every call of an interface. The first hook is the outermost. */
@@ -148,7 +143,7 @@ export class Context {
     const { timeout = 5000 } = this.#options
     if (options.version === '1.0')
       return makeProxy(this.#old(endpoint, name, options.key ?? key), { timeout }) as Remote<T>
-    const channel = this.#channel(endpoint, options.key ?? key)
+    const channel = this.#channels.get(endpoint, options.key ?? key)
     const instances: Instances = {
       pick: () => channel,
       hooks: this.#hooks,
@@ -164,7 +159,7 @@ export class Context {
 
   #old(endpoint: string, name: string, key: string | undefined): ZeroJson10Route {
     const { context, spin } = this.#options
-    const certificate = this.#certificateFor(key)
+    const certificate = this.#channels.certificateFor(key)
     const token = (): string | undefined => this.#token.for({ interface: name })
     const route = new ZeroJson10Route({ endpoint, interface: name, key, certificate, context, spin, token })
     this.#legacy.add(route)
@@ -196,56 +191,8 @@ export class Context {
     return makeProxy(route, { timeout: this.#options.timeout ?? 5000 }) as Remote<T>
   }
 
-  /** A daemon resumes a session only for the key that began it, so the default key pair lasts as long as the context. */
-  #certificateFor(key: string | undefined): Identity | undefined {
-    if (key !== undefined) this.#certificate ??= this.#options.certificate ?? Certificate.generate()
-    return this.#certificate
-  }
-
   #checkOpen(): void {
     if (this.#closed) throw new ConfigurationError('The context is closed')
-  }
-
-  #channel(endpoint: string, key: string | undefined): Channel {
-    const id = channelId(endpoint, key)
-    const known = this.#channels.get(id)
-    if (known) return known
-    const { context, heartbeat, spin, connectTimeout = 5000 } = this.#options
-    const { patience = 1000, linger = 30_000, reach = 'process' } = this.#options
-    // Also what a nameserver has said, whom they have named
-    if (!reaches(reach, endpoint)) throw outOfReach(endpoint)
-    const made = new Channel({
-      endpoint,
-      key,
-      certificate: this.#certificateFor(key),
-      context,
-      heartbeat: heartbeatOf(heartbeat),
-      spin,
-      connectTimeout,
-      patience,
-      linger,
-      reach,
-      token: (target) => this.#token.for(target),
-      introductions: this.#introductions,
-      handshake: this.#options.handshake,
-      opening: (channel) => this.#keep(id, channel),
-      lost: () => this.#options.lost?.(endpoint),
-    })
-    if (this.#channels.size >= MOST_IDLE) this.#forgetIdle()
-    this.#channels.set(id, made)
-    return made
-  }
-
-  /** Peers can have us make proxies of whatever they name. */
-  #forgetIdle(): void {
-    for (const [id, each] of this.#channels) if (each.isIdle && !each.isDraining) this.#channels.delete(id)
-  }
-
-  /** One that was forgotten is used after all. */
-  #keep(id: string, channel: Channel): void {
-    this.#checkOpen()
-    const known = this.#channels.get(id)
-    if (known !== channel) this.#channels.set(known ? `${id} ${randomUUID()}` : id, channel)
   }
 
   /**
@@ -316,19 +263,9 @@ export class Context {
       : this.connect<AuthenticatorApi>(address, AUTHENTICATOR)
   }
 
-  #channelOf({ address, key, boot }: NameRecord): Promise<Channel | undefined> {
-    const { reach = 'process' } = this.#options
-    const reached = address.filter((each) => reaches(reach, each))
-    const channels = usable(reached.length > 0 ? reached : address).map((each) =>
-      this.#channel(each, key ?? undefined),
-    )
-    for (const each of channels) each.told(boot)
-    return firstToAnswer(channels)
-  }
-
   /** Which of the addresses of a service is used. @internal */
   async addressOf(record: NameRecord): Promise<string> {
-    return (await this.#channelOf(record))?.endpoint ?? ''
+    return (await this.#channels.ofRecord(record))?.endpoint ?? ''
   }
 
   /** The records of all services that provide an interface. */
@@ -417,7 +354,7 @@ export class Context {
 
   async #close(): Promise<void> {
     const confirm = (): void => {
-      for (const each of this.#channels.values()) each.confirmCasts(this.#outbox)
+      for (const each of this.#channels) each.confirmCasts(this.#outbox)
     }
     confirm()
     if (!this.#outbox.isEmpty) await this.#outbox.drain(this.#options.timeout ?? 5000, confirm)
@@ -425,10 +362,9 @@ export class Context {
     if (!this.#isSibling) this.#locator.nameservers.close()
     for (const each of this.#locators.values()) each.nameservers.close()
     for (const each of this.#watches) void each.return()
-    for (const each of this.#channels.values()) each.close()
+    this.#channels.close()
     for (const each of this.#legacy) each.close()
     await this.#introductions.close()
-    this.#channels.clear()
     this.#legacy.clear()
   }
 
@@ -446,6 +382,5 @@ function withoutNames(options: ContextOptions): ContextOptions {
 
 /** So many milliseconds {@link Context.locate} waits for somebody to answer. */
 const PATIENCE = 5000
-/** So many services are remembered with which there is no connection. */
-const MOST_IDLE = 1000
-const channelId = (endpoint: string, key: string | undefined): string => `${endpoint}#${key ?? ''}`
+/** The number of locators of other nameservers that are remembered. */
+const MOST_LOCATORS = 1000

@@ -1,0 +1,111 @@
+import { randomUUID } from 'node:crypto'
+import { Certificate, type Identity } from 'czmq'
+import type { NameRecord } from '../services/nameserver-api.ts'
+import { splitKey } from '../transport/curve.ts'
+import { heartbeatOf } from '../transport/heartbeat.ts'
+import { outOfReach, reaches } from '../transport/network-scope.ts'
+import { firstToAnswer, usable } from './address-selection.ts'
+import { Channel } from './channel.ts'
+import type { ChannelOptions } from './channel-options.ts'
+import type { ContextOptions } from './context-options.ts'
+
+/** The number of channels beyond which those without a connection are forgotten. Peers can name any number of addresses. */
+const MOST_IDLE = 1000
+
+/** What a {@link ChannelTable} needs of its context. */
+interface Owner extends Pick<ChannelOptions, 'token' | 'introductions'> {
+  /** Throws if the context is closed. */
+  checkOpen(): void
+}
+
+const idOf = (endpoint: string, key: string | undefined): string => `${endpoint}#${key ?? ''}`
+
+/** The channels of a context: one for each address and key. */
+export class ChannelTable {
+  readonly #options: ContextOptions
+  readonly #owner: Owner
+  readonly #channels = new Map<string, Channel>()
+  #certificate: Identity | undefined
+
+  constructor(options: ContextOptions, owner: Owner) {
+    this.#options = options
+    this.#owner = owner
+  }
+
+  [Symbol.iterator](): IterableIterator<Channel> {
+    return this.#channels.values()
+  }
+
+  /** Returns the channel to an endpoint, and creates it if necessary. Throws `AccessDenied` if the endpoint is out of the context's reach. */
+  get(endpoint: string, key: string | undefined): Channel {
+    return this.#channels.get(idOf(endpoint, key)) ?? this.#create(endpoint, key)
+  }
+
+  /** Resolves to the channel of the record's first address that responds. */
+  ofRecord({ address, key, boot }: NameRecord): Promise<Channel | undefined> {
+    const { reach = 'process' } = this.#options
+    const reached = address.filter((each) => reaches(reach, each))
+    const channels = usable(reached.length > 0 ? reached : address).map((each) =>
+      this.get(each, key ?? undefined),
+    )
+    for (const each of channels) each.told(boot)
+    return firstToAnswer(channels)
+  }
+
+  /** Whether connecting to an address has failed. */
+  isFailing(address: string): boolean {
+    const { endpoint, key } = splitKey(address)
+    return this.#channels.get(idOf(endpoint, key))?.failing === true
+  }
+
+  /** A daemon resumes a session only for the key that began it, so the default key pair lasts as long as the context. */
+  certificateFor(key: string | undefined): Identity | undefined {
+    if (key !== undefined) this.#certificate ??= this.#options.certificate ?? Certificate.generate()
+    return this.#certificate
+  }
+
+  /** Closes all channels. */
+  close(): void {
+    for (const each of this) each.close()
+    this.#channels.clear()
+  }
+
+  #create(endpoint: string, key: string | undefined): Channel {
+    const { context, heartbeat, spin, handshake, lost, connectTimeout = 5000 } = this.#options
+    const { patience = 1000, linger = 30_000, reach = 'process' } = this.#options
+    // This also applies to the addresses from a nameserver that a peer has named
+    if (!reaches(reach, endpoint)) throw outOfReach(endpoint)
+    const id = idOf(endpoint, key)
+    const made = new Channel({
+      endpoint,
+      key,
+      certificate: this.certificateFor(key),
+      context,
+      heartbeat: heartbeatOf(heartbeat),
+      spin,
+      connectTimeout,
+      patience,
+      linger,
+      reach,
+      token: this.#owner.token,
+      introductions: this.#owner.introductions,
+      handshake,
+      opening: (channel) => this.#keep(id, channel),
+      lost: () => lost?.(endpoint),
+    })
+    if (this.#channels.size >= MOST_IDLE) this.#forgetIdle()
+    this.#channels.set(id, made)
+    return made
+  }
+
+  #forgetIdle(): void {
+    for (const [id, each] of this.#channels) if (each.isIdle && !each.isDraining) this.#channels.delete(id)
+  }
+
+  /** Adds a channel again that was forgotten, and is used after all. */
+  #keep(id: string, channel: Channel): void {
+    this.#owner.checkOpen()
+    const known = this.#channels.get(id)
+    if (known !== channel) this.#channels.set(known ? `${id} ${randomUUID()}` : id, channel)
+  }
+}

@@ -1,6 +1,6 @@
 import { CzmqError, invalidVariable } from '../common/errors.ts'
 import { platform } from '../common/platform.ts'
-import { hasLibuv } from '../raw/library/addon-file.ts'
+import { hasLibuv } from '../raw/library/native-module.ts'
 import { addonBackend } from './addon.ts'
 import { pollBackend } from './poll.ts'
 import type { IoBackend } from './watcher.ts'

@@ -1,5 +1,6 @@
 import { basename } from 'node:path'
 import type { Addon } from './addon-interface.ts'
+import { hasLibuv, loadNativeModule } from './native-module.ts'
 import { ownRequire } from './own-file.ts'
 import { nativeFolder, platformPackageFile } from './platform-package.ts'
 
@@ -27,14 +28,6 @@ export function addonFile(): AddonFile | null {
   return found
 }
 
-/**
- * Only Node has libuv itself. Bun ends the process over uv_poll; Deno's imitation loses events, and frees memory twice
- * at the end of the process.
- */
-export function hasLibuv(): boolean {
-  return !('bun' in process.versions || 'deno' in process.versions)
-}
-
 function find(): AddonFile | null {
   const inPackage = platformPackageFile()
   return (inPackage === null ? null : open(inPackage, 'package')) ?? built()
@@ -57,7 +50,7 @@ function built(): AddonFile | null {
 
 function open(path: string, origin: AddonOrigin['origin']): AddonFile | null {
   try {
-    const addon = ownRequire(path) as Addon
+    const addon = (origin === 'package' ? loadNativeModule(path) : ownRequire(path)) as Addon
     return addon.interface === INTERFACE ? { addon, path, origin } : null
   } catch {
     return null

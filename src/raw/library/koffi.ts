@@ -1,3 +1,4 @@
+import { realpathSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
 import { isMainThread } from 'node:worker_threads'
@@ -5,6 +6,7 @@ import type koffiModule from 'koffi'
 import { addonFile } from './addon-file.ts'
 import { missingPackage } from './missing-file.ts'
 import { isMusl } from './musl.ts'
+import { loadNativeModule } from './native-module.ts'
 import { ownPath, ownRequire } from './own-file.ts'
 import { inNodeModules } from './packages.ts'
 
@@ -67,7 +69,9 @@ function whole(): Koffi {
 function native(path: string | null): Koffi | null {
   if (path === null) return null
   try {
-    const found = ownRequire(fileIn(path, isMusl ? 'musl' : process.platform)) as Koffi
+    const found = loadNativeModule(
+      realpathSync.native(fileIn(path, isMusl ? 'musl' : process.platform)),
+    ) as Koffi
     return typeof found.load === 'function' ? found : null
   } catch {
     return null

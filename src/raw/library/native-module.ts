@@ -1,0 +1,25 @@
+import { Module } from 'node:module'
+import { toNamespacedPath } from 'node:path'
+import { ownRequire } from './own-file.ts'
+
+/**
+ * Only Node has libuv itself. Bun ends the process over uv_poll; Deno's imitation loses events, and frees memory twice
+ * at the end of the process.
+ */
+export function hasLibuv(): boolean {
+  return !('bun' in process.versions || 'deno' in process.versions)
+}
+
+/**
+ * Returns the exports of a `.node` file, given its real path. `require` would resolve that path again, which takes longer than
+ * loading the file. The module is in the cache of `require`, so that a thread initialises it only once.
+ */
+export function loadNativeModule(path: string): unknown {
+  if (!hasLibuv() || 'pnp' in process.versions) return ownRequire(path)
+  const cached = ownRequire.cache[path]
+  if (cached) return cached.exports
+  const module = new Module(path)
+  process.dlopen(module, toNamespacedPath(path))
+  ownRequire.cache[path] = Object.assign(module, { filename: path, loaded: true })
+  return module.exports
+}

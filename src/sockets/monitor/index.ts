@@ -3,10 +3,11 @@ import { CzmqError, invalidValue } from '../../common/errors.ts'
 import { failure } from '../../guards/failure.ts'
 import { isHandle, onDestroy, socketOf } from '../../handles/handle.ts'
 import type { Zsocket } from '../../handles/socket-kinds.ts'
-import { PAIR } from '../../raw/generated/constants.ts'
+import { LINGER, PAIR, RCVHWM } from '../../raw/generated/constants.ts'
 import { C } from '../../raw/index.ts'
+import { writeInteger } from '../../raw/io/socket-option-access.ts'
 import { type Zctx, zctxKind } from '../../zctx/kind.ts'
-import { new as create, setLinger, setRcvhwm } from '../../zsocket/index.ts'
+import { make } from '../../zsocket/make.ts'
 
 /** The pair that receives each socket's events; libzmq allows only one. */
 const monitors = new WeakMap<Zsocket, Zsocket>()
@@ -23,7 +24,7 @@ let started = 0
  */
 export function monitor(socket: Zsocket): Zsocket {
   if (socket.destroyed) throw new CzmqError('EBADF', 'EBADF: the socket is closed', { errno: 9 })
-  const pair = create(contextOf(socket), PAIR)
+  const pair = make(contextOf(socket), PAIR)
   try {
     start(socket, pair)
   } catch (error) {
@@ -45,9 +46,10 @@ function contextOf(socket: Zsocket): Zctx {
 /** Connects the pair before it starts the monitor, so that every event has a receiver. */
 function start(socket: Zsocket, pair: Zsocket): void {
   const address = `inproc://czmq.events.${INSTANCE}.${++started}`
-  setRcvhwm(pair, 0)
-  setLinger(pair, 0)
-  if (C.zmq_connect(socketOf(pair, 'pair'), address) === -1) throw failure('zmq_connect', { address })
+  const receiver = socketOf(pair, 'pair')
+  for (const option of [RCVHWM, LINGER])
+    if (writeInteger(receiver, option, 0) === -1) throw failure('zmq_setsockopt')
+  if (C.zmq_connect(receiver, address) === -1) throw failure('zmq_connect', { address })
   const observed = socketOf(socket, 'socket')
   // Stops any previous monitor, which gets its last event
   C.zmq_socket_monitor(observed, null, 0)

@@ -111,15 +111,19 @@ const ZMQ_ERRNO: Record<number, ErrnoCode> = {
   156384766: 'EMTHREAD',
 }
 
-const SYSTEM_ERRNO = new Map<number, ErrnoCode>(
-  Object.entries(constants.errno).map(([name, value]) => [value, name as ErrnoCode]),
-)
-/** Where two names share a number, the one that libzmq documents. */
-for (const name of ['EAGAIN', 'ENOTSUP'] as const) SYSTEM_ERRNO.set(constants.errno[name], name)
+let systemErrno: Map<number, ErrnoCode> | undefined
+
+function systemNames(): Map<number, ErrnoCode> {
+  const names = new Map(Object.entries(constants.errno).map(([name, value]) => [value, name as ErrnoCode]))
+  // Where two names share a number, the one that libzmq documents
+  for (const name of ['EAGAIN', 'ENOTSUP'] as const) names.set(constants.errno[name], name)
+  return names
+}
 
 /** The name of an errno value, `'UNKNOWN'` for one that neither the system nor libzmq defines. */
 export function errnoName(errno: number): ErrorCode {
-  return SYSTEM_ERRNO.get(errno) ?? ZMQ_ERRNO[errno] ?? 'UNKNOWN'
+  systemErrno ??= systemNames()
+  return systemErrno.get(errno) ?? ZMQ_ERRNO[errno] ?? 'UNKNOWN'
 }
 
 /** The errno value of an error of Node, if it has one. Its own `errno` is libuv's, which on Windows is not C's. */

@@ -1,6 +1,7 @@
 import { refuseDisconnectInside } from '../guards/inproc.ts'
 import { type AnyHandle, isOwned, onDestroy } from '../handles/handle.ts'
 import { C } from '../raw/index.ts'
+import { readLastEndpoint } from '../raw/io/socket-option-access.ts'
 import type { Pointer } from '../raw/types.ts'
 import { forgetAddress } from './attached-addresses.ts'
 import { giveUp } from './released-endpoints.ts'
@@ -22,7 +23,7 @@ const known = new WeakMap<AnyHandle, Bound[]>()
 
 /** Remembers where a socket was bound just now, and returns the real endpoint. */
 export function noteBound(handle: AnyHandle, socket: Pointer, given: string): string {
-  const real = C.zsock_last_endpoint(socket) ?? given
+  const real = readLastEndpoint(socket) || given
   const port = /:\d+(?=\/|$)/.exec(real)?.[0] ?? ''
   endpointsOf(handle, socket).push({ written: [given, given.replace(CHOSEN_PORT, port)], real })
   return real

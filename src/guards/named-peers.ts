@@ -1,8 +1,7 @@
 import { CzmqError } from '../common/errors.ts'
 import { IMMEDIATE, ROUTER, TYPE } from '../raw/generated/constants.ts'
-import { C } from '../raw/index.ts'
 import { hasPeer } from '../raw/io/known-peers.ts'
-import { readInteger } from '../raw/io/socket-option-access.ts'
+import { readInteger, readLastEndpoint } from '../raw/io/socket-option-access.ts'
 import type { Pointer } from '../raw/types.ts'
 
 /**
@@ -29,7 +28,7 @@ export function notePeersOf(socket: Pointer, address: string): void {
  */
 export function refuseTakenId(socket: Pointer, id: Uint8Array): void {
   if (readInteger(socket, TYPE) !== ROUTER) return
-  const isInside = !outside.has(socket) && C.zsock_last_endpoint(socket)?.startsWith(INSIDE) === true
+  const isInside = !outside.has(socket) && readLastEndpoint(socket).startsWith(INSIDE)
   if (!hasPeer(socket, id, isInside)) return
   throw new CzmqError('EADDRINUSE', 'Another peer of this socket has that routing id. Choose another one.')
 }

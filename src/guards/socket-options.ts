@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer'
 import { fstatSync } from 'node:fs'
 import { constants } from 'node:os'
 import { bytes, bytesOrText } from '../common/arguments.ts'
@@ -26,8 +27,6 @@ import { writeOption } from './option-writing.ts'
  * Options of libzmq sockets, for the namespaces. A value is checked against the table first, so that libzmq refuses
  * only what cannot be known before; CZMQ's own accessors, which end the process then, are never called.
  */
-
-const strictUtf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 
 /** The value of an option that is an `int` in C or at most 2^53 - 1. */
 export function numberOption(
@@ -60,11 +59,7 @@ export function textOption(socket: Pointer, name: OptionsOf<'text' | 'bytes' | '
 }
 
 function decode(name: OptionName, value: Buffer): string {
-  try {
-    if (!value.includes(0)) return strictUtf8.decode(value)
-  } catch {
-    // told below, with the bytes
-  }
+  if (!value.includes(0) && isUtf8(value)) return value.toString()
   throw new CzmqError('EILSEQ', `The option ${name} is binary, not text; see the error's frames`, {
     frames: [value],
   })

@@ -22,7 +22,7 @@ import {
 } from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
 import { garblesLongTopics, isPatched } from '../raw/io/libzmq-build.ts'
-import { readBytes, readInteger } from '../raw/io/socket-option-access.ts'
+import { readBytes, readInteger, readLastEndpoint } from '../raw/io/socket-option-access.ts'
 import { hasDescriptors } from '../raw/system/headroom.ts'
 import { ZAP_ENDPOINT } from '../raw/threads/zap-address.ts'
 import type { Pointer } from '../raw/types.ts'
@@ -114,7 +114,7 @@ export function refuseDisconnect(socket: Pointer, address: string): void {
  */
 export function refuseLateOption(socket: Pointer, option: number): void {
   if (option !== SNDHWM && option !== RCVHWM && option !== IMMEDIATE) return
-  if ((option !== IMMEDIATE && isPatched()) || C.zsock_last_endpoint(socket) === '') return
+  if ((option !== IMMEDIATE && isPatched()) || readLastEndpoint(socket) === '') return
   if (option !== IMMEDIATE)
     throw late('With this libzmq, high-water marks can only be set before the socket is bound or connected')
   if (readInteger(socket, IMMEDIATE) !== 1 || [SUB, XSUB].includes(readInteger(socket, TYPE) ?? -1)) return

@@ -41,13 +41,18 @@ export function globalZctx(): Pointer<'zctx_t'> {
   return cast<'zctx_t'>(global)
 }
 
+/** Whether a context is {@link globalZctx}, without creating that one. */
+export function isGlobalZctx(context: Pointer | null): boolean {
+  return context === global
+}
+
 export const zsocketKind: Kind<'zsocket'> = {
   name: 'zsocket',
   collected: true,
   endsAtExit: true,
   socket: (pointer) => pointer,
   release: (pointer, _reason, context) => {
-    if (context === globalZctx()) closeCounted(pointer)
+    if (isGlobalZctx(context)) closeCounted(pointer)
     else if (context) C.zsocket_destroy(cast<'zctx_t'>(context), pointer)
   },
 }

@@ -3,7 +3,7 @@ import { failure } from '../guards/failure.ts'
 import { forgetPeersOf } from '../guards/named-peers.ts'
 import { refuseScheduling } from '../guards/thread-scheduling.ts'
 import { adopt, pointerOf } from '../handles/handle.ts'
-import { globalContext, globalZctx, type Zsocket, zsocketKind } from '../handles/socket-kinds.ts'
+import { globalContext, isGlobalZctx, type Zsocket, zsocketKind } from '../handles/socket-kinds.ts'
 import { canStart } from '../raw/compat/zctx.ts'
 import { C } from '../raw/index.ts'
 import { inheritMessageLimit } from '../raw/io/context-limit.ts'
@@ -16,7 +16,7 @@ import { type Zctx, zctxKind } from '../zctx/kind.ts'
 export function make(context: Zctx, type: number): Zsocket {
   const self = cast<'zctx_t'>(pointerOf(zctxKind, context, 'context'))
   refuseScheduling(context)
-  const pointer = self === globalZctx() ? createGlobal(self, type) : C.zsocket_new(self, type)
+  const pointer = isGlobalZctx(self) ? createGlobal(self, type) : C.zsocket_new(self, type)
   if (!pointer) throw failure('zmq_socket')
   noteStarted(context)
   keepSubscriptions(pointer, type)

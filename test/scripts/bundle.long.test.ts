@@ -44,17 +44,19 @@ describe('the bundle', () => {
     assert.deepEqual(evaluate(code), [0, 1, true, 'ERR_CZMQ_TAKEN', 1])
   })
 
-  it('binds, connects, sends, receives, fails and closes without loading the rest', () => {
+  it('binds, connects, sends, receives, reports events, fails and closes without loading the rest', () => {
     const code = `import { Dealer, Router, Subscriber, zctx, zmq, zsocket, zstr } from 'czmq'
       import { createRequire } from 'node:module'
       const [dealer, router] = [new Dealer({ linger: 0, routingId: 'ada' }), new Router()]
       const address = await router.bind('tcp://127.0.0.1:*')
       dealer.connect(address)
+      await new Promise((resolve) => dealer.events.on('handshake', resolve))
       await dealer.send('hello')
       const message = await router.receive()
       const code = await dealer.bind(address).catch((error) => error.code)
       new Subscriber().subscribe('sky')
       dealer.close()
+      new Subscriber().events.close()
       const blocking = zsocket.new(zctx.new(), zmq.DEALER)
       zsocket.setSndhwm(blocking, 10)
       zsocket.bind(blocking, 'inproc://self')
@@ -92,6 +94,30 @@ describe('the bundle', () => {
       ]))`
     const answers = [true, true, true, 'named', ['function', 'Proxy', 'Named'], true]
     assert.deepEqual(evaluate(code), [...answers, 'TypeError', 'ERR_INVALID_ARG_TYPE', true, false])
+  })
+
+  it('has draft sockets that are loaded when they are used, and extend Socket', () => {
+    const code = `import { capability, context, Server, Socket, zmq } from 'czmq'
+      const server = capability.draft ? context.socket(zmq.SERVER) : Object.create(Server.prototype)
+      console.log(JSON.stringify([
+        server instanceof Server,
+        server.constructor === Server,
+        Object.getPrototypeOf(Server) === Socket,
+      ]))`
+    assert.deepEqual(evaluate(code), [true, true, true])
+  })
+
+  it('shares the native module of koffi with the program, whichever is imported first', () => {
+    for (const names of [
+      ['czmq', 'koffi'],
+      ['koffi', 'czmq'],
+    ]) {
+      const code = `const all = {}
+        for (const name of ${JSON.stringify(names)}) all[name] = await import(name)
+        all.czmq.C.zmq_poll([], 0, 0)
+        console.log(all.koffi.default.sizeof('czmq_pollitem'))`
+      assert.equal(typeof evaluate(code), 'number')
+    }
   })
 
   it('lets node:test mock a static method of a class that is loaded when it is used', () => {

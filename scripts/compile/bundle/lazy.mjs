@@ -82,6 +82,7 @@ export function lazyClass(path, name) {
     construct: (_, args, newTarget) => Reflect.construct(real(), args, newTarget === standIn ? real() : newTarget),
     apply: (_, self, args) => Reflect.apply(real(), self, args),
     get: (_, key) => Reflect.get(real(), key),
+    getPrototypeOf: () => Reflect.getPrototypeOf(real()),
     has: (_, key) => Reflect.has(real(), key),
     set: (_, key, value) => Reflect.set(real(), key, value),
     // A proxy must report the prototype of its target, which is not configurable, as writable

@@ -8,6 +8,7 @@ import { lazyLoading } from './lazy.mjs'
 /**
  * @typedef {object} Parts
  * @property {string[]} exported the exports of the package, without a split
+ * @property {Map<string, string[]>} namespaces modules that src/index.ts exports as namespaces, and all their exports
  * @property {Map<string, string[]>} later modules of later.cjs that index.js imports, and all their exports
  * @property {Map<string, string[]>} shared modules of index.js that later.cjs imports, and all their exports
  */
@@ -31,7 +32,7 @@ const LATE = [
     'sockets/proxy/',
     'sockets/base/from-handle.ts',
     'sockets/poll.ts',
-    'sockets/draft/udp.ts',
+    'sockets/draft/(?!index)',
     'raw/binding/all-classes.ts',
     'raw/binding/parameters.ts',
     'raw/binding/variadic.ts',
@@ -67,7 +68,9 @@ export async function divide(options) {
   checkPatterns(LATE, Object.keys(graph))
   const early = earlyModules(graph)
   const late = Object.keys(graph).filter((path) => !early.includes(path))
+  const namespaces = [...readFileSync(ENTRY, 'utf8').matchAll(NAMESPACE)].map(([, , file]) => `src/${file}`)
   return {
+    namespaces: await exportsOf(namespaces),
     exported: Object.values(metafile.outputs).flatMap(({ exports }) => exports),
     later: await exportsOf(importedBy(graph, early, late)),
     shared: await exportsOf(importedBy(graph, late, early).filter((path) => path !== IN_BOTH)),
@@ -110,16 +113,20 @@ async function exportsOf(paths) {
 }
 
 /**
- * src/index.ts with stand-ins for its namespaces, and with what loads later.cjs.
+ * src/index.ts with stand-ins for its late namespaces, and with what loads later.cjs. The other namespaces are plain objects, because
+ * esbuild would make a getter for each name.
  *
  * @param {Parts} parts
  * @param {{ path: string, name: string }[]} shared what later.cjs needs, in the order of its numbers
  * @returns {import('esbuild').StdinOptions}
  */
-export function startEntry({ later }, shared) {
-  const source = readFileSync(ENTRY, 'utf8').replaceAll(NAMESPACE, (line, name, file) => {
-    const names = later.get(`src/${file}`)
-    return names ? `export const ${name} = lazyNamespace('src/${file}', '${names.join(' ')}')` : line
+export function startEntry({ later, namespaces }, shared) {
+  const source = readFileSync(ENTRY, 'utf8').replaceAll(NAMESPACE, (_, name, file) => {
+    const names = namespaces.get(`src/${file}`) ?? []
+    if (later.has(`src/${file}`))
+      return `export const ${name} = lazyNamespace('src/${file}', '${names.join(' ')}')`
+    const members = names.map((each) => `${each}: $${name}.${each}`)
+    return `import * as $${name} from './${file}'; export const ${name} = { ${members.join(', ')} }`
   })
   const lines = [
     `import { lazyNamespace, share } from '${lazyLoading.name}'`,

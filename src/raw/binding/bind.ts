@@ -1,6 +1,5 @@
 import { CzmqError } from '../../common/errors.ts'
 import * as zmq from '../generated/zmq.ts'
-import * as zsock from '../generated/zsock.ts'
 import * as zsys from '../generated/zsys.ts'
 import { library } from '../library/library.ts'
 import { allClasses, type GeneratedClass } from './all-classes.ts'
@@ -11,7 +10,10 @@ import { pollItem, withOwnStrings } from './structs.ts'
 import { variadic } from './variadic.ts'
 
 /** The classes that asynchronous sockets call. */
-const common: GeneratedClass[] = [zmq, zsock, zsys]
+const common: GeneratedClass[] = [
+  { prototypes: zmq.prototypes },
+  { prototypes: zsys.prototypes, variadics: zsys.variadics },
+]
 
 /** Whether a header declares the function. */
 export function isDeclared(name: string): boolean {

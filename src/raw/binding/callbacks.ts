@@ -49,9 +49,12 @@ function parametersOf(name: string): readonly CallbackParameter[] {
   return callbackParameters[name as keyof typeof callbackParameters]
 }
 
+/** The classes whose objects keep callbacks. */
+const KEEP_CALLBACKS = ['zloop_', 'zlist_', 'zlistx_', 'zhash_', 'zhashx_', 'zmq_timers_']
+
 /** Whether this function may call JavaScript callbacks, including those registered earlier. */
 export function callsBack(name: string): boolean {
-  return /^(zloop|zlistx?|zhashx?)_|^zmq_timers_/.test(name) || name in callbackParameters
+  return KEEP_CALLBACKS.some((prefix) => name.startsWith(prefix)) || name in callbackParameters
 }
 
 /**

@@ -31,20 +31,39 @@ function unlessItWaits(call: Callable, mustNotWait: (last: number) => boolean): 
   return (...args) => (mustNotWait(args.at(-1) as number) ? now(...args) : call(...args))
 }
 
-/** Functions that never wait. */
-const NEVER_WAITS = /^(?:zmq|zsock)_(?:(?:un)?bind|(?:dis)?connect|getsockopt|socket_monitor)$|_recv_nowait$/
+/** Functions that never wait, besides `…_recv_nowait`. Regular expressions would take 0.5 ms of the start to compile. */
+const NEVER_WAITS = [
+  'zmq_bind',
+  'zmq_unbind',
+  'zmq_connect',
+  'zmq_disconnect',
+  'zmq_getsockopt',
+  'zmq_socket_monitor',
+  'zsock_bind',
+  'zsock_unbind',
+  'zsock_connect',
+  'zsock_disconnect',
+]
 /** Functions that wait unless their flags, which come last, have `ZMQ_DONTWAIT`. */
-const TAKES_FLAGS = /^zmq_(?:(?:msg_)?(?:send|recv)|send_const|sendmsg|recvmsg)$/
+const TAKES_FLAGS = [
+  'zmq_send',
+  'zmq_recv',
+  'zmq_msg_send',
+  'zmq_msg_recv',
+  'zmq_send_const',
+  'zmq_sendmsg',
+  'zmq_recvmsg',
+]
 /** Functions that wait unless their timeout, which comes last, is 0. */
-const TAKES_TIMEOUT = /^zmq_poll(?:er_wait(?:_all)?)?$/
+const TAKES_TIMEOUT = ['zmq_poll', 'zmq_poller_wait', 'zmq_poller_wait_all']
 
 /**
  * Wraps the libczmq or libzmq function with this name so that its non-blocking calls are retried after
  * `EINTR`.
  */
 export function uninterrupted(name: string, call: Callable): Callable {
-  if (NEVER_WAITS.test(name)) return retryOnEintr(call)
-  if (TAKES_FLAGS.test(name)) return unlessItWaits(call, (flags) => (flags & DONTWAIT) !== 0)
-  if (TAKES_TIMEOUT.test(name)) return unlessItWaits(call, (timeout) => timeout === 0)
+  if (NEVER_WAITS.includes(name) || name.endsWith('_recv_nowait')) return retryOnEintr(call)
+  if (TAKES_FLAGS.includes(name)) return unlessItWaits(call, (flags) => (flags & DONTWAIT) !== 0)
+  if (TAKES_TIMEOUT.includes(name)) return unlessItWaits(call, (timeout) => timeout === 0)
   return call
 }

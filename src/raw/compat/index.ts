@@ -34,7 +34,7 @@ export interface ComposedFunctions
     VaListFunctions {}
 
 /** Functions of libzmq, `zsock` and `zsys` are not composed, except those with a `va_list`. */
-const NATIVE = /^z(?:mq|sock|sys)_/
+const NATIVE = ['zmq_', 'zsock_', 'zsys_']
 /** The compatibility functions that asynchronous sockets need. */
 const common: Record<string, CompatFunction> = { ...zctx, ...zsocket, ...vaLists }
 
@@ -50,7 +50,8 @@ export function composedNames(): string[] {
 
 /** Returns the compatibility function with this name, or null. */
 export function compositionOf(name: string): CompatFunction | null {
-  const compositions = Object.hasOwn(common, name) || NATIVE.test(name) ? common : allCompositions()
+  const isCommon = Object.hasOwn(common, name) || NATIVE.some((prefix) => name.startsWith(prefix))
+  const compositions = isCommon ? common : allCompositions()
   return Object.hasOwn(compositions, name) ? (compositions[name] ?? null) : null
 }
 

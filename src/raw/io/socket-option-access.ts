@@ -1,4 +1,5 @@
 import { native } from '../binding/native.ts'
+import { LAST_ENDPOINT } from '../generated/constants.ts'
 import type { Memory, Pointer } from '../types.ts'
 
 /**
@@ -51,4 +52,10 @@ export function readBytes(socket: Pointer, option: number, sizes = TEXT_SIZES): 
     if (native.zmq_getsockopt(socket, option, bytes, size) === 0) return bytes.subarray(0, size[0])
   }
   return null
+}
+
+/** The endpoint of the socket's last bind or connect; empty if there was none, or if the socket is ending. */
+export function readLastEndpoint(socket: Pointer): string {
+  const bytes = readBytes(socket, LAST_ENDPOINT)
+  return bytes?.toString('utf8', 0, bytes.length - 1) ?? ''
 }

@@ -41,8 +41,9 @@ interface Calls {
 let calls: Calls | undefined
 
 function bound(): Calls {
+  if (calls) return calls
   const libc = koffi.load(null)
-  calls ??= {
+  calls = {
     pipe: libc.func('int pipe(void *)'),
     close: libc.func('int close(int)'),
     initialise: libc.func('int pthread_rwlock_init(void *, void *)'),
@@ -66,13 +67,17 @@ const MOST_PROBES = 256
 
 /**
  * Runs the check. A worker uses a single call of the addon if possible, because being terminated between two
- * calls would leak what was opened.
+ * calls would leak what was opened. The main thread checks the descriptors first, because loading the addon
+ * takes one.
  */
 function hasRoom(descriptors: number, threads: number): boolean {
   if (platform.isWindows) return true
   const found = isMainThread || Math.max(descriptors, threads) > MOST_PROBES ? null : addon()
-  if (!found) return canOpen(descriptors) && (threads === 0 || canStart(threads))
-  const errno = found.checkHeadroom(descriptors, threads)
+  if (found) return succeeded(found.checkHeadroom(descriptors, threads))
+  return canOpen(descriptors) && (threads === 0 || canStart(threads))
+}
+
+function succeeded(errno: number): boolean {
   if (errno !== 0) setErrno(errno)
   return errno === 0
 }
@@ -109,6 +114,8 @@ function canOpen(count: number): boolean {
 
 /** Whether this many threads can exist at once. Each waits for a lock until all have started. */
 function canStart(count: number): boolean {
+  const found = count > MOST_PROBES ? null : addon()
+  if (found) return succeeded(found.checkHeadroom(0, count))
   const { initialise, lock, unlock, destroy } = bound()
   const memory = allocate(LOCK_MEMORY)
   initialise(memory, null)

@@ -18,7 +18,7 @@ const SLAB_SIZE = 16_384
 export const PREFETCH = 256
 
 /** Missing in some runtimes. */
-const { markAsUntransferable } = threads as Partial<Pick<typeof threads, 'markAsUntransferable'>>
+const markAsUntransferable = threads.markAsUntransferable as typeof threads.markAsUntransferable | undefined
 
 type BufferClass = new (memory: ArrayBufferLike, offset: number, size: number) => Buffer
 

@@ -19,11 +19,19 @@ export interface OptionAccess {
   readonly set: (socket: Socket, name: string, property: Property, value: unknown) => void
 }
 
-const known = new Map<number, Named>()
-const others = Object.entries(socketOptions).map(([name, option]): Named => [name, propertyOf(option)])
-for (const named of [...Object.entries<Property>({ ...classProperties, ...generalProperties }), ...others]) {
-  const { number } = named[1].option
-  if (number !== null && !known.has(number)) known.set(number, named)
+let known: Map<number, Named> | undefined
+
+function byNumber(): Map<number, Named> {
+  const found = new Map<number, Named>()
+  const others = Object.entries(socketOptions).map(([name, option]): Named => [name, propertyOf(option)])
+  for (const named of [
+    ...Object.entries<Property>({ ...classProperties, ...generalProperties }),
+    ...others,
+  ]) {
+    const { number } = named[1].option
+    if (number !== null && !found.has(number)) found.set(number, named)
+  }
+  return found
 }
 
 function propertyOf(option: SocketOption): Property {
@@ -36,6 +44,7 @@ function find(option: unknown, type: Kind): Named {
   const number = integer('option', option, 0)
   if (number === socketOptions.connect_rid.number)
     throw invalidValue('option', 'must be passed to connect, as { routingId }')
+  known ??= byNumber()
   return (
     known.get(number) ?? [
       `option ${number}`,

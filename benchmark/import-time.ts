@@ -8,18 +8,26 @@ import { DEFAULT_LIBRARY, NATIVE, nativeFile } from './native-package.ts'
 const PROJECT = join(import.meta.dirname, '..')
 const BARE = '`node` with an empty module'
 
+type Measurements = Record<string, () => number>
+
 let programs = 0
 
-/** Returns what measures the milliseconds of a whole process. Its program is a file, because `--eval` loads modules of Node beforehand. */
-function processTime(code: string, folder = BUILD): () => number {
-  const file = join(folder, `start-${programs++}.mjs`)
+/** Returns what runs a program and returns its output. The program is a file, because `--eval` loads modules of Node beforehand. */
+function runner(code: string, folder: string, extension: string): () => Buffer {
+  const file = join(folder, `start-${programs++}.${extension}`)
   mkdirSync(folder, { recursive: true })
   writeFileSync(file, code)
   // Node would read these certificates at its start, which only adds noise
   const env = { ...process.env, ...DEFAULT_LIBRARY, NODE_EXTRA_CA_CERTS: undefined }
+  return () => execFileSync(process.execPath, [file], { env })
+}
+
+/** Returns what measures the milliseconds of a whole process. */
+function processTime(code: string, folder = BUILD, extension = 'mjs'): () => number {
+  const run = runner(code, folder, extension)
   return () => {
     const start = performance.now()
-    execFileSync(process.execPath, [file], { env })
+    run()
     return performance.now() - start
   }
 }
@@ -59,10 +67,21 @@ function compileTime(): () => number {
   return processTime("import './exit.mjs'; import 'czmq'")
 }
 
-/** What importing the package adds to the start of a program. */
+/** What loading the package adds to the start of a program, and what the first use of `socket.events` takes. */
 export async function importTime(runs: number): Promise<string> {
-  const [project, base] = [installed(), baseEntry()]
-  const times: Record<string, number> = await medians<string>(runs * 7, {
+  const project = installed()
+  const count = runs * 7
+  const tables = [
+    await overBareNode(count, 'a whole process', importing(project)),
+    await overBareNode(count, 'a whole process in CommonJS', requiring(project)),
+    await firstEvents(count, project ?? BUILD),
+  ]
+  return tables.join('\n\n')
+}
+
+function importing(project: string | null): Measurements {
+  const base = baseEntry()
+  return {
     [BARE]: processTime(''),
     'zeromq.js: import and a first `new Push()`': processTime(socket('zeromq')),
     ...(project && { 'czmq: the same, with the native package': processTime(socket('czmq'), project) }),
@@ -77,11 +96,55 @@ export async function importTime(runs: number): Promise<string> {
       'base: import and a first `new Push()`': processTime(socket(base)),
       'base: import and a first `zsocket.new`': processTime(namespace(base)),
     }),
-  })
+  }
+}
+
+function requiring(project: string | null): Measurements {
+  const code = (from: string) => `const { Push } = require('${from}'); new Push()`
+  return {
+    [BARE]: processTime('', BUILD, 'cjs'),
+    'zeromq.js: `require` and a first `new Push()`': processTime(code('zeromq'), BUILD, 'cjs'),
+    'czmq: the same': processTime(code('czmq'), project ?? BUILD, 'cjs'),
+  }
+}
+
+async function overBareNode(runs: number, title: string, measurements: Measurements): Promise<string> {
+  const times = await medians(runs, measurements)
   const rows = Object.entries(times).map(([name, time]) => [
     name,
     time.toFixed(1),
     (time - (times[BARE] ?? 0)).toFixed(1),
   ])
-  return table(['a whole process', 'milliseconds', 'over bare Node'], rows)
+  return table([title, 'milliseconds', 'over bare Node'], rows)
+}
+
+/** A program that prints the milliseconds of adding its first listener, after the statement `before`. */
+const listening = (from: string, before: string) => `import { Pull, Push } from '${from}'
+  const [socket, peer] = [new Push(), new Pull()]
+  ${before}
+  const start = performance.now()
+  socket.events.on('connect', () => {})
+  console.log(performance.now() - start)
+  socket.close()
+  peer.close()`
+
+const MOMENTS = {
+  'of a new socket': '',
+  'after `connect`': "await peer.bind('tcp://127.0.0.1:*'); socket.connect(peer.lastEndpoint)",
+}
+
+async function firstEvents(runs: number, project: string): Promise<string> {
+  const measure = (code: string, folder: string) => {
+    const run = runner(code, folder, 'mjs')
+    return () => Number(String(run()))
+  }
+  const rows: string[][] = []
+  for (const [moment, before] of Object.entries(MOMENTS)) {
+    const { czmq, zeromq } = await medians(runs, {
+      czmq: measure(listening('czmq', before), project),
+      zeromq: measure(listening('zeromq', before), BUILD),
+    })
+    rows.push([moment, czmq.toFixed(1), zeromq.toFixed(1)])
+  }
+  return table(['the first `socket.events.on`, milliseconds', 'czmq', 'zeromq.js'], rows)
 }

@@ -295,6 +295,21 @@ s_pinged (napi_env env, napi_callback_info info)
 }
 
 static napi_value
+s_set_heartbeat (napi_env env, napi_callback_info info)
+{
+    call_t call;
+    int32_t interval, time_to_live;
+    CHECK (s_arguments (env, info, &call));
+    CHECK (napi_get_value_int32 (env, call.values [1], &interval));
+    CHECK (napi_get_value_int32 (env, call.values [2], &time_to_live));
+    pthread_mutex_lock (&call.socket->lock);
+    call.socket->settings.interval = interval;
+    call.socket->settings.time_to_live = time_to_live;
+    pthread_mutex_unlock (&call.socket->lock);
+    return NULL;
+}
+
+static napi_value
 s_close (napi_env env, napi_callback_info info)
 {
     call_t call;
@@ -322,6 +337,7 @@ static const export_t s_functions [] = {
     { "flush", s_flush },
     { "position", s_position },
     { "pinged", s_pinged },
+    { "setHeartbeat", s_set_heartbeat },
     { "close", s_close },
     { NULL, NULL }
 };

@@ -114,6 +114,11 @@ export class Connection {
     return this.#native.peer(this.#socket)
   }
 
+  /** Changes the interval of PINGs, and the time to live that they announce, from the next PING on. */
+  setHeartbeat(interval: number, timeToLive: number): void {
+    if (!this.#closed) this.#native.setHeartbeat(this.#socket, interval, timeToLive)
+  }
+
   #timeOut(): void {
     const before = this.#bytes
     // This thread may have been busy

@@ -52,6 +52,8 @@ interface Functions {
   position(socket: NativeSocket, withQueued: boolean): number
   /** Reports a PING of the peer. True if a PONG is needed. */
   pinged(socket: NativeSocket, timeToLive: number): boolean
+  /** Changes these settings from the next PING on. */
+  setHeartbeat(socket: NativeSocket, interval: number, timeToLive: number): void
   close(socket: NativeSocket, linger: number): void
 }
 

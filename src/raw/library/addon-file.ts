@@ -18,7 +18,7 @@ export interface AddonFile extends AddonOrigin {
 }
 
 /** Changed together with what the addon exports: one that was built for other sources would be called wrongly. */
-const INTERFACE = 13
+const INTERFACE = 14
 
 let found: AddonFile | null | undefined
 

@@ -10,6 +10,8 @@ export interface ChannelOptions extends ClientSocketOptions {
   patience: number
   /** How long a session waits for it. */
   linger: number
+  /** The interval at which the daemon is asked to send its heartbeats. */
+  peerInterval?: number | undefined
   token?: LinkOptions['token']
   introductions: Introductions
   handshake: ClientHandshake | undefined

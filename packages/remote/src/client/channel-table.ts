@@ -82,6 +82,7 @@ export class ChannelTable {
       certificate: this.certificateFor(key),
       context,
       heartbeat: heartbeatOf(heartbeat),
+      peerInterval: this.#options.peerInterval,
       spin,
       connectTimeout,
       patience,

@@ -125,8 +125,8 @@ export class ClientSession {
   #hello(isProven: boolean): void {
     const isFirst = !this.#isIntroduced
     this.#isIntroduced = true
-    const { handshake, endpoint, key } = this.#options
-    const header = { version: VERSION, session_id: this.#id, moves: true, smallParts: true }
+    const { handshake, endpoint, key, peerInterval: heartbeat } = this.#options
+    const header = { version: VERSION, session_id: this.#id, moves: true, smallParts: true, heartbeat }
     try {
       this.#connector.send(handshake ? helloOf(header, handshake, { endpoint, key }) : pack('HELLO', header))
     } catch (error) {

@@ -62,6 +62,8 @@ export interface ContextOptions {
   context?: SocketContext
   /** Where those are who name the services: it connects to none that they would not reach. @internal */
   reach?: NetworkScope
+  /** The interval at which daemons are asked to send their heartbeats, if theirs is shorter. @internal */
+  peerInterval?: number
   /** Is told when a connection broke, and when a service has ended. @internal */
   lost?: (endpoint: string) => void
 }
@@ -105,6 +107,7 @@ export const CONTEXT_OPTIONS: OptionNames<ContextOptions> = {
   lost: FUNCTION,
   nameserver: TEXT_OR_TEXTS,
   patience: TIME,
+  peerInterval: TIME,
   reach: true,
   spin: SPIN,
   timeout: TIME,

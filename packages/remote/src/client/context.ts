@@ -85,7 +85,7 @@ export class Context {
    * A context with the same options, token and hooks, and with its own connections and sessions. It looks up names over the
    * connections of this one. @internal
    */
-  sibling(changes: Pick<ContextOptions, 'heartbeat' | 'lost'> = {}): Context {
+  sibling(changes: Pick<ContextOptions, 'heartbeat' | 'peerInterval' | 'lost'> = {}): Context {
     this.#checkOpen()
     const { nameserver: _, ...options } = this.#options
     const made = new Context({ ...options, ...changes })

@@ -20,6 +20,8 @@ export class Session {
   moves = false
   /** Whether it was heard since the last look. */
   heard = true
+  /** The milliseconds between two PINGs that the client has asked for, and when it got the last one. */
+  readonly pings = { interval: 0, sentAt: 0 }
   /** When its connection was lost, as `Date.now()` counts. */
   lostAt = 0
 
@@ -77,7 +79,7 @@ export function addressKey(address: readonly Buffer[]): string | number {
 
 /**
  * The sessions of a daemon. It notices that a client has disconnected by `mandatory` of its ROUTER: a message that cannot be routed has no
- * connection. So it sends a PING to clients that have been silent for a heartbeat interval. That needs no metadata of libzmq, and works over inproc,
+ * connection. So it sends a PING to clients that have been silent for a heartbeat interval, unless the socket knows that they are connected. That needs no metadata of libzmq, and works over inproc,
  * too.
  */
 export class SessionTable {
@@ -87,7 +89,7 @@ export class SessionTable {
   readonly #probe: (session: Session) => boolean
   readonly #linger: number
 
-  /** @param probe - Sends something to a session; false when it cannot be reached. */
+  /** @param probe - Returns whether a session can be reached. */
   constructor(linger: number, probe: (session: Session) => boolean) {
     this.#linger = linger
     this.#probe = probe

@@ -19,6 +19,7 @@ import {
   VERSION,
 } from '../protocol/messages.ts'
 import type { Host } from '../session/incoming-call.ts'
+import { requestedInterval } from '../transport/heartbeat.ts'
 import { scopeOf } from '../transport/network-scope.ts'
 import type { Incoming, Received, ServerSocket } from '../transport/server-socket.ts'
 import { Admission } from './admission.ts'
@@ -74,7 +75,7 @@ export class Reception {
     this.#provider = options.provider
     const { handshake, stacks, maxInFlight } = options
     this.#admission = handshake ? new Admission(handshake, stacks !== false, maxInFlight) : null
-    this.#sessions = new SessionTable(options.linger, (session) => this.#send(session, pack('PING', {})))
+    this.#sessions = new SessionTable(options.linger, (session) => this.#probe(session))
     this.#traffic = new SessionlessTraffic(options.socket, this.#sessions.loads, options.maxUnread)
     const others = (): Activity[] =>
       [...this.#running10].map(([over, correlationId]) => ({ correlationId, over }))
@@ -230,6 +231,8 @@ export class Reception {
       ...(draining.begun && { draining: true }),
     }
     session.moves = header.moves === true
+    session.pings.interval = requestedInterval(header.heartbeat)
+    this.#socket.slowHeartbeat(address, session.pings.interval)
     session.link.greeted(header)
     if (!resumed && this.#admission) {
       void this.#admission.admit(session, address, packet, answer, (frames, isAccepted) => {
@@ -282,6 +285,14 @@ export class Reception {
     const sent = this.#socket.send(addressed(session.address, frames))
     if (!sent) this.#sessions.park(session)
     return sent
+  }
+
+  #probe(session: Session): boolean {
+    const { address, pings } = session
+    if (address && this.#socket.isConnected(address)) return true
+    if (performance.now() < pings.sentAt + pings.interval) return true
+    pings.sentAt = performance.now()
+    return this.#send(session, pack('PING', {}))
   }
 
   /** Finds out who has gone. */

@@ -20,6 +20,14 @@ export function heartbeatOf(given: Partial<Heartbeat> = {}): Heartbeat {
   return { interval: wholeOrNone(interval), timeout: wholeOrNone(timeout) }
 }
 
+/** The longest interval that a client can ask of a daemon, which must still notice when the client has vanished. */
+const LONGEST_REQUESTED = 10_000
+
+/** The heartbeat interval that the field `heartbeat` of a client's HELLO asks for; 0 if it asks for none. */
+export function requestedInterval(value: unknown): number {
+  return typeof value === 'number' && value > 0 ? Math.min(Math.ceil(value), LONGEST_REQUESTED) : 0
+}
+
 /** The socket options for heartbeats, in milliseconds. */
 export interface HeartbeatOptions {
   heartbeatInterval: number

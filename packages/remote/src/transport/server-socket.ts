@@ -88,6 +88,12 @@ export abstract class ServerSocket {
   /** Sends a message to a return address, behind a marker; null if that client is not connected. */
   abstract sendMarked(address: readonly Buffer[], frames: readonly Frame[]): FlushMarker | null
 
+  /** Whether a client is known to be connected. If it is not known, only sending to the client shows that. */
+  abstract isConnected(address: readonly Buffer[]): boolean
+
+  /** Sends a client heartbeats only at this interval, if that is longer than the daemon's own and the transport can do it. */
+  abstract slowHeartbeat(address: readonly Buffer[], interval: number): void
+
   abstract close(): void
 
   /** Whether only its network address shows where a client is. */

@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict'
+import { connect } from 'node:net'
 import { Dealer } from 'czmq'
-import { heartbeatOf, heartbeatOptions } from '../../src/transport/heartbeat.ts'
-import { opened } from '../helpers/opened.ts'
+import { DEALER, encodeParts } from '../../../../test/helpers/zmtp.ts'
+import { pack, VERSION } from '../../src/protocol/messages.ts'
+import { heartbeatOf, heartbeatOptions, requestedInterval } from '../../src/transport/heartbeat.ts'
+import { portOf } from '../helpers/cable.ts'
+import { opened, until } from '../helpers/opened.ts'
+import { TRANSPORTS } from '../helpers/transports.ts'
 
 describe('the heartbeat of a socket', () => {
   for (const [what, heartbeat, timeToLive] of [
@@ -45,4 +50,39 @@ describe('the option heartbeat', () => {
       /'heartbeat.timeout' must be .* not negative/,
     )
   })
+})
+
+describe("a client's request for rare heartbeats", () => {
+  const { also, daemon } = opened()
+
+  it('is limited, and ignored unless it is a positive number', () => {
+    const asked = [5000, 0.5, 1e9, -1, '5000', null, undefined].map(requestedInterval)
+    assert.deepEqual(asked, [5000, 1, 10_000, 0, 0, 0, 0])
+  })
+
+  /** A client that has sent HELLO and replies to nothing, with all the bytes that it has received. */
+  function client(address: string, header: object): { bytes: Buffer } {
+    const hello = pack('HELLO', { version: VERSION, ...header })
+    const socket = connect(portOf(address), '127.0.0.1')
+    also({ close: () => socket.destroy() })
+    const peer = { bytes: Buffer.alloc(0) }
+    socket.on('error', () => undefined).write(Buffer.concat([DEALER.opening, ...encodeParts(hello, 3)]))
+    socket.on('data', (chunk: Buffer) => (peer.bytes = Buffer.concat([peer.bytes, chunk])))
+    return peer
+  }
+
+  /** The number of heartbeats of ZMTP, or of the session's own PINGs, since the welcome. */
+  const pings = ({ bytes }: { bytes: Buffer }, form: string): number =>
+    bytes.toString('latin1').split('session_id')[1]?.split(form).length ?? 0
+
+  for (const { name, options } of TRANSPORTS)
+    it(`slows those of a daemon for this client only (${name})`, async () => {
+      const form = name === 'direct' ? '\x04\x07\x04PING' : '\x01\x04PING'
+      const { address } = await daemon({ ...options, heartbeat: { interval: 50, timeout: 60_000 } })
+      const slow = client(address, { heartbeat: 10_000 })
+      await until(() => pings(slow, form) > 0)
+      const usual = client(address, {})
+      await until(() => pings(usual, form) > 8)
+      assert.ok(pings(slow, form) < 5)
+    })
 })

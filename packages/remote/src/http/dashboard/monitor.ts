@@ -18,6 +18,8 @@ const FEW = 50
 const MOST_GONE = 1000
 /** The requests find silent peers, so heartbeats can be rare. */
 const HEARTBEAT = { interval: 20_000, timeout: 60_000 }
+/** Milliseconds between two heartbeats of a daemon. At one a second, they would take half of the gateway's CPU time. */
+const PEER_INTERVAL = 5000
 
 /** What exists only while there are viewers. */
 interface Run {
@@ -75,6 +77,7 @@ export class Monitor {
   #start(): Run {
     const client = this.#context.sibling({
       heartbeat: HEARTBEAT,
+      peerInterval: PEER_INTERVAL,
       lost: (endpoint) => this.#lost.add(endpoint),
     })
     const stopped = new AbortController()

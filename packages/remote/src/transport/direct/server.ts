@@ -3,6 +3,7 @@ import { clearTimeout, setTimeout } from 'node:timers'
 import { setTimeout as pause } from 'node:timers/promises'
 import { type Connection, type Endpoint, type Listener, listen, type Peer } from 'czmq/direct'
 import { addressed, commandOf, type Frame } from '../../protocol/messages.ts'
+import { type Heartbeat, heartbeatOptions } from '../heartbeat.ts'
 import {
   type FlushMarker,
   LINGER,
@@ -34,6 +35,7 @@ interface Route {
 export class DirectServerSocket extends ServerSocket {
   readonly transport = 'direct'
   readonly #listeners: readonly Listener[]
+  readonly #heartbeat: Heartbeat
   /** All of them, also during their handshake. */
   readonly #connections = new Set<Connection>()
   /** Those that have sent no message yet, with the times at which they were accepted. */
@@ -43,12 +45,13 @@ export class DirectServerSocket extends ServerSocket {
   #onClose: (() => void) | undefined
   #lastId = randomInt(2 ** 30)
 
-  private constructor(listeners: readonly Listener[]) {
+  private constructor(listeners: readonly Listener[], heartbeat: Heartbeat) {
     super(
       listeners.map((each) => each.address),
       null,
     )
     this.#listeners = listeners
+    this.#heartbeat = heartbeat
   }
 
   /** Listens at all endpoints, or throws and listens at none. */
@@ -64,7 +67,10 @@ export class DirectServerSocket extends ServerSocket {
       for (const each of listeners.values()) each.close()
       throw error
     }
-    return new DirectServerSocket(endpoints.flatMap((each) => listeners.get(each) ?? []))
+    return new DirectServerSocket(
+      endpoints.flatMap((each) => listeners.get(each) ?? []),
+      options.heartbeat,
+    )
   }
 
   serve(received: Received): Promise<void> {
@@ -178,6 +184,18 @@ export class DirectServerSocket extends ServerSocket {
   sendMarked(address: readonly Buffer[], frames: readonly Frame[]): FlushMarker | null {
     const marker = this.#routeTo(address[0])?.mark()
     return marker && this.send(addressed(address, frames)) ? marker : null
+  }
+
+  /** Without heartbeats, a connection to a machine that has vanished stays open until something is sent. */
+  isConnected([id]: readonly Buffer[]): boolean {
+    return this.#heartbeat.interval > 0 && this.#routeTo(id) !== undefined
+  }
+
+  slowHeartbeat(address: readonly Buffer[], interval: number): void {
+    // Clients behind a proxy share their connection
+    if (address.length > 2 || this.#heartbeat.interval === 0 || interval <= this.#heartbeat.interval) return
+    const { heartbeatTimeToLive } = heartbeatOptions({ ...this.#heartbeat, interval })
+    this.#routeTo(address[0])?.setHeartbeat(interval, heartbeatTimeToLive)
   }
 
   close(): void {

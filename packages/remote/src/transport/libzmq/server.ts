@@ -119,6 +119,14 @@ export class LibzmqServerSocket extends ServerSocket {
     return marker.send(this.#router, address.slice(0, -1)) && this.send(rest) ? marker : null
   }
 
+  isConnected(): boolean {
+    return false
+  }
+
+  slowHeartbeat(): void {
+    // libzmq has one interval for all connections of an endpoint
+  }
+
   close(): void {
     // Names inside of the process would be free some time later only: who starts the service anew takes them at once
     if (!this.#router.closed)

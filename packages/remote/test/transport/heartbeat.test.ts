@@ -61,13 +61,15 @@ describe("a client's request for rare heartbeats", () => {
   })
 
   /** A client that has sent HELLO and replies to nothing, with all the bytes that it has received. */
-  function client(address: string, header: object): { bytes: Buffer } {
+  async function client(address: string, header: object): Promise<{ bytes: Buffer }> {
     const hello = pack('HELLO', { version: VERSION, ...header })
     const socket = connect(portOf(address), '127.0.0.1')
     also({ close: () => socket.destroy() })
     const peer = { bytes: Buffer.alloc(0) }
-    socket.on('error', () => undefined).write(Buffer.concat([DEALER.opening, ...encodeParts(hello, 3)]))
+    socket.on('error', () => undefined).write(DEALER.opening)
     socket.on('data', (chunk: Buffer) => (peer.bytes = Buffer.concat([peer.bytes, chunk])))
+    await until(() => peer.bytes.includes('READY'))
+    socket.write(Buffer.concat(encodeParts(hello, 3)))
     return peer
   }
 
@@ -79,9 +81,9 @@ describe("a client's request for rare heartbeats", () => {
     it(`slows those of a daemon for this client only (${name})`, async () => {
       const form = name === 'direct' ? '\x04\x07\x04PING' : '\x01\x04PING'
       const { address } = await daemon({ ...options, heartbeat: { interval: 50, timeout: 60_000 } })
-      const slow = client(address, { heartbeat: 10_000 })
+      const slow = await client(address, { heartbeat: 10_000 })
       await until(() => pings(slow, form) > 0)
-      const usual = client(address, {})
+      const usual = await client(address, {})
       await until(() => pings(usual, form) > 8)
       assert.ok(pings(slow, form) < 5)
     })

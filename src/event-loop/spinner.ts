@@ -2,10 +2,14 @@ import { monotonicTime, setImmediate } from '../common/timers.ts'
 
 /** The largest value of an option `spin`, in microseconds. */
 export const LONGEST_SPIN = 10_000
-/** Spinning stops after this many waits in a row that took longer than the limit. */
-const MOST_MISSES = 4
-/** Spinning is then retried once in this many waits, because sleeping may be the cause of the long waits. */
-const RETRY_EVERY = 32
+/** A wait that ends in time earns 1, and one that does not costs 2. Without credit, spinning pauses. */
+const MOST_CREDIT = 8
+/** A pause lasts this many times as long as the last wait has spun. The factor doubles until the credit is full again. */
+const [FIRST_FACTOR, LARGEST_FACTOR] = [32, 1024]
+/** In milliseconds. */
+const LONGEST_PAUSE = 1000
+/** If yielding takes this many milliseconds, another thread has got a whole time slice, and sleeping is quicker. */
+const SLOW_YIELD = 0.5
 
 /** What a {@link Spinner} waits for. */
 export interface SpinTarget {
@@ -13,6 +17,12 @@ export interface SpinTarget {
   poll(): boolean
   /** Lets other threads run. Returns false, without doing so, if the event loop has events to handle. */
   yieldCore(): boolean
+}
+
+/** A wait for one message; times are in milliseconds. */
+interface Wait {
+  readonly deadline: number
+  spun: number
 }
 
 /**
@@ -26,10 +36,10 @@ export class Spinner {
   /** In microseconds. */
   readonly limit: number
   readonly #target: SpinTarget
-  #deadline = 0
-  /** The number of waits that have begun since a message arrived within the limit. */
-  #misses = 0
-  #isWaiting = false
+  #wait: Wait | null = null
+  #credit = MOST_CREDIT
+  #factor = FIRST_FACTOR
+  #pausedUntil = 0
   #isScheduled = false
 
   constructor(limit: number, target: SpinTarget) {
@@ -37,23 +47,36 @@ export class Spinner {
     this.#target = target
   }
 
-  /** Begins a wait, unless one is already spinning. */
+  /** Begins a wait, unless one is under way or spinning is paused. */
   begin(): void {
-    if (this.#isWaiting && this.#isScheduled) return
-    this.#isWaiting = true
-    this.#deadline = monotonicTime() + this.limit / 1000
-    const misses = this.#misses++
-    if (misses < MOST_MISSES || misses % RETRY_EVERY === 0) this.#schedule()
+    if (this.#wait) return
+    const now = monotonicTime()
+    if (now < this.#pausedUntil) return
+    this.#wait = { deadline: now + this.limit / 1000, spun: 0 }
+    this.#schedule()
   }
 
   /** Ends the wait, because a message has arrived. */
   arrived(): void {
-    if (this.#isInTime) this.#misses = 0
-    this.#isWaiting = false
+    const wait = this.#wait
+    if (!wait) return
+    if (monotonicTime() < wait.deadline) this.#hit()
+    else this.#miss(wait, 2)
   }
 
-  get #isInTime(): boolean {
-    return this.#isWaiting && monotonicTime() < this.#deadline
+  #hit(): void {
+    this.#wait = null
+    this.#credit = Math.min(this.#credit + 1, MOST_CREDIT)
+    if (this.#credit === MOST_CREDIT) this.#factor = FIRST_FACTOR
+  }
+
+  #miss({ spun }: Wait, cost: number): void {
+    this.#wait = null
+    if (spun === 0) return
+    this.#credit = Math.max(this.#credit - cost, 0)
+    if (this.#credit > 0) return
+    this.#pausedUntil = monotonicTime() + Math.min(spun * this.#factor, LONGEST_PAUSE)
+    this.#factor = Math.min(2 * this.#factor, LARGEST_FACTOR)
   }
 
   #schedule(): void {
@@ -63,22 +86,25 @@ export class Spinner {
   }
 
   readonly #run = (): void => {
-    try {
-      this.#spin()
-    } finally {
-      this.#isScheduled = false
-    }
-    if (this.#isInTime) this.#schedule()
+    this.#isScheduled = false
+    if (this.#wait) this.#spin(this.#wait)
   }
 
-  /**
-   * Spins until this wait is over, even if the next wait has begun, or until the event loop has other work.
-   */
-  #spin(): void {
-    const deadline = this.#deadline
-    while (this.#isInTime) {
-      if (!this.#target.poll()) this.#isWaiting = false
-      if (!this.#isWaiting || this.#deadline !== deadline || !this.#target.yieldCore()) return
+  /** Returns when the wait is over, or when the event loop has other work. */
+  #spin(wait: Wait): void {
+    // First, so that the wait continues if `poll` throws
+    this.#schedule()
+    for (let before = monotonicTime(); before < wait.deadline; ) {
+      const isWaiting = this.#target.poll()
+      if (this.#wait !== wait) return
+      if (!isWaiting) break
+      const hasYielded = this.#target.yieldCore()
+      const now = monotonicTime()
+      wait.spun += now - before
+      if (now - before > SLOW_YIELD) this.#miss(wait, MOST_CREDIT)
+      if (!hasYielded || this.#wait !== wait) return
+      before = now
     }
+    this.#miss(wait, 2)
   }
 }

@@ -10,11 +10,12 @@ describe('a spinner', () => {
   let now = 0
   let arrivesAt = Number.POSITIVE_INFINITY
   let yields = 0
+  let yieldTime = 7
   let isLoopIdle = true
   let spinner: Spinner
 
   beforeEach(() => {
-    ;[now, arrivesAt, yields, isLoopIdle] = [0, Number.POSITIVE_INFINITY, 0, true]
+    ;[now, arrivesAt, yields, yieldTime, isLoopIdle] = [0, Number.POSITIVE_INFINITY, 0, 7, true]
     mock.method(process, 'uptime', () => now / 1e6)
     spinner = new Spinner(LIMIT, { poll, yieldCore })
   })
@@ -30,7 +31,7 @@ describe('a spinner', () => {
   function yieldCore(): boolean {
     if (!isLoopIdle) return false
     yields++
-    now += 7
+    now += yieldTime
     return true
   }
 
@@ -42,7 +43,7 @@ describe('a spinner', () => {
     await turn()
     const spun = now - start
     if (arrivesAt === Number.POSITIVE_INFINITY) return spun
-    now = arrivesAt
+    now = Math.max(now, arrivesAt)
     poll()
     return spun
   }
@@ -63,14 +64,36 @@ describe('a spinner', () => {
     spinner.arrived()
   })
 
-  it('stops after four slow messages, and tries again with every 32nd', async () => {
-    const spun = (await waits(70, 5000)).flatMap((time, index) => (time > 0 ? [index] : []))
-    assert.deepEqual(spun, [0, 1, 2, 3, 32, 64])
+  it('pauses after four slow messages, and longer each time', async () => {
+    const spun = (await waits(50, 1000)).flatMap((time, index) => (time > 0 ? [index] : []))
+    assert.deepEqual(spun, [0, 1, 2, 3, 7, 14, 28])
   })
 
-  it('resumes after one quick message', async () => {
-    await waits(10, 5000)
-    assert.deepEqual(await waits(3, 21), [0, 21, 21])
+  it('resumes after the pause, if messages are quick again', async () => {
+    await waits(4, 1000)
+    assert.deepEqual(await waits(2, 21), [0, 0])
+    now += 5000
+    assert.deepEqual(await waits(2, 21), [21, 21])
+  })
+
+  it('pauses if only every second message is quick', async () => {
+    let spun = 0
+    for (let count = 0; count < 100; count++) spun += (await wait(21)) + (await wait(500))
+    assert.ok(spun < now / 10, `${spun} of ${now} µs`)
+  })
+
+  it('stays paused however many waits begin', async () => {
+    await waits(4, 1000)
+    const before = yields
+    for (let count = 0; count < 100; count++) spinner.begin()
+    await turn()
+    assert.equal(yields, before)
+  })
+
+  it('pauses at once if yielding loses a time slice, even within its limit', async () => {
+    spinner = new Spinner(10_000, { poll, yieldCore })
+    yieldTime = 3000
+    assert.deepEqual(await waits(3, 21), [3000, 0, 0])
   })
 
   it('makes way for events of the loop, and then continues', async () => {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { Certificate, Context, curveClient, curveServer } from '../../src/index.ts'
+import { Certificate, Context, curveClient, curveServer, types, Proxy as ZmqProxy } from '../../src/index.ts'
 import { Dealer, Router } from '../../src/sockets/classes/index.ts'
 import { closeAll, join, open, turn, upTo } from './ends.ts'
 
@@ -48,6 +48,25 @@ describe('the option metadataFrames', () => {
     await join(router, dealer, 'inproc')
     await dealer.send('text')
     assert.deepEqual((await router.receive()).slice(1).map(String), ['text', ''])
+  })
+
+  it('keeps the bytes of a value, and is skipped by receiveJson', async () => {
+    const routingId = Buffer.from([0x41, 0xff, 0x42])
+    const [router, dealer] = [
+      open(new Router({ metadataFrames: ['Identity'] })),
+      open(new Dealer({ routingId })),
+    ]
+    await join(router, dealer)
+    for (const each of ['first', { second: true }]) await dealer.sendJson(each)
+    assert.deepEqual((await router.receive()).at(-1), routingId)
+    assert.deepEqual(await router.receiveJson(), { second: true })
+  })
+
+  it('is refused where only some messages would get the frames', async () => {
+    const router = open(new Router({ metadataFrames: ['User-Id'] }))
+    const refusal = { code: 'ERR_INVALID_ARG_VALUE', message: /metadataFrames/ }
+    assert.throws(() => new ZmqProxy(router, open(new Dealer())), refusal)
+    await assert.rejects(types.Message.recv(router), refusal)
   })
 
   it('is checked, and copied', async () => {

@@ -29,6 +29,7 @@ interface Calls {
   data: Callable
   more: Callable
   property: Callable
+  length: Callable
   copy: Callable
   close: Callable
   initialise: Callable
@@ -48,7 +49,8 @@ function bound(): Calls {
     receive: retryOnEintr(bindReceive()),
     data: handle.func('void *zmq_msg_data(void *)'),
     more: handle.func('int zmq_msg_more(void *)'),
-    property: handle.func('const char *zmq_msg_gets(void *, const char *)'),
+    property: handle.func('void *zmq_msg_gets(void *, const char *)'),
+    length: c.func('size_t strlen(void *)'),
     close: handle.func('int zmq_msg_close(void *)'),
     initialise,
     copy: c.func('void *memcpy(void *, void *, size_t)'),
@@ -72,7 +74,7 @@ export function drainFrames(
   most: number,
   properties: readonly string[] = [],
 ): number {
-  const { receive, more, property, message } = bound()
+  const { receive, more, property, length, copy, message } = bound()
   const { slab, sizes } = into
   let frames = 0
   let messages = 0
@@ -80,13 +82,15 @@ export function drainFrames(
   let { offset } = into
   const fits = () => frames + properties.length < sizes.length && slab.length - offset >= SMALL_SIZE
   const appendValue = (name: string, index: number): void => {
-    const value = (property(message, name) as string | null) ?? ''
+    const value = property(message, name) as Pointer | null
+    const size = value ? Number(length(value)) : 0
     const follows = index + 1 < properties.length ? FRAME_MORE : 0
-    const isSmall = 3 * value.length <= slab.length - offset
-    const size = isSmall ? slab.write(value, offset) : 0
-    if (!isSmall) into.large.push(Buffer.from(value))
+    const isSmall = size <= slab.length - offset
+    const frame = isSmall ? slab.subarray(offset, offset + size) : Buffer.allocUnsafeSlow(size)
+    if (size > 0) copy(frame, value, size)
     sizes[frames++] = (isSmall ? size << 2 : FRAME_LARGE) | follows
-    offset += (size + 7) & ~7
+    if (isSmall) offset += (size + 7) & ~7
+    else into.large.push(frame)
   }
   while (messages < most && large < LARGE_BUDGET && fits()) {
     const size = receive(message, socket, DONTWAIT) as number

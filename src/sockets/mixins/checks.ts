@@ -1,4 +1,4 @@
-import { invalidType } from '../../common/errors.ts'
+import { invalidType, invalidValue } from '../../common/errors.ts'
 import type { Socket } from '../base/socket.ts'
 import { internals, isSocket } from '../base/socket.ts'
 import type { Readable } from './readable.ts'
@@ -18,6 +18,12 @@ export function checkPlain(name: string, socket: Socket): void {
   const { label } = internals(socket).core
   if (label === 'routingId' || label === 'group')
     throw invalidType(name, 'a socket whose messages are only frames', socket)
+}
+
+/** Checks that a socket appends no metadata, for code that also receives past its inbox. */
+export function checkNoMetadataFrames(name: string, socket: Socket): void {
+  if (internals(socket).receiver.metadataFrames.length > 0)
+    throw invalidValue(name, 'must not have the option metadataFrames')
 }
 
 /** Checks that a value is a socket that can receive. */

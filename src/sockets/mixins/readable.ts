@@ -139,7 +139,7 @@ function copyInto(room: Uint8Array, frames: ReceivedMessage): number {
 async function receiveJson<T>(this: Socket, options?: WaitOptions): Promise<T> {
   const frames = await receive.call(this, options)
   try {
-    return JSON.parse(String(frames.at(-1))) as T
+    return JSON.parse(String(frames.at(-1 - internals(this).receiver.metadataFrames.length))) as T
   } catch (cause) {
     throw new CzmqError('ERR_CZMQ_JSON', 'The last frame of the message is not JSON', { frames, cause })
   }

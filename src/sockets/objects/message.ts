@@ -6,6 +6,7 @@ import * as zmsg from '../../zmsg/index.ts'
 import { type Internals, internals } from '../base/socket.ts'
 import { closedError, type WaitOptions } from '../io/waiting.ts'
 import {
+  checkNoMetadataFrames,
   checkPlain,
   checkReadable,
   checkWritable,
@@ -65,6 +66,7 @@ export class Message {
    */
   static async recv(socket: ReadableSocket, options?: WaitOptions): Promise<Message> {
     checkReadable('socket', socket)
+    checkNoMetadataFrames('socket', socket)
     checkPlain('socket', socket)
     const parts = internals(socket)
     if (parts.core.closed) throw closedError()

@@ -2,6 +2,7 @@ import { CzmqError, invalidType, invalidValue } from '../../common/errors.ts'
 import { refuseParts } from '../../guards/sockets.ts'
 import { C } from '../../raw/index.ts'
 import { type Internals, internals, Socket } from '../base/socket.ts'
+import { checkNoMetadataFrames } from '../mixins/checks.ts'
 import { SocketType, typeNames } from '../socket-types.ts'
 import type { Traffic } from './forwarder.ts'
 import { type Ends, ProxyLoop } from './loop.ts'
@@ -160,6 +161,7 @@ function internalsOf(name: string, value: unknown): Internals {
   if (!(value instanceof Socket)) throw invalidType(name, 'a socket', value)
   const parts = internals(value)
   if (parts.core.label !== null) throw invalidType(name, 'a socket whose messages are only frames', value)
+  checkNoMetadataFrames(name, value)
   return parts
 }
 

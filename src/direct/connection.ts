@@ -141,7 +141,7 @@ export class Connection {
     if (!this.#isReady) this.#continueHandshake()
     const { messages } = this.#decoder
     this.#decoder.messages = []
-    if (messages.length > 0) this.#spinner?.arrived()
+    if (messages.length > 0) this.#spinner?.onMessage()
     if (this.#handshake && this.#isReady && this.#bytes > before) this.#checkPeer(messages)
     if (this.#isReady && !this.#closed && (messages.length > 0 || this.#waited > 0))
       this.#events.received(messages, this.#waited)

@@ -3,7 +3,7 @@ import { borrow, socketOf } from '../handles/handle.ts'
 import { type Zgossip, zsocketKind } from '../handles/socket-kinds.ts'
 import { Core } from '../sockets/io/core.ts'
 import { Receiver } from '../sockets/io/receiver.ts'
-import { checkWait, closedError, type WaitOptions } from '../sockets/io/waiting.ts'
+import { checkWaitOptions, closedError, type WaitOptions } from '../sockets/io/waiting.ts'
 import * as zgossip from '../zgossip/index.ts'
 
 /** The CURVE keys of a {@link Gossip}. */
@@ -142,7 +142,7 @@ export class Gossip {
    *   call; or with the signal's reason.
    */
   async receive(options?: WaitOptions): Promise<GossipTuple> {
-    checkWait(options, -1)
+    checkWaitOptions(options, -1)
     this.#open()
     const [, key, value] = await this.#receiver.receive(options)
     return { key: String(key ?? ''), value: String(value ?? '') }

@@ -8,22 +8,25 @@ import type { Pointer } from '../raw/types.ts'
  * an address again: `zmq_connect` succeeds and does nothing (`connect_internal` in `socket_base.cpp`).
  */
 
-const ATTACHED_ONCE = [DEALER, PUB, REQ, SUB]
+const SINGLE_CONNECT_TYPES = [DEALER, PUB, REQ, SUB]
 
-const known = new WeakMap<AnyHandle, Set<string>>()
+const addressesByHandle = new WeakMap<AnyHandle, Set<string>>()
 
 /** Remembers an address that a socket was bound or connected to just now, as libzmq knows it. */
 export function rememberAddress(handle: AnyHandle, address: string): void {
-  const addresses = known.get(handle) ?? new Set()
-  known.set(handle, addresses.add(address))
+  const addresses = addressesByHandle.get(handle) ?? new Set()
+  addressesByHandle.set(handle, addresses.add(address))
 }
 
 /** Forgets an address that a socket is about to be unbound or disconnected from. */
 export function forgetAddress(handle: AnyHandle, address: string): void {
-  known.get(handle)?.delete(address)
+  addressesByHandle.get(handle)?.delete(address)
 }
 
 /** Whether libzmq does nothing when this socket is connected to this address. */
 export function ignoresConnect(handle: AnyHandle, socket: Pointer, address: string): boolean {
-  return known.get(handle)?.has(address) === true && ATTACHED_ONCE.includes(readInteger(socket, TYPE) ?? -1)
+  return (
+    addressesByHandle.get(handle)?.has(address) === true &&
+    SINGLE_CONNECT_TYPES.includes(readInteger(socket, TYPE) ?? -1)
+  )
 }

@@ -10,8 +10,8 @@ import { withIpv6 } from '../raw/io/ipv6.ts'
 import { takeOwnership } from '../raw/io/ownership-command.ts'
 import type { Pointer } from '../raw/types.ts'
 import { ignoresConnect, rememberAddress } from './attached-addresses.ts'
-import { noteBound } from './bound-endpoints.ts'
-import { waitUntilFree } from './released-endpoints.ts'
+import { rememberBoundEndpoint } from './bound-endpoints.ts'
+import { waitUntilFreeSync } from './released-endpoints.ts'
 
 /** The steps of binding and connecting that all socket classes share; only the C function differs. */
 
@@ -33,11 +33,11 @@ export function checkedBind<Result>(
   bind: () => Result,
 ): { result: Result; endpoint: string } {
   checkBindable(socket, address)
-  waitUntilFree(address)
+  waitUntilFreeSync(address)
   const result = withIpv6(socket, address, () => withWireLimit(socket, bind))
   takeOwnership(socket, address)
   handOverFd(socket)
-  const endpoint = noteBound(handle, socket, address)
+  const endpoint = rememberBoundEndpoint(handle, socket, address)
   rememberAddress(handle, endpoint)
   return { result, endpoint }
 }

@@ -4,37 +4,37 @@ import { C } from '../raw/index.ts'
 import { readLastEndpoint } from '../raw/io/socket-option-access.ts'
 import type { Pointer } from '../raw/types.ts'
 import { forgetAddress } from './attached-addresses.ts'
-import { giveUp } from './released-endpoints.ts'
+import { markReleased } from './released-endpoints.ts'
 
 /**
  * A bound endpoint, as the program wrote it and as libzmq resolved it. libzmq unbinds only the resolved form.
  */
 
-interface Bound {
+interface BoundEndpoint {
   /** The address that the program passed, and the same address with the chosen port. */
-  readonly written: readonly string[]
-  readonly real: string
+  readonly requested: readonly string[]
+  readonly resolved: string
 }
 
 /** A port that the system or CZMQ chooses: `*`, `!`, `*[60000-]`, 0. */
-const CHOSEN_PORT = /:(?:[*!](?:\[[\d-]*\])?|0)(?=\/|$)/
+const WILDCARD_PORT = /:(?:[*!](?:\[[\d-]*\])?|0)(?=\/|$)/
 
-const known = new WeakMap<AnyHandle, Bound[]>()
+const endpointsByHandle = new WeakMap<AnyHandle, BoundEndpoint[]>()
 
-/** Remembers where a socket was bound just now, and returns the real endpoint. */
-export function noteBound(handle: AnyHandle, socket: Pointer, given: string): string {
-  const real = readLastEndpoint(socket) || given
-  const port = /:\d+(?=\/|$)/.exec(real)?.[0] ?? ''
-  endpointsOf(handle, socket).push({ written: [given, given.replace(CHOSEN_PORT, port)], real })
-  return real
+/** Remembers where a socket was bound just now, and returns the resolved endpoint. */
+export function rememberBoundEndpoint(handle: AnyHandle, socket: Pointer, given: string): string {
+  const resolved = readLastEndpoint(socket) || given
+  const port = /:\d+(?=\/|$)/.exec(resolved)?.[0] ?? ''
+  endpointsOf(handle, socket).push({ requested: [given, given.replace(WILDCARD_PORT, port)], resolved })
+  return resolved
 }
 
-function endpointsOf(handle: AnyHandle, socket: Pointer): Bound[] {
-  const found = known.get(handle)
+function endpointsOf(handle: AnyHandle, socket: Pointer): BoundEndpoint[] {
+  const found = endpointsByHandle.get(handle)
   if (found) return found
-  const endpoints: Bound[] = []
-  known.set(handle, endpoints)
-  if (isOwned(handle)) onDestroy(handle, () => leave(socket, endpoints))
+  const endpoints: BoundEndpoint[] = []
+  endpointsByHandle.set(handle, endpoints)
+  if (isOwned(handle)) onDestroy(handle, () => releaseEndpoints(socket, endpoints))
   return endpoints
 }
 
@@ -42,10 +42,10 @@ function endpointsOf(handle: AnyHandle, socket: Pointer): Bound[] {
  * Releases the endpoints of a socket that is about to close. Unbinding an `inproc://` name first frees it at
  * once.
  */
-function leave(socket: Pointer, endpoints: Bound[]): void {
-  for (const { real } of endpoints) {
-    if (real.startsWith('inproc://')) C.zmq_unbind(socket, real)
-    else giveUp(real)
+function releaseEndpoints(socket: Pointer, endpoints: BoundEndpoint[]): void {
+  for (const { resolved } of endpoints) {
+    if (resolved.startsWith('inproc://')) C.zmq_unbind(socket, resolved)
+    else markReleased(resolved)
   }
 }
 
@@ -56,21 +56,23 @@ function leave(socket: Pointer, endpoints: Bound[]): void {
  * @returns The resolved endpoint.
  * @throws {@link CzmqError} `ENOTSUP`, or the error that `unbind` throws.
  */
-export function unbinding(
+export function checkedUnbind(
   handle: AnyHandle,
   socket: Pointer,
   address: string,
   unbind: (endpoint: string) => void,
 ): string {
-  const endpoints = known.get(handle) ?? []
-  const index = endpoints.findLastIndex(({ written, real }) => written.includes(address) || real === address)
-  const endpoint = endpoints[index]?.real ?? address
+  const endpoints = endpointsByHandle.get(handle) ?? []
+  const index = endpoints.findLastIndex(
+    ({ requested, resolved }) => requested.includes(address) || resolved === address,
+  )
+  const endpoint = endpoints[index]?.resolved ?? address
   if (index < 0) refuseDisconnectInside(socket, address)
   forgetAddress(handle, endpoint)
   unbind(endpoint)
   if (index >= 0) {
     endpoints.splice(index, 1)
-    giveUp(endpoint)
+    markReleased(endpoint)
   }
   return endpoint
 }

@@ -10,11 +10,11 @@ import type { Pointer } from '../raw/types.ts'
  * precedence. An address whose name cannot be resolved stays as it is, and libzmq fails with `ENODEV`.
  */
 
-const NAMED = /^((?:tcp|wss?):\/\/)([\w.-]*[a-z][\w.-]*)(:[^:/]+(?:\/.*)?)$/is
+const HOST_NAME_ENDPOINT = /^((?:tcp|wss?):\/\/)([\w.-]*[a-z][\w.-]*)(:[^:/]+(?:\/.*)?)$/is
 
 /** Whether an address names a host, and not an interface or an IP address. */
 export function hasHostName(address: string): boolean {
-  const host = NAMED.exec(address)?.[2]
+  const host = HOST_NAME_ENDPOINT.exec(address)?.[2]
   return host !== undefined && !Object.hasOwn(networkInterfaces(), host)
 }
 
@@ -40,9 +40,11 @@ export async function lookUpHost(address: string, ipv6: boolean): Promise<string
 }
 
 function hostOf(address: string): string {
-  return NAMED.exec(address)?.[2] ?? ''
+  return HOST_NAME_ENDPOINT.exec(address)?.[2] ?? ''
 }
 
 function withHost(address: string, ip: string | null): string {
-  return ip === null ? address : address.replace(NAMED, `$1${ip.includes(':') ? `[${ip}]` : ip}$3`)
+  return ip === null
+    ? address
+    : address.replace(HOST_NAME_ENDPOINT, `$1${ip.includes(':') ? `[${ip}]` : ip}$3`)
 }

@@ -9,34 +9,34 @@ import { tryAbstractName, tryPort } from '../raw/system/ports.ts'
  */
 
 /** The longest wait, in milliseconds. A busy machine needs up to a tenth of it. */
-const LONGEST = 1000
+const MAX_WAIT_MS = 1000
 /** The pause between two checks, in milliseconds. */
-const PAUSE = 1
+const CHECK_INTERVAL_MS = 1
 
-interface GivenUp {
+interface ReleasedEndpoint {
   endpoint: string
-  since: number
+  releasedAt: number
 }
 
 /** The last released endpoint for each port or abstract name, oldest first. */
-const givenUp = new Map<string, GivenUp>()
+const releasedEndpoints = new Map<string, ReleasedEndpoint>()
 
 /**
  * Records that a socket is about to stop listening on an endpoint, written as in libzmq's `last_endpoint`.
  */
-export function giveUp(endpoint: string): void {
-  const place = placeOf(endpoint)
+export function markReleased(endpoint: string): void {
+  const place = resourceOf(endpoint)
   if (place === null) return
-  forgetOld()
-  givenUp.delete(place)
-  givenUp.set(place, { endpoint, since: monotonicTime() })
+  removeExpired()
+  releasedEndpoints.delete(place)
+  releasedEndpoints.set(place, { endpoint, releasedAt: monotonicTime() })
 }
 
-function forgetOld(): void {
-  const oldest = monotonicTime() - LONGEST
-  for (const [place, { since }] of givenUp) {
-    if (since > oldest) return
-    givenUp.delete(place)
+function removeExpired(): void {
+  const oldest = monotonicTime() - MAX_WAIT_MS
+  for (const [place, { releasedAt }] of releasedEndpoints) {
+    if (releasedAt > oldest) return
+    releasedEndpoints.delete(place)
   }
 }
 
@@ -44,41 +44,41 @@ function forgetOld(): void {
  * Returns the resource that an endpoint occupies: its port, on any interface, or its abstract IPC name;
  * otherwise null.
  */
-function placeOf(endpoint: string): string | null {
+function resourceOf(endpoint: string): string | null {
   const [, port, name] = /^(?:(?:tcp|wss?):\/\/.*:([1-9]\d*)(?:\/.*)?|ipc:\/\/@(.+))$/s.exec(endpoint) ?? []
   return port ?? name ?? null
 }
 
 /** If this thread has just released the address, blocks until it can be bound again, for at most a second. */
-export function waitUntilFree(address: string): void {
-  if (!isBlocked(address)) return
+export function waitUntilFreeSync(address: string): void {
+  if (!isStillBound(address)) return
   const nothing = new Int32Array(new SharedArrayBuffer(4))
-  while (isBlocked(address)) Atomics.wait(nothing, 0, 0, PAUSE)
+  while (isStillBound(address)) Atomics.wait(nothing, 0, 0, CHECK_INTERVAL_MS)
 }
 
-/** {@link waitUntilFree} without blocking; null if there is nothing to wait for. */
-export function untilFree(address: string): Promise<void> | null {
-  return isBlocked(address) ? pausing(address) : null
+/** {@link waitUntilFreeSync} without blocking; null if there is nothing to wait for. */
+export function waitUntilFreeAsync(address: string): Promise<void> | null {
+  return isStillBound(address) ? pollUntilFree(address) : null
 }
 
-async function pausing(address: string): Promise<void> {
-  while (isBlocked(address)) await sleep(PAUSE)
+async function pollUntilFree(address: string): Promise<void> {
+  while (isStillBound(address)) await sleep(CHECK_INTERVAL_MS)
 }
 
-function isBlocked(address: string): boolean {
-  if (givenUp.size === 0) return false
-  forgetOld()
-  const place = placeOf(address)
-  const found = place === null ? undefined : givenUp.get(place)
+function isStillBound(address: string): boolean {
+  if (releasedEndpoints.size === 0) return false
+  removeExpired()
+  const place = resourceOf(address)
+  const found = place === null ? undefined : releasedEndpoints.get(place)
   if (place === null || !found) return false
-  if (!isClosed(found.endpoint)) return true
-  givenUp.delete(place)
+  if (!isListenerClosed(found.endpoint)) return true
+  releasedEndpoints.delete(place)
   return false
 }
 
 /** Whether libzmq has closed the listener of an endpoint. */
-function isClosed(endpoint: string): boolean {
+function isListenerClosed(endpoint: string): boolean {
   if (endpoint.startsWith('ipc:')) return tryAbstractName(endpoint.slice(7)) !== -system.errno.EADDRINUSE
   const [, address = '', port] = /^\w+:\/\/\[?([^\]/]*)\]?:(\d+)/.exec(endpoint) ?? []
-  return tryPort(address, Number(port), { type: 'stream', shared: true }) !== -system.errno.EADDRINUSE
+  return tryPort(address, Number(port), { type: 'stream', reuseAddress: true }) !== -system.errno.EADDRINUSE
 }

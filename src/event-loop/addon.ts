@@ -8,7 +8,7 @@ export function addonBackend(): IoBackend | null {
   const found = addon()
   return (
     found && {
-      way: 'addon',
+      kind: 'addon',
       watch: (descriptor, onReady) => new AddonWatcher(found, descriptor, onReady),
       yieldCore: found.yieldCore,
       drain: (socket, into, most) => {
@@ -26,45 +26,45 @@ export function addonBackend(): IoBackend | null {
 /**
  * How long the memory of garbage-collected frames is pooled, in milliseconds; see `native/io/receive-pool.c`.
  */
-const KEPT_FOR = 1000
-let isScheduled = false
+const POOL_RETENTION_MS = 1000
+let isFreeScheduled = false
 
 function freeLater(addon: Addon): void {
-  if (isScheduled) return
-  isScheduled = true
+  if (isFreeScheduled) return
+  isFreeScheduled = true
   setTimeout(() => {
-    isScheduled = false
+    isFreeScheduled = false
     addon.freeCollected()
-  }, KEPT_FOR).unref()
+  }, POOL_RETENTION_MS).unref()
 }
 
 /** A class, because five closures would take 400 bytes for each socket. */
 class AddonWatcher implements Watcher {
   readonly #addon: Addon
-  readonly #self: object
+  readonly #nativeWatcher: object
 
   constructor(addon: Addon, descriptor: number, onReady: () => void) {
     this.#addon = addon
-    this.#self = addon.watch(descriptor, onReady)
+    this.#nativeWatcher = addon.watch(descriptor, onReady)
   }
 
   start(): void {
-    this.#addon.start(this.#self)
+    this.#addon.start(this.#nativeWatcher)
   }
 
   stop(): void {
-    this.#addon.stop(this.#self)
+    this.#addon.stop(this.#nativeWatcher)
   }
 
   ref(): void {
-    this.#addon.reference(this.#self)
+    this.#addon.reference(this.#nativeWatcher)
   }
 
   unref(): void {
-    this.#addon.unreference(this.#self)
+    this.#addon.unreference(this.#nativeWatcher)
   }
 
   close(): void {
-    this.#addon.close(this.#self)
+    this.#addon.close(this.#nativeWatcher)
   }
 }

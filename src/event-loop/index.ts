@@ -8,17 +8,17 @@ import type { IoBackend } from './watcher.ts'
 import './thread-pool.ts'
 
 export type { Frames, IoBackend, Send, SendParts, Watcher } from './watcher.ts'
-export { FRAME_LARGE, FRAME_MORE, MOST_METADATA_FRAMES, MOST_PARTS, SMALL_SIZE } from './watcher.ts'
+export { FRAME_LARGE, FRAME_MORE, MAX_METADATA_FRAMES, MAX_PARTS, MAX_SMALL_FRAME_SIZE } from './watcher.ts'
 
-const NOT_BUILT =
+const NO_ADDON_MESSAGE =
   "CZMQ_EVENT_LOOP is 'addon', but the addon could not be loaded. Run npm run build:native, or unset the variable to use poll(2)."
-const NOT_NODE = 'The addon works only in Node.js; in this runtime, sockets use poll(2)'
+const NOT_NODE_MESSAGE = 'The addon works only in Node.js; in this runtime, sockets use poll(2)'
 
-const ON_WINDOWS =
+const WINDOWS_NEEDS_ADDON_MESSAGE =
   'On Windows, asynchronous sockets need Node.js and the addon. The addon is in the package @czmq/native-win32-x64, which npm installs with czmq.'
-const NO_POLL = "CZMQ_EVENT_LOOP is 'poll', but Windows has no poll(2). Unset it."
+const NO_POLL_MESSAGE = "CZMQ_EVENT_LOOP is 'poll', but Windows has no poll(2). Unset it."
 
-let chosen: IoBackend | undefined
+let backend: IoBackend | undefined
 
 /**
  * Returns this thread's backend: the addon if it is available, otherwise `poll(2)`. The environment variable
@@ -29,23 +29,24 @@ let chosen: IoBackend | undefined
  * @throws {@link CzmqError} `ERR_CZMQ_ADDON` if the addon is required but cannot be loaded.
  */
 export function ioBackend(): IoBackend {
-  chosen ??= choose(process.env.CZMQ_EVENT_LOOP)
-  return chosen
+  backend ??= selectBackend(process.env.CZMQ_EVENT_LOOP)
+  return backend
 }
 
-function choose(way: string | undefined): IoBackend {
-  if (way && way !== 'addon' && way !== 'poll')
-    throw invalidVariable('CZMQ_EVENT_LOOP', "'addon' or 'poll'", way)
-  if (platform.isWindows) return chooseOnWindows(way)
-  if (way === 'poll') return pollBackend()
-  const backend = addonBackend()
-  if (!backend && way === 'addon') throw new CzmqError('ERR_CZMQ_ADDON', hasLibuv() ? NOT_BUILT : NOT_NODE)
-  return backend ?? pollBackend()
+function selectBackend(requested: string | undefined): IoBackend {
+  if (requested && requested !== 'addon' && requested !== 'poll')
+    throw invalidVariable('CZMQ_EVENT_LOOP', "'addon' or 'poll'", requested)
+  if (platform.isWindows) return selectWindowsBackend(requested)
+  if (requested === 'poll') return pollBackend()
+  const addon = addonBackend()
+  if (!addon && requested === 'addon')
+    throw new CzmqError('ERR_CZMQ_ADDON', hasLibuv() ? NO_ADDON_MESSAGE : NOT_NODE_MESSAGE)
+  return addon ?? pollBackend()
 }
 
-function chooseOnWindows(way: string | undefined): IoBackend {
-  if (way === 'poll') throw new CzmqError('ERR_CZMQ_ADDON', NO_POLL)
-  const backend = addonBackend()
-  if (backend) return backend
-  throw new CzmqError('ERR_CZMQ_ADDON', ON_WINDOWS)
+function selectWindowsBackend(requested: string | undefined): IoBackend {
+  if (requested === 'poll') throw new CzmqError('ERR_CZMQ_ADDON', NO_POLL_MESSAGE)
+  const addon = addonBackend()
+  if (addon) return addon
+  throw new CzmqError('ERR_CZMQ_ADDON', WINDOWS_NEEDS_ADDON_MESSAGE)
 }

@@ -1,5 +1,5 @@
 import { clearInterval, clearTimeout, queueMicrotask, setInterval, setTimeout } from '../common/timers.ts'
-import { beforeExit } from '../handles/exit-hook.ts'
+import { addExitHook } from '../handles/exit-hook.ts'
 import { DONTWAIT } from '../raw/generated/constants.ts'
 import { bindDrain, drainFrames, receiveInto } from '../raw/io/drain.ts'
 import { bindMessages, sendFrame } from '../raw/io/messages.ts'
@@ -19,7 +19,7 @@ import type { IoBackend, Watcher } from './watcher.ts'
 /** The interval in milliseconds at which unreferenced descriptors are checked. */
 const IDLE_INTERVAL = 50
 
-interface Watched {
+interface WatcherState {
   readonly descriptor: number
   readonly onReady: () => void
   started: boolean
@@ -27,16 +27,16 @@ interface Watched {
 }
 
 /** The watchers that are started and referenced. */
-const watched = new Set<Watched>()
+const referencedWatchers = new Set<WatcherState>()
 /** All started watchers. */
-const started = new Set<Watched>()
+const startedWatchers = new Set<WatcherState>()
 let idleTimer: NodeJS.Timeout | undefined
-let pipe: [number, number] | undefined
+let wakePipeEnds: [number, number] | undefined
 /** The watchers of the running `poll(2)`; null if none is running. */
-let waiting: Set<Watched> | null = null
-let scheduled = false
+let polledWatchers: Set<WatcherState> | null = null
+let isPollScheduled = false
 /** The timer for the next check, while this thread leaves the thread pool to other work. */
-let pause: NodeJS.Timeout | undefined
+let pauseTimer: NodeJS.Timeout | undefined
 
 /**
  * Returns the `poll(2)` backend. It binds its C functions here, when the first socket is created, because
@@ -48,7 +48,7 @@ export function pollBackend(): IoBackend {
   bindMessages()
   bindThreadEnd()
   return {
-    way: 'poll',
+    kind: 'poll',
     watch,
     yieldCore,
     drain: drainFrames,
@@ -62,10 +62,10 @@ export function pollBackend(): IoBackend {
 
 function watch(descriptor: number, onReady: () => void): Watcher {
   wakePipe()
-  const self: Watched = { descriptor, onReady, started: false, referenced: false }
-  const set = (change: Partial<Watched>) => () => {
+  const self: WatcherState = { descriptor, onReady, started: false, referenced: false }
+  const set = (change: Partial<WatcherState>) => () => {
     Object.assign(self, change)
-    update(self)
+    updateWatcher(self)
   }
   return {
     start: set({ started: true }),
@@ -76,82 +76,82 @@ function watch(descriptor: number, onReady: () => void): Watcher {
   }
 }
 
-function update(self: Watched): void {
-  if (self.started) begin(self)
-  else end(self)
+function updateWatcher(self: WatcherState): void {
+  if (self.started) addStarted(self)
+  else removeStarted(self)
   const wanted = self.started && self.referenced
-  if (wanted) watched.add(self)
-  else watched.delete(self)
-  if (waiting) {
-    if (wanted && !waiting.has(self)) wake()
-    else if (watched.size === 0) wake()
+  if (wanted) referencedWatchers.add(self)
+  else referencedWatchers.delete(self)
+  if (polledWatchers) {
+    if (wanted && !polledWatchers.has(self)) wake()
+    else if (referencedWatchers.size === 0) wake()
     return
   }
-  if (watched.size === 0) clearTimeout(pause)
-  if (wanted && !scheduled) {
-    scheduled = true
-    queueMicrotask(wait)
+  if (referencedWatchers.size === 0) clearTimeout(pauseTimer)
+  if (wanted && !isPollScheduled) {
+    isPollScheduled = true
+    queueMicrotask(startPoll)
   }
 }
 
-function begin(self: Watched): void {
-  started.add(self)
+function addStarted(self: WatcherState): void {
+  startedWatchers.add(self)
   idleTimer ??= setInterval(pollIdle, IDLE_INTERVAL).unref()
 }
 
-function end(self: Watched): void {
-  if (!started.delete(self) || started.size > 0) return
+function removeStarted(self: WatcherState): void {
+  if (!startedWatchers.delete(self) || startedWatchers.size > 0) return
   clearInterval(idleTimer)
   idleTimer = undefined
 }
 
 function pollIdle(): void {
-  const members = [...started].filter((each) => !each.referenced)
+  const members = [...startedWatchers].filter((each) => !each.referenced)
   if (members.length === 0) return
-  const ready = descriptorCalls().look(members.map((each) => each.descriptor))
+  const ready = descriptorCalls().pollNow(members.map((each) => each.descriptor))
   members.forEach((each, index) => {
     if (ready[index] && each.started) each.onReady()
   })
 }
 
 function wake(): void {
-  if (pipe) descriptorCalls().poke(pipe[1])
+  if (wakePipeEnds) descriptorCalls().writeByte(wakePipeEnds[1])
 }
 
 function wakePipe(): [number, number] {
-  if (!pipe) {
-    pipe = descriptorCalls().pipe()
-    for (const end of pipe) closeDescriptorAtThreadEnd(end)
-    beforeExit({ end: wake })
+  if (!wakePipeEnds) {
+    wakePipeEnds = descriptorCalls().pipe()
+    for (const end of wakePipeEnds) closeDescriptorAtThreadEnd(end)
+    addExitHook({ end: wake })
   }
-  return pipe
+  return wakePipeEnds
 }
 
-function wait(): void {
-  scheduled = false
-  clearTimeout(pause)
-  if (waiting || watched.size === 0) return
+function startPoll(): void {
+  isPollScheduled = false
+  clearTimeout(pauseTimer)
+  if (polledWatchers || referencedWatchers.size === 0) return
   const [wakeEnd] = wakePipe()
-  const members = [...watched]
+  const members = [...referencedWatchers]
   const descriptors = [wakeEnd, ...members.map((each) => each.descriptor)]
   const { inPool, milliseconds } = poolUser().begin()
   if (inPool) {
-    waiting = new Set(members)
-    descriptorCalls().poll(descriptors, milliseconds, (ready) => notify(members, ready))
+    polledWatchers = new Set(members)
+    descriptorCalls().poll(descriptors, milliseconds, (ready) => notifyReady(members, ready))
     return
   }
-  const ready = descriptorCalls().look(descriptors)
-  if (ready.includes(true)) notify(members, ready)
-  else pause = setTimeout(resume, milliseconds)
+  const ready = descriptorCalls().pollNow(descriptors)
+  if (ready.includes(true)) notifyReady(members, ready)
+  else pauseTimer = setTimeout(resumeAfterPause, milliseconds)
 }
 
-function resume(): void {
+function resumeAfterPause(): void {
   poolUser().end(false)
-  wait()
+  startPoll()
 }
 
-function notify(members: Watched[], [woken = false, ...ready]: boolean[]): void {
-  waiting = null
+function notifyReady(members: WatcherState[], [woken = false, ...ready]: boolean[]): void {
+  polledWatchers = null
   poolUser().end(woken || ready.includes(true))
   if (woken) descriptorCalls().drain(wakePipe()[0])
   try {
@@ -160,6 +160,6 @@ function notify(members: Watched[], [woken = false, ...ready]: boolean[]): void 
     })
   } finally {
     // If a callback threw, the next poll notifies the remaining watchers
-    wait()
+    startPoll()
   }
 }

@@ -1,15 +1,15 @@
 import { monotonicTime, setImmediate } from '../common/timers.ts'
 
 /** The largest value of an option `spin`, in microseconds. */
-export const LONGEST_SPIN = 10_000
+export const MAX_SPIN_MICROSECONDS = 10_000
 /** A wait that ends in time earns 1, and one that does not costs 2. Without credit, spinning pauses. */
-const MOST_CREDIT = 8
+const MAX_CREDIT = 8
 /** A pause lasts this many times as long as the last wait has spun. The factor doubles until the credit is full again. */
-const [FIRST_FACTOR, LARGEST_FACTOR] = [32, 1024]
+const [FIRST_FACTOR, MAX_FACTOR] = [32, 1024]
 /** In milliseconds. */
-const LONGEST_PAUSE = 1000
+const MAX_PAUSE_MS = 1000
 /** If yielding takes this many milliseconds, another thread has got a whole time slice, and sleeping is quicker. */
-const SLOW_YIELD = 0.5
+const SLOW_YIELD_MS = 0.5
 
 /** What a {@link Spinner} waits for. */
 export interface SpinTarget {
@@ -37,7 +37,7 @@ export class Spinner {
   readonly limit: number
   readonly #target: SpinTarget
   #wait: Wait | null = null
-  #credit = MOST_CREDIT
+  #credit = MAX_CREDIT
   #factor = FIRST_FACTOR
   #pausedUntil = 0
   #isScheduled = false
@@ -57,7 +57,7 @@ export class Spinner {
   }
 
   /** Ends the wait, because a message has arrived. */
-  arrived(): void {
+  onMessage(): void {
     const wait = this.#wait
     if (!wait) return
     if (monotonicTime() < wait.deadline) this.#hit()
@@ -66,8 +66,8 @@ export class Spinner {
 
   #hit(): void {
     this.#wait = null
-    this.#credit = Math.min(this.#credit + 1, MOST_CREDIT)
-    if (this.#credit === MOST_CREDIT) this.#factor = FIRST_FACTOR
+    this.#credit = Math.min(this.#credit + 1, MAX_CREDIT)
+    if (this.#credit === MAX_CREDIT) this.#factor = FIRST_FACTOR
   }
 
   #miss({ spun }: Wait, cost: number): void {
@@ -75,8 +75,8 @@ export class Spinner {
     if (spun === 0) return
     this.#credit = Math.max(this.#credit - cost, 0)
     if (this.#credit > 0) return
-    this.#pausedUntil = monotonicTime() + Math.min(spun * this.#factor, LONGEST_PAUSE)
-    this.#factor = Math.min(2 * this.#factor, LARGEST_FACTOR)
+    this.#pausedUntil = monotonicTime() + Math.min(spun * this.#factor, MAX_PAUSE_MS)
+    this.#factor = Math.min(2 * this.#factor, MAX_FACTOR)
   }
 
   #schedule(): void {
@@ -101,7 +101,7 @@ export class Spinner {
       const hasYielded = this.#target.yieldCore()
       const now = monotonicTime()
       wait.spun += now - before
-      if (now - before > SLOW_YIELD) this.#miss(wait, MOST_CREDIT)
+      if (now - before > SLOW_YIELD_MS) this.#miss(wait, MAX_CREDIT)
       if (!hasYielded || this.#wait !== wait) return
       before = now
     }

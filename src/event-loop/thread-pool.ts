@@ -10,23 +10,23 @@ import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads'
  */
 
 /** The timeout of `poll(2)` in milliseconds. Terminating a worker can take this long. */
-const LONG = 200
+const LONG_TIMEOUT_MS = 200
 /** The timeout in the last free pool thread, and the first pause between two checks. */
-const SHORT = 20
+const SHORT_TIMEOUT_MS = 20
 /** The longest pause between two checks. A message after an idle period can be delayed by this much. */
-const LONGEST_PAUSE = 100
+const MAX_PAUSE_MS = 100
 
 /**
  * The number of slots for JavaScript threads. Further threads share slots, which is harmless: the pool is
  * smaller.
  */
-const SLOTS = 64
+const SLOT_COUNT = 64
 /** The byte offset of the slots, after the counter of assigned slots. */
-const TIMES = 8
+const SLOTS_OFFSET = 8
 
 /** Creates the memory that the threads share. */
-export function newPool(): SharedArrayBuffer {
-  return new SharedArrayBuffer(TIMES + SLOTS * 8)
+export function newPoolMemory(): SharedArrayBuffer {
+  return new SharedArrayBuffer(SLOTS_OFFSET + SLOT_COUNT * 8)
 }
 
 /** How a thread waits next: by `poll(2)` in the pool, or by a timer. */
@@ -38,51 +38,54 @@ export interface WaitPlan {
 /** One JavaScript thread's share of the pool. */
 export class PoolUser {
   /** The time at which each JavaScript thread occupied a pool thread; 0 if it occupies none. */
-  readonly #times: Float64Array
+  readonly #occupiedSince: Float64Array
   readonly #slot: number
   /** The size of libuv's pool. */
-  readonly #threads: number
+  readonly #poolSize: number
   /** The current pause in milliseconds; 0 while messages keep arriving. */
   #pause = 0
 
   constructor(pool: SharedArrayBuffer, threads: number) {
-    this.#times = new Float64Array(pool, TIMES)
-    this.#slot = Atomics.add(new Int32Array(pool), 0, 1) % SLOTS
-    this.#threads = threads
+    this.#occupiedSince = new Float64Array(pool, SLOTS_OFFSET)
+    this.#slot = Atomics.add(new Int32Array(pool), 0, 1) % SLOT_COUNT
+    this.#poolSize = threads
   }
 
   /** Starts a wait, and returns how to carry it out. */
   begin(now = Date.now()): WaitPlan {
-    this.#times[this.#slot] = 0
+    this.#occupiedSince[this.#slot] = 0
     // Old entries are ignored, because a terminated worker cannot clear its slot
-    const taken = this.#times.reduce((sum, each) => (now - each <= 2 * LONG ? sum + 1 : sum), 0)
-    const isScarce = taken >= this.#threads - 1
+    const taken = this.#occupiedSince.reduce(
+      (sum, each) => (now - each <= 2 * LONG_TIMEOUT_MS ? sum + 1 : sum),
+      0,
+    )
+    const isScarce = taken >= this.#poolSize - 1
     if (isScarce && this.#pause > 0) return { inPool: false, milliseconds: this.#pause }
-    this.#times[this.#slot] = now
-    return { inPool: true, milliseconds: isScarce ? SHORT : LONG }
+    this.#occupiedSince[this.#slot] = now
+    return { inPool: true, milliseconds: isScarce ? SHORT_TIMEOUT_MS : LONG_TIMEOUT_MS }
   }
 
   /** Ends a wait; `wasReady` is whether a descriptor became ready. */
   end(wasReady: boolean): void {
-    this.#times[this.#slot] = 0
-    this.#pause = wasReady ? 0 : Math.min(this.#pause * 2 || SHORT, LONGEST_PAUSE)
+    this.#occupiedSince[this.#slot] = 0
+    this.#pause = wasReady ? 0 : Math.min(this.#pause * 2 || SHORT_TIMEOUT_MS, MAX_PAUSE_MS)
   }
 }
 
-const KEY = 'czmq:thread-pool'
-const pool = find()
-let user: PoolUser | undefined
+const ENVIRONMENT_KEY = 'czmq:thread-pool'
+const poolMemory = inheritOrCreateMemory()
+let threadPoolUser: PoolUser | undefined
 
-function find(): SharedArrayBuffer {
-  const inherited = getEnvironmentData(KEY)
+function inheritOrCreateMemory(): SharedArrayBuffer {
+  const inherited = getEnvironmentData(ENVIRONMENT_KEY)
   if (inherited instanceof SharedArrayBuffer) return inherited
-  const made = newPool()
-  setEnvironmentData(KEY, made as never)
+  const made = newPoolMemory()
+  setEnvironmentData(ENVIRONMENT_KEY, made as never)
   return made
 }
 
 /** Returns the instance for this thread. */
 export function poolUser(): PoolUser {
-  user ??= new PoolUser(pool, Number(process.env.UV_THREADPOOL_SIZE) || 4)
-  return user
+  threadPoolUser ??= new PoolUser(poolMemory, Number(process.env.UV_THREADPOOL_SIZE) || 4)
+  return threadPoolUser
 }

@@ -30,17 +30,20 @@ export interface Frames {
 export const FRAME_MORE = 1
 /** The frame is not in the slab. */
 export const FRAME_LARGE = 2
-/** The largest frame that is stored in the slab. A drain needs this much free space there. */
-export const SMALL_SIZE = 4096
+/**
+ * The largest frame that is stored in the slab. A drain needs this much free space there. It equals
+ * `SMALL_SIZE` in `native/io/receive.c`.
+ */
+export const MAX_SMALL_FRAME_SIZE = 4096
 
 /** The maximum number of connection properties that a drain appends to each message. */
-export const MOST_METADATA_FRAMES = 8
+export const MAX_METADATA_FRAMES = 8
 
 /** Copies and sends one frame, by default with `ZMQ_DONTWAIT`. Returns undefined, or errno. */
 export type Send = (frame: Uint8Array | string, flags?: number) => number | undefined
 
-/** The maximum number of frames for {@link SendParts}. */
-export const MOST_PARTS = 8
+/** The maximum number of frames for {@link SendParts}: `MOST_PARTS` in `native/io/send.c`. */
+export const MAX_PARTS = 8
 
 /**
  * Sends all frames of a message without waiting. Returns undefined, errno, or -errno if a frame in the middle
@@ -50,7 +53,7 @@ export type SendParts = (...frames: (Uint8Array | string)[]) => number | undefin
 
 /** Watches descriptors, and sends and receives frames: by the addon, or by `poll(2)` and the FFI. */
 export interface IoBackend {
-  readonly way: 'addon' | 'poll'
+  readonly kind: 'addon' | 'poll'
   watch: (descriptor: number, onReady: () => void) => Watcher
   /** Lets other threads run. Returns false, without doing so, if the event loop is known to have events. */
   yieldCore: () => boolean

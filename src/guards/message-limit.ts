@@ -18,7 +18,7 @@ import {
   XSUB,
 } from '../raw/generated/constants.ts'
 import { readInt64, readInteger, writeInt64 } from '../raw/io/socket-option-access.ts'
-import { keepErrno } from '../raw/library/errno.ts'
+import { preserveErrno } from '../raw/library/errno.ts'
 import type { Pointer } from '../raw/types.ts'
 import { isServer } from './server-authentication.ts'
 
@@ -96,6 +96,6 @@ export function withWireLimit<Result>(socket: Pointer, attach: () => Result): Re
   try {
     return attach()
   } finally {
-    keepErrno(() => writeInt64(socket, MAXMSGSIZE, limit))
+    preserveErrno(() => writeInt64(socket, MAXMSGSIZE, limit))
   }
 }

@@ -4,7 +4,7 @@ import { constants } from 'node:os'
 import { bytes, bytesOrText } from '../common/arguments.ts'
 import { CzmqError, invalidValue } from '../common/errors.ts'
 import { platform } from '../common/platform.ts'
-import { lost } from '../raw/compat/zsocket-options.ts'
+import { removedOptionError } from '../raw/compat/zsocket-options.ts'
 import { C } from '../raw/index.ts'
 import {
   KEY_SIZE,
@@ -33,8 +33,8 @@ export function numberOption(
   socket: Pointer,
   name: OptionsOf<'int' | 'flag' | 'descriptor' | 'int64', 'r'>,
 ): number {
-  const { standsFor, type }: SocketOption = socketOptions[name]
-  if (standsFor) return numberOption(socket, standsFor[0])
+  const { replacedBy, type }: SocketOption = socketOptions[name]
+  if (replacedBy) return numberOption(socket, replacedBy[0])
   const option = numberOf(name)
   const isWide = type === 'int64' || (type === 'descriptor' && platform.isWindows)
   const value = isWide ? readInt64(socket, option) : readInteger(socket, option)
@@ -70,7 +70,7 @@ export function setOption(socket: Pointer, name: OptionName, value: unknown): vo
   const option: SocketOption = socketOptions[name]
   const encoded = encode(name, value, option)
   requireType(socket, name, option)
-  for (const each of option.standsFor ?? [name]) write(socket, each, encoded)
+  for (const each of option.replacedBy ?? [name]) write(socket, each, encoded)
 }
 
 /** Sets a CURVE key from its 32 bytes. */
@@ -116,7 +116,7 @@ function write(socket: Pointer, name: OptionName, value: Uint8Array): void {
 
 function numberOf(name: OptionName): number {
   const { number } = socketOptions[name]
-  if (number === null) throw lost(name)
+  if (number === null) throw removedOptionError(name)
   return number
 }
 

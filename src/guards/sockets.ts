@@ -21,9 +21,9 @@ import {
   ZAP_DOMAIN,
 } from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
-import { garblesLongTopics, isPatched } from '../raw/io/libzmq-build.ts'
+import { hasLongTopicBug, isPatched } from '../raw/io/libzmq-build.ts'
 import { readBytes, readInteger, readLastEndpoint } from '../raw/io/socket-option-access.ts'
-import { hasDescriptors } from '../raw/system/headroom.ts'
+import { hasSpareDescriptors } from '../raw/system/headroom.ts'
 import { ZAP_ENDPOINT } from '../raw/threads/zap-address.ts'
 import type { Pointer } from '../raw/types.ts'
 import { failure } from './failure.ts'
@@ -87,7 +87,7 @@ function refuseAttaching(socket: Pointer, address: string): void {
  * @throws {@link CzmqError} `EMFILE`
  */
 export function requireDescriptors(syscall: string, address: string): void {
-  if (!address.startsWith('inproc://') && !hasDescriptors()) throw failure(syscall, { address })
+  if (!address.startsWith('inproc://') && !hasSpareDescriptors()) throw failure(syscall, { address })
 }
 
 /**
@@ -151,7 +151,7 @@ export function refuseLongSubscription(name: string, prefix: Uint8Array): void {
  */
 export function refuseGarbledTopic(size: number): void {
   const { least, most } = GARBLED_TOPICS
-  if (size < least || size > most || !garblesLongTopics()) return
+  if (size < least || size > most || !hasLongTopicBug()) return
   throw new CzmqError(
     'ENOTSUP',
     `This libzmq loses subscriptions of ${least} to ${most} bytes; choose another length, or ${USE_PACKAGE}`,

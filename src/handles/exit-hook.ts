@@ -12,29 +12,29 @@ export interface ExitHook {
 }
 
 const hooks = new Set<ExitHook>()
-let first: (() => void) | undefined
-let hooked = false
+let firstStep: (() => void) | undefined
+let isListenerInstalled = false
 
 /**
  * Runs `exitHook.end()` at exit, in reverse order of registration, unless {@link removeExitHook} is called
  * first.
  */
-export function beforeExit(exitHook: ExitHook): void {
+export function addExitHook(exitHook: ExitHook): void {
   hooks.add(exitHook)
-  hook()
+  installExitListener()
 }
 
 /** Runs `step` at exit, before all hooks. It replaces any earlier step. */
-export function beforeExitHooks(step: () => void): void {
-  first = step
-  hook()
+export function setFirstExitStep(step: () => void): void {
+  firstStep = step
+  installExitListener()
 }
 
-function hook(): void {
-  if (hooked) return
-  hooked = true
+function installExitListener(): void {
+  if (isListenerInstalled) return
+  isListenerInstalled = true
   watchExitCauses()
-  process.once('exit', endAll)
+  process.once('exit', runHooks)
 }
 
 /** Removes a hook, because its object was destroyed before exit. */
@@ -43,17 +43,17 @@ export function removeExitHook(exitHook: ExitHook): void {
 }
 
 /** Runs all hooks. It skips those that an earlier hook removed, and continues after one that throws. */
-function endAll(code: unknown): void {
+function runHooks(code: unknown): void {
   const failures: unknown[] = []
-  attempt(() => beginExit(code), failures)
-  if (first) attempt(first, failures)
+  runCollectingErrors(() => beginExit(code), failures)
+  if (firstStep) runCollectingErrors(firstStep, failures)
   for (const each of [...hooks].reverse()) {
-    if (hooks.delete(each)) attempt(() => each.end(), failures)
+    if (hooks.delete(each)) runCollectingErrors(() => each.end(), failures)
   }
   if (failures.length > 0) throw failures[0]
 }
 
-function attempt(step: () => void, failures: unknown[]): void {
+function runCollectingErrors(step: () => void, failures: unknown[]): void {
   try {
     step()
   } catch (error) {

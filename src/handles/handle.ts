@@ -1,27 +1,27 @@
 import { CzmqError, illegalConstructor, invalidType } from '../common/errors.ts'
-import { isElsewhere } from '../raw/threads/socket-owners.ts'
+import { isOwnedByOtherThread } from '../raw/threads/socket-owners.ts'
 import type { Pointer } from '../raw/types.ts'
-import { creationStack, debugging } from './leak-reports.ts'
+import { creationStack, isDebugging } from './leak-reports.ts'
 import {
   borrowedError,
+  destroyChildren,
+  destroyObject,
   detach,
-  end,
-  endChildren,
   type Kind,
   livePointer,
-  type State,
+  type ObjectState,
   track,
 } from './object-state.ts'
 
-export { diagnostics, type Kind, liveHandles, type Reason } from './object-state.ts'
+export { type DestroyReason, diagnostics, type Kind, liveHandles } from './object-state.ts'
 
 /**
  * A handle owns or borrows one C object, of any class. The namespaces pass a pointer to C only after
  * {@link pointerOf} has checked that the handle has the right class and that its object is alive.
  */
 
-let stateOf: (value: unknown) => State | undefined
-let make: (state: State, owner: AnyHandle | null) => AnyHandle
+let stateOf: (value: unknown) => ObjectState | undefined
+let constructHandle: (state: ObjectState, owner: AnyHandle | null) => AnyHandle
 
 /**
  * A JavaScript reference to a C object. The namespaces create handles (`zctx.new()`); you cannot create one with `new`.
@@ -29,19 +29,19 @@ let make: (state: State, owner: AnyHandle | null) => AnyHandle
  * @typeParam Name - The CZMQ class.
  */
 export class Handle<Name extends string = string> {
-  readonly #state: State
+  readonly #state: ObjectState
   /** Keeps the owner from being garbage-collected before this object. */
   readonly #owner: AnyHandle | null
 
   static {
     stateOf = (value) =>
       typeof value === 'object' && value !== null && #state in value ? value.#state : undefined
-    make = (state, owner) => new Handle(MAKE, state, owner)
+    constructHandle = (state, owner) => new Handle(CONSTRUCTOR_TOKEN, state, owner)
   }
 
   /** @internal */
-  constructor(permission: symbol, state: State, owner: AnyHandle | null) {
-    if (permission !== MAKE)
+  constructor(permission: symbol, state: ObjectState, owner: AnyHandle | null) {
+    if (permission !== CONSTRUCTOR_TOKEN)
       throw illegalConstructor('Handles are made by the namespaces, for example by zctx.new()')
     this.#state = state
     this.#owner = owner
@@ -81,7 +81,7 @@ export class Handle<Name extends string = string> {
   destroy(): void {
     const state = this.#state
     if (state.ownership === 'borrowed' && state.owner) throw borrowedError(state)
-    end(state, 'asked')
+    destroyObject(state, 'asked')
   }
 
   /** {@link destroy}, for `using`. */
@@ -99,7 +99,7 @@ export class Handle<Name extends string = string> {
 /** A handle of any class. */
 export type AnyHandle = Handle<string>
 
-const MAKE = Symbol('make')
+const CONSTRUCTOR_TOKEN = Symbol('make')
 
 /** Returns a handle that owns a fresh C object. Destroying `owner` destroys this object, too. */
 export function adopt<Name extends string>(
@@ -107,7 +107,7 @@ export function adopt<Name extends string>(
   pointer: Pointer,
   owner: AnyHandle | null = null,
 ): Handle<Name> {
-  return build(kind, pointer, owner, 'owned')
+  return createHandle(kind, pointer, owner, 'owned')
 }
 
 /**
@@ -119,7 +119,7 @@ export function borrow<Name extends string>(
   pointer: Pointer,
   owner: AnyHandle | null = null,
 ): Handle<Name> {
-  return build(kind, pointer, owner, 'borrowed')
+  return createHandle(kind, pointer, owner, 'borrowed')
 }
 
 /**
@@ -128,7 +128,7 @@ export function borrow<Name extends string>(
  * @throws {@link CzmqError} `ERR_CZMQ_THREAD` if a handle in another thread owns the socket.
  */
 export function borrowSocket<Name extends string>(kind: Kind<Name>, pointer: Pointer): Handle<Name> {
-  if (isElsewhere(pointer))
+  if (isOwnedByOtherThread(pointer))
     throw new CzmqError(
       'ERR_CZMQ_THREAD',
       `This ${kind.name} belongs to another thread, and can only be used there`,
@@ -136,30 +136,30 @@ export function borrowSocket<Name extends string>(kind: Kind<Name>, pointer: Poi
   return borrow(kind, pointer)
 }
 
-function build<Name extends string>(
+function createHandle<Name extends string>(
   kind: Kind<Name>,
   pointer: Pointer,
   owner: AnyHandle | null,
   ownership: 'owned' | 'borrowed',
 ): Handle<Name> {
   const ownerState = owner ? (stateOf(owner) ?? null) : null
-  const state: State = {
+  const state: ObjectState = {
     kind,
     pointer,
     socket: kind.socket?.(pointer) ?? null,
     ownership,
     owner: ownerState,
     children: null,
-    watchers: null,
+    destroyListeners: null,
     onUse: null,
-    place: debugging() ? creationStack() : '',
-    end: () => end(state, 'exit'),
+    place: isDebugging() ? creationStack() : '',
+    end: () => destroyObject(state, 'exit'),
   }
   if (ownerState) {
     ownerState.children ??= new Set()
     ownerState.children.add(state)
   }
-  const handle = make(state, owner) as Handle<Name>
+  const handle = constructHandle(state, owner) as Handle<Name>
   if (ownership === 'owned') track(state, handle)
   return handle
 }
@@ -167,20 +167,20 @@ function build<Name extends string>(
 /** Destroys an object whose public wrapper was garbage-collected. */
 export function abandon(handle: AnyHandle): void {
   const state = stateOf(handle)
-  if (state) end(state, 'collected')
+  if (state) destroyObject(state, 'collected')
 }
 
 /** Objects that have a handle as their property `handle`. */
-const withHandle = new WeakSet<object>()
+const handleWrappers = new WeakSet<object>()
 
 /** Records that an object has a property `handle`, so that errors can suggest passing it. */
-export function rememberHandleOf(object: object): void {
-  withHandle.add(object)
+export function markAsHandleWrapper(object: object): void {
+  handleWrappers.add(object)
 }
 
 /** Returns advice for an error message if the value is an asynchronous socket or a similar wrapper. */
-function hint(value: unknown): string {
-  const hasHandle = typeof value === 'object' && value !== null && withHandle.has(value)
+function wrapperHint(value: unknown): string {
+  const hasHandle = typeof value === 'object' && value !== null && handleWrappers.has(value)
   return hasHandle ? '; pass the handle property of this object' : ''
 }
 
@@ -197,7 +197,7 @@ export function pointerOf<Name extends string>(
 ): Pointer {
   const state = stateOf(value)
   if (state === undefined || state.kind !== kind)
-    throw invalidType(name, `a ${kind.name}${hint(value)}`, value)
+    throw invalidType(name, `a ${kind.name}${wrapperHint(value)}`, value)
   if (state.pointer === null) return livePointer(state)
   state.onUse?.()
   return state.pointer
@@ -215,7 +215,7 @@ export function socketOf(value: unknown, name: string): Pointer {
     return state.socket
   }
   if (state?.kind.socket === undefined)
-    throw invalidType(name, `a socket: a zsocket, a zsock or a zactor${hint(value)}`, value)
+    throw invalidType(name, `a socket: a zsocket, a zsock or a zactor${wrapperHint(value)}`, value)
   return livePointer(state)
 }
 
@@ -230,16 +230,16 @@ export function ownedPointerOf<Name extends string>(
   name: string = kind.name,
 ): Pointer {
   const pointer = pointerOf(kind, value, name)
-  const state = stateOf(value) as State
+  const state = stateOf(value) as ObjectState
   if (state.ownership === 'borrowed') throw borrowedError(state)
   return pointer
 }
 
 /** Invalidates a handle, and those borrowed from it, because C has taken its object. */
-export function taken(handle: AnyHandle): void {
+export function markTaken(handle: AnyHandle): void {
   const state = stateOf(handle)
   if (!state || state.pointer === null) return
-  endChildren(state, 'asked')
+  destroyChildren(state, 'asked')
   detach(state, 'taken')
 }
 
@@ -249,7 +249,7 @@ export function isOwned(handle: AnyHandle): boolean {
 }
 
 /** Turns a borrowed handle into an owning one, for example after a frame is removed from its message. */
-export function own(handle: AnyHandle): void {
+export function markOwned(handle: AnyHandle): void {
   const state = stateOf(handle)
   if (state?.ownership !== 'borrowed' || state.pointer === null) return
   state.owner?.children?.delete(state)
@@ -263,7 +263,7 @@ export function own(handle: AnyHandle): void {
  *
  * @returns The previous pointer, which the caller must destroy.
  */
-export function renew(handle: AnyHandle, pointer: Pointer): Pointer {
+export function replacePointer(handle: AnyHandle, pointer: Pointer): Pointer {
   const state = stateOf(handle)
   if (!state || state.pointer === null)
     throw invalidType('handle', 'a handle that has not been destroyed', handle)
@@ -273,7 +273,7 @@ export function renew(handle: AnyHandle, pointer: Pointer): Pointer {
 }
 
 /** Invalidates a borrowed handle, because C has freed its object. */
-export function forget(handle: AnyHandle): void {
+export function invalidateBorrowed(handle: AnyHandle): void {
   const state = stateOf(handle)
   if (state && state.pointer !== null) detach(state, 'destroyed')
 }
@@ -283,10 +283,10 @@ export function onDestroy(handle: AnyHandle, watcher: () => void): () => void {
   const state = stateOf(handle)
   if (!state || state.pointer === null)
     throw invalidType('handle', 'a handle that has not been destroyed', handle)
-  state.watchers ??= new Set()
-  const { watchers } = state
-  watchers.add(watcher)
-  return () => watchers.delete(watcher)
+  state.destroyListeners ??= new Set()
+  const { destroyListeners } = state
+  destroyListeners.add(watcher)
+  return () => destroyListeners.delete(watcher)
 }
 
 /**

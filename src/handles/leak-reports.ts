@@ -2,7 +2,7 @@ import { writeSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { ownUrl } from '../raw/library/own-file.ts'
 import { setExitMessage } from '../raw/threads/worker-cleanup.ts'
-import { beforeExitHooks } from './exit-hook.ts'
+import { setFirstExitStep } from './exit-hook.ts'
 
 /** Something that is reported when it still exists at exit. */
 interface Reportable {
@@ -32,33 +32,33 @@ export interface Diagnostics {
   readonly leaked: readonly HandleReport[]
 }
 
-const on = (process.env.CZMQ_DEBUG ?? '').split(',').includes('handles')
+const isEnabled = (process.env.CZMQ_DEBUG ?? '').split(',').includes('handles')
 /** Lines of the stack that are kept of each handle. */
-const DEPTH = 5
+const STACK_DEPTH = 5
 /** The open handles, each with a function that cancels its report for a terminated worker. */
-const open = new Map<Reportable, (() => void) | null>()
+const openHandles = new Map<Reportable, (() => void) | null>()
 const leaks = new Map<string, HandleReport>()
-let hooked = false
+let isListenerInstalled = false
 
 /** Whether handles record where they were created, as `CZMQ_DEBUG=handles` requests. */
-export function debugging(): boolean {
-  return on
+export function isDebugging(): boolean {
+  return isEnabled
 }
 
 /** Returns the current stack trace, without the lines of this package and of Node. */
 export function creationStack(): string {
-  const lines = stack().split('\n').slice(1)
+  const lines = captureStack().split('\n').slice(1)
   const own = new URL(ownUrl.endsWith('/raw/library/own-file.ts') ? '../..' : '.', ownUrl)
   const skipped = [own.href, fileURLToPath(own), 'node:internal', '(<anonymous>)']
   const found = lines.filter((line) => !skipped.some((each) => line.includes(each)))
   return (found.length > 0 ? found : lines.slice(-1))
-    .slice(0, DEPTH)
+    .slice(0, STACK_DEPTH)
     .map((line) => line.trim())
     .join('\n')
 }
 
 /** Returns a stack trace that is deep enough to include the program's own calls. */
-function stack(): string {
+function captureStack(): string {
   const { stackTraceLimit } = Error
   Error.stackTraceLimit = 30
   try {
@@ -69,40 +69,40 @@ function stack(): string {
 }
 
 /** Reports a handle that was collected although it was not destroyed. */
-export function leaked({ kind: { name: kind }, place }: Reportable): void {
-  add(leaks, kind, place)
-  report(message(`a ${kind} was garbage-collected without being destroyed`, place))
+export function reportLeak({ kind: { name: kind }, place }: Reportable): void {
+  countHandle(leaks, kind, place)
+  writeToStderr(formatReport(`a ${kind} was garbage-collected without being destroyed`, place))
 }
 
 /** Records an open handle, which is reported if it is still open at exit. */
-export function opened(handle: Reportable): void {
+export function recordOpened(handle: Reportable): void {
   const { kind, place } = handle
-  open.set(
+  openHandles.set(
     handle,
-    setExitMessage(message(`a ${kind.name} was still open when its worker was terminated`, place)),
+    setExitMessage(formatReport(`a ${kind.name} was still open when its worker was terminated`, place)),
   )
-  if (hooked) return
-  hooked = true
-  beforeExitHooks(() => {
-    for (const [{ kind, place }, clearMessage] of open) {
+  if (isListenerInstalled) return
+  isListenerInstalled = true
+  setFirstExitStep(() => {
+    for (const [{ kind, place }, clearMessage] of openHandles) {
       clearMessage?.()
-      report(message(`a ${kind.name} is still open at exit`, place))
+      writeToStderr(formatReport(`a ${kind.name} is still open at exit`, place))
     }
   })
 }
 
 /** Forgets a handle that was destroyed, taken or garbage-collected. */
-export function closed(handle: Reportable): void {
-  open.get(handle)?.()
-  open.delete(handle)
+export function recordClosed(handle: Reportable): void {
+  openHandles.get(handle)?.()
+  openHandles.delete(handle)
 }
 
-function message(what: string, place: string): string {
+function formatReport(what: string, place: string): string {
   return `czmq: ${what}. It was made ${place.replaceAll('\n', '\n    ')}\n`
 }
 
 /** Writes synchronously, because asynchronous writes are lost at exit. A closed stderr is ignored. */
-function report(text: string): void {
+function writeToStderr(text: string): void {
   try {
     writeSync(2, text)
   } catch {
@@ -111,17 +111,17 @@ function report(text: string): void {
 }
 
 /** Returns the open handles and the leaked ones. */
-export function reports(): Pick<Diagnostics, 'debugging' | 'open' | 'leaked'> {
+export function handleReports(): Pick<Diagnostics, 'debugging' | 'open' | 'leaked'> {
   const found = new Map<string, HandleReport>()
-  for (const { kind, place } of open.keys()) add(found, kind.name, place)
-  return { debugging: on, open: sorted(found), leaked: sorted(leaks) }
+  for (const { kind, place } of openHandles.keys()) countHandle(found, kind.name, place)
+  return { debugging: isEnabled, open: sortByCount(found), leaked: sortByCount(leaks) }
 }
 
-function add(found: Map<string, HandleReport>, kind: string, place: string): void {
+function countHandle(found: Map<string, HandleReport>, kind: string, place: string): void {
   const key = `${kind} ${place}`
   found.set(key, { kind, place, count: (found.get(key)?.count ?? 0) + 1 })
 }
 
-function sorted(found: Map<string, HandleReport>): HandleReport[] {
+function sortByCount(found: Map<string, HandleReport>): HandleReport[] {
   return [...found.values()].sort((one, other) => other.count - one.count)
 }

@@ -15,14 +15,14 @@ export type Zmsg = Handle<'zmsg'>
 
 export const zframeKind: Kind<'zframe'> = {
   name: 'zframe',
-  collected: false,
-  endsAtExit: false,
+  destroyedOnCollection: false,
+  destroyedAtExit: false,
   release: (pointer) => C.zframe_destroy([cast<'zframe_t'>(pointer)]),
 }
 
 export const zmsgKind: Kind<'zmsg'> = {
   name: 'zmsg',
-  collected: false,
-  endsAtExit: false,
+  destroyedOnCollection: false,
+  destroyedAtExit: false,
   release: (pointer) => C.zmsg_destroy([cast<'zmsg_t'>(pointer)]),
 }

@@ -1,8 +1,15 @@
 import { CzmqError } from '../common/errors.ts'
 import { disown, own as ownSocket } from '../raw/threads/socket-owners.ts'
 import type { Pointer } from '../raw/types.ts'
-import { beforeExit, type ExitHook, removeExitHook } from './exit-hook.ts'
-import { closed, type Diagnostics, debugging, leaked, opened, reports } from './leak-reports.ts'
+import { addExitHook, type ExitHook, removeExitHook } from './exit-hook.ts'
+import {
+  type Diagnostics,
+  handleReports,
+  isDebugging,
+  recordClosed,
+  recordOpened,
+  reportLeak,
+} from './leak-reports.ts'
 
 /**
  * The lifetime of a C object: its owner, its children, and how it is destroyed. The rest of the package uses
@@ -10,7 +17,7 @@ import { closed, type Diagnostics, debugging, leaked, opened, reports } from './
  */
 
 /** Why an object is being destroyed. */
-export type Reason = 'asked' | 'collected' | 'exit'
+export type DestroyReason = 'asked' | 'collected' | 'exit'
 
 /** Describes a CZMQ class, and how its objects are destroyed. */
 export interface Kind<Name extends string> {
@@ -18,80 +25,84 @@ export interface Kind<Name extends string> {
   /**
    * Destroys the C object. It is called after the object's children and before its owner, and must not throw.
    */
-  readonly release: (pointer: Pointer, reason: Reason, owner: Pointer | null) => void
+  readonly release: (pointer: Pointer, reason: DestroyReason, owner: Pointer | null) => void
   /** For the classes that are sockets: the libzmq socket inside. */
   readonly socket?: (pointer: Pointer) => Pointer
   /**
    * Whether the object is destroyed when its handle is garbage-collected. If not, the program must destroy or
    * transfer it.
    */
-  readonly collected: boolean
+  readonly destroyedOnCollection: boolean
   /** Whether the object is destroyed at exit, because libczmq or a peer would otherwise notice. */
-  readonly endsAtExit: boolean
+  readonly destroyedAtExit: boolean
 }
 
 /**
  * The state of one C object. It must not refer to its handle, or the handle could never be garbage-collected.
  */
-export interface State extends ExitHook {
+export interface ObjectState extends ExitHook {
   readonly kind: Kind<string>
   pointer: Pointer | null
   /** The libzmq socket, while the object is alive and is a socket. */
   socket: Pointer | null
   ownership: 'owned' | 'borrowed' | 'taken' | 'destroyed'
-  owner: State | null
-  children: Set<State> | null
-  watchers: Set<() => void> | null
+  owner: ObjectState | null
+  children: Set<ObjectState> | null
+  destroyListeners: Set<() => void> | null
   /** Called whenever the pointer is about to be used. */
   onUse: (() => void) | null
   /** The stack trace of its creation, if debugging is on. */
   readonly place: string
 }
 
-const live = new Map<string, number>()
-const registry = new FinalizationRegistry<State>(collect)
+const liveCounts = new Map<string, number>()
+const registry = new FinalizationRegistry<ObjectState>(onCollected)
 
 /** Starts tracking an object that JavaScript now owns. */
-export function track(state: State, handle: object): void {
+export function track(state: ObjectState, handle: object): void {
   const { kind } = state
-  live.set(kind.name, (live.get(kind.name) ?? 0) + 1)
-  if (kind.collected || debugging()) registry.register(handle, state, state)
-  if (debugging()) opened(state)
-  if (kind.endsAtExit) beforeExit(state)
+  liveCounts.set(kind.name, (liveCounts.get(kind.name) ?? 0) + 1)
+  if (kind.destroyedOnCollection || isDebugging()) registry.register(handle, state, state)
+  if (isDebugging()) recordOpened(state)
+  if (kind.destroyedAtExit) addExitHook(state)
   if (state.socket !== null) for (const each of addressesOf(state)) ownSocket(each)
 }
 
 /** Returns the addresses by which another thread could refer to a socket. */
-function addressesOf({ pointer, socket }: State): Set<Pointer> {
+function addressesOf({ pointer, socket }: ObjectState): Set<Pointer> {
   return new Set([pointer, socket].filter((each) => each !== null))
 }
 
 /** Stops tracking an object that was destroyed or taken. */
-function untrack(state: State): void {
-  live.set(state.kind.name, (live.get(state.kind.name) ?? 0) - 1)
+function untrack(state: ObjectState): void {
+  liveCounts.set(state.kind.name, (liveCounts.get(state.kind.name) ?? 0) - 1)
   registry.unregister(state)
-  if (state.kind.endsAtExit) removeExitHook(state)
-  if (state.place) closed(state)
+  if (state.kind.destroyedAtExit) removeExitHook(state)
+  if (state.place) recordClosed(state)
   if (state.socket !== null) for (const each of addressesOf(state)) disown(each)
 }
 
 /** Destroys the object's children, then the object itself. */
-export function end(state: State, reason: Reason): void {
+export function destroyObject(state: ObjectState, reason: DestroyReason): void {
   const { pointer, ownership, owner } = state
   if (pointer === null) return
-  for (const watcher of state.watchers ?? []) watcher()
-  endChildren(state, reason)
+  for (const watcher of state.destroyListeners ?? []) watcher()
+  destroyChildren(state, reason)
   detach(state, 'destroyed', reason)
   if (ownership === 'owned') state.kind.release(pointer, reason, owner?.pointer ?? null)
 }
 
 /** Destroys the children, newest first. */
-export function endChildren(state: State, reason: Reason): void {
-  for (const child of [...(state.children ?? [])].reverse()) end(child, reason)
+export function destroyChildren(state: ObjectState, reason: DestroyReason): void {
+  for (const child of [...(state.children ?? [])].reverse()) destroyObject(child, reason)
 }
 
-export function detach(state: State, ownership: 'destroyed' | 'taken', reason: Reason = 'asked'): void {
-  if (state.place && reason === 'collected' && state.ownership === 'owned') leaked(state)
+export function detach(
+  state: ObjectState,
+  ownership: 'destroyed' | 'taken',
+  reason: DestroyReason = 'asked',
+): void {
+  if (state.place && reason === 'collected' && state.ownership === 'owned') reportLeak(state)
   if (state.ownership === 'owned') untrack(state)
   state.pointer = null
   state.socket = null
@@ -100,13 +111,13 @@ export function detach(state: State, ownership: 'destroyed' | 'taken', reason: R
 }
 
 /** Called after a handle was garbage-collected. */
-function collect(state: State): void {
+function onCollected(state: ObjectState): void {
   if (state.pointer === null) return
-  if (state.kind.collected) end(state, 'collected')
+  if (state.kind.destroyedOnCollection) destroyObject(state, 'collected')
   else detach(state, 'destroyed', 'collected')
 }
 
-export function livePointer(state: State): Pointer {
+export function livePointer(state: ObjectState): Pointer {
   if (state.pointer !== null) return state.pointer
   const { name } = state.kind
   if (state.ownership !== 'taken') throw new CzmqError('ERR_CZMQ_DESTROYED', `This ${name} was destroyed`)
@@ -116,7 +127,7 @@ export function livePointer(state: State): Pointer {
   )
 }
 
-export function borrowedError(state: State): CzmqError {
+export function borrowedError(state: ObjectState): CzmqError {
   return new CzmqError(
     'ERR_CZMQ_BORROWED',
     `This ${state.kind.name} belongs to a ${state.owner?.kind.name}, and is destroyed with it`,
@@ -129,8 +140,8 @@ export function borrowedError(state: State): CzmqError {
  * @param kind - The CZMQ class, for example `'zframe'`.
  */
 export function liveHandles(kind?: string): number {
-  if (kind !== undefined) return live.get(kind) ?? 0
-  return [...live.values()].reduce((sum, each) => sum + each, 0)
+  if (kind !== undefined) return liveCounts.get(kind) ?? 0
+  return [...liveCounts.values()].reduce((sum, each) => sum + each, 0)
 }
 
 /**
@@ -145,6 +156,6 @@ export function liveHandles(kind?: string): number {
  * ```
  */
 export function diagnostics(): Diagnostics {
-  const used = [...live].filter(([, count]) => count > 0)
-  return { ...reports(), live: Object.fromEntries(used) }
+  const used = [...liveCounts].filter(([, count]) => count > 0)
+  return { ...handleReports(), live: Object.fromEntries(used) }
 }

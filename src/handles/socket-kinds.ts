@@ -1,5 +1,5 @@
 import { C } from '../raw/index.ts'
-import { closeCounted, closeZsock } from '../raw/threads/worker-cleanup.ts'
+import { closeCzmqSocket, closeZsock } from '../raw/threads/worker-cleanup.ts'
 import { cast, type Pointer } from '../raw/types.ts'
 import type { Handle, Kind } from './handle.ts'
 
@@ -26,7 +26,7 @@ export type Zactor = Handle<'zactor'>
 /** Any handle that can send and receive. */
 export type AnySocket = Zsocket | Zsock | Zmonitor | Zgossip | Zactor
 
-let global: Pointer | undefined
+let cachedGlobalZctx: Pointer | undefined
 
 /** Returns CZMQ's process-wide ZeroMQ context, which is terminated at exit. */
 export function globalContext(): Pointer {
@@ -37,30 +37,30 @@ export function globalContext(): Pointer {
 
 /** The `zctx_t` around {@link globalContext}, made once. */
 export function globalZctx(): Pointer<'zctx_t'> {
-  global ??= C.zctx_shadow_zmq_ctx(globalContext())
-  return cast<'zctx_t'>(global)
+  cachedGlobalZctx ??= C.zctx_shadow_zmq_ctx(globalContext())
+  return cast<'zctx_t'>(cachedGlobalZctx)
 }
 
 /** Whether a context is {@link globalZctx}, without creating that one. */
 export function isGlobalZctx(context: Pointer | null): boolean {
-  return context === global
+  return context === cachedGlobalZctx
 }
 
 export const zsocketKind: Kind<'zsocket'> = {
   name: 'zsocket',
-  collected: true,
-  endsAtExit: true,
+  destroyedOnCollection: true,
+  destroyedAtExit: true,
   socket: (pointer) => pointer,
   release: (pointer, _reason, context) => {
-    if (isGlobalZctx(context)) closeCounted(pointer)
+    if (isGlobalZctx(context)) closeCzmqSocket(pointer)
     else if (context) C.zsocket_destroy(cast<'zctx_t'>(context), pointer)
   },
 }
 
 export const zsockKind: Kind<'zsock'> = {
   name: 'zsock',
-  collected: true,
-  endsAtExit: true,
+  destroyedOnCollection: true,
+  destroyedAtExit: true,
   socket: (pointer) => C.zsock_resolve(cast<'zsock_t'>(pointer)) ?? pointer,
   release: (pointer) => closeZsock(cast<'zsock_t'>(pointer)),
 }

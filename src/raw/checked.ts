@@ -1,9 +1,9 @@
 import { outOfRange } from '../common/errors.ts'
 import { declarationOf } from './binding/bind.ts'
-import { sameAddress } from './binding/callbacks.ts'
+import { aliasAddress } from './binding/callbacks.ts'
 import type { Callable, Declaration } from './binding/declaration.ts'
 import { libcPrototype } from './binding/libc.ts'
-import { bytesIn, checked } from './binding/parameters.ts'
+import { byteLengthOf, withArgumentChecks } from './binding/parameters.ts'
 import { compositionOf } from './compat/index.ts'
 import { type CFunctions, C as unchecked } from './index.ts'
 import { type DataSymbols, dataProperty, dataSymbols } from './library/data-symbols.ts'
@@ -36,46 +36,48 @@ type FunctionName = Exclude<keyof CFunctions, keyof DataSymbols>
 
 /** Runs once per name, because the result is stored as an own property of `C`. */
 function checkOnAccess(_: object, name: string | symbol): unknown {
-  const call: unknown = Object.hasOwn(BOUNDED, name) ? BOUNDED[String(name)] : unchecked[name as FunctionName]
+  const call: unknown = Object.hasOwn(BOUNDS_CHECKED_FUNCTIONS, name)
+    ? BOUNDS_CHECKED_FUNCTIONS[String(name)]
+    : unchecked[name as FunctionName]
   if (typeof call !== 'function') return call
-  const declaration = declared(String(name))
-  const value = declaration ? checked(declaration, call as Callable) : (call as Callable)
-  sameAddress(value, call as Callable)
+  const declaration = findDeclaration(String(name))
+  const value = declaration ? withArgumentChecks(declaration, call as Callable) : (call as Callable)
+  aliasAddress(value, call as Callable)
   Object.defineProperty(C, name, { value, enumerable: true })
   return value
 }
 
 /** `zmq_poll` with a bounds check, because C trusts `nitems`. */
-function pollWithin(items: PollItem[] | PollItem, nitems: number, timeout: number): number {
+function checkedPoll(items: PollItem[] | PollItem, nitems: number, timeout: number): number {
   const count = Array.isArray(items) ? items.length : 1
   if (nitems > count) throw outOfRange('nitems', `at most ${count}, the number of items`, nitems)
   return unchecked.zmq_poll(items as PollItem[], nitems, timeout)
 }
 
 /** `zmq_z85_encode` with a bounds check: `dest` needs five bytes for every four of `data`, plus a NUL. */
-function encodeWithin(dest: Memory, data: Memory, size: number | bigint): string | null {
-  requireRoom(dest, Math.floor((Number(size) * 5) / 4) + 1)
+function checkedZ85Encode(dest: Memory, data: Memory, size: number | bigint): string | null {
+  requireCapacity(dest, Math.floor((Number(size) * 5) / 4) + 1)
   return unchecked.zmq_z85_encode(dest, data, size)
 }
 
-function decodeWithin(dest: Memory, string: string): Pointer<'uint8_t'> | null {
-  requireRoom(dest, Math.floor((Buffer.byteLength(string) * 4) / 5))
+function checkedZ85Decode(dest: Memory, string: string): Pointer<'uint8_t'> | null {
+  requireCapacity(dest, Math.floor((Buffer.byteLength(string) * 4) / 5))
   return unchecked.zmq_z85_decode(dest, string)
 }
 
-function requireRoom(dest: Memory, bytes: number): void {
-  if (typeof dest === 'object' && bytesIn(dest) < bytes)
+function requireCapacity(dest: Memory, bytes: number): void {
+  if (typeof dest === 'object' && byteLengthOf(dest) < bytes)
     throw outOfRange('dest', `memory of at least ${bytes} bytes`, dest)
 }
 
 /** The functions that need a bounds check of their own. */
-const BOUNDED: Readonly<Record<string, Callable>> = {
-  zmq_poll: pollWithin as Callable,
-  zmq_z85_encode: encodeWithin as Callable,
-  zmq_z85_decode: decodeWithin as Callable,
+const BOUNDS_CHECKED_FUNCTIONS: Readonly<Record<string, Callable>> = {
+  zmq_poll: checkedPoll as Callable,
+  zmq_z85_encode: checkedZ85Encode as Callable,
+  zmq_z85_decode: checkedZ85Decode as Callable,
 }
 
-function declared(name: string): Declaration | null {
+function findDeclaration(name: string): Declaration | null {
   const composition = compositionOf(name)
   if (composition) {
     const { prototype, variadic } = composition

@@ -21,12 +21,12 @@ for (const name of dataSymbols) Object.defineProperty(C, name, dataProperty(name
 /** Runs once per name, because the bound function is stored as an own property of `C`. */
 function bindOnAccess(_: object, name: string | symbol): Callable | undefined {
   if (typeof name !== 'string') return undefined
-  const bound = find(name)
+  const bound = bindByName(name)
   if (bound) Object.defineProperty(C, name, { value: bound, enumerable: true })
   return bound
 }
 
-function find(name: string): Callable | undefined {
+function bindByName(name: string): Callable | undefined {
   if (isComposed(name)) return bindComposed(name)
   if (isDeclared(name)) return bindDeclared(name)
   if (isLibc(name)) return bindLibc(name)

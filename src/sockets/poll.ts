@@ -3,7 +3,7 @@ import { setImmediate } from '../common/timers.ts'
 import { internals } from './base/socket.ts'
 import { Queue } from './io/queue.ts'
 import { type Readiness, readinessOf } from './io/readiness.ts'
-import { checkWait, Waiter, type WaitOptions } from './io/waiting.ts'
+import { checkWaitOptions, Waiter, type WaitOptions } from './io/waiting.ts'
 import { checkReadable, type ReadableSocket } from './mixins/checks.ts'
 
 /** An event of {@link poll}. */
@@ -108,7 +108,7 @@ class Poll<S extends ReadableSocket> implements AsyncIterableIterator<PollEvent<
   }
 
   async next(): Promise<Result<S>> {
-    const timeout = checkWait(this.#options, -1)
+    const timeout = checkWaitOptions(this.#options, -1)
     const waiter = new Waiter<Result<S>>()
     this.#waiters.push(waiter)
     this.#serve()
@@ -146,7 +146,7 @@ class Poll<S extends ReadableSocket> implements AsyncIterableIterator<PollEvent<
   #nextReady(): Member<S> | undefined {
     for (let member = this.#candidates.shift(); member; member = this.#candidates.shift()) {
       if (member.readiness.readable) {
-        member.readiness.spend()
+        member.readiness.takeBudget()
         this.#candidates.push(member)
         return member
       }

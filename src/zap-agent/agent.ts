@@ -1,12 +1,12 @@
 import { C } from '../raw/index.ts'
-import type { Lent } from '../raw/threads/thread-end.ts'
+import type { LentSocket } from '../raw/threads/thread-end.ts'
 import type { AgentCommand, AgentLink, KeySource, PasswordSource } from '../raw/threads/zap-agent.ts'
-import { ANY_KEY, KeyDirectory, KeyMap, type Keys } from '../zap/keys.ts'
-import type { Answer, Told, Warn } from '../zap/link.ts'
+import { type AllowedKeys, ANY_KEY, KeyDirectory, KeyMap } from '../zap/keys.ts'
+import type { DecisionReply, DecisionReport, Warn } from '../zap/link.ts'
 import { PasswordFile } from '../zap/password-file.ts'
-import { PasswordMap, type Passwords } from '../zap/passwords.ts'
+import { type PasswordChecker, PasswordMap } from '../zap/passwords.ts'
 import { Policy } from '../zap/policy.ts'
-import { encodeReply, FAILED, LATER, REFUSED, type Verdict, type ZapStatus } from '../zap/reply.ts'
+import { encodeReply, FAILED, REFUSED, TRY_LATER, type Verdict, type ZapStatus } from '../zap/reply.ts'
 import { isMalformed, parseRequest, type ZapRequest } from '../zap/request.ts'
 import { TemporaryFailure } from '../zap/temporary-failure.ts'
 import { RateLimit } from './limits.ts'
@@ -37,7 +37,7 @@ export class Agent {
   #rate = new RateLimit(Number.POSITIVE_INFINITY)
   readonly #pending = new Map<number, Pending>()
   #questions = 0
-  #moment = 0
+  #batchId = 0
 
   /** @param warn - Told about files that keep somebody out. */
   constructor(link: AgentLink | null, warn: Warn) {
@@ -46,9 +46,9 @@ export class Agent {
   }
 
   /** Begins to answer. */
-  open(lent: Lent): void {
+  open(lent: LentSocket): void {
     this.#socket = new ZapSocket(lent, (requests) => {
-      this.#moment++
+      this.#batchId++
       for (const { envelope, frames } of requests) this.#take(envelope, frames)
     })
   }
@@ -87,7 +87,7 @@ export class Agent {
     this.#timeout = null
     this.#leaving = true
     this.#socket?.leave()
-    for (const question of [...this.#pending.keys()]) this.#answered({ question, verdict: LATER })
+    for (const question of [...this.#pending.keys()]) this.#answered({ question, verdict: TRY_LATER })
     this.#socket?.close()
     this.#link.close()
   }
@@ -103,7 +103,7 @@ export class Agent {
     try {
       this.#consider(envelope, parsed)
     } catch (error) {
-      this.#reply(envelope, parsed, error instanceof TemporaryFailure ? LATER : FAILED)
+      this.#reply(envelope, parsed, error instanceof TemporaryFailure ? TRY_LATER : FAILED)
     }
   }
 
@@ -112,8 +112,8 @@ export class Agent {
       this.#limited(envelope, request)
       return
     }
-    const verdict = this.#leaving ? LATER : this.#policy.decide(request, this.#moment)
-    const passes = verdict.status === 200 || this.#policy.leavesOpen(request)
+    const verdict = this.#leaving ? TRY_LATER : this.#policy.decide(request, this.#batchId)
+    const passes = verdict.status === 200 || this.#policy.isUnconfiguredFor(request)
     if (this.#timeout === null || !passes) this.#reply(envelope, request, verdict)
     else if (this.#pending.size >= this.#mostPending) this.#limited(envelope, request)
     else this.#ask(envelope, request, verdict, this.#timeout)
@@ -121,17 +121,17 @@ export class Agent {
 
   #limited(envelope: Buffer[], request: ZapRequest): void {
     this.#link.count('limited')
-    this.#reply(envelope, request, LATER)
+    this.#reply(envelope, request, TRY_LATER)
   }
 
   #ask(envelope: Buffer[], request: ZapRequest, verdict: Verdict, timeout: number): void {
     const question = ++this.#questions
-    const timer = setTimeout(() => this.#answered({ question, verdict: LATER }), timeout)
+    const timer = setTimeout(() => this.#answered({ question, verdict: TRY_LATER }), timeout)
     this.#pending.set(question, { envelope, request, timer })
     this.#link.ask({ question, request, verdict })
   }
 
-  #answered({ question, verdict }: Answer): void {
+  #answered({ question, verdict }: DecisionReply): void {
     const asked = this.#pending.get(question)
     if (!asked) return
     this.#pending.delete(question)
@@ -148,12 +148,12 @@ export class Agent {
   }
 }
 
-function passwordsFrom(source: PasswordSource, warn: Warn): Passwords | null {
+function passwordsFrom(source: PasswordSource, warn: Warn): PasswordChecker | null {
   if (source === null) return null
   return 'file' in source ? new PasswordFile(source, warn) : new PasswordMap(source.passwords)
 }
 
-function keysFrom(source: KeySource, warn: Warn): Keys | null {
+function keysFrom(source: KeySource, warn: Warn): AllowedKeys | null {
   if (source === null) return null
   if (source === 'any') return ANY_KEY
   return 'directory' in source ? new KeyDirectory(source.directory, warn) : new KeyMap(source.keys)
@@ -162,7 +162,7 @@ function keysFrom(source: KeySource, warn: Warn): Keys | null {
 function told(
   { address, domain, routingId, credentials }: ZapRequest,
   verdict: Verdict,
-): Omit<Told, 'question'> {
+): Omit<DecisionReport, 'question'> {
   const publicKey = credentials.mechanism === 'CURVE' ? credentials.publicKey : null
   return { address, domain, mechanism: credentials.mechanism, publicKey, routingId, ...verdict }
 }

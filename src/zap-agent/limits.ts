@@ -1,4 +1,4 @@
-import { ownerOf } from '../zap/ip.ts'
+import { clientNetworkOf } from '../zap/ip.ts'
 
 /** More owners of addresses than these are not remembered. */
 const MOST_OWNERS = 10_000
@@ -21,7 +21,7 @@ export class RateLimit {
   /** Whether one more may come now. */
   admits(address: string, now: number): boolean {
     if (this.#rate === Number.POSITIVE_INFINITY) return true
-    const owner = ownerOf(address)
+    const owner = clientNetworkOf(address)
     const bucket = this.#buckets.get(owner) ?? { tokens: this.#rate, filled: now }
     bucket.tokens = Math.min(this.#rate, bucket.tokens + ((now - bucket.filled) / 1000) * this.#rate)
     bucket.filled = now

@@ -1,6 +1,6 @@
 import type { MessagePort } from 'node:worker_threads'
-import { type AgentLink, COUNTERS, CREDIT, newCounters } from '../raw/threads/zap-agent.ts'
-import type { Answer, FromAgent, Question, Told } from '../zap/link.ts'
+import { type AgentLink, COUNTERS, CREDIT_INDEX, newCounters } from '../raw/threads/zap-agent.ts'
+import type { AgentMessage, DecisionReply, DecisionReport, DecisionRequest } from '../zap/link.ts'
 
 type Counter = (typeof COUNTERS)[number]
 
@@ -9,7 +9,7 @@ export class Link {
   readonly #port: MessagePort | null
   readonly #counters: BigInt64Array
 
-  constructor(link: AgentLink | null, onAnswer: (answer: Answer) => void) {
+  constructor(link: AgentLink | null, onAnswer: (answer: DecisionReply) => void) {
     this.#port = link?.port ?? null
     this.#counters = new BigInt64Array(link?.counters ?? newCounters())
     this.#port?.on('message', onAnswer)
@@ -19,20 +19,20 @@ export class Link {
     Atomics.add(this.#counters, COUNTERS.indexOf(counter), 1n)
   }
 
-  ask(question: Question): void {
-    this.#port?.postMessage(question satisfies FromAgent)
+  ask(question: DecisionRequest): void {
+    this.#port?.postMessage(question satisfies AgentMessage)
   }
 
   /** A reader that is slow misses some, rather than that they pile up. */
-  tell(decision: () => Told): void {
-    const credit = Atomics.load(this.#counters, CREDIT)
+  tell(decision: () => DecisionReport): void {
+    const credit = Atomics.load(this.#counters, CREDIT_INDEX)
     if (credit < 0n) return
     if (credit === 0n) {
       this.count('missed')
       return
     }
-    Atomics.sub(this.#counters, CREDIT, 1n)
-    this.#port?.postMessage({ decision: decision() } satisfies FromAgent)
+    Atomics.sub(this.#counters, CREDIT_INDEX, 1n)
+    this.#port?.postMessage({ decision: decision() } satisfies AgentMessage)
   }
 
   close(): void {

@@ -7,10 +7,10 @@ import { bindMessages } from '../raw/io/messages.ts'
 import { bindClosing } from '../raw/threads/thread-end.ts'
 import {
   type AgentCommand,
-  type AgentOrder,
   type AgentWarning,
-  DONE,
-  ERRNO,
+  type CommandMessage,
+  DONE_INDEX,
+  ERRNO_INDEX,
 } from '../raw/threads/zap-agent.ts'
 import { Agent } from './agent.ts'
 
@@ -22,13 +22,13 @@ const agents = new Map<number, Agent>()
 bindMessages()
 bindClosing()
 
-parentPort?.on('message', ({ agent, command, reply }: AgentOrder) => {
+parentPort?.on('message', ({ agent, command, reply }: CommandMessage) => {
   const errno = attempt(agent, command)
   if (!reply) return
   const cells = new Int32Array(reply)
-  Atomics.store(cells, ERRNO, errno)
-  Atomics.store(cells, DONE, 1)
-  Atomics.notify(cells, DONE)
+  Atomics.store(cells, ERRNO_INDEX, errno)
+  Atomics.store(cells, DONE_INDEX, 1)
+  Atomics.notify(cells, DONE_INDEX)
 })
 
 /** Warnings belong to the thread that gives orders: there `process.on('warning')` has them. */

@@ -2,10 +2,10 @@ import { constants } from 'node:os'
 import { ioBackend, type Watcher } from '../event-loop/index.ts'
 import { DONTWAIT, POLLIN, SNDMORE } from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
-import { moreFollows, receiveBytes, sendFrame } from '../raw/io/messages.ts'
+import { hasMoreFrames, receiveBytes, sendFrame } from '../raw/io/messages.ts'
 import { descriptorOf, eventsOf } from '../raw/io/socket-state.ts'
 import { lastErrno } from '../raw/library/errno.ts'
-import { closeLent, type Lent } from '../raw/threads/thread-end.ts'
+import { closeLent, type LentSocket } from '../raw/threads/thread-end.ts'
 import { ZAP_ENDPOINT } from '../raw/threads/zap-address.ts'
 import type { Pointer } from '../raw/types.ts'
 
@@ -32,7 +32,7 @@ export type OnRequests = (requests: readonly Received[]) => void
  * meanwhile gets none.
  */
 export class ZapSocket {
-  readonly #lent: Lent
+  readonly #lent: LentSocket
   readonly #pointer: Pointer
   readonly #watcher: Watcher
   readonly #onRequests: OnRequests
@@ -40,7 +40,7 @@ export class ZapSocket {
   #continues = false
 
   /** Of the endpoint that the thread which gives orders has bound. */
-  constructor(lent: Lent, onRequests: OnRequests) {
+  constructor(lent: LentSocket, onRequests: OnRequests) {
     this.#lent = lent
     this.#pointer = lent.socket
     this.#onRequests = onRequests
@@ -111,7 +111,7 @@ export class ZapSocket {
         return null
       }
       if (frames.length < MOST_FRAMES) frames.push(frame)
-    } while (moreFollows())
+    } while (hasMoreFrames())
     return frames
   }
 

@@ -1,13 +1,13 @@
 import { BlockList, isIP } from 'node:net'
-import { type Range, unmapped, unmappedRange } from './ip.ts'
+import { type Range, unmapIpv4, unmapIpv4Range } from './ip.ts'
 
 /**
  * A set of IP addresses, ranges (`10.0.0.0/8`, `2001:db8::/32`), and other strings, which must match exactly.
  */
-export class Addresses {
+export class AddressSet {
   /** One list per family, because matching across families must not depend on the version of Node. */
   readonly #lists = { ipv4: new BlockList(), ipv6: new BlockList() }
-  readonly #texts = new Set<string>()
+  readonly #exactStrings = new Set<string>()
   #empty = true
 
   get empty(): boolean {
@@ -18,10 +18,10 @@ export class Addresses {
     this.#empty = false
     const range = parseRange(address)
     if (!range) {
-      this.#texts.add(address)
+      this.#exactStrings.add(address)
       return
     }
-    const { network, prefix, family } = unmappedRange(range)
+    const { network, prefix, family } = unmapIpv4Range(range)
     this.#lists[family].addSubnet(network, prefix, family)
   }
 
@@ -30,8 +30,8 @@ export class Addresses {
    * matches no IPv6 range, because the form that libzmq reports depends on the socket.
    */
   has(address: string): boolean {
-    if (this.#texts.has(address)) return true
-    const plain = unmapped(withoutZone(address))
+    if (this.#exactStrings.has(address)) return true
+    const plain = unmapIpv4(withoutZone(address))
     const version = isIP(plain)
     if (version === 0) return false
     const family = familyOf(version)

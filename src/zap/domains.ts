@@ -24,7 +24,7 @@ export function isPrivateDomain(domain: string): boolean {
  * One value per domain. A domain without a value falls back to the value for all domains, unless it is
  * private.
  */
-export class Domains<T> {
+export class DomainMap<T> {
   readonly #entries = new Map<string, T>()
 
   set(domain: string, value: T | null): void {

@@ -8,30 +8,30 @@ export interface Range {
 }
 
 /** The number of bits before the IPv4 address in an IPv4-mapped IPv6 address. */
-const MAPPED_BITS = 96
+const MAPPED_PREFIX_BITS = 96
 
 /** The eight numbers of an IPv6 address without an interface. */
 function groupsOf(address: string): number[] {
-  const [head = '', tail] = hexadecimal(address).split('::')
-  const [first, last] = [numbersOf(head), numbersOf(tail ?? '')]
+  const [head = '', tail] = withHexadecimalTail(address).split('::')
+  const [first, last] = [parseGroups(head), parseGroups(tail ?? '')]
   const gap = tail === undefined ? 0 : 8 - first.length - last.length
   return [...first, ...Array<number>(gap).fill(0), ...last]
 }
 
 /** Rewrites a trailing IPv4 address as two hexadecimal groups. */
-function hexadecimal(address: string): string {
+function withHexadecimalTail(address: string): string {
   return address.replace(/(\d+)\.(\d+)\.(\d+)\.(\d+)$/, (_, ...bytes: string[]) => {
     const [a = 0, b = 0, c = 0, d = 0] = bytes.slice(0, 4).map(Number)
     return `${((a << 8) | b).toString(16)}:${((c << 8) | d).toString(16)}`
   })
 }
 
-function numbersOf(part: string): number[] {
+function parseGroups(part: string): number[] {
   return part === '' ? [] : part.split(':').map((each) => Number.parseInt(each, 16))
 }
 
 /** Converts an IPv4-mapped address (`::ffff:127.0.0.1`) to IPv4; returns any other address unchanged. */
-export function unmapped(address: string): string {
+export function unmapIpv4(address: string): string {
   if (!isIPv6(address) || address.includes('%')) return address
   const groups = groupsOf(address)
   const isMapped = groups.slice(0, 5).every((each) => each === 0) && groups[5] === 0xffff
@@ -43,10 +43,10 @@ export function unmapped(address: string): string {
 }
 
 /** Converts a range of IPv4-mapped addresses to IPv4; returns any other range unchanged. */
-export function unmappedRange(range: Range): Range {
-  const network = unmapped(range.network)
-  if (network === range.network || range.prefix < MAPPED_BITS) return range
-  return { network, prefix: range.prefix - MAPPED_BITS, family: 'ipv4' }
+export function unmapIpv4Range(range: Range): Range {
+  const network = unmapIpv4(range.network)
+  if (network === range.network || range.prefix < MAPPED_PREFIX_BITS) return range
+  return { network, prefix: range.prefix - MAPPED_PREFIX_BITS, family: 'ipv4' }
 }
 
 /**
@@ -54,8 +54,8 @@ export function unmappedRange(range: Range): Range {
  * network and the interface, because every owner has at least 2^64 addresses. For IPC it is the local user,
  * whatever the process.
  */
-export function ownerOf(address: string): string {
-  const [plain = '', zone = ''] = unmapped(address).split('%')
+export function clientNetworkOf(address: string): string {
+  const [plain = '', zone = ''] = unmapIpv4(address).split('%')
   if (isIPv6(plain)) return `${groupsOf(plain).slice(0, 4).join(':')}%${zone}`
   return plain.replace(/^(localhost:\d+):\d*:\d*$/, '$1')
 }

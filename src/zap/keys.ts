@@ -4,23 +4,23 @@ import type { Warn } from './link.ts'
 import { isTransient, TemporaryFailure } from './temporary-failure.ts'
 
 /** The allowed CURVE clients. */
-export interface Keys {
+export interface AllowedKeys {
   /**
    * Returns the metadata of a key (40 characters of Z85); null if the key is not allowed.
    *
-   * @param moment - Identifies a batch of requests, all of which arrived before the first was examined.
+   * @param batchId - Identifies a batch of requests, all of which arrived before the first was examined.
    * @throws TemporaryFailure
    */
-  lookup(publicKey: string, moment: number): Metadata | null
+  lookup(publicKey: string, batchId: number): Metadata | null
 }
 
-const NOTHING: Metadata = new Map()
+const NO_METADATA: Metadata = new Map()
 
 /** Allows every client that knows the server's key. */
-export const ANY_KEY: Keys = { lookup: () => NOTHING }
+export const ANY_KEY: AllowedKeys = { lookup: () => NO_METADATA }
 
 /** Keys in memory. */
-export class KeyMap implements Keys {
+export class KeyMap implements AllowedKeys {
   readonly #keys: ReadonlyMap<string, Metadata>
 
   constructor(keys: ReadonlyMap<string, Metadata>) {
@@ -37,13 +37,13 @@ export class KeyMap implements Keys {
  * or changed, so a client whose certificate is removed can no longer connect. Invalid files are skipped, with
  * a warning that names them. While the directory is missing, no client is accepted.
  */
-export class KeyDirectory implements Keys {
+export class KeyDirectory implements AllowedKeys {
   readonly #path: string
-  #state: string | null = null
+  #fingerprint: string | null = null
   #keys: ReadonlyMap<string, Metadata> = new Map()
-  #moment = Number.NaN
+  #lastBatchId = Number.NaN
   readonly #warn: Warn
-  #told: ReadonlySet<string> = new Set()
+  #reportedProblems: ReadonlySet<string> = new Set()
 
   constructor(path: string, warn: Warn) {
     this.#path = path
@@ -55,9 +55,9 @@ export class KeyDirectory implements Keys {
     }
   }
 
-  lookup(publicKey: string, moment: number): Metadata | null {
-    if (moment !== this.#moment) this.#refresh()
-    this.#moment = moment
+  lookup(publicKey: string, batchId: number): Metadata | null {
+    if (batchId !== this.#lastBatchId) this.#refresh()
+    this.#lastBatchId = batchId
     return this.#keys.get(publicKey) ?? null
   }
 
@@ -73,18 +73,18 @@ export class KeyDirectory implements Keys {
       else problems.add(error.message)
     }
     const state = directoryState(this.#path, report)
-    if (state !== this.#state) {
+    if (state !== this.#fingerprint) {
       this.#keys = readCertificates(this.#path, report)
-      this.#tell(problems)
+      this.#warnOfNewProblems(problems)
     }
-    this.#state = state === '' || passing.length > 0 ? null : state
+    this.#fingerprint = state === '' || passing.length > 0 ? null : state
     if (passing.length > 0) throw new TemporaryFailure()
   }
 
   /** Warns of each problem once, and again only if it returns after being fixed. */
-  #tell(problems: ReadonlySet<string>): void {
+  #warnOfNewProblems(problems: ReadonlySet<string>): void {
     for (const each of problems)
-      if (!this.#told.has(each)) this.#warn(`A client's certificate was skipped: ${each}`)
-    this.#told = problems
+      if (!this.#reportedProblems.has(each)) this.#warn(`A client's certificate was skipped: ${each}`)
+    this.#reportedProblems = problems
   }
 }

@@ -5,21 +5,21 @@ import type { Credentials, ZapRequest } from './request.ts'
 export type Warn = (message: string) => void
 
 /** A request that has passed the agent's checks, forwarded to the program for a decision. */
-export interface Question {
+export interface DecisionRequest {
   readonly question: number
   readonly request: ZapRequest
   /** The agent's own verdict. */
   readonly verdict: Verdict
 }
 
-/** The program's reply to a {@link Question}. */
-export interface Answer {
+/** The program's reply to a {@link DecisionRequest}. */
+export interface DecisionReply {
   readonly question: number
   readonly verdict: Verdict
 }
 
 /** The report of a decision. It contains neither a password nor the server's key. */
-export interface Told {
+export interface DecisionReport {
   readonly address: string
   readonly domain: string
   readonly mechanism: Credentials['mechanism']
@@ -30,9 +30,9 @@ export interface Told {
   readonly text: string
   readonly userId: string
   readonly metadata: ReadonlyMap<string, string>
-  /** The number of the {@link Question} that led to this decision, if any. */
+  /** The number of the {@link DecisionRequest} that led to this decision, if any. */
   readonly question: number | null
 }
 
 /** A message from the agent. */
-export type FromAgent = Question | { decision: Told }
+export type AgentMessage = DecisionRequest | { decision: DecisionReport }

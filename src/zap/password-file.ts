@@ -7,37 +7,37 @@ import { setImmediate } from '../common/timers.ts'
 import type { PasswordFileSource } from '../raw/threads/zap-agent.ts'
 import type { Warn } from './link.ts'
 import { LineProblems, type PasswordTable, readPasswordLines } from './password-lines.ts'
-import { matches, type Passwords } from './passwords.ts'
+import { type PasswordChecker, passwordMatches } from './passwords.ts'
 import { isTransient, TemporaryFailure } from './temporary-failure.ts'
 
 /** The name for a password file's secrets in error messages. */
-export const PASSWORDS = 'the passwords'
+export const SECRETS_DESCRIPTION = 'the passwords'
 
 /** The maximum file size, enough for about 20 million users. Reading more would hold up authentication. */
-const LARGEST = 2 ** 30
+const MAX_FILE_SIZE = 2 ** 30
 /** For this many milliseconds after a change, a file can change again without getting a new timestamp. */
-const SETTLED = 100
+const TIMESTAMP_RESOLUTION_MS = 100
 const LF = 0x0a
 
 /**
  * The passwords in a file, which is read again when it changes. No client is accepted while the file is
  * unreadable, too large, or exposed despite `refuseExposed`.
  */
-export class PasswordFile implements Passwords {
+export class PasswordFile implements PasswordChecker {
   readonly #source: PasswordFileSource
   readonly #warn: Warn
-  #state: string | null = null
-  #lines = new KnownLines()
-  #told = ''
+  #fingerprint: string | null = null
+  #lines = new ParsedLines()
+  #reportedProblem = ''
 
   constructor(source: PasswordFileSource, warn: Warn) {
     this.#source = source
     this.#warn = warn
     // Deferred, because a file with a million users would block the caller for a second
-    setImmediate(() => this.#readAhead())
+    setImmediate(() => this.#preload())
   }
 
-  #readAhead(): void {
+  #preload(): void {
     try {
       this.#refresh()
     } catch {
@@ -47,7 +47,7 @@ export class PasswordFile implements Passwords {
 
   accepts(username: Uint8Array, password: Uint8Array): boolean {
     this.#refresh()
-    return matches(this.#lines.table, username, password)
+    return passwordMatches(this.#lines.table, username, password)
   }
 
   /**
@@ -56,24 +56,24 @@ export class PasswordFile implements Passwords {
    */
   #refresh(): void {
     try {
-      const state = stateOf(this.#source.file)
-      if (state !== null && state === this.#state) return
-      this.#state = state
-      this.#lines = this.#lines.with(normalizeText(readRegular(this.#source)))
-      this.#tell(String(this.#lines.problems), ', ')
+      const state = fingerprintOf(this.#source.file)
+      if (state !== null && state === this.#fingerprint) return
+      this.#fingerprint = state
+      this.#lines = this.#lines.update(normalizeText(readRegularFile(this.#source)))
+      this.#warnIfNew(String(this.#lines.problems), ', ')
     } catch (error) {
-      this.#state = null
-      this.#lines = new KnownLines()
+      this.#fingerprint = null
+      this.#lines = new ParsedLines()
       if (isTransient(error)) throw new TemporaryFailure()
-      this.#tell(`no user can connect: ${(error as Error).message}`, ': ')
+      this.#warnIfNew(`no user can connect: ${(error as Error).message}`, ': ')
     }
   }
 
   /** Warns of a problem, unless it is the same as the previous one. */
-  #tell(problem: string, before: string): void {
-    if (problem !== '' && problem !== this.#told)
+  #warnIfNew(problem: string, before: string): void {
+    if (problem !== '' && problem !== this.#reportedProblem)
       this.#warn(`Passwords in '${this.#source.file}'${before}${problem}`)
-    this.#told = problem
+    this.#reportedProblem = problem
   }
 }
 
@@ -81,49 +81,50 @@ export class PasswordFile implements Passwords {
  * The parsed lines of a file. Large files usually grow at the end, so if the known lines are unchanged, only
  * the new lines are parsed.
  */
-class KnownLines {
+class ParsedLines {
   readonly table: PasswordTable = new Map()
   readonly problems: LineProblems = new LineProblems()
   #size = 0
   #digest = ''
-  #next = 1
+  #nextLineNumber = 1
   /** Whether the last line ends with a line break. If not, that line may still change. */
-  #complete = false
+  #endsWithNewline = false
 
   /** Returns the parsed lines for the file's new content. */
-  with(content: Buffer): KnownLines {
+  update(content: Buffer): ParsedLines {
     const seen = createHash('sha256').update(content.subarray(0, this.#size))
-    const grows = this.#complete && content.length >= this.#size && seen.copy().digest('hex') === this.#digest
-    const known = grows ? this : new KnownLines()
+    const grows =
+      this.#endsWithNewline && content.length >= this.#size && seen.copy().digest('hex') === this.#digest
+    const known = grows ? this : new ParsedLines()
     known.#read(content, grows ? seen : createHash('sha256'))
     return known
   }
 
   #read(content: Buffer, seen: Hash): void {
     const lines = content.subarray(this.#size)
-    this.#next = readPasswordLines(lines, this.table, this.problems, this.#next)
+    this.#nextLineNumber = readPasswordLines(lines, this.table, this.problems, this.#nextLineNumber)
     this.#size = content.length
     this.#digest = seen.update(lines).digest('hex')
-    this.#complete = content.length === 0 || content.at(-1) === LF
+    this.#endsWithNewline = content.length === 0 || content.at(-1) === LF
   }
 }
 
 /**
  * Returns a string that changes whenever the file changes; null if the last change is too recent to be sure.
  */
-function stateOf(path: string): string | null {
+function fingerprintOf(path: string): string | null {
   const { ino, size, mtimeNs, ctimeNs, ctimeMs } = statSync(path, { bigint: true })
-  if (Math.abs(Date.now() - Number(ctimeMs)) < SETTLED) return null
+  if (Math.abs(Date.now() - Number(ctimeMs)) < TIMESTAMP_RESOLUTION_MS) return null
   return `${ino} ${size} ${mtimeNs} ${ctimeNs}`
 }
 
 /** Reads a regular file. Reading a pipe or a device might never end, and would block all authentication. */
-function readRegular({ file, refuseExposed }: PasswordFileSource): Buffer {
+function readRegularFile({ file, refuseExposed }: PasswordFileSource): Buffer {
   const descriptor = openSync(file, READ)
   try {
     const found = fstatSync(descriptor)
     requirePasswordFile(file, found)
-    if (refuseExposed) requireHidden(file, found.mode, PASSWORDS)
+    if (refuseExposed) requireHidden(file, found.mode, SECRETS_DESCRIPTION)
     return readFileSync(descriptor)
   } finally {
     closeSync(descriptor)
@@ -139,6 +140,6 @@ export function requirePasswordFile(path: string, found: Stats): void {
   if (found.isDirectory())
     throw new CzmqError('EISDIR', `EISDIR: '${path}' is a directory, not a file of passwords`)
   if (!found.isFile()) throw new CzmqError('EINVAL', `EINVAL: '${path}' is not a regular file`)
-  if (found.size > LARGEST)
+  if (found.size > MAX_FILE_SIZE)
     throw new CzmqError('EFBIG', `EFBIG: '${path}' has more than 1 GiB, the most for a file of passwords`)
 }

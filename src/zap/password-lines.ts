@@ -17,11 +17,11 @@ const SPACE = 0x20
 const TAB = 0x09
 const CR = 0x0d
 /** The longest username or password that PLAIN can send. */
-const LONGEST = 255
+const MAX_CREDENTIAL_LENGTH = 255
 /** The maximum number of line numbers in a message about one problem. */
-const SHOWN = 5
+const MAX_LINES_SHOWN = 5
 /** The first bytes of `"`, `'` and typographic quotes. */
-const QUOTES: readonly (number | undefined)[] = [0x22, 0x27, 0xe2]
+const QUOTE_FIRST_BYTES: readonly (number | undefined)[] = [0x22, 0x27, 0xe2]
 const QUOTED = /^(?:".*"|'.*'|[\u2018-\u201f].*[\u2018-\u201f])$/s
 
 /**
@@ -41,7 +41,7 @@ export class LineProblems {
 
   add(problem: string, line: number): void {
     const lines = this.#lines.get(problem) ?? []
-    if (lines.length < SHOWN) lines.push(line)
+    if (lines.length < MAX_LINES_SHOWN) lines.push(line)
     this.#lines.set(problem, lines)
     this.#counts.set(problem, (this.#counts.get(problem) ?? 0) + 1)
   }
@@ -72,9 +72,9 @@ export function readPasswordLines(
     const found = lines.indexOf(LF, start)
     const end = found < 0 ? lines.length : found
     if (end > start && lines[start] !== HASH) {
-      const equals = equalsIn(lines, start, end)
+      const equals = indexOfEquals(lines, start, end)
       // PLAIN cannot send a longer username, so storing it would only waste memory
-      if (equals > start && equals < end && equals - start <= LONGEST)
+      if (equals > start && equals < end && equals - start <= MAX_CREDENTIAL_LENGTH)
         table.set(lines.toString('latin1', start, equals), digest(lines.subarray(equals + 1, end)))
       const problem = problemOf(lines, start, equals, end, clean)
       if (problem !== null) problems.add(problem, number)
@@ -85,7 +85,7 @@ export function readPasswordLines(
 }
 
 /** Finds `=` within one line. If the line has no `=`, `indexOf` would search all the following lines. */
-function equalsIn(lines: Buffer, start: number, end: number): number {
+function indexOfEquals(lines: Buffer, start: number, end: number): number {
   let at = start
   while (at < end && lines[at] !== EQUALS) at++
   return at
@@ -100,8 +100,8 @@ function problemOf(
 ): string | null {
   if (equals === end) return isBlank(lines, start, end) ? null : 'no "=" between user and password'
   if (equals === start) return 'no user before "="'
-  if (equals - start > LONGEST || end - equals - 1 > LONGEST)
-    return `a user or password of more than ${LONGEST} bytes, which PLAIN cannot send`
+  if (equals - start > MAX_CREDENTIAL_LENGTH || end - equals - 1 > MAX_CREDENTIAL_LENGTH)
+    return `a user or password of more than ${MAX_CREDENTIAL_LENGTH} bytes, which PLAIN cannot send`
   if (!clean.text && !isUtf8(lines.subarray(start, end)))
     return 'not UTF-8, so a client that sends UTF-8 is refused; save the file as UTF-8'
   if (
@@ -111,14 +111,14 @@ function problemOf(
     isSpace(lines[equals + 1])
   )
     return 'blanks around the user or the password, which count as part of it'
-  if (!clean.controls && hasControls(lines.subarray(start, end)))
+  if (!clean.controls && hasNulOrCr(lines.subarray(start, end)))
     return 'a control character, which counts as part of the user or the password'
   const isQuoted = hasQuotes(lines, start, equals) || hasQuotes(lines, equals + 1, end)
   return isQuoted ? 'quotes around the user or the password, which count as part of it' : null
 }
 
 function isBlank(lines: Buffer, start: number, end: number): boolean {
-  return end - start <= LONGEST && lines.toString('latin1', start, end).trim() === ''
+  return end - start <= MAX_CREDENTIAL_LENGTH && lines.toString('latin1', start, end).trim() === ''
 }
 
 function isSpace(byte: number | undefined): boolean {
@@ -126,10 +126,12 @@ function isSpace(byte: number | undefined): boolean {
 }
 
 /** Whether a line contains NUL or CR, which come from other encodings and line endings. */
-function hasControls(line: Buffer): boolean {
+function hasNulOrCr(line: Buffer): boolean {
   return line.includes(0) || line.includes(CR)
 }
 
 function hasQuotes(lines: Buffer, start: number, end: number): boolean {
-  return end > start && QUOTES.includes(lines[start]) && QUOTED.test(lines.toString('utf8', start, end))
+  return (
+    end > start && QUOTE_FIRST_BYTES.includes(lines[start]) && QUOTED.test(lines.toString('utf8', start, end))
+  )
 }

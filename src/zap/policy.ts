@@ -1,7 +1,7 @@
-import { Addresses } from './addresses.ts'
-import { Domains, isPrivateDomain } from './domains.ts'
-import type { Keys } from './keys.ts'
-import type { Passwords } from './passwords.ts'
+import { AddressSet } from './addresses.ts'
+import { DomainMap, isPrivateDomain } from './domains.ts'
+import type { AllowedKeys } from './keys.ts'
+import type { PasswordChecker } from './passwords.ts'
 import { accepted, REFUSED, type Verdict } from './reply.ts'
 import type { ZapRequest } from './request.ts'
 
@@ -11,31 +11,31 @@ import type { ZapRequest } from './request.ts'
  * CURVE must have been configured.
  */
 export class Policy {
-  readonly allowed: Addresses = new Addresses()
-  readonly denied: Addresses = new Addresses()
-  readonly passwords: Domains<Passwords> = new Domains<Passwords>()
-  readonly keys: Domains<Keys> = new Domains<Keys>()
+  readonly allowed: AddressSet = new AddressSet()
+  readonly denied: AddressSet = new AddressSet()
+  readonly passwords: DomainMap<PasswordChecker> = new DomainMap<PasswordChecker>()
+  readonly keys: DomainMap<AllowedKeys> = new DomainMap<AllowedKeys>()
 
-  /** Decides on a request; see {@link Keys} for `moment`. */
-  decide(request: ZapRequest, moment: number): Verdict {
-    return this.#admits(request.address) ? this.#byMechanism(request, moment) : REFUSED
+  /** Decides on a request; see {@link AllowedKeys} for `batchId`. */
+  decide(request: ZapRequest, batchId: number): Verdict {
+    return this.#allowsAddress(request.address) ? this.#decideByMechanism(request, batchId) : REFUSED
   }
 
   /**
    * Whether the request's address passes, but its mechanism (PLAIN or CURVE) has not been configured yet. A
    * private domain always counts as configured, if only in an earlier authenticator.
    */
-  leavesOpen({ address, domain, credentials: { mechanism } }: ZapRequest): boolean {
-    if (!this.#admits(address) || isPrivateDomain(domain)) return false
+  isUnconfiguredFor({ address, domain, credentials: { mechanism } }: ZapRequest): boolean {
+    if (!this.#allowsAddress(address) || isPrivateDomain(domain)) return false
     if (mechanism === 'PLAIN') return this.passwords.get(domain) === null
     return mechanism === 'CURVE' && this.keys.get(domain) === null
   }
 
-  #admits(address: string): boolean {
+  #allowsAddress(address: string): boolean {
     return this.allowed.empty ? !this.denied.has(address) : this.allowed.has(address)
   }
 
-  #byMechanism({ domain, credentials }: ZapRequest, moment: number): Verdict {
+  #decideByMechanism({ domain, credentials }: ZapRequest, batchId: number): Verdict {
     switch (credentials.mechanism) {
       case 'NULL':
         return accepted('')
@@ -46,12 +46,12 @@ export class Policy {
           ? accepted(textOf(credentials.username))
           : REFUSED
       case 'CURVE':
-        return this.#byKey(domain, credentials.publicKey, moment)
+        return this.#decideByKey(domain, credentials.publicKey, batchId)
     }
   }
 
-  #byKey(domain: string, publicKey: string, moment: number): Verdict {
-    const metadata = this.keys.get(domain)?.lookup(publicKey, moment)
+  #decideByKey(domain: string, publicKey: string, batchId: number): Verdict {
+    const metadata = this.keys.get(domain)?.lookup(publicKey, batchId)
     return metadata ? accepted(publicKey, metadata) : REFUSED
   }
 }

@@ -15,24 +15,24 @@ export interface Verdict {
   readonly metadata: Metadata
 }
 
-const NOTHING: Metadata = new Map()
+const NO_METADATA: Metadata = new Map()
 
 /** The verdicts that do not accept the client. */
-export const REFUSED: Verdict = { status: 400, text: 'NO ACCESS', userId: '', metadata: NOTHING }
-export const LATER: Verdict = { status: 300, text: 'TRY LATER', userId: '', metadata: NOTHING }
-export const FAILED: Verdict = { status: 500, text: 'INTERNAL ERROR', userId: '', metadata: NOTHING }
+export const REFUSED: Verdict = { status: 400, text: 'NO ACCESS', userId: '', metadata: NO_METADATA }
+export const TRY_LATER: Verdict = { status: 300, text: 'TRY LATER', userId: '', metadata: NO_METADATA }
+export const FAILED: Verdict = { status: 500, text: 'INTERNAL ERROR', userId: '', metadata: NO_METADATA }
 
 /** Returns the verdict that accepts a client. */
-export function accepted(userId: string, metadata: Metadata = NOTHING): Verdict {
+export function accepted(userId: string, metadata: Metadata = NO_METADATA): Verdict {
   return { status: 200, text: 'OK', userId, metadata }
 }
 
 /** A valid metadata name, as in certificates. Its length is sent in one byte. */
-const NAME = /^[A-Za-z0-9$\-_@.&+/]{1,255}$/
+const METADATA_NAME = /^[A-Za-z0-9$\-_@.&+/]{1,255}$/
 /**
  * The maximum size of metadata. No application needs more for a connection, and each message refers to it.
  */
-const MOST_BYTES = 65_535
+const MAX_METADATA_BYTES = 65_535
 
 /**
  * Returns the frames of a reply, without the envelope. The user id and metadata are sent only with status
@@ -54,12 +54,12 @@ export function encodeReply(requestId: Uint8Array, verdict: Verdict): (Uint8Arra
 /** Returns the reason why metadata is invalid; null if it can be encoded. */
 export function metadataProblem(metadata: Metadata): string | null {
   const entries = [...metadata]
-  if (entries.some(([name]) => typeof name !== 'string' || !NAME.test(name)))
+  if (entries.some(([name]) => typeof name !== 'string' || !METADATA_NAME.test(name)))
     return 'names must have 1 to 255 ASCII letters, digits and $-_@.&+/'
   if (entries.some(([, value]) => typeof value !== 'string' || value.includes('\0')))
     return 'values must be strings without NUL'
   const size = entries.reduce((sum, [name, value]) => sum + name.length + Buffer.byteLength(value) + 5, 0)
-  return size > MOST_BYTES ? `it must have at most ${MOST_BYTES} bytes` : null
+  return size > MAX_METADATA_BYTES ? `it must have at most ${MAX_METADATA_BYTES} bytes` : null
 }
 
 /** For each entry: the size of the name in one byte, the name, the size of the value in four, the value. */

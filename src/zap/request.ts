@@ -21,7 +21,7 @@ export type Credentials =
   | { readonly mechanism: 'GSSAPI'; readonly principal: Uint8Array }
 
 /** A request that cannot be parsed. If it has an id, a reply can still be sent. */
-export interface Malformed {
+export interface MalformedRequest {
   readonly malformed: string
   readonly requestId: Uint8Array | null
 }
@@ -29,45 +29,45 @@ export interface Malformed {
 /** The version of the protocol, first in requests and replies. */
 export const ZAP_VERSION = '1.0'
 /** The maximum length of the ids, domains, addresses and credentials that libzmq sends. */
-const LONGEST_FRAME = 255
+const MAX_FRAME_LENGTH = 255
 /** The maximum length of a GSSAPI principal, which libzmq does not limit. */
-const LONGEST_PRINCIPAL = 65_535
+const MAX_PRINCIPAL_LENGTH = 65_535
 
 /** Parses the frames of a request, without the envelope. They are untrusted input. */
-export function parseRequest(frames: readonly Uint8Array[]): ZapRequest | Malformed {
+export function parseRequest(frames: readonly Uint8Array[]): ZapRequest | MalformedRequest {
   const [version, requestId, domain, address, routingId, mechanism, ...rest] = frames
   if (!version || !requestId || !domain || !address || !routingId || !mechanism)
     return { malformed: 'too few frames', requestId: requestId ?? null }
-  if (text(version) !== ZAP_VERSION) return { malformed: 'another version', requestId }
-  if ([requestId, domain, address, routingId, mechanism].some((each) => each.length > LONGEST_FRAME))
+  if (decodeText(version) !== ZAP_VERSION) return { malformed: 'another version', requestId }
+  if ([requestId, domain, address, routingId, mechanism].some((each) => each.length > MAX_FRAME_LENGTH))
     return { malformed: 'too long', requestId: null }
-  const credentials = credentialsOf(text(mechanism), rest)
+  const credentials = credentialsOf(decodeText(mechanism), rest)
   if (!credentials) return { malformed: 'bad credentials', requestId }
-  return { requestId, domain: text(domain), address: text(address), routingId, credentials }
+  return { requestId, domain: decodeText(domain), address: decodeText(address), routingId, credentials }
 }
 
 /** Whether {@link parseRequest} could not read it. */
-export function isMalformed(parsed: ZapRequest | Malformed): parsed is Malformed {
+export function isMalformed(parsed: ZapRequest | MalformedRequest): parsed is MalformedRequest {
   return 'malformed' in parsed
 }
 
 function credentialsOf(mechanism: string, frames: readonly Uint8Array[]): Credentials | null {
   const [first, second] = frames
   if (mechanism === 'NULL') return frames.length === 0 ? { mechanism } : null
-  if (mechanism === 'PLAIN' && first && second && frames.length === 2) return plain(first, second)
+  if (mechanism === 'PLAIN' && first && second && frames.length === 2) return plainCredentials(first, second)
   if (!first || frames.length !== 1) return null
   if (mechanism === 'CURVE')
     return first.length === KEY_BYTES ? { mechanism, publicKey: keyText(first) } : null
   if (mechanism === 'GSSAPI')
-    return first.length <= LONGEST_PRINCIPAL ? { mechanism, principal: first } : null
+    return first.length <= MAX_PRINCIPAL_LENGTH ? { mechanism, principal: first } : null
   return null
 }
 
-function plain(username: Uint8Array, password: Uint8Array): Credentials | null {
-  const fits = username.length <= LONGEST_FRAME && password.length <= LONGEST_FRAME
+function plainCredentials(username: Uint8Array, password: Uint8Array): Credentials | null {
+  const fits = username.length <= MAX_FRAME_LENGTH && password.length <= MAX_FRAME_LENGTH
   return fits ? { mechanism: 'PLAIN', username, password } : null
 }
 
-function text(frame: Uint8Array): string {
+function decodeText(frame: Uint8Array): string {
   return Buffer.from(frame.buffer, frame.byteOffset, frame.byteLength).toString()
 }

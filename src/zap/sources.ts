@@ -8,7 +8,7 @@ import { text } from '../common/arguments.ts'
 import { invalidType, invalidValue } from '../common/errors.ts'
 import { fileFailure } from '../common/files.ts'
 import type { KeySource, PasswordFileSource, PasswordSource } from '../raw/threads/zap-agent.ts'
-import { PASSWORDS, requirePasswordFile } from './password-file.ts'
+import { requirePasswordFile, SECRETS_DESCRIPTION } from './password-file.ts'
 
 /** The allowed PLAIN users: a file with `user=password` lines, or passwords by user name. */
 export type Passwords = string | ReadonlyMap<string, string>
@@ -25,7 +25,7 @@ export interface KnownClient {
 export type Clients = string | Iterable<string | KnownClient>
 
 /** The longest name or password that PLAIN can send. */
-const LONGEST = 255
+const MAX_CREDENTIAL_LENGTH = 255
 
 /** Options for a password file. */
 export interface PasswordOptions {
@@ -40,11 +40,11 @@ export interface PasswordOptions {
  *   `EFBIG`.
  */
 export function passwordSource(value: unknown, { refuseExposed = false }: PasswordOptions): PasswordSource {
-  if (typeof value === 'string') return passwordFile(path('passwords', value), refuseExposed)
+  if (typeof value === 'string') return passwordFile(absolutePath('passwords', value), refuseExposed)
   if (!types.isMap(value)) throw invalidType('passwords', 'the path of a file or a Map', value)
   const passwords = new Map<string, string>()
   Map.prototype.forEach.call(value, (password: unknown, user: unknown) => {
-    passwords.set(short('user', user), short('password', password))
+    passwords.set(checkCredential('user', user), checkCredential('password', password))
   })
   return { passwords }
 }
@@ -52,14 +52,14 @@ export function passwordSource(value: unknown, { refuseExposed = false }: Passwo
 /** Checks the file now only with `refuseExposed`. The agent handles a file that is missing later. */
 function passwordFile(file: string, refuseExposed: boolean): PasswordFileSource {
   if (refuseExposed) {
-    const { mode } = readable(file)
-    requireHidden(file, mode, PASSWORDS)
+    const { mode } = statReadable(file)
+    requireHidden(file, mode, SECRETS_DESCRIPTION)
   }
   return { file, refuseExposed }
 }
 
 /** Returns the stats of a password file; throws if the file cannot be read now. */
-function readable(file: string): Stats {
+function statReadable(file: string): Stats {
   try {
     accessSync(file, constants.R_OK)
     const stats = statSync(file)
@@ -70,22 +70,22 @@ function readable(file: string): Stats {
   }
 }
 
-function short(what: string, value: unknown): string {
+function checkCredential(what: string, value: unknown): string {
   if (typeof value !== 'string') throw invalidType('passwords', `a Map whose ${what}s are strings`, value)
-  if (Buffer.byteLength(value) > LONGEST)
-    throw invalidValue('passwords', `has a ${what} of more than ${LONGEST} bytes`)
+  if (Buffer.byteLength(value) > MAX_CREDENTIAL_LENGTH)
+    throw invalidValue('passwords', `has a ${what} of more than ${MAX_CREDENTIAL_LENGTH} bytes`)
   return value
 }
 
 /** Validates the allowed CURVE clients. Errors never contain a key. */
 export function keySource(name: string, value: unknown): KeySource {
   if (typeof value === 'string') {
-    refuseKey(name, value, 'give an array of public keys')
-    return { directory: path(name, value) }
+    refuseKeyAsPath(name, value, 'give an array of public keys')
+    return { directory: absolutePath(name, value) }
   }
   const keys = new Map<string, ReadonlyMap<string, string>>()
-  for (const each of iterable(name, value)) {
-    if (typeof each === 'string') keys.set(publicKey(name, each), new Map())
+  for (const each of checkIterable(name, value)) {
+    if (typeof each === 'string') keys.set(checkPublicKey(name, each), new Map())
     else if (typeof each === 'object' && each !== null) addClient(name, each as Partial<KnownClient>, keys)
     else throw invalidType(name, 'public keys, or objects that have one', each)
   }
@@ -96,7 +96,7 @@ export function keySource(name: string, value: unknown): KeySource {
  * Checks that a value is iterable. Refuses bytes, which are not clients, and proxies, whose behaviour is
  * unpredictable.
  */
-function iterable(name: string, value: unknown): Iterable<unknown> {
+function checkIterable(name: string, value: unknown): Iterable<unknown> {
   if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value) || types.isProxy(value))
     throw invalidType(name, 'the path of a directory, or an iterable of clients', value)
   if (!(Symbol.iterator in value))
@@ -110,15 +110,15 @@ function addClient(
   keys: Map<string, ReadonlyMap<string, string>>,
 ): void {
   const known = new Map<string, string>()
-  for (const entry of iterable(`${name}.metadata`, metadata)) {
+  for (const entry of checkIterable(`${name}.metadata`, metadata)) {
     if (!Array.isArray(entry)) throw invalidType(`${name}.metadata`, 'entries of names and values', entry)
     known.set(metadataName(entry[0]), metadataValue(entry[1]))
   }
-  keys.set(publicKey(name, key), known)
+  keys.set(checkPublicKey(name, key), known)
 }
 
 /** Validates a public key in Z85, and returns it. */
-export function publicKey(name: string, value: unknown): string {
+export function checkPublicKey(name: string, value: unknown): string {
   if (typeof value !== 'string' || !isKey(value))
     throw invalidValue(name, `must have public keys of ${KEY_CHARACTERS} characters of Z85`)
   if (!mayBePublic(value))
@@ -127,13 +127,13 @@ export function publicKey(name: string, value: unknown): string {
 }
 
 /** Refuses a path that looks like a key and does not exist, because later errors would print it. */
-export function refuseKey(name: string, value: string, instead: string): void {
+export function refuseKeyAsPath(name: string, value: string, instead: string): void {
   if (mayHoldKey(value) && !existsSync(value))
     throw invalidValue(name, `looks like a key, and no such path exists; ${instead}`)
 }
 
 /** Returns an absolute path, which does not depend on later changes of the working directory. */
-function path(name: string, value: string): string {
+function absolutePath(name: string, value: string): string {
   const checked = text(name, value)
   if (checked === '') throw invalidValue(name, 'must not be empty')
   return resolve(checked)

@@ -1,5 +1,5 @@
 /** The codes of temporary errors: a lack of descriptors or memory, or a disk failure. */
-const PASSING = new Set<unknown>(['EMFILE', 'ENFILE', 'ENOMEM', 'EAGAIN', 'EIO'])
+const TRANSIENT_CODES = new Set<unknown>(['EMFILE', 'ENFILE', 'ENOMEM', 'EAGAIN', 'EIO'])
 
 /**
  * The allowed clients cannot be read at the moment. The client should retry, whereas a rejection would be
@@ -9,5 +9,5 @@ export class TemporaryFailure extends Error {}
 
 /** Whether an error is temporary, and not a problem with the file itself. */
 export function isTransient(error: unknown): boolean {
-  return PASSING.has((error as NodeJS.ErrnoException).code)
+  return TRANSIENT_CODES.has((error as NodeJS.ErrnoException).code)
 }

@@ -7,7 +7,7 @@ export type Zarmour = Handle<'zarmour'>
 
 export const zarmourKind: Kind<'zarmour'> = {
   name: 'zarmour',
-  collected: true,
-  endsAtExit: false,
+  destroyedOnCollection: true,
+  destroyedAtExit: false,
   release: (pointer) => C.zarmour_destroy([cast<'zarmour_t'>(pointer)]),
 }

@@ -78,7 +78,7 @@ export function destroy(self: Zauth): void {
  * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`.
  */
 export function allow(self: Zauth, address: string): void {
-  agent(self).order({ do: 'allow', address: range(address) })
+  agent(self).execute({ do: 'allow', address: range(address) })
 }
 
 /**
@@ -89,7 +89,7 @@ export function allow(self: Zauth, address: string): void {
  * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`.
  */
 export function deny(self: Zauth, address: string): void {
-  agent(self).order({ do: 'deny', address: range(address) })
+  agent(self).execute({ do: 'deny', address: range(address) })
 }
 
 function range(address: unknown): string {
@@ -116,7 +116,7 @@ export function configurePlain(
   options: PasswordOptions = {},
 ): void {
   const source = passwordSource(passwords, passwordOptions(options))
-  agent(self).order({ do: 'plain', domain: zapDomain(domain), source })
+  agent(self).execute({ do: 'plain', domain: zapDomain(domain), source })
 }
 
 /** A misspelt option must not mean less security. */
@@ -141,7 +141,7 @@ function passwordOptions(value: unknown): PasswordOptions {
 export function configureCurve(self: Zauth, domain: string, location: Clients | Zcertstore): void {
   const clients = isStore(location) ? clientsIn(location) : location
   const source = clients === CURVE_ALLOW_ANY ? 'any' : keySource('location', clients)
-  agent(self).order({ do: 'curve', domain: zapDomain(domain), source })
+  agent(self).execute({ do: 'curve', domain: zapDomain(domain), source })
 }
 
 function zapDomain(domain: unknown): string {
@@ -154,5 +154,5 @@ function zapDomain(domain: unknown): string {
  * C: `zauth_set_verbose`
  */
 export function setVerbose(self: Zauth, verbose: boolean): void {
-  agent(self).order({ do: 'verbose', verbose: flag('verbose', verbose) === 1 })
+  agent(self).execute({ do: 'verbose', verbose: flag('verbose', verbose) === 1 })
 }

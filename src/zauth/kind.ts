@@ -1,4 +1,4 @@
-import type { Handle, Kind, Reason } from '../handles/handle.ts'
+import type { DestroyReason, Handle, Kind } from '../handles/handle.ts'
 import { abandonZauth } from '../raw/compat/zauth.ts'
 import { C } from '../raw/index.ts'
 import { cast, type Pointer } from '../raw/types.ts'
@@ -6,9 +6,14 @@ import { cast, type Pointer } from '../raw/types.ts'
 /** The authenticator of a context. */
 export type Zauth = Handle<'zauth'>
 
-function release(pointer: Pointer, reason: Reason): void {
+function release(pointer: Pointer, reason: DestroyReason): void {
   if (reason === 'collected') abandonZauth(pointer)
   else C.zauth_destroy([cast<'zauth_t'>(pointer)])
 }
 
-export const zauthKind: Kind<'zauth'> = { name: 'zauth', collected: true, endsAtExit: true, release }
+export const zauthKind: Kind<'zauth'> = {
+  name: 'zauth',
+  destroyedOnCollection: true,
+  destroyedAtExit: true,
+  release,
+}

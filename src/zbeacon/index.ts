@@ -23,7 +23,7 @@ import { failureOf, nothingReceived } from '../guards/failure.ts'
 import { adopt, borrow, destroyHandle, isHandle, pointerOf } from '../handles/handle.ts'
 import { type Zsocket, zsocketKind } from '../handles/socket-kinds.ts'
 import { receiveBeacon } from '../raw/compat/zbeacon-actor.ts'
-import { refusalOf } from '../raw/compat/zbeacon-refusal.ts'
+import { startFailureErrno } from '../raw/compat/zbeacon-refusal.ts'
 import { DONTWAIT } from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
 import { cast, type Pointer } from '../raw/types.ts'
@@ -91,7 +91,7 @@ function start(context: Pointer<'zctx_t'>, port: number): Pointer<'zbeacon_t'> {
   if (self) return self
   if (platform.isWindows) throw new CzmqError('ENOTSUP', NOT_ON_WINDOWS)
   const name = C.zsys_interface() || 'any interface'
-  throw failureOf(refusalOf(port), 'zbeacon_new', { address: `${name}, port ${port}` })
+  throw failureOf(startFailureErrno(port), 'zbeacon_new', { address: `${name}, port ${port}` })
 }
 
 /**

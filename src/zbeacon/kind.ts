@@ -22,7 +22,7 @@ function release(pointer: Pointer): void {
 
 export const zbeaconKind: Kind<'zbeacon'> = {
   name: 'zbeacon',
-  collected: true,
-  endsAtExit: true,
+  destroyedOnCollection: true,
+  destroyedAtExit: true,
   release,
 }

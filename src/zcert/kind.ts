@@ -7,7 +7,7 @@ export type Zcert = Handle<'zcert'>
 
 export const zcertKind: Kind<'zcert'> = {
   name: 'zcert',
-  collected: true,
-  endsAtExit: false,
+  destroyedOnCollection: true,
+  destroyedAtExit: false,
   release: (pointer) => C.zcert_destroy([cast<'zcert_t'>(pointer)]),
 }

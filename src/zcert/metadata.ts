@@ -1,6 +1,6 @@
 import { checkMetadataSize, metadataName, metadataValue } from '../certificates/metadata.ts'
 import { text } from '../common/arguments.ts'
-import { renew } from '../handles/handle.ts'
+import { replacePointer } from '../handles/handle.ts'
 import { C } from '../raw/index.ts'
 import { cast } from '../raw/types.ts'
 import { addMetadata, certificateOf, contentOf, metadataNames, metadataOf, pointer } from './content.ts'
@@ -46,7 +46,7 @@ const DRAFT: string = 'zcert_unset_meta'
 function rebuildWithout(self: Zcert, name: string): void {
   const { metadata, ...keys } = contentOf(pointer(self))
   const rest = new Map([...metadata].filter(([each]) => each !== name))
-  const before = renew(self, certificateOf({ ...keys, metadata: rest }))
+  const before = replacePointer(self, certificateOf({ ...keys, metadata: rest }))
   C.zcert_destroy([cast<'zcert_t'>(before)])
 }
 

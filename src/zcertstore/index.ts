@@ -13,7 +13,7 @@
  */
 import { text } from '../common/arguments.ts'
 import { invalidType, invalidValue } from '../common/errors.ts'
-import { adopt, destroyHandle, ownedPointerOf, taken } from '../handles/handle.ts'
+import { adopt, destroyHandle, markTaken, ownedPointerOf } from '../handles/handle.ts'
 import { C } from '../raw/index.ts'
 import { cast } from '../raw/types.ts'
 import { copyOf, linesOf } from '../zcert/copies.ts'
@@ -81,7 +81,7 @@ export function insert(self: Zcertstore, certificate: Zcert): void {
   const given = cast<'zcert_t'>(ownedPointerOf(zcertKind, certificate, 'certificate'))
   if (C.zcertstore_lookup(source.pointer(self), C.zcert_public_txt(given)))
     throw invalidValue('certificate', 'has a public key that is already in the store')
-  taken(certificate)
+  markTaken(certificate)
   source.put(self, given)
 }
 

@@ -7,7 +7,7 @@ export type Zcertstore = Handle<'zcertstore'>
 
 export const zcertstoreKind: Kind<'zcertstore'> = {
   name: 'zcertstore',
-  collected: true,
-  endsAtExit: false,
+  destroyedOnCollection: true,
+  destroyedAtExit: false,
   release: (pointer) => C.zcertstore_destroy([cast<'zcertstore_t'>(pointer)]),
 }

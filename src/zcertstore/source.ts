@@ -1,7 +1,7 @@
 import { certificateFiles, directoryState } from '../certificates/directory.ts'
 import { loadCertificate } from '../certificates/file.ts'
 import type { CertificateContent } from '../certificates/text.ts'
-import { pointerOf, renew } from '../handles/handle.ts'
+import { pointerOf, replacePointer } from '../handles/handle.ts'
 import { C } from '../raw/index.ts'
 import { cast, type Pointer } from '../raw/types.ts'
 import { certificateOf } from '../zcert/content.ts'
@@ -101,7 +101,7 @@ export function put(self: Zcertstore, certificate: Pointer<'zcert_t'>): void {
 /** Another store takes the place of the full one. */
 export function empty(self: Zcertstore): void {
   pointer(self)
-  const before = renew(self, C.zcertstore_new(null))
+  const before = replacePointer(self, C.zcertstore_new(null))
   C.zcertstore_destroy([cast<'zcertstore_t'>(before)])
   sourceOf(self).keys.clear()
 }

@@ -12,7 +12,7 @@
 import { createHash } from 'node:crypto'
 import { bytesOrText, integer, plainView, sizeOf, utf8 } from '../common/arguments.ts'
 import { outOfRange } from '../common/errors.ts'
-import { adopt, destroyHandle, isHandle, pointerOf, taken } from '../handles/handle.ts'
+import { adopt, destroyHandle, isHandle, markTaken, pointerOf } from '../handles/handle.ts'
 import { type Zframe, zframeKind } from '../handles/message-kinds.ts'
 import { C } from '../raw/index.ts'
 import { cast } from '../raw/types.ts'
@@ -228,7 +228,7 @@ export function pack(self: Zchunk): Zframe {
 export function packx(self: Zchunk): Zframe {
   const chunk = pointer(self)
   const frame = pack(self)
-  taken(self)
+  markTaken(self)
   C.zchunk_destroy([chunk])
   return frame
 }

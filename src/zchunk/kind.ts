@@ -7,7 +7,7 @@ export type Zchunk = Handle<'zchunk'>
 
 export const zchunkKind: Kind<'zchunk'> = {
   name: 'zchunk',
-  collected: true,
-  endsAtExit: false,
+  destroyedOnCollection: true,
+  destroyedAtExit: false,
   release: (pointer) => C.zchunk_destroy([cast<'zchunk_t'>(pointer)]),
 }

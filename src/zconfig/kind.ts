@@ -7,7 +7,7 @@ export type Zconfig = Handle<'zconfig'>
 
 export const zconfigKind: Kind<'zconfig'> = {
   name: 'zconfig',
-  collected: true,
-  endsAtExit: false,
+  destroyedOnCollection: true,
+  destroyedAtExit: false,
   release: (pointer) => C.zconfig_destroy([cast<'zconfig_t'>(pointer)]),
 }

@@ -1,4 +1,4 @@
-import { adopt, borrow, forget, pointerOf, renew } from '../handles/handle.ts'
+import { adopt, borrow, invalidateBorrowed, pointerOf, replacePointer } from '../handles/handle.ts'
 import { copyString } from '../raw/binding/memory.ts'
 import { C } from '../raw/index.ts'
 import { cast, type Pointer } from '../raw/types.ts'
@@ -141,11 +141,11 @@ export function replant(root: Zconfig, to: Item, count: number, became: Readonly
   const lent = new Map<Item, Zconfig>()
   for (const [item, handle] of tree.lent) {
     const now = became.get(item)
-    if (now === undefined) forget(handle)
+    if (now === undefined) invalidateBorrowed(handle)
     else lent.set(now, handle)
-    if (now !== undefined) renew(handle, now)
+    if (now !== undefined) replacePointer(handle, now)
   }
   tree.lent = lent
   tree.count = count
-  C.zconfig_destroy([cast<'zconfig_t'>(renew(root, to))])
+  C.zconfig_destroy([cast<'zconfig_t'>(replacePointer(root, to))])
 }

@@ -1,4 +1,4 @@
-import type { Handle, Kind, Reason } from '../handles/handle.ts'
+import type { DestroyReason, Handle, Kind } from '../handles/handle.ts'
 import { abandon, endAtExit } from '../raw/compat/zctx.ts'
 import { C } from '../raw/index.ts'
 import { cast, type Pointer } from '../raw/types.ts'
@@ -6,11 +6,16 @@ import { cast, type Pointer } from '../raw/types.ts'
 /** A context of CZMQ 2 and 3, which owns its sockets. */
 export type Zctx = Handle<'zctx'>
 
-function release(pointer: Pointer, reason: Reason): void {
+function release(pointer: Pointer, reason: DestroyReason): void {
   const self = cast<'zctx_t'>(pointer)
   if (reason === 'collected' && abandon(self)) return
   if (reason === 'exit' && endAtExit(self)) return
   C.zctx_destroy([self])
 }
 
-export const zctxKind: Kind<'zctx'> = { name: 'zctx', collected: true, endsAtExit: true, release }
+export const zctxKind: Kind<'zctx'> = {
+  name: 'zctx',
+  destroyedOnCollection: true,
+  destroyedAtExit: true,
+  release,
+}

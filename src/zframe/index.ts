@@ -21,10 +21,10 @@ import {
   adopt,
   destroyHandle,
   isHandle,
+  markTaken,
   ownedPointerOf,
   pointerOf,
   socketOf,
-  taken,
 } from '../handles/handle.ts'
 import { type Zframe, zframeKind } from '../handles/message-kinds.ts'
 import type { AnySocket } from '../handles/socket-kinds.ts'
@@ -138,7 +138,7 @@ export function send(self: Zframe, dest: AnySocket, flags = 0): void {
   const call = () => C.zframe_send([frame], socket, checked)
   const result = checked & DONTWAIT ? retryOnEintr(call)() : callInterruptibly(call, socket, SNDTIMEO)
   if (result === -1) throw transferFailure('zframe_send', socket)
-  if (!reused) taken(self)
+  if (!reused) markTaken(self)
 }
 
 /**

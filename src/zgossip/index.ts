@@ -23,11 +23,11 @@ import { checkedKey } from '../guards/agent-security.ts'
 import { nothingReceived } from '../guards/failure.ts'
 import { type AnyHandle, adopt, destroyHandle, pointerOf, socketOf } from '../handles/handle.ts'
 import { globalContext, type Zgossip } from '../handles/socket-kinds.ts'
-import { LARGEST_VALUE, LONGEST_KEY } from '../raw/agent/gossip-codec.ts'
-import type { Security } from '../raw/agent/socket-set-up.ts'
+import { MAX_KEY_SIZE, MAX_VALUE_SIZE } from '../raw/agent/gossip-codec.ts'
+import type { AgentSecurityOptions } from '../raw/agent/socket-set-up.ts'
 import { DONTWAIT } from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
-import { moreFollows, receiveBytes } from '../raw/io/messages.ts'
+import { hasMoreFrames, receiveBytes } from '../raw/io/messages.ts'
 import { request, startAgent } from '../raw/threads/agents.ts'
 import { zgossipKind } from './kind.ts'
 
@@ -43,7 +43,7 @@ export interface ZgossipTuple {
 }
 
 /** Security of the sockets that are made from now on. */
-const security = new WeakMap<AnyHandle, Security>()
+const security = new WeakMap<AnyHandle, AgentSecurityOptions>()
 
 function pointer(self: Zgossip): ReturnType<typeof pointerOf> {
   return pointerOf(zgossipKind, self, 'self')
@@ -109,7 +109,7 @@ export function connect(self: Zgossip, endpoint: string, serverKey?: string): vo
   request(control, 'connect', checked, keys)
 }
 
-function bothKeys(publicKey: string | undefined, secretKey: string | undefined): Security {
+function bothKeys(publicKey: string | undefined, secretKey: string | undefined): AgentSecurityOptions {
   if (publicKey === undefined) throw invalidValue('self', 'has no public key: call setPublickey first')
   if (secretKey === undefined) throw invalidValue('self', 'has no secret key: call setSecretkey first')
   return { publicKey, secretKey }
@@ -124,11 +124,11 @@ function bothKeys(publicKey: string | undefined, secretKey: string | undefined):
  */
 export function publish(self: Zgossip, key: string, value: string): void {
   const control = pointer(self)
-  const name = boundedText('key', key, LONGEST_KEY)
+  const name = boundedText('key', key, MAX_KEY_SIZE)
   const checked = text('value', value)
   const size = Buffer.byteLength(checked)
-  if (size > LARGEST_VALUE)
-    throw invalidValue('value', `must have at most ${LARGEST_VALUE} bytes; it has ${size}`)
+  if (size > MAX_VALUE_SIZE)
+    throw invalidValue('value', `must have at most ${MAX_VALUE_SIZE} bytes; it has ${size}`)
   request(control, 'publish', name, checked)
 }
 
@@ -178,7 +178,7 @@ function receive(self: Zgossip, flags: number): ZgossipTuple | null {
     const frame = receiveBytes(socket, flags)
     if (frame === null) return nothingReceived('zmq_msg_recv')
     frames.push(frame.toString())
-  } while (moreFollows())
+  } while (hasMoreFrames())
   const [, key = '', value = ''] = frames
   return { key, value }
 }
@@ -223,7 +223,7 @@ function withCurve(key: string): string {
   throw new CzmqError('ENOTSUP', 'This libzmq was built without CURVE')
 }
 
-function securityOf(self: Zgossip): Security {
+function securityOf(self: Zgossip): AgentSecurityOptions {
   const found = security.get(self) ?? {}
   security.set(self, found)
   return found

@@ -3,8 +3,8 @@ import { agentOf, endAgent } from '../raw/threads/agents.ts'
 
 export const zgossipKind: Kind<'zgossip'> = {
   name: 'zgossip',
-  collected: true,
-  endsAtExit: true,
-  socket: (pointer) => agentOf(pointer).news ?? pointer,
+  destroyedOnCollection: true,
+  destroyedAtExit: true,
+  socket: (pointer) => agentOf(pointer).updates ?? pointer,
   release: (pointer, reason) => endAgent(pointer, reason),
 }

@@ -7,7 +7,7 @@ export type Ziflist = Handle<'ziflist'>
 
 export const ziflistKind: Kind<'ziflist'> = {
   name: 'ziflist',
-  collected: true,
-  endsAtExit: false,
+  destroyedOnCollection: true,
+  destroyedAtExit: false,
   release: (pointer) => C.ziflist_destroy([cast<'ziflist_t'>(pointer)]),
 }

@@ -7,7 +7,7 @@ export type Zloop = Handle<'zloop'>
 
 export const zloopKind: Kind<'zloop'> = {
   name: 'zloop',
-  collected: true,
-  endsAtExit: false,
+  destroyedOnCollection: true,
+  destroyedAtExit: false,
   release: (pointer) => C.zloop_destroy([cast<'zloop_t'>(pointer)]),
 }

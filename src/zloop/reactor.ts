@@ -3,7 +3,7 @@ import { CzmqError, invalidType } from '../common/errors.ts'
 import { monotonicTime } from '../common/timers.ts'
 import { failure } from '../guards/failure.ts'
 import { C } from '../raw/index.ts'
-import { waitPatiently } from '../raw/io/interruptible.ts'
+import { waitInterruptibly } from '../raw/io/interruptible.ts'
 import { poll } from '../raw/io/poll.ts'
 import { isCtrlCPending } from '../raw/io/signals.ts'
 import { isHopeless, type Source, Sources } from './sources.ts'
@@ -84,7 +84,7 @@ export class Reactor {
     )
     const items = sources.map((each) => each.item)
     const isOver = (count: number) => count === 0 && !this.#interrupted
-    return waitPatiently(Math.min(left, LONGEST_WAIT), (slice) => poll(items, slice), isOver)
+    return waitInterruptibly(Math.min(left, LONGEST_WAIT), (slice) => poll(items, slice), isOver)
   }
 
   /** What is scheduled meanwhile waits for the next turn, so that sockets get theirs. */

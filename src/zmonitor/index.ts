@@ -21,8 +21,8 @@ import { type AnyHandle, adopt, destroyHandle, onDestroy, pointerOf, socketOf } 
 import { type AnySocket, globalZctx, type Zmonitor } from '../handles/socket-kinds.ts'
 import * as zmq from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
-import { moreFollows, receiveBytes } from '../raw/io/messages.ts'
-import { openCounted } from '../raw/threads/worker-cleanup.ts'
+import { hasMoreFrames, receiveBytes } from '../raw/io/messages.ts'
+import { openCzmqSocket } from '../raw/threads/worker-cleanup.ts'
 import { cast, type Pointer } from '../raw/types.ts'
 import { eventIn, maskOf, type ZmonitorEvent, type ZmonitorEventName } from './events.ts'
 import { zmonitorKind } from './kind.ts'
@@ -74,7 +74,7 @@ function newPair({ kind, owner }: AnySocket): Pointer {
   if (owner === null && kind === 'zsocket') throw invalidValue('socket', 'has a context that is not known')
   const isGlobal = owner === null || owner.pointer === globalZctx()
   const pair: Pointer | null = isGlobal
-    ? openCounted(zmq.PAIR)
+    ? openCzmqSocket(zmq.PAIR)
     : C.zsocket_new(cast<'zctx_t'>(owner.pointer), zmq.PAIR)
   if (!pair) throw failure('zmq_socket')
   for (const option of [zmq.LINGER, zmq.RCVHWM]) C.zmq_setsockopt(pair, option, new Uint8Array(4), 4)
@@ -192,7 +192,7 @@ function receive(socket: Pointer, flags: number): Buffer[] | null {
     const frame = receiveBytes(socket, flags)
     if (frame === null) return nothingReceived('zmq_msg_recv')
     frames.push(frame)
-  } while (moreFollows())
+  } while (hasMoreFrames())
   return frames
 }
 

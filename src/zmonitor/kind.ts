@@ -1,16 +1,16 @@
 import type { Kind } from '../handles/handle.ts'
 import { globalZctx } from '../handles/socket-kinds.ts'
 import { C } from '../raw/index.ts'
-import { closeCounted } from '../raw/threads/worker-cleanup.ts'
+import { closeCzmqSocket } from '../raw/threads/worker-cleanup.ts'
 import { cast } from '../raw/types.ts'
 
 export const zmonitorKind: Kind<'zmonitor'> = {
   name: 'zmonitor',
-  collected: true,
-  endsAtExit: true,
+  destroyedOnCollection: true,
+  destroyedAtExit: true,
   socket: (pointer) => pointer,
   release: (pointer, _reason, context) => {
-    if (context === null || context === globalZctx()) closeCounted(pointer)
+    if (context === null || context === globalZctx()) closeCzmqSocket(pointer)
     else C.zsocket_destroy(cast<'zctx_t'>(context), pointer)
   },
 }

@@ -5,7 +5,7 @@ import { failure } from '../guards/failure.ts'
 import { socketOf } from '../handles/handle.ts'
 import type { AnySocket } from '../handles/socket-kinds.ts'
 import { POLLERR, POLLIN, POLLOUT, POLLPRI } from '../raw/generated/constants.ts'
-import { waitPatiently } from '../raw/io/interruptible.ts'
+import { waitInterruptibly } from '../raw/io/interruptible.ts'
 import { openFilesLimit, poll as pollItems } from '../raw/io/poll.ts'
 import type { PollItem } from '../raw/types.ts'
 
@@ -99,7 +99,7 @@ export function poll(items: Pollable[], timeout: number): number {
     throw outOfRange('items.length', `at most ${most}, the limit of open files`, given.length)
   const polled = given.map(([, item], index) => native(item, `items[${index}]`))
   const wait = (slice: number) => pollItems(polled, slice)
-  const ready = waitPatiently(limit, wait, (count) => count === 0)
+  const ready = waitInterruptibly(limit, wait, (count) => count === 0)
   if (ready === -1) return interrupted()
   given.forEach(([item], index) => {
     item.revents = polled[index]?.revents ?? 0

@@ -1,5 +1,5 @@
 import { invalidValue, outOfRange } from '../common/errors.ts'
-import { adopt, ownedPointerOf, pointerOf, taken } from '../handles/handle.ts'
+import { adopt, markTaken, ownedPointerOf, pointerOf } from '../handles/handle.ts'
 import { type Zframe, type Zmsg, zframeKind, zmsgKind } from '../handles/message-kinds.ts'
 import { C } from '../raw/index.ts'
 import { cast, type Pointer } from '../raw/types.ts'
@@ -81,7 +81,7 @@ export function addmsg(self: Zmsg, submessage: Zmsg): void {
   const added = cast<'zmsg_t'>(ownedPointerOf(zmsgKind, submessage, 'submessage'))
   if (message === added) throw invalidValue('submessage', 'must be another message')
   C.zmsg_append(message, [encoded(added)])
-  taken(submessage)
+  markTaken(submessage)
   C.zmsg_destroy([added])
 }
 

@@ -1,4 +1,4 @@
-import { ownedPointerOf, pointerOf, taken } from '../handles/handle.ts'
+import { markTaken, ownedPointerOf, pointerOf } from '../handles/handle.ts'
 import { type Zframe, type Zmsg, zframeKind } from '../handles/message-kinds.ts'
 import { C } from '../raw/index.ts'
 import { cast, type Pointer } from '../raw/types.ts'
@@ -18,7 +18,7 @@ function ownFrame(frame: Zframe): Pointer<'zframe_t'> {
  */
 export function append(self: Zmsg, frame: Zframe): void {
   C.zmsg_append(pointer(self), [ownFrame(frame)])
-  taken(frame)
+  markTaken(frame)
 }
 
 /**
@@ -29,7 +29,7 @@ export function append(self: Zmsg, frame: Zframe): void {
  */
 export function add(self: Zmsg, frame: Zframe): void {
   C.zmsg_add(pointer(self), ownFrame(frame))
-  taken(frame)
+  markTaken(frame)
 }
 
 /**
@@ -40,7 +40,7 @@ export function add(self: Zmsg, frame: Zframe): void {
  */
 export function prepend(self: Zmsg, frame: Zframe): void {
   C.zmsg_prepend(pointer(self), [ownFrame(frame)])
-  taken(frame)
+  markTaken(frame)
 }
 
 /**
@@ -51,7 +51,7 @@ export function prepend(self: Zmsg, frame: Zframe): void {
  */
 export function push(self: Zmsg, frame: Zframe): void {
   C.zmsg_push(pointer(self), ownFrame(frame))
-  taken(frame)
+  markTaken(frame)
 }
 
 /**
@@ -62,7 +62,7 @@ export function push(self: Zmsg, frame: Zframe): void {
  */
 export function wrap(self: Zmsg, frame: Zframe): void {
   C.zmsg_wrap(pointer(self), ownFrame(frame))
-  taken(frame)
+  markTaken(frame)
 }
 
 /**

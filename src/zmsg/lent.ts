@@ -1,4 +1,4 @@
-import { adopt, borrow, forget, own } from '../handles/handle.ts'
+import { adopt, borrow, invalidateBorrowed, markOwned } from '../handles/handle.ts'
 import { type Zframe, type Zmsg, zframeKind } from '../handles/message-kinds.ts'
 import { C } from '../raw/index.ts'
 import type { Pointer } from '../raw/types.ts'
@@ -41,7 +41,7 @@ export function release(message: Zmsg, frame: FramePointer | null): Zframe | nul
   if (frame === null) return null
   const handle = withdraw(message, frame)
   if (!handle) return adopt(zframeKind, frame)
-  own(handle)
+  markOwned(handle)
   return handle
 }
 
@@ -49,7 +49,7 @@ export function release(message: Zmsg, frame: FramePointer | null): Zframe | nul
 export function discard(message: Zmsg, frame: FramePointer | null): void {
   if (frame === null) return
   const handle = withdraw(message, frame)
-  if (handle) forget(handle)
+  if (handle) invalidateBorrowed(handle)
   C.zframe_destroy([frame])
 }
 
@@ -59,7 +59,7 @@ export function forgetAllBut(message: Zmsg, present: FramePointer[]): void {
   for (const [frame, handle] of lent.get(message) ?? []) {
     if (kept.has(frame)) continue
     withdraw(message, frame)
-    forget(handle)
+    invalidateBorrowed(handle)
   }
 }
 

@@ -1,7 +1,7 @@
 import { constants as system } from 'node:os'
 import { nothingReceived, transferFailureOf } from '../guards/failure.ts'
 import { refuseParts } from '../guards/sockets.ts'
-import { adopt, ownedPointerOf, socketOf, taken } from '../handles/handle.ts'
+import { adopt, markTaken, ownedPointerOf, socketOf } from '../handles/handle.ts'
 import { type Zmsg, zmsgKind } from '../handles/message-kinds.ts'
 import type { AnySocket } from '../handles/socket-kinds.ts'
 import { RCVTIMEO, SNDTIMEO } from '../raw/generated/constants.ts'
@@ -69,7 +69,7 @@ function transfer(self: Zmsg, dest: AnySocket, call: 'zmsg_send' | 'zmsg_sendm')
   const size = C.zmsg_size(message)
   if (size > 1) refuseParts(socket)
   if (callInterruptibly(() => C[call]([message], socket), socket, SNDTIMEO) === 0) {
-    taken(self)
+    markTaken(self)
     return
   }
   const errno = lastErrno()

@@ -16,7 +16,7 @@ import { invalidValue } from '../common/errors.ts'
 import { adopt, destroyHandle, type Handle, onDestroy, pointerOf, socketOf } from '../handles/handle.ts'
 import type { AnySocket } from '../handles/socket-kinds.ts'
 import { C } from '../raw/index.ts'
-import { waitPatiently } from '../raw/io/interruptible.ts'
+import { waitInterruptibly } from '../raw/io/interruptible.ts'
 import { isCtrlCPending } from '../raw/io/signals.ts'
 import { cast, type Pointer } from '../raw/types.ts'
 import { type Zpoller, zpollerKind } from './kind.ts'
@@ -111,7 +111,7 @@ export function wait(self: Zpoller, timeout: number): AnySocket | null {
   if (checked === -1 && mine.empty)
     throw invalidValue('timeout', 'must not be -1 for a poller without readers')
   const waitFor = (slice: number) => C.zpoller_wait(poller, slice)
-  const socket = waitPatiently(checked, waitFor, (found) => found === null && C.zpoller_expired(poller))
+  const socket = waitInterruptibly(checked, waitFor, (found) => found === null && C.zpoller_expired(poller))
   mine.wasInterrupted = socket === null && (isCtrlCPending() || !C.zpoller_expired(poller))
   return socket && mine.get(socket)
 }

@@ -7,7 +7,7 @@ export type Zpoller = Handle<'zpoller'>
 
 export const zpollerKind: Kind<'zpoller'> = {
   name: 'zpoller',
-  collected: true,
-  endsAtExit: false,
+  destroyedOnCollection: true,
+  destroyedAtExit: false,
   release: (pointer) => C.zpoller_destroy([cast<'zpoller_t'>(pointer)]),
 }

@@ -6,7 +6,7 @@ export type Zproxy = Handle<'zproxy'>
 
 export const zproxyKind: Kind<'zproxy'> = {
   name: 'zproxy',
-  collected: true,
-  endsAtExit: true,
+  destroyedOnCollection: true,
+  destroyedAtExit: true,
   release: (pointer, reason) => endAgent(pointer, reason),
 }

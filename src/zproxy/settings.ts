@@ -1,7 +1,7 @@
 import { boundedText } from '../common/arguments.ts'
 import { invalidValue } from '../common/errors.ts'
 import type { Handle } from '../handles/handle.ts'
-import type { Security } from '../raw/agent/socket-set-up.ts'
+import type { AgentSecurityOptions } from '../raw/agent/socket-set-up.ts'
 import * as zmq from '../raw/generated/constants.ts'
 
 /** Which end of a proxy. */
@@ -23,10 +23,10 @@ const TYPES: readonly number[] = [
 ]
 
 /** Security of the ends that are not made yet. */
-const settings = new WeakMap<Handle, Record<Side, Security>>()
+const settings = new WeakMap<Handle, Record<Side, AgentSecurityOptions>>()
 
 /** What was asked for an end of a proxy. */
-export function settingsOf(self: Handle, side: Side): Security {
+export function settingsOf(self: Handle, side: Side): AgentSecurityOptions {
   const found = settings.get(self) ?? { frontend: {}, backend: {} }
   settings.set(self, found)
   return found[side]

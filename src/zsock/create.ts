@@ -7,7 +7,7 @@ import { globalContext, type Zsock, zsockKind } from '../handles/socket-kinds.ts
 import * as zmq from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
 import { inheritMessageLimit } from '../raw/io/context-limit.ts'
-import { keepSubscriptions } from '../raw/io/subscriptions.ts'
+import { removeSubscriptionLimit } from '../raw/io/subscriptions.ts'
 import { openZsock } from '../raw/threads/worker-cleanup.ts'
 import type { Pointer } from '../raw/types.ts'
 import { type Attachment, attach } from './endpoints.ts'
@@ -28,7 +28,7 @@ export function create(type: number): Zsock {
   const self = adopt(zsockKind, openZsock(checked))
   const socket = socketOf(self, 'self')
   inheritMessageLimit(globalContext(), socket)
-  keepSubscriptions(socket, checked)
+  removeSubscriptionLimit(socket, checked)
   forgetPeersOf(socket)
   return self
 }

@@ -2,7 +2,7 @@ import { endpoint as checkedEndpoint, text } from '../common/arguments.ts'
 import { CzmqError, invalidType, invalidValue } from '../common/errors.ts'
 import { forgetAddress } from '../endpoints/attached-addresses.ts'
 import { bindFailure, checkBindable, checkedBind, checkedConnect } from '../endpoints/attaching.ts'
-import { unbinding } from '../endpoints/bound-endpoints.ts'
+import { checkedUnbind } from '../endpoints/bound-endpoints.ts'
 import { withNumericHost } from '../endpoints/host-names.ts'
 import { failure } from '../guards/failure.ts'
 import { refuseDisconnect } from '../guards/sockets.ts'
@@ -123,7 +123,7 @@ export function endpoint(self: Zsock): string | null {
 export function unbind(self: Zsock, address: string): void {
   const pointer = zsockPointer(self)
   const checked = checkedEndpoint('address', address)
-  unbinding(self, socketOf(self, 'self'), checked, (real) => {
+  checkedUnbind(self, socketOf(self, 'self'), checked, (real) => {
     if (C.zsock_unbind(pointer, '%s', real) === -1) throw failure('zsock_unbind', { address: checked })
   })
 }

@@ -3,7 +3,7 @@ import { transferFailure } from '../guards/failure.ts'
 import { refuseParts } from '../guards/sockets.ts'
 import { SNDMORE } from '../raw/generated/constants.ts'
 import { endBrokenMessage } from '../raw/io/broken-message.ts'
-import { moreFollows, receiveBytes, sendBytes } from '../raw/io/messages.ts'
+import { hasMoreFrames, receiveBytes, sendBytes } from '../raw/io/messages.ts'
 import type { Pointer } from '../raw/types.ts'
 
 /** Sends frames as one message; without frames, nothing. */
@@ -27,6 +27,6 @@ export function receiveFrames(socket: Pointer): Buffer[] | null {
     const frame = receiveBytes(socket, 0)
     if (frame === null) return null
     frames.push(frame)
-  } while (moreFollows())
+  } while (hasMoreFrames())
   return frames
 }

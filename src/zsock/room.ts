@@ -6,7 +6,7 @@ import { globalContext } from '../handles/socket-kinds.ts'
 import { IO_THREADS, STREAM } from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
 import { lastErrno } from '../raw/library/errno.ts'
-import { hasRoomFor } from '../raw/system/headroom.ts'
+import { hasRoomForContext } from '../raw/system/headroom.ts'
 import type { Pointer } from '../raw/types.ts'
 
 /**
@@ -39,7 +39,7 @@ export function requireRoom(type: number): void {
 
 /** libzmq looks for a free slot before it looks at the type, and gives it back at once when there is no such type. */
 function requireSlot(context: Pointer): void {
-  if (!started && !hasRoomFor(C.zmq_ctx_get(context, IO_THREADS))) throw failure('zsock_new')
+  if (!started && !hasRoomForContext(C.zmq_ctx_get(context, IO_THREADS))) throw failure('zsock_new')
   started = true
   C.zmq_socket(context, NO_TYPE)
   const errno = lastErrno()

@@ -15,7 +15,7 @@ import { address, bytes, endpoint, integer, milliseconds, sizeOf } from '../comm
 import { invalidType, invalidValue } from '../common/errors.ts'
 import { forgetAddress } from '../endpoints/attached-addresses.ts'
 import { bindFailure, checkedBind, checkedConnect } from '../endpoints/attaching.ts'
-import { unbinding } from '../endpoints/bound-endpoints.ts'
+import { checkedUnbind } from '../endpoints/bound-endpoints.ts'
 import { withNumericHost } from '../endpoints/host-names.ts'
 import { failure, transferFailure } from '../guards/failure.ts'
 import { refuseDisconnect, refuseParts, socketType } from '../guards/sockets.ts'
@@ -24,7 +24,7 @@ import { type Zsocket, zsocketKind } from '../handles/socket-kinds.ts'
 import { retryOnEintr } from '../raw/binding/eintr.ts'
 import { RCVTIMEO, SNDTIMEO } from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
-import { callInterruptibly, waitPatiently } from '../raw/io/interruptible.ts'
+import { callInterruptibly, waitInterruptibly } from '../raw/io/interruptible.ts'
 import type { Pointer } from '../raw/types.ts'
 import { type Zctx, zctxKind } from '../zctx/kind.ts'
 import { make } from './make.ts'
@@ -284,7 +284,7 @@ export function bind(socket: Zsocket, address: string): number {
 export function unbind(socket: Zsocket, address: string): void {
   const pointer = pointerOfSocket(socket)
   const checked = endpoint('address', address)
-  unbinding(socket, pointer, checked, (real) => {
+  checkedUnbind(socket, pointer, checked, (real) => {
     if (C.zsocket_unbind(pointer, '%s', real) === -1) throw failure('zsocket_unbind', { address: checked })
   })
 }
@@ -328,7 +328,7 @@ export function disconnect(socket: Zsocket, address: string): void {
 export function poll(socket: Zsocket, msecs: number): boolean {
   const pointer = pointerOfSocket(socket)
   const wait = (slice: number) => C.zsocket_poll(pointer, slice)
-  return waitPatiently(milliseconds('msecs', msecs), wait, (isReady) => !isReady)
+  return waitInterruptibly(milliseconds('msecs', msecs), wait, (isReady) => !isReady)
 }
 
 /**

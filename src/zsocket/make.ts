@@ -7,8 +7,8 @@ import { globalContext, isGlobalZctx, type Zsocket, zsocketKind } from '../handl
 import { canStart } from '../raw/compat/zctx.ts'
 import { C } from '../raw/index.ts'
 import { inheritMessageLimit } from '../raw/io/context-limit.ts'
-import { keepSubscriptions } from '../raw/io/subscriptions.ts'
-import { openCounted } from '../raw/threads/worker-cleanup.ts'
+import { removeSubscriptionLimit } from '../raw/io/subscriptions.ts'
+import { openCzmqSocket } from '../raw/threads/worker-cleanup.ts'
 import { cast, type Pointer } from '../raw/types.ts'
 import { type Zctx, zctxKind } from '../zctx/kind.ts'
 
@@ -19,14 +19,14 @@ export function make(context: Zctx, type: number): Zsocket {
   const pointer = isGlobalZctx(self) ? createGlobal(self, type) : C.zsocket_new(self, type)
   if (!pointer) throw failure('zmq_socket')
   noteStarted(context)
-  keepSubscriptions(pointer, type)
+  removeSubscriptionLimit(pointer, type)
   forgetPeersOf(pointer)
   return adopt(zsocketKind, pointer, context)
 }
 
 /** One that CZMQ counts, so that it ends its context in peace. */
 function createGlobal(context: Pointer, type: number): Pointer | null {
-  const socket = canStart(context) ? openCounted(type) : null
+  const socket = canStart(context) ? openCzmqSocket(type) : null
   if (socket) inheritMessageLimit(globalContext(), socket)
   return socket
 }

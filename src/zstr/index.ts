@@ -14,7 +14,7 @@ import { socketOf } from '../handles/handle.ts'
 import type { AnySocket } from '../handles/socket-kinds.ts'
 import { DONTWAIT, SNDMORE } from '../raw/generated/constants.ts'
 import { endBrokenMessage } from '../raw/io/broken-message.ts'
-import { moreFollows, receiveText as receiveTextFrame } from '../raw/io/messages.ts'
+import { hasMoreFrames, receiveText as receiveTextFrame } from '../raw/io/messages.ts'
 import { receiveText, sendText } from '../raw/io/text.ts'
 
 /**
@@ -98,6 +98,6 @@ export function recvx(source: AnySocket): string[] | null {
     const string = receiveTextFrame(socket, 0)
     if (string === null) return nothingReceived('zstr_recvx', socket)
     strings.push(string)
-  } while (moreFollows())
+  } while (hasMoreFrames())
   return strings
 }

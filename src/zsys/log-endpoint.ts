@@ -5,7 +5,7 @@ import { failure } from '../guards/failure.ts'
 import { IPV6, LINGER, PUB } from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
 import { lastErrno } from '../raw/library/errno.ts'
-import { hasRoomFor } from '../raw/system/headroom.ts'
+import { hasRoomForContext } from '../raw/system/headroom.ts'
 import { ZAP_ENDPOINT } from '../raw/threads/zap-address.ts'
 import type { Pointer } from '../raw/types.ts'
 import { init } from './system.ts'
@@ -24,7 +24,7 @@ export function checkLogEndpoint(value: unknown): string {
     throw invalidValue('endpoint', `must not be ${ZAP_ENDPOINT}, which is for authentication`)
   const attempt = sign === '>' ? 'zmq_connect' : 'zmq_bind'
   // CZMQ's own context and that of the attempt
-  if (!hasRoomFor(2)) throw failure('zsys_set_logsender')
+  if (!hasRoomForContext(2)) throw failure('zsys_set_logsender')
   if (address.startsWith('inproc:')) attemptInside(attempt, address)
   else attemptOutside(attempt, address)
   return sign + address

@@ -7,7 +7,7 @@ export type Zuuid = Handle<'zuuid'>
 
 export const zuuidKind: Kind<'zuuid'> = {
   name: 'zuuid',
-  collected: true,
-  endsAtExit: false,
+  destroyedOnCollection: true,
+  destroyedAtExit: false,
   release: (pointer) => C.zuuid_destroy([cast<'zuuid_t'>(pointer)]),
 }

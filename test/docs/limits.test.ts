@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { METADATA_BYTES } from '../../src/certificates/metadata.ts'
 import { LARGEST_GROUP } from '../../src/guards/sockets.ts'
 import { Context, Dealer, Pull, Push, Subscriber, zconfig, zsys } from '../../src/index.ts'
-import { LARGEST_VALUE, LONGEST_KEY } from '../../src/raw/agent/gossip-codec.ts'
-import { LARGEST_DATAGRAM } from '../../src/raw/io/labelled-frames.ts'
+import { MAX_KEY_SIZE, MAX_VALUE_SIZE } from '../../src/raw/agent/gossip-codec.ts'
+import { MAX_DATAGRAM_SIZE } from '../../src/raw/io/labelled-frames.ts'
 import { LARGEST as LARGEST_CHUNK } from '../../src/zchunk/content.ts'
 import { LONGEST_LINE, MOST_ITEMS } from '../../src/zconfig/rules.ts'
 import { pageText } from './blocks.ts'
@@ -13,14 +13,14 @@ const limit = (what: string): number => limitIn(pageText('reliability.md'), what
 
 describe('the limits on the page about reliability', () => {
   it('are those of the source', () => {
-    assert.equal(limit('a datagram'), LARGEST_DATAGRAM)
+    assert.equal(limit('a datagram'), MAX_DATAGRAM_SIZE)
     assert.equal(limit('a group of `Radio` and `Dish`'), LARGEST_GROUP)
     assert.equal(limit('metadata of a certificate'), METADATA_BYTES)
     assert.equal(limit('items of a ZPL tree (`zconfig`), with comments'), MOST_ITEMS)
     assert.equal(limit('a line of ZPL, with its indentation'), LONGEST_LINE)
     assert.equal(limit('a `zchunk`'), LARGEST_CHUNK)
-    assert.equal(limit('a key of `Gossip`'), LONGEST_KEY)
-    assert.equal(limit('a value of `Gossip`'), LARGEST_VALUE)
+    assert.equal(limit('a key of `Gossip`'), MAX_KEY_SIZE)
+    assert.equal(limit('a value of `Gossip`'), MAX_VALUE_SIZE)
   })
 
   it('are the defaults of sockets and contexts', () => {

@@ -24,7 +24,7 @@ describe('a spinner', () => {
   function poll(): boolean {
     if (now < arrivesAt) return true
     arrivesAt = Number.POSITIVE_INFINITY
-    spinner.arrived()
+    spinner.onMessage()
     return false
   }
 
@@ -61,7 +61,7 @@ describe('a spinner', () => {
   it("does not spin before the caller's code has run", () => {
     spinner.begin()
     assert.equal(yields, 0)
-    spinner.arrived()
+    spinner.onMessage()
   })
 
   it('pauses after four slow messages, and longer each time', async () => {
@@ -110,7 +110,7 @@ describe('a spinner', () => {
     let messages = 0
     const next = (): boolean => {
       now++
-      flooded.arrived()
+      flooded.onMessage()
       if (++messages < 3) flooded.begin()
       return messages < 3
     }

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
-import { newPool, PoolUser } from '../../src/event-loop/thread-pool.ts'
+import { newPoolMemory, PoolUser } from '../../src/event-loop/thread-pool.ts'
 import { runCode } from '../helpers/child.ts'
 
 /** Threads of a process whose libuv has four. */
 function threads(count: number): PoolUser[] {
-  const pool = newPool()
+  const pool = newPoolMemory()
   return Array.from({ length: count }, () => new PoolUser(pool, 4))
 }
 

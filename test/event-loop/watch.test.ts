@@ -50,13 +50,13 @@ for (const [way, make] of loops) {
           })
           watcher.start()
           watcher.ref()
-          descriptorCalls().poke(writable)
+          descriptorCalls().writeByte(writable)
         })
       }
     })
 
     it('tells when one could be read before', async () => {
-      descriptorCalls().poke(writable)
+      descriptorCalls().writeByte(writable)
       await new Promise<void>((resolve) => {
         const watcher = watch(() => {
           watcher.close()
@@ -74,7 +74,7 @@ for (const [way, make] of loops) {
       stopped.ref()
       stopped.stop()
       stopped.unref()
-      descriptorCalls().poke(writable)
+      descriptorCalls().writeByte(writable)
       await turns()
       const closed = watch(() => calls++)
       closed.start()
@@ -106,7 +106,7 @@ for (const [way, make] of loops) {
            const watcher = ioBackend().watch(readable, () => { console.log('told'); watcher.close() })
            watcher.start()
            watcher.${reference}()
-           setTimeout(() => descriptorCalls().poke(writable), 300).unref()
+           setTimeout(() => descriptorCalls().writeByte(writable), 300).unref()
            if ('${reference}' === 'ref') setTimeout(() => {}, 310)`,
           { env: { CZMQ_EVENT_LOOP: way } },
         )
@@ -128,7 +128,7 @@ for (const [way, make] of loops) {
          })
          watcher.start()
          watcher.ref()
-         descriptorCalls().poke(writable)`,
+         descriptorCalls().writeByte(writable)`,
         { env: { CZMQ_EVENT_LOOP: way } },
       )
       assert.deepEqual([outcome.code, outcome.stderr, outcome.stdout], [0, '', 'thrown 1\nthrown 2\n'])

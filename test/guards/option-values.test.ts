@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict'
 import * as czmq from '../../src/index.ts'
 import type { SocketOption } from '../../src/raw/io/socket-options.ts'
-import { classProperties, generalProperties, type Property } from '../../src/sockets/options/table.ts'
+import { classProperties, generalProperties, type OptionProperty } from '../../src/sockets/options/table.ts'
 
 const { CzmqError, Pull, Push, zctx, zmq, zsock, zsocket } = czmq
 const INT_MAX = 2 ** 31 - 1
 
 /** The numeric options that a Push has, with the numbers at the ends of their range. */
-const extremes = Object.entries<Property>({ ...generalProperties, ...classProperties }).flatMap(
-  ([name, { option, names }]): [string, number][] => {
+const extremes = Object.entries<OptionProperty>({ ...generalProperties, ...classProperties }).flatMap(
+  ([name, { option, valueNames }]): [string, number][] => {
     const { type, access, special, least, most = INT_MAX }: SocketOption = option
     if (type !== 'int' || access === 'r' || least === undefined) return []
-    if (names || !(name in Push.prototype)) return []
+    if (valueNames || !(name in Push.prototype)) return []
     return [...(special === undefined ? [] : [special]), least, most].map((value) => [name, value])
   },
 )

@@ -3,35 +3,35 @@ import { runCode } from '../helpers/child.ts'
 
 /** What a program prints that imports the lifecycle. */
 async function run(program: string): Promise<{ stdout: string; stderr: string; code: number | null }> {
-  return runCode(`import { beforeExit, removeExitHook } from '$src/handles/exit-hook.ts'
+  return runCode(`import { addExitHook, removeExitHook } from '$src/handles/exit-hook.ts'
     const ending = (name) => ({ end: () => console.log(name) })
     ${program}`)
 }
 
 describe('the exit hook', () => {
   it('ends what was registered, the last one first', async () => {
-    const { stdout, code } = await run("beforeExit(ending('first')); beforeExit(ending('second'))")
+    const { stdout, code } = await run("addExitHook(ending('first')); addExitHook(ending('second'))")
     assert.equal(stdout, 'second\nfirst\n')
     assert.equal(code, 0)
   })
 
   it('does not end what was forgotten', async () => {
     const { stdout } = await run(
-      "const a = ending('a'); beforeExit(a); beforeExit(ending('b')); removeExitHook(a)",
+      "const a = ending('a'); addExitHook(a); addExitHook(ending('b')); removeExitHook(a)",
     )
     assert.equal(stdout, 'b\n')
   })
 
   it('does not end what an earlier ending has forgotten', async () => {
     const { stdout } = await run(
-      "const a = ending('a'); beforeExit(a); beforeExit({ end: () => removeExitHook(a) })",
+      "const a = ending('a'); addExitHook(a); addExitHook({ end: () => removeExitHook(a) })",
     )
     assert.equal(stdout, '')
   })
 
   it('ends the others when one throws, and the error is not lost', async () => {
     const { stdout, stderr, code } = await run(
-      "beforeExit(ending('first')); beforeExit({ end() { throw new Error('broken') } })",
+      "addExitHook(ending('first')); addExitHook({ end() { throw new Error('broken') } })",
     )
     assert.equal(stdout, 'first\n')
     assert.match(stderr, /Error: broken/)
@@ -39,13 +39,13 @@ describe('the exit hook', () => {
   })
 
   it('keeps the exit code', async () => {
-    const { stdout, code } = await run("beforeExit(ending('a')); process.exit(9)")
+    const { stdout, code } = await run("addExitHook(ending('a')); process.exit(9)")
     assert.equal(stdout, 'a\n')
     assert.equal(code, 9)
   })
 
   it('runs after an uncaught exception', async () => {
-    const { stdout, code } = await run("beforeExit(ending('a')); throw new Error('boom')")
+    const { stdout, code } = await run("addExitHook(ending('a')); throw new Error('boom')")
     assert.equal(stdout, 'a\n')
     assert.equal(code, 1)
   })
@@ -53,7 +53,7 @@ describe('the exit hook', () => {
   it('registers one listener however much there is to end', async () => {
     const { stdout } = await run(
       `const before = process.listenerCount('exit')
-      for (let i = 0; i < 100; i++) beforeExit({ end() {} })
+      for (let i = 0; i < 100; i++) addExitHook({ end() {} })
       console.log(process.listenerCount('exit') - before)`,
     )
     assert.equal(stdout, '1\n')

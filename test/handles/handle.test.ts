@@ -6,18 +6,18 @@ import {
   adopt,
   borrow,
   destroyHandle,
-  forget,
   Handle,
+  invalidateBorrowed,
   isHandle,
   type Kind,
   liveHandles,
+  markOwned,
+  markTaken,
   onDestroy,
-  own,
   ownedPointerOf,
   pointerOf,
-  renew,
+  replacePointer,
   socketOf,
-  taken,
 } from '../../src/handles/handle.ts'
 import { addonOrigin } from '../../src/raw/library/addon.ts'
 import type { Pointer } from '../../src/raw/types.ts'
@@ -32,8 +32,8 @@ let released: string[]
 function kindOf<Name extends string>(name: Name, socket?: (pointer: Pointer) => Pointer): Kind<Name> {
   return {
     name,
-    collected: true,
-    endsAtExit: false,
+    destroyedOnCollection: true,
+    destroyedAtExit: false,
     ...(socket && { socket }),
     release: (pointer, reason, owner) => {
       released.push(
@@ -100,16 +100,16 @@ describe('A handle', () => {
   describe('that is taken', () => {
     it('is dead without destroying its object', () => {
       const handle = adopt(parent, ADDRESS)
-      taken(handle)
-      taken(handle)
+      markTaken(handle)
+      markTaken(handle)
       assert.equal(handle.destroyed, true)
       assert.equal(liveHandles(), 0)
       assert.throws(() => handle.pointer, { name: 'CzmqError', code: 'ERR_CZMQ_TAKEN' })
       assert.throws(() => pointerOf(parent, handle), { code: 'ERR_CZMQ_TAKEN' })
       assert.throws(() => ownedPointerOf(parent, handle), { code: 'ERR_CZMQ_TAKEN' })
       handle.destroy()
-      forget(handle)
-      own(handle)
+      invalidateBorrowed(handle)
+      markOwned(handle)
       assert.throws(() => handle.pointer, { code: 'ERR_CZMQ_TAKEN' })
       assert.deepEqual(released, [])
     })
@@ -117,7 +117,7 @@ describe('A handle', () => {
     it('ends the handles of what it lent', () => {
       const handle = adopt(parent, ADDRESS)
       const lent = borrow(child, OTHER, handle)
-      taken(handle)
+      markTaken(handle)
       assert.throws(() => lent.pointer, { code: 'ERR_CZMQ_DESTROYED' })
       assert.deepEqual(released, [])
     })
@@ -159,8 +159,8 @@ describe('A handle', () => {
     it('is the caller’s once it owns', () => {
       const owner = adopt(parent, ADDRESS)
       const lent = borrow(child, OTHER, owner)
-      own(lent)
-      own(lent)
+      markOwned(lent)
+      markOwned(lent)
       assert.equal(lent.owner, null)
       assert.equal(liveHandles('child'), 1)
       owner.destroy()
@@ -172,8 +172,8 @@ describe('A handle', () => {
     it('is dead once it is forgotten', () => {
       const owner = adopt(parent, ADDRESS)
       const lent = borrow(child, OTHER, owner)
-      forget(lent)
-      forget(lent)
+      invalidateBorrowed(lent)
+      invalidateBorrowed(lent)
       assert.throws(() => lent.pointer, { code: 'ERR_CZMQ_DESTROYED' })
       lent.destroy()
       owner.destroy()
@@ -185,12 +185,12 @@ describe('A handle', () => {
     it('stands for the new one, and the old one is the caller’s', () => {
       const thing = kindOf('thing')
       const handle = adopt(thing, ADDRESS)
-      assert.equal(renew(handle, OTHER), ADDRESS)
+      assert.equal(replacePointer(handle, OTHER), ADDRESS)
       assert.equal(pointerOf(thing, handle), OTHER)
       assert.equal(liveHandles('thing'), 1)
       handle.destroy()
       assert.deepEqual(released, [`thing ${OTHER.toString(16)} asked`])
-      assert.throws(() => renew(handle, ADDRESS), { code: 'ERR_INVALID_ARG_TYPE' })
+      assert.throws(() => replacePointer(handle, ADDRESS), { code: 'ERR_INVALID_ARG_TYPE' })
     })
   })
 
@@ -302,7 +302,7 @@ describe('A handle', () => {
     const lent = borrow(child, OTHER, handle)
     assert.equal(inspect(handle), 'parent { 0x1234 }')
     assert.equal(inspect([lent]), '[ child { 0x5678 } ]')
-    taken(handle)
+    markTaken(handle)
     assert.equal(inspect(handle), 'parent { taken }')
     assert.equal(inspect(lent), 'child { destroyed }')
   })

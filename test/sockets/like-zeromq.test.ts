@@ -18,7 +18,7 @@ import {
   zsock,
   zsocket,
 } from '../../src/index.ts'
-import { garblesLongTopics } from '../../src/raw/io/libzmq-build.ts'
+import { hasLongTopicBug } from '../../src/raw/io/libzmq-build.ts'
 import { runCode } from '../helpers/child.ts'
 import { isPatched } from '../helpers/patched.ts'
 
@@ -169,7 +169,7 @@ describe('what programs for zeromq.js rely on', () => {
     using subscriber = new Subscriber({ linger: 0 })
     using raw = new XSubscriber()
     const topics = [246, 255, 245, 256].map((size) => String(size).padEnd(size, '.'))
-    for (const topic of garblesLongTopics() ? topics.splice(0, 2) : []) {
+    for (const topic of hasLongTopicBug() ? topics.splice(0, 2) : []) {
       assert.throws(() => subscriber.subscribe('short', topic), { code: 'ENOTSUP' })
       assert.throws(() => raw.trySend(`\x01${topic}`), { code: 'ENOTSUP' })
     }

@@ -3,14 +3,14 @@ import { once } from 'node:events'
 import { C } from '../../src/raw/index.ts'
 import { internals, Socket } from '../../src/sockets/base/socket.ts'
 import * as classes from '../../src/sockets/classes/index.ts'
-import { classProperties, generalProperties, type Property } from '../../src/sockets/options/table.ts'
+import { classProperties, generalProperties, type OptionProperty } from '../../src/sockets/options/table.ts'
 import { isPatched } from '../helpers/patched.ts'
 import { receiveHighWaterMarkCases, samples } from './option-samples.ts'
 
 const { Dealer, Publisher, Pull, Push, Reply, Request, Router, Stream, Subscriber, XPublisher, XSubscriber } =
   classes
 const all = Object.values(classes)
-const table: Record<string, Property> = { ...generalProperties, ...classProperties }
+const table: Record<string, OptionProperty> = { ...generalProperties, ...classProperties }
 
 /** Properties under another name than in the table. */
 const renamed: Record<string, string> = { routerNotify: 'notify', streamNotify: 'notify' }
@@ -41,7 +41,7 @@ describe('socket options', () => {
 
   for (const [entry, { on, initial, values, bad, lacking }] of Object.entries(samples)) {
     const name = renamed[entry] ?? entry
-    const { option } = table[entry] as Property
+    const { option } = table[entry] as OptionProperty
 
     describe(name === entry ? name : `${name} (${entry})`, () => {
       it(`is on ${on.length === all.length ? 'all classes' : on.map((each) => each.name).join(', ')} only`, () => {

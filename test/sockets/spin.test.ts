@@ -47,9 +47,9 @@ describe('the option spin', () => {
     // A busy machine may take the whole time away from one wait
     for (let uses = 0; uses < 20; ) {
       socket.spin = 10_000
-      const before = core.uses
+      const before = core.useCount
       assert.equal(await codeOf(socket.receive({ timeout: 10 })), 'EAGAIN')
-      uses = core.uses - before
+      uses = core.useCount - before
     }
   })
 
@@ -61,9 +61,9 @@ describe('the option spin', () => {
     second.close()
     assert.deepEqual(await Promise.all(calls), ['RangeError', 'EAGAIN'])
     await turn()
-    const { uses } = internals(first).core
+    const { useCount } = internals(first).core
     await turn()
-    assert.equal(internals(first).core.uses, uses)
+    assert.equal(internals(first).core.useCount, useCount)
   })
 
   it('can be turned off while a call waits', async () => {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { AgentPort } from '../../src/security/authenticator/agent-port.ts'
-import type { Told } from '../../src/zap/link.ts'
+import type { DecisionReport } from '../../src/zap/link.ts'
 import { Link } from '../../src/zap-agent/link.ts'
 
-const decision: Told = {
+const decision: DecisionReport = {
   address: '127.0.0.1',
   domain: '',
   mechanism: 'NULL',

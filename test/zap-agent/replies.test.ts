@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
-import { DONE, isDone } from '../../src/raw/threads/zap-agent.ts'
+import { DONE_INDEX, waitForReply } from '../../src/raw/threads/zap-agent.ts'
 
 /** Wakes whoever waits, again and again, and says what is true only when it is told to. */
 const WAKER = `
@@ -10,8 +10,8 @@ let done = false
 parentPort.once('message', () => { done = true })
 parentPort.postMessage('ready')
 const timer = setInterval(() => {
-  if (done) Atomics.store(reply, ${DONE}, 1)
-  Atomics.notify(reply, ${DONE})
+  if (done) Atomics.store(reply, ${DONE_INDEX}, 1)
+  Atomics.notify(reply, ${DONE_INDEX})
   if (done) clearInterval(timer)
 }, 1)`
 
@@ -20,10 +20,10 @@ describe('whoever waits for the thread that authenticates', () => {
     const reply = new Int32Array(new SharedArrayBuffer(8))
     const worker = new Worker(WAKER, { eval: true, workerData: reply })
     await once(worker, 'message')
-    for (let count = 0; count < 20; count++) assert.equal(isDone(reply, 10), false)
+    for (let count = 0; count < 20; count++) assert.equal(waitForReply(reply, 10), false)
     worker.postMessage('go on')
     const deadline = performance.now() + 60_000
-    while (!isDone(reply, 10)) assert.ok(performance.now() < deadline)
+    while (!waitForReply(reply, 10)) assert.ok(performance.now() < deadline)
     await once(worker, 'exit')
   })
 })

@@ -21,7 +21,7 @@ export function withCallForBundlers(text) {
  */
 const contents = `
 import { ownRequire } from './raw/library/own-file.ts'
-import { missingBeside } from './raw/library/missing-file.ts'
+import { missingFileError } from './raw/library/missing-file.ts'
 
 let loaded, values
 const standIns = []
@@ -59,7 +59,7 @@ function find() {
       if (error?.code !== 'MODULE_NOT_FOUND') throw error
     }
   }
-  throw missingBeside('later.cjs')
+  throw missingFileError('later.cjs')
 }
 
 export function lazyNamespace(path, list) {

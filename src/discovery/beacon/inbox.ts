@@ -1,9 +1,9 @@
 import { Queue } from '../../sockets/io/queue.ts'
 import {
-  checkWait,
+  checkWaitOptions,
   closedError,
-  closedWhileWaiting,
-  timedOut,
+  closedWhileWaitingError,
+  timeoutError,
   Waiter,
   type WaitOptions,
 } from '../../sockets/io/waiting.ts'
@@ -46,10 +46,10 @@ export class Inbox {
 
   /** The next announcement. */
   async receive(options?: WaitOptions): Promise<ReceivedBeacon> {
-    const timeout = checkWait(options, -1)
+    const timeout = checkWaitOptions(options, -1)
     const beacon = this.take()
     if (beacon) return beacon
-    if (timeout === 0) throw timedOut()
+    if (timeout === 0) throw timeoutError()
     const waiter = new Waiter<ReceivedBeacon>()
     this.#waiters.push(waiter)
     waiter.armTimeoutAndSignal(timeout, options?.signal, () => {
@@ -65,7 +65,7 @@ export class Inbox {
     if (this.#failure) return
     this.#failure = failure ?? closedError()
     this.#beacons.drain()
-    for (const each of this.#waiters.drain()) each.reject(failure ?? closedWhileWaiting())
+    for (const each of this.#waiters.drain()) each.reject(failure ?? closedWhileWaitingError())
     this.#onChange(false)
   }
 }

@@ -4,10 +4,16 @@ import { workerData } from 'node:worker_threads'
 import { errnoName } from '../../common/errors.ts'
 import * as zmq from '../generated/constants.ts'
 import { C } from '../index.ts'
-import { SLICE } from '../io/interruptible.ts'
+import { TIME_SLICE_MS } from '../io/interruptible.ts'
 import { poll } from '../io/poll.ts'
 import { lastErrno } from '../library/errno.ts'
-import { type AgentData, AgentFailure, type Reply, receiveAll, sendAll } from '../threads/agent-link.ts'
+import {
+  type AgentData,
+  AgentFailure,
+  type Reply,
+  receiveMultipart,
+  sendMultipart,
+} from '../threads/agent-link.ts'
 import { closeAtThreadEnd } from '../threads/thread-end.ts'
 import type { Pointer } from '../types.ts'
 import { bindEarly } from './early-binding.ts'
@@ -17,17 +23,17 @@ import { ProxyEngine } from './proxy-engine.ts'
 
 const data = workerData as AgentData
 const context = C.zctx_shadow_zmq_ctx(data.context as Pointer)
-const control = link(data.control)
+const control = connectPair(data.control)
 const engine: Engine =
-  data.agent === 'proxy' ? new ProxyEngine(context) : new GossipEngine(context, link(data.news))
+  data.agent === 'proxy' ? new ProxyEngine(context) : new GossipEngine(context, connectPair(data.updates))
 
 bindEarly(context, data.control)
 poll([{ socket: control, fd: 0, events: zmq.POLLIN, revents: 0 }], 0)
-sendAll(control, ['0', JSON.stringify({ value: null })])
+sendMultipart(control, ['0', JSON.stringify({ value: null })])
 serve()
 C.zctx_destroy([context])
 
-function link(endpoint: string): Pointer {
+function connectPair(endpoint: string): Pointer {
   const socket = C.zsocket_new(context, zmq.PAIR)
   closeAtThreadEnd(socket)
   for (const option of [zmq.SNDHWM, zmq.RCVHWM]) C.zmq_setsockopt(socket, option, new Uint8Array(4), 4)
@@ -38,26 +44,26 @@ function link(endpoint: string): Pointer {
 /** Serves until the command `end` arrives or the context is terminated. */
 function serve(): void {
   for (;;) {
-    const message = receiveAll(control)
+    const message = receiveMultipart(control)
     if (message !== null) {
-      if (!obey(message.map(String))) return
-    } else if (!engine.work() && !rest()) return
+      if (!handleCommand(message.map(String))) return
+    } else if (!engine.work() && !waitForWork()) return
   }
 }
 
 /** Runs a command and sends the reply. Returns false after `end`. */
-function obey([id = '', command = '', args = '[]']: string[]): boolean {
+function handleCommand([id = '', command = '', args = '[]']: string[]): boolean {
   if (command === 'end') {
     const farewell = JSON.stringify({ value: null })
     engine.command('end', [])
-    sendAll(control, [id, farewell])
+    sendMultipart(control, [id, farewell])
     return false
   }
-  sendAll(control, [id, JSON.stringify(attempt(command, args))])
+  sendMultipart(control, [id, JSON.stringify(runCommand(command, args))])
   return true
 }
 
-function attempt(command: string, args: string): Reply {
+function runCommand(command: string, args: string): Reply {
   try {
     return { value: engine.command(command, JSON.parse(args) as unknown[]) ?? null }
   } catch (error) {
@@ -71,9 +77,9 @@ function attempt(command: string, args: string): Reply {
  * Waits for work, for at most one time slice, because a worker cannot be terminated during a C call. Returns
  * false if the context was terminated.
  */
-function rest(): boolean {
-  const { items, most } = engine.interests()
+function waitForWork(): boolean {
+  const { items, most } = engine.pollRequest()
   const own = { socket: control, fd: 0, events: zmq.POLLIN, revents: 0 }
-  if (poll([own, ...items], Math.min(most, SLICE)) !== -1) return true
+  if (poll([own, ...items], Math.min(most, TIME_SLICE_MS)) !== -1) return true
   return errnoName(lastErrno()) === 'EINTR'
 }

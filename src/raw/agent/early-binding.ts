@@ -1,7 +1,7 @@
 import * as zmq from '../generated/constants.ts'
 import { C } from '../index.ts'
 import { eventsOf } from '../io/socket-state.ts'
-import { receiveAll, sendAll } from '../threads/agent-link.ts'
+import { receiveMultipart, sendMultipart } from '../threads/agent-link.ts'
 import { closeAtThreadEnd } from '../threads/thread-end.ts'
 import type { Pointer } from '../types.ts'
 import { ProxyLane } from './proxy-lane.ts'
@@ -20,9 +20,9 @@ export function bindEarly(context: Pointer<'zctx_t'>, control: string): void {
   bindTo(front, address)
   C.zmq_connect(back, address)
   C.zsock_last_endpoint(front)
-  sendAll(back, ['a', 'b'])
-  if (eventsOf(front) & zmq.POLLIN) lane.move(front, front, back)
-  receiveAll(back)
-  lane.end()
+  sendMultipart(back, ['a', 'b'])
+  if (eventsOf(front) & zmq.POLLIN) lane.forward(front, front, back)
+  receiveMultipart(back)
+  lane.destroy()
   for (const each of [front, back]) C.zsocket_destroy(context, each)
 }

@@ -7,5 +7,5 @@ export interface Engine {
   /** Does the work that is possible without waiting; returns false if there was none. */
   work: () => boolean
   /** Returns the items to poll besides the control socket, and the longest wait in milliseconds. */
-  interests: () => { items: PollItem[]; most: number }
+  pollRequest: () => { items: PollItem[]; most: number }
 }

@@ -13,12 +13,12 @@ const VERSION = 1
 const TYPES = [undefined, 'HELLO', 'PUBLISH', 'PING', 'PONG', 'INVALID'] as const
 const HEADER_SIZE = 4
 /** The maximum size of a key, whose length is sent in one byte. */
-export const LONGEST_KEY = 255
+export const MAX_KEY_SIZE = 255
 /**
  * The maximum size of a value. Gossip is meant for small values, and input from unauthenticated peers needs a
  * limit.
  */
-export const LARGEST_VALUE = 1 << 20
+export const MAX_VALUE_SIZE = 1 << 20
 
 /** The frame of a message. */
 export function encodeGossip(message: GossipMessage): Buffer {

@@ -2,19 +2,25 @@ import * as zmq from '../generated/constants.ts'
 import { C } from '../index.ts'
 import { eventsOf } from '../io/socket-state.ts'
 import { lastErrno } from '../library/errno.ts'
-import { AgentFailure, receiveAll, sendAll } from '../threads/agent-link.ts'
+import { AgentFailure, receiveMultipart, sendMultipart } from '../threads/agent-link.ts'
 import { closeAtThreadEnd } from '../threads/thread-end.ts'
 import type { Pointer, PollItem } from '../types.ts'
 import type { Engine } from './engine.ts'
-import { decodeGossip, encodeGossip, type GossipMessage, LARGEST_VALUE, LONGEST_KEY } from './gossip-codec.ts'
-import { bindTo, connectTo, type Security, setOptions } from './socket-set-up.ts'
+import {
+  decodeGossip,
+  encodeGossip,
+  type GossipMessage,
+  MAX_KEY_SIZE,
+  MAX_VALUE_SIZE,
+} from './gossip-codec.ts'
+import { type AgentSecurityOptions, bindTo, connectTo, setOptions } from './socket-set-up.ts'
 
 /** The interval between pings to a server, in milliseconds. A native server forgets silent clients. */
 const PING_INTERVAL = 500
 /** The maximum number of messages to receive from one socket before serving the next socket. */
-const TURN = 256
+const MAX_BATCH = 256
 /** The size of a PUBLISH with the longest key and the largest value. */
-const LARGEST_MESSAGE = LARGEST_VALUE + LONGEST_KEY + 13
+const MAX_MESSAGE_SIZE = MAX_VALUE_SIZE + MAX_KEY_SIZE + 13
 
 interface Tuple {
   key: Buffer
@@ -27,7 +33,7 @@ interface Tuple {
  */
 export class GossipEngine implements Engine {
   readonly #context: Pointer<'zctx_t'>
-  readonly #news: Pointer
+  readonly #updates: Pointer
   /** The tuples, indexed by the bytes of their keys. */
   readonly #tuples = new Map<string, Tuple>()
   #router: Pointer | null = null
@@ -35,23 +41,23 @@ export class GossipEngine implements Engine {
   /** Peers that have connected to us and said HELLO. */
   readonly #clients = new Map<string, Buffer>()
   readonly #remotes: Pointer[] = []
-  #pinged = performance.now()
+  #lastPingTime = performance.now()
   #name = ''
   #verbose = false
 
-  constructor(context: Pointer<'zctx_t'>, news: Pointer) {
+  constructor(context: Pointer<'zctx_t'>, updates: Pointer) {
     this.#context = context
-    this.#news = news
+    this.#updates = updates
   }
 
   command(name: string, args: unknown[]): unknown {
     switch (name) {
       case 'bind':
-        return this.#bind(args as [string, Security])
+        return this.#bind(args as [string, AgentSecurityOptions])
       case 'connect':
-        return this.#connect(args as [string, Security])
+        return this.#connect(args as [string, AgentSecurityOptions])
       case 'publish':
-        return this.#accept(Buffer.from(String(args[0])), Buffer.from(String(args[1])), null)
+        return this.#acceptTuple(Buffer.from(String(args[0])), Buffer.from(String(args[1])), null)
       case 'status':
         return this.#tuples.size
       case 'port':
@@ -63,13 +69,13 @@ export class GossipEngine implements Engine {
         this.#verbose = true
         return null
       case 'end':
-        return this.#end()
+        return this.#closeAll()
     }
     throw new Error(`unknown command ${name}`)
   }
 
-  #bind([address, options]: [string, Security]): number {
-    const router = this.#router ?? this.#create(zmq.ROUTER, options)
+  #bind([address, options]: [string, AgentSecurityOptions]): number {
+    const router = this.#router ?? this.#createSocket(zmq.ROUTER, options)
     try {
       const port = bindTo(router, address)
       this.#log(`bound to ${address}`)
@@ -82,8 +88,8 @@ export class GossipEngine implements Engine {
     }
   }
 
-  #connect([address, options]: [string, Security]): void {
-    const remote = this.#create(zmq.DEALER, options)
+  #connect([address, options]: [string, AgentSecurityOptions]): void {
+    const remote = this.#createSocket(zmq.DEALER, options)
     try {
       connectTo(remote, address)
     } catch (error) {
@@ -92,7 +98,7 @@ export class GossipEngine implements Engine {
     }
     this.#remotes.push(remote)
     this.#log(`connected to ${address}`)
-    this.#introduce(remote)
+    this.#sendHello(remote)
   }
 
   #log(text: string): void {
@@ -100,7 +106,7 @@ export class GossipEngine implements Engine {
   }
 
   /** Creates a socket without high-water marks, because an agent must never block. */
-  #create(type: number, options: Security): Pointer {
+  #createSocket(type: number, options: AgentSecurityOptions): Pointer {
     const socket: Pointer | null = C.zsocket_new(this.#context, type)
     if (!socket) throw new AgentFailure(lastErrno(), 'zmq_socket')
     closeAtThreadEnd(socket)
@@ -111,7 +117,7 @@ export class GossipEngine implements Engine {
       throw error
     }
     for (const option of [zmq.SNDHWM, zmq.RCVHWM]) C.zmq_setsockopt(socket, option, new Uint8Array(4), 4)
-    const most = new Uint8Array(BigInt64Array.of(BigInt(LARGEST_MESSAGE)).buffer)
+    const most = new Uint8Array(BigInt64Array.of(BigInt(MAX_MESSAGE_SIZE)).buffer)
     C.zmq_setsockopt(socket, zmq.MAXMSGSIZE, most, most.length)
     if (type === zmq.ROUTER)
       C.zmq_setsockopt(socket, zmq.ROUTER_MANDATORY, new Uint8Array(Int32Array.of(1).buffer), 4)
@@ -122,17 +128,17 @@ export class GossipEngine implements Engine {
     if (socket) C.zsocket_destroy(this.#context, socket)
   }
 
-  #end(): void {
+  #closeAll(): void {
     for (const each of [this.#router, ...this.#remotes]) this.#close(each)
     this.#router = null
     this.#remotes.length = 0
   }
 
   /** Sends HELLO, to which the peer replies with all its tuples, and then sends all tuples of this node. */
-  #introduce(remote: Pointer): void {
-    sendAll(remote, [encodeGossip({ type: 'HELLO' })])
+  #sendHello(remote: Pointer): void {
+    sendMultipart(remote, [encodeGossip({ type: 'HELLO' })])
     for (const { key, value } of this.#tuples.values())
-      sendAll(remote, [encodeGossip({ type: 'PUBLISH', key, value })])
+      sendMultipart(remote, [encodeGossip({ type: 'PUBLISH', key, value })])
   }
 
   /**
@@ -140,38 +146,39 @@ export class GossipEngine implements Engine {
    * forever. The tuple is not sent back to its source: two nodes that change a key at the same time would
    * exchange their values forever.
    */
-  #accept(key: Buffer, value: Buffer, from: Buffer | Pointer | null): void {
+  #acceptTuple(key: Buffer, value: Buffer, from: Buffer | Pointer | null): void {
     const name = key.toString('latin1')
     if (this.#tuples.get(name)?.value.equals(value)) return
     this.#tuples.set(name, { key, value })
     this.#log(`${key} = ${value}`)
-    sendAll(this.#news, ['DELIVER', key, value])
+    sendMultipart(this.#updates, ['DELIVER', key, value])
     const frame = encodeGossip({ type: 'PUBLISH', key, value })
     const source = Buffer.isBuffer(from) ? from.toString('latin1') : from
-    for (const [id, client] of this.#clients) if (id !== source) this.#tell(client, frame)
-    for (const remote of this.#remotes) if (remote !== source) sendAll(remote, [frame])
+    for (const [id, client] of this.#clients) if (id !== source) this.#sendToClient(client, frame)
+    for (const remote of this.#remotes) if (remote !== source) sendMultipart(remote, [frame])
   }
 
   /** Sends a frame to a client, and forgets the client if it has disconnected. */
-  #tell(client: Buffer, frame: Buffer): void {
-    if (this.#router && !sendAll(this.#router, [client, frame]))
+  #sendToClient(client: Buffer, frame: Buffer): void {
+    if (this.#router && !sendMultipart(this.#router, [client, frame]))
       this.#clients.delete(client.toString('latin1'))
   }
 
   work(): boolean {
     this.#ping()
-    while (receiveAll(this.#news));
-    const fromClients = this.#router !== null && this.#take(this.#router, (frames) => this.#heard(frames))
+    while (receiveMultipart(this.#updates));
+    const fromClients =
+      this.#router !== null && this.#receiveBatch(this.#router, (frames) => this.#onClientMessage(frames))
     let worked = fromClients
     for (const remote of this.#remotes)
-      if (this.#take(remote, (frames) => this.#answered(remote, frames))) worked = true
+      if (this.#receiveBatch(remote, (frames) => this.#onServerMessage(remote, frames))) worked = true
     return worked
   }
 
-  #take(socket: Pointer, use: (frames: Buffer[]) => void): boolean {
+  #receiveBatch(socket: Pointer, use: (frames: Buffer[]) => void): boolean {
     if (!(eventsOf(socket) & zmq.POLLIN)) return false
-    for (let count = 0; count < TURN; count++) {
-      const frames = receiveAll(socket)
+    for (let count = 0; count < MAX_BATCH; count++) {
+      const frames = receiveMultipart(socket)
       if (frames === null) return count > 0
       use(frames)
     }
@@ -179,41 +186,41 @@ export class GossipEngine implements Engine {
   }
 
   /** Handles a message from a client. */
-  #heard([client, frame, ...rest]: Buffer[]): void {
+  #onClientMessage([client, frame, ...rest]: Buffer[]): void {
     const message = frame && rest.length === 0 ? decodeGossip(frame) : null
     if (!client || !message) return
     const name = client.toString('latin1')
-    if (message.type === 'HELLO') this.#welcome(name, client)
+    if (message.type === 'HELLO') this.#registerClient(name, client)
     else if (!this.#clients.has(name)) this.#reply(client, { type: 'INVALID' })
-    else if (message.type === 'PUBLISH') this.#accept(message.key, message.value, client)
+    else if (message.type === 'PUBLISH') this.#acceptTuple(message.key, message.value, client)
     else this.#reply(client, { type: message.type === 'PING' ? 'PONG' : 'INVALID' })
   }
 
-  #welcome(name: string, client: Buffer): void {
+  #registerClient(name: string, client: Buffer): void {
     this.#clients.set(name, client)
     for (const { key, value } of this.#tuples.values())
-      this.#tell(client, encodeGossip({ type: 'PUBLISH', key, value }))
+      this.#sendToClient(client, encodeGossip({ type: 'PUBLISH', key, value }))
   }
 
   #reply(client: Buffer, message: GossipMessage): void {
-    this.#tell(client, encodeGossip(message))
+    this.#sendToClient(client, encodeGossip(message))
   }
 
   /** Handles a message from a server. A server that has restarted or forgotten this node replies INVALID. */
-  #answered(remote: Pointer, [frame, ...rest]: Buffer[]): void {
+  #onServerMessage(remote: Pointer, [frame, ...rest]: Buffer[]): void {
     const message = frame && rest.length === 0 ? decodeGossip(frame) : null
-    if (message?.type === 'PUBLISH') this.#accept(message.key, message.value, remote)
-    else if (message?.type === 'INVALID') this.#introduce(remote)
+    if (message?.type === 'PUBLISH') this.#acceptTuple(message.key, message.value, remote)
+    else if (message?.type === 'INVALID') this.#sendHello(remote)
   }
 
   #ping(): void {
-    if (performance.now() - this.#pinged < PING_INTERVAL) return
-    this.#pinged = performance.now()
-    for (const remote of this.#remotes) sendAll(remote, [encodeGossip({ type: 'PING' })])
+    if (performance.now() - this.#lastPingTime < PING_INTERVAL) return
+    this.#lastPingTime = performance.now()
+    for (const remote of this.#remotes) sendMultipart(remote, [encodeGossip({ type: 'PING' })])
   }
 
-  interests(): { items: PollItem[]; most: number } {
-    const sockets = [this.#news, ...this.#remotes]
+  pollRequest(): { items: PollItem[]; most: number } {
+    const sockets = [this.#updates, ...this.#remotes]
     if (this.#router) sockets.push(this.#router)
     const items = sockets.map((socket) => ({ socket, fd: 0, events: zmq.POLLIN, revents: 0 }))
     return { items, most: PING_INTERVAL }

@@ -1,27 +1,27 @@
 import * as zmq from '../generated/constants.ts'
 import { C } from '../index.ts'
 import { eventsOf } from '../io/socket-state.ts'
-import { keepSubscriptions } from '../io/subscriptions.ts'
+import { removeSubscriptionLimit } from '../io/subscriptions.ts'
 import { lastErrno } from '../library/errno.ts'
 import { AgentFailure } from '../threads/agent-link.ts'
 import { closeAtThreadEnd } from '../threads/thread-end.ts'
 import type { Pointer, PollItem } from '../types.ts'
 import type { Engine } from './engine.ts'
 import { ProxyLane } from './proxy-lane.ts'
-import { bindTo, connectTo, type Security, setOption, setOptions } from './socket-set-up.ts'
+import { type AgentSecurityOptions, bindTo, connectTo, setOption, setOptions } from './socket-set-up.ts'
 
 /** One side of a proxy. */
 export type Side = 'frontend' | 'backend'
 
 /** The configuration of one side of a proxy. */
-export interface Configuration {
+export interface SideConfiguration {
   type: number
   /** The addresses to bind or connect to. */
   endpoints: { action: 'bind' | 'connect'; address: string }[]
   /** The topics that a SUB socket subscribes to. */
   topics: string[]
   /** The socket's security options. */
-  options: Security
+  options: AgentSecurityOptions
 }
 
 /** Passes messages between two sockets, in both directions as far as their types allow. */
@@ -30,8 +30,8 @@ export class ProxyEngine implements Engine {
   #frontend: Pointer | null = null
   #backend: Pointer | null = null
   #capture: Pointer | null = null
-  readonly #forth = new ProxyLane()
-  readonly #back = new ProxyLane()
+  readonly #toBackend = new ProxyLane()
+  readonly #toFrontend = new ProxyLane()
   #paused = false
   #verbose = false
 
@@ -45,7 +45,7 @@ export class ProxyEngine implements Engine {
     switch (name) {
       case 'frontend':
       case 'backend':
-        return this.#configure(name, args[0] as Configuration)
+        return this.#configure(name, args[0] as SideConfiguration)
       case 'adopt':
         return this.#adopt(args as [string, string, number])
       case 'capture':
@@ -60,22 +60,22 @@ export class ProxyEngine implements Engine {
       case 'statistics':
         return this.#statistics
       case 'end':
-        return this.#end()
+        return this.#closeAll()
     }
     throw new Error(`unknown command ${name}`)
   }
 
   get #statistics(): unknown {
-    const forth = { messages: this.#forth.messages, bytes: this.#forth.bytes }
-    const back = { messages: this.#back.messages, bytes: this.#back.bytes }
+    const forth = { messages: this.#toBackend.messages, bytes: this.#toBackend.bytes }
+    const back = { messages: this.#toFrontend.messages, bytes: this.#toFrontend.bytes }
     return { frontend: { received: forth, sent: back }, backend: { received: back, sent: forth } }
   }
 
   /** Creates the socket for one side. It replaces the old socket only if every step has succeeded. */
-  #configure(side: Side, configuration: Configuration): number {
-    const socket = this.#create(configuration.type)
+  #configure(side: Side, configuration: SideConfiguration): number {
+    const socket = this.#createSocket(configuration.type)
     try {
-      const port = prepare(socket, configuration)
+      const port = configureSocket(socket, configuration)
       this.#replace(side, socket)
       return port
     } catch (error) {
@@ -105,7 +105,7 @@ export class ProxyEngine implements Engine {
   }
 
   #captureTo([type, address]: [number, string]): void {
-    const socket = this.#create(type)
+    const socket = this.#createSocket(type)
     try {
       connectTo(socket, address)
     } catch (error) {
@@ -116,11 +116,11 @@ export class ProxyEngine implements Engine {
     this.#capture = socket
   }
 
-  #create(type: number): Pointer {
+  #createSocket(type: number): Pointer {
     const socket: Pointer | null = C.zsocket_new(this.#context, type)
     if (!socket) throw new AgentFailure(lastErrno(), 'zmq_socket')
     closeAtThreadEnd(socket)
-    keepSubscriptions(socket, type)
+    removeSubscriptionLimit(socket, type)
     return socket
   }
 
@@ -128,12 +128,12 @@ export class ProxyEngine implements Engine {
     if (socket) C.zsocket_destroy(this.#context, socket)
   }
 
-  #end(): void {
+  #closeAll(): void {
     for (const each of [this.#frontend, this.#backend, this.#capture]) this.#close(each)
     this.#frontend = null
     this.#backend = null
-    this.#forth.end()
-    this.#back.end()
+    this.#toBackend.destroy()
+    this.#toFrontend.destroy()
   }
 
   work(): boolean {
@@ -141,44 +141,49 @@ export class ProxyEngine implements Engine {
     const back = this.#backend
     if (this.#paused || !front || !back) return false
     if (this.#capture && !(eventsOf(this.#capture) & zmq.POLLOUT)) return false
-    const toBack = this.#isOpen(this.#forth, front, back) && this.#forth.move(front, back, this.#capture)
-    const toFront = this.#isOpen(this.#back, back, front) && this.#back.move(back, front, this.#capture)
+    const toBack =
+      this.#canForward(this.#toBackend, front, back) && this.#toBackend.forward(front, back, this.#capture)
+    const toFront =
+      this.#canForward(this.#toFrontend, back, front) && this.#toFrontend.forward(back, front, this.#capture)
     return toBack || toFront
   }
 
-  #isOpen(lane: ProxyLane, from: Pointer, to: Pointer): boolean {
-    return (lane.waiting || (eventsOf(from) & zmq.POLLIN) !== 0) && (eventsOf(to) & zmq.POLLOUT) !== 0
+  #canForward(lane: ProxyLane, from: Pointer, to: Pointer): boolean {
+    return (lane.hasPendingFrame || (eventsOf(from) & zmq.POLLIN) !== 0) && (eventsOf(to) & zmq.POLLOUT) !== 0
   }
 
   /**
    * In each direction, waits for the destination to become writable if a message is pending, and otherwise
    * for the source to become readable.
    */
-  interests(): { items: PollItem[]; most: number } {
+  pollRequest(): { items: PollItem[]; most: number } {
     const most = Number.POSITIVE_INFINITY
     const front = this.#frontend
     const back = this.#backend
     if (this.#paused || !front || !back) return { items: [], most }
     if (this.#capture && !(eventsOf(this.#capture) & zmq.POLLOUT))
-      return { items: [item(this.#capture, zmq.POLLOUT)], most }
+      return { items: [newPollItem(this.#capture, zmq.POLLOUT)], most }
     return {
-      items: [this.#interest(this.#forth, front, back), this.#interest(this.#back, back, front)],
+      items: [
+        this.#pollItemFor(this.#toBackend, front, back),
+        this.#pollItemFor(this.#toFrontend, back, front),
+      ],
       most,
     }
   }
 
-  #interest(lane: ProxyLane, from: Pointer, to: Pointer): PollItem {
-    const isBlocked = lane.waiting || (eventsOf(from) & zmq.POLLIN) !== 0
-    return isBlocked ? item(to, zmq.POLLOUT) : item(from, zmq.POLLIN)
+  #pollItemFor(lane: ProxyLane, from: Pointer, to: Pointer): PollItem {
+    const isBlocked = lane.hasPendingFrame || (eventsOf(from) & zmq.POLLIN) !== 0
+    return isBlocked ? newPollItem(to, zmq.POLLOUT) : newPollItem(from, zmq.POLLIN)
   }
 }
 
-function item(socket: Pointer, events: number): PollItem {
+function newPollItem(socket: Pointer, events: number): PollItem {
   return { socket, fd: 0, events, revents: 0 }
 }
 
 /** Sets options, subscribes, and binds or connects. Returns the last bound port, or 0. */
-function prepare(socket: Pointer, { endpoints, topics, options }: Configuration): number {
+function configureSocket(socket: Pointer, { endpoints, topics, options }: SideConfiguration): number {
   setOptions(socket, options)
   for (const topic of topics) setOption(socket, zmq.SUBSCRIBE, Buffer.from(topic))
   let port = 0

@@ -7,53 +7,53 @@ import { lastErrno } from '../library/errno.ts'
 import { cast, MSG_T_SIZE, type Pointer } from '../types.ts'
 
 /** The maximum number of messages to forward before the other direction and the commands are served. */
-const TURN = 256
+const MAX_BATCH = 256
 
 /** One direction of a proxy. Frames are forwarded inside libzmq: JavaScript neither sees nor copies them. */
 export class ProxyLane {
   messages = 0
   bytes = 0
   readonly #frame = newMessage()
-  readonly #copy = newMessage()
+  readonly #captureCopy = newMessage()
   /** The size of the frame that was received but could not be sent yet; -1 if there is no such frame. */
-  #held = -1
+  #pendingSize = -1
 
   /** Whether a received frame is still waiting to be sent. */
-  get waiting(): boolean {
-    return this.#held >= 0
+  get hasPendingFrame(): boolean {
+    return this.#pendingSize >= 0
   }
 
   /** Frees its memory. */
-  end(): void {
-    for (const each of [this.#frame, this.#copy]) {
+  destroy(): void {
+    for (const each of [this.#frame, this.#captureCopy]) {
       C.zmq_msg_close(each)
       free(each)
     }
   }
 
   /**
-   * Forwards messages until either socket would block, at most {@link TURN}. Returns whether it forwarded
+   * Forwards messages until either socket would block, at most {@link MAX_BATCH}. Returns whether it forwarded
    * any.
    */
-  move(from: Pointer, to: Pointer, capture: Pointer | null): boolean {
-    for (let moved = 0; moved < TURN; moved++) if (!this.#moveOne(from, to, capture)) return moved > 0
+  forward(from: Pointer, to: Pointer, capture: Pointer | null): boolean {
+    for (let moved = 0; moved < MAX_BATCH; moved++) if (!this.#forwardOne(from, to, capture)) return moved > 0
     return true
   }
 
-  #moveOne(from: Pointer, to: Pointer, capture: Pointer | null): boolean {
+  #forwardOne(from: Pointer, to: Pointer, capture: Pointer | null): boolean {
     if (capture && !(eventsOf(capture) & POLLOUT)) return false
-    let size = this.#held >= 0 ? this.#held : this.#receive(from)
-    this.#held = -1
+    let size = this.#pendingSize >= 0 ? this.#pendingSize : this.#receive(from)
+    this.#pendingSize = -1
     if (size < 0) return false
     let more = C.zmq_msg_more(this.#frame) !== 0
-    if (!this.#pass(to, capture, more)) {
-      this.#held = size
+    if (!this.#sendAndCapture(to, capture, more)) {
+      this.#pendingSize = size
       return false
     }
     while (more) {
       size += Math.max(0, this.#receive(from))
       more = C.zmq_msg_more(this.#frame) !== 0
-      this.#pass(to, capture, more)
+      this.#sendAndCapture(to, capture, more)
     }
     this.messages++
     this.bytes += size
@@ -71,11 +71,11 @@ export class ProxyLane {
    * Sends a frame, and a copy to the capture socket. Returns false if sending would block. After any other
    * error, the frame is dropped.
    */
-  #pass(to: Pointer, capture: Pointer | null, more: boolean): boolean {
+  #sendAndCapture(to: Pointer, capture: Pointer | null, more: boolean): boolean {
     const flags = more ? DONTWAIT | SNDMORE : DONTWAIT
-    if (capture) C.zmq_msg_copy(this.#copy, this.#frame)
+    if (capture) C.zmq_msg_copy(this.#captureCopy, this.#frame)
     if (C.zmq_msg_send(this.#frame, to, flags) < 0) return errnoName(lastErrno()) !== 'EAGAIN'
-    if (capture) C.zmq_msg_send(this.#copy, capture, flags)
+    if (capture) C.zmq_msg_send(this.#captureCopy, capture, flags)
     return true
   }
 }

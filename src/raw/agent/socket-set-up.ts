@@ -6,7 +6,7 @@ import { AgentFailure } from '../threads/agent-link.ts'
 import type { Pointer } from '../types.ts'
 
 /** The security options of an agent's socket. */
-export interface Security {
+export interface AgentSecurityOptions {
   zapDomain?: string
   plainServer?: boolean
   curveServer?: boolean
@@ -16,7 +16,7 @@ export interface Security {
 }
 
 /** Sets the options that are present. */
-export function setOptions(socket: Pointer, options: Security): void {
+export function setOptions(socket: Pointer, options: AgentSecurityOptions): void {
   const { zapDomain, plainServer, curveServer, publicKey, secretKey, serverKey } = options
   const texts = [
     [zmq.ZAP_DOMAIN, zapDomain],
@@ -24,12 +24,12 @@ export function setOptions(socket: Pointer, options: Security): void {
     [zmq.CURVE_SECRETKEY, secretKey],
     [zmq.CURVE_SERVERKEY, serverKey],
   ] as const
-  if (plainServer) setOption(socket, zmq.PLAIN_SERVER, integer(1))
-  if (curveServer) setOption(socket, zmq.CURVE_SERVER, integer(1))
+  if (plainServer) setOption(socket, zmq.PLAIN_SERVER, encodeInt32(1))
+  if (curveServer) setOption(socket, zmq.CURVE_SERVER, encodeInt32(1))
   for (const [option, value] of texts) if (value !== undefined) setOption(socket, option, Buffer.from(value))
 }
 
-function integer(value: number): Uint8Array {
+function encodeInt32(value: number): Uint8Array {
   return new Uint8Array(Int32Array.of(value).buffer)
 }
 

@@ -3,14 +3,14 @@ import * as zmq from '../generated/zmq.ts'
 import * as zsys from '../generated/zsys.ts'
 import { library } from '../library/library.ts'
 import { allClasses, type GeneratedClass } from './all-classes.ts'
-import { callbacksOf, callsBack, rememberAddress, withCallbacks } from './callbacks.ts'
+import { callbackIndexesOf, mayCallBack, rememberAddress, withCallbacks } from './callbacks.ts'
 import type { Callable, Declaration, VariadicKind } from './declaration.ts'
-import { uninterrupted } from './eintr.ts'
-import { pollItem, withOwnStrings } from './structs.ts'
-import { variadic } from './variadic.ts'
+import { withEintrRetry } from './eintr.ts'
+import { pollItemType, withLibraryFreedStrings } from './structs.ts'
+import { bindVariadic } from './variadic.ts'
 
 /** The classes that asynchronous sockets call. */
-const common: GeneratedClass[] = [
+const commonClasses: GeneratedClass[] = [
   { prototypes: zmq.prototypes },
   { prototypes: zsys.prototypes, variadics: zsys.variadics },
 ]
@@ -29,7 +29,7 @@ export function isExported(name: string): boolean {
 export function bindDeclared(name: string): Callable {
   const found = declaringClass(name)
   const prototype = found?.prototypes[name]
-  if (prototype === undefined) throw missing(name)
+  if (prototype === undefined) throw missingSymbolError(name)
   return bind(name, prototype, found?.variadics?.[name])
 }
 
@@ -38,26 +38,26 @@ export function declarationOf(name: string): Declaration | null {
   const found = declaringClass(name)
   const prototype = found?.prototypes[name]
   if (prototype === undefined) return null
-  return { name, prototype, variadic: found?.variadics?.[name], callbacks: callbacksOf(name) }
+  return { name, prototype, variadic: found?.variadics?.[name], callbacks: callbackIndexesOf(name) }
 }
 
 /** Binds a function, given its prototype in koffi's syntax. */
 export function bind(name: string, prototype: string, kind?: VariadicKind): Callable {
-  if (!isExported(name)) throw missing(name)
-  if (prototype.includes('czmq_pollitem')) pollItem()
-  const declared = withOwnStrings(prototype)
-  const plain = kind ? variadic(name, declared, kind) : (library().handle.func(declared) as Callable)
-  const complete = uninterrupted(name, plain)
-  const callable = callsBack(name) ? withCallbacks(name, complete) : complete
+  if (!isExported(name)) throw missingSymbolError(name)
+  if (prototype.includes('czmq_pollitem')) pollItemType()
+  const declared = withLibraryFreedStrings(prototype)
+  const plain = kind ? bindVariadic(name, declared, kind) : (library().handle.func(declared) as Callable)
+  const complete = withEintrRetry(name, plain)
+  const callable = mayCallBack(name) ? withCallbacks(name, complete) : complete
   rememberAddress(name, callable)
   return callable
 }
 
 function declaringClass(name: string): GeneratedClass | undefined {
   const declares = (each: GeneratedClass) => Object.hasOwn(each.prototypes, name)
-  return common.find(declares) ?? allClasses().find(declares)
+  return commonClasses.find(declares) ?? allClasses().find(declares)
 }
 
-function missing(name: string): CzmqError {
+function missingSymbolError(name: string): CzmqError {
   return new CzmqError('ERR_CZMQ_SYMBOL', `${library().path} has no function ${name}`)
 }

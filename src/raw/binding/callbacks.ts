@@ -4,7 +4,7 @@ import { koffi, type TypeObject } from '../library/koffi.ts'
 import { library } from '../library/library.ts'
 import type { Pointer, PollItem, Ref } from '../types.ts'
 import type { Callable } from './declaration.ts'
-import { pollItem } from './structs.ts'
+import { pollItemType } from './structs.ts'
 
 /**
  * JavaScript functions that C calls. After an exception in a callback, koffi would stop calling JavaScript,
@@ -16,15 +16,15 @@ import { pollItem } from './structs.ts'
  */
 
 type CallbackName = keyof typeof callbackTypes
-type Moment = 'during the call' | 'until destroyed' | 'foreign thread'
+type CallbackLifetime = 'during the call' | 'until destroyed' | 'foreign thread'
 
 /** The addresses of the functions of `C`, so that they can be passed as function pointers. */
 const addresses = new WeakMap<Callable, () => Pointer>()
 /** The trampolines that each C object may call. They are unregistered when the object is destroyed. */
-const registered = new Map<Pointer, bigint[]>()
+const trampolinesByOwner = new Map<Pointer, bigint[]>()
 /** The callback types. They are created on first use in each thread, because koffi's types are per thread. */
-const types = new Map<CallbackName, TypeObject>()
-let thrown: { error: unknown } | undefined
+const koffiTypes = new Map<CallbackName, TypeObject>()
+let pendingException: { error: unknown } | undefined
 
 /** Records how to find the address of a function of `C` in the library. */
 export function rememberAddress(name: string, callable: Callable): void {
@@ -32,29 +32,29 @@ export function rememberAddress(name: string, callable: Callable): void {
 }
 
 /** Records that `callable` has the same C address as `other`. */
-export function sameAddress(callable: Callable, other: Callable): void {
+export function aliasAddress(callable: Callable, other: Callable): void {
   const address = addresses.get(other)
   if (address) addresses.set(callable, address)
 }
 
 /** Returns the indexes of a function's callback parameters. */
-export function callbacksOf(name: string): number[] {
-  return parametersOf(name).map(([index]) => index)
+export function callbackIndexesOf(name: string): number[] {
+  return callbackParametersOf(name).map(([index]) => index)
 }
 
-type CallbackParameter = readonly [index: number, type: CallbackName, moment: Moment]
+type CallbackParameter = readonly [index: number, type: CallbackName, lifetime: CallbackLifetime]
 
-function parametersOf(name: string): readonly CallbackParameter[] {
+function callbackParametersOf(name: string): readonly CallbackParameter[] {
   if (!Object.hasOwn(callbackParameters, name)) return []
   return callbackParameters[name as keyof typeof callbackParameters]
 }
 
 /** The classes whose objects keep callbacks. */
-const KEEP_CALLBACKS = ['zloop_', 'zlist_', 'zlistx_', 'zhash_', 'zhashx_', 'zmq_timers_']
+const CLASSES_WITH_CALLBACKS = ['zloop_', 'zlist_', 'zlistx_', 'zhash_', 'zhashx_', 'zmq_timers_']
 
 /** Whether this function may call JavaScript callbacks, including those registered earlier. */
-export function callsBack(name: string): boolean {
-  return KEEP_CALLBACKS.some((prefix) => name.startsWith(prefix)) || name in callbackParameters
+export function mayCallBack(name: string): boolean {
+  return CLASSES_WITH_CALLBACKS.some((prefix) => name.startsWith(prefix)) || name in callbackParameters
 }
 
 /**
@@ -62,74 +62,74 @@ export function callsBack(name: string): boolean {
  * the wrapper throws the exception after C has returned.
  */
 export function withCallbacks(name: string, call: Callable): Callable {
-  const parameters = parametersOf(name)
+  const parameters = callbackParametersOf(name)
   const destroys = name.endsWith('_destroy')
   return (...args) => {
     const owner = destroys ? (args[0] as Ref<Pointer>)[0] : null
     const transient: bigint[] = []
-    for (const [index, type, moment] of parameters) {
-      args[index] = pointerTo(args[index], type, moment, args[0] as Pointer, transient)
+    for (const [index, type, lifetime] of parameters) {
+      args[index] = toFunctionPointer(args[index], type, lifetime, args[0] as Pointer, transient)
     }
     try {
       return call(...args)
     } finally {
       for (const each of transient) koffi.unregister(each)
-      if (owner) release(owner)
+      if (owner) unregisterCallbacks(owner)
       rethrow()
     }
   }
 }
 
 function rethrow(): void {
-  const failure = thrown
-  thrown = undefined
+  const failure = pendingException
+  pendingException = undefined
   if (failure) throw failure.error
 }
 
-function release(owner: Pointer): void {
-  for (const each of registered.get(owner) ?? []) koffi.unregister(each)
-  registered.delete(owner)
+function unregisterCallbacks(owner: Pointer): void {
+  for (const each of trampolinesByOwner.get(owner) ?? []) koffi.unregister(each)
+  trampolinesByOwner.delete(owner)
 }
 
-function pointerTo(
+function toFunctionPointer(
   value: unknown,
   type: CallbackName,
-  moment: Moment,
+  lifetime: CallbackLifetime,
   owner: Pointer,
   transient: bigint[],
 ): unknown {
   if (typeof value !== 'function') return value
   const address = addresses.get(value as Callable)
   if (address) return address()
-  if (moment === 'foreign thread') {
+  if (lifetime === 'foreign thread') {
     throw invalidType(type, 'a function of C or an address, because another thread calls it', value)
   }
   const pointer = koffi.register(
-    guarded(value as Callable, type),
-    koffi.pointer(prototype(type)),
+    catchExceptions(value as Callable, type),
+    koffi.pointer(koffiTypeOf(type)),
   ) as unknown as bigint
-  if (moment === 'during the call') transient.push(pointer)
-  else registered.set(owner, [...(registered.get(owner) ?? []), pointer])
+  if (lifetime === 'during the call') transient.push(pointer)
+  else trampolinesByOwner.set(owner, [...(trampolinesByOwner.get(owner) ?? []), pointer])
   return pointer
 }
 
-function prototype(name: CallbackName): TypeObject {
+function koffiTypeOf(name: CallbackName): TypeObject {
   const [returns, parameters] = callbackTypes[name]
-  const made = types.get(name) ?? koffi.proto(returns, [...parameters])
-  types.set(name, made)
+  const made = koffiTypes.get(name) ?? koffi.proto(returns, [...parameters])
+  koffiTypes.set(name, made)
   return made
 }
 
-function guarded(callback: Callable, name: CallbackName): Callable {
+function catchExceptions(callback: Callable, name: CallbackName): Callable {
   const failed = callbackTypes[name][0] === 'int' ? -1 : callbackTypes[name][0] === 'void *' ? null : 0
   return (...args) => {
-    if (thrown) return failed
+    if (pendingException) return failed
     try {
-      if (name === 'zloop_fn') args[1] = koffi.decode(args[1], pollItem()) as PollItem
+      if (name === 'zloop_fn') args[1] = koffi.decode(args[1], pollItemType()) as PollItem
       const result: unknown = callback(...args)
       return result ?? (failed === null ? null : 0)
     } catch (error) {
-      thrown = { error }
+      pendingException = { error }
       return failed
     }
   }

@@ -26,13 +26,13 @@ export function retryOnEintr(call: Callable): Callable {
 }
 
 /** Like {@link retryOnEintr}, but only for calls whose last argument makes them non-blocking. */
-function unlessItWaits(call: Callable, mustNotWait: (last: number) => boolean): Callable {
+function retryIfNonBlocking(call: Callable, mustNotWait: (last: number) => boolean): Callable {
   const now = retryOnEintr(call)
   return (...args) => (mustNotWait(args.at(-1) as number) ? now(...args) : call(...args))
 }
 
 /** Functions that never wait, besides `…_recv_nowait`. Regular expressions would take 0.5 ms of the start to compile. */
-const NEVER_WAITS = [
+const NON_BLOCKING_FUNCTIONS = [
   'zmq_bind',
   'zmq_unbind',
   'zmq_connect',
@@ -45,7 +45,7 @@ const NEVER_WAITS = [
   'zsock_disconnect',
 ]
 /** Functions that wait unless their flags, which come last, have `ZMQ_DONTWAIT`. */
-const TAKES_FLAGS = [
+const FUNCTIONS_WITH_FLAGS = [
   'zmq_send',
   'zmq_recv',
   'zmq_msg_send',
@@ -55,15 +55,16 @@ const TAKES_FLAGS = [
   'zmq_recvmsg',
 ]
 /** Functions that wait unless their timeout, which comes last, is 0. */
-const TAKES_TIMEOUT = ['zmq_poll', 'zmq_poller_wait', 'zmq_poller_wait_all']
+const FUNCTIONS_WITH_TIMEOUT = ['zmq_poll', 'zmq_poller_wait', 'zmq_poller_wait_all']
 
 /**
  * Wraps the libczmq or libzmq function with this name so that its non-blocking calls are retried after
  * `EINTR`.
  */
-export function uninterrupted(name: string, call: Callable): Callable {
-  if (NEVER_WAITS.includes(name) || name.endsWith('_recv_nowait')) return retryOnEintr(call)
-  if (TAKES_FLAGS.includes(name)) return unlessItWaits(call, (flags) => (flags & DONTWAIT) !== 0)
-  if (TAKES_TIMEOUT.includes(name)) return unlessItWaits(call, (timeout) => timeout === 0)
+export function withEintrRetry(name: string, call: Callable): Callable {
+  if (NON_BLOCKING_FUNCTIONS.includes(name) || name.endsWith('_recv_nowait')) return retryOnEintr(call)
+  if (FUNCTIONS_WITH_FLAGS.includes(name))
+    return retryIfNonBlocking(call, (flags) => (flags & DONTWAIT) !== 0)
+  if (FUNCTIONS_WITH_TIMEOUT.includes(name)) return retryIfNonBlocking(call, (timeout) => timeout === 0)
   return call
 }

@@ -45,8 +45,8 @@ export function libcPrototype(name: string): string | null {
 
 /** Binds a function of the C library. */
 export function bindLibc(name: keyof LibcFunctions): Callable {
-  const { c } = library()
-  if (!platform.isWindows) return c.func(prototypes[name]) as Callable
+  const { libc } = library()
+  if (!platform.isWindows) return libc.func(prototypes[name]) as Callable
   if (name === 'getsockopt') return koffi.load('ws2_32.dll').func(prototypes[name]) as Callable
-  return c.func(prototypes[name].replace('fdopen', '_fdopen')) as Callable
+  return libc.func(prototypes[name].replace('fdopen', '_fdopen')) as Callable
 }

@@ -11,7 +11,7 @@ export function readPointer(cell: BigUint64Array): Pointer | null {
 }
 
 /** Copies a fresh NUL-terminated string, and frees the original. */
-export function freeString(pointer: Pointer): string {
+export function copyAndFreeString(pointer: Pointer): string {
   const text = koffi.decode(pointer, 'char', -1) as string
   free(pointer)
   return text
@@ -37,24 +37,24 @@ interface Heap {
   free: (pointer: Pointer) => void
 }
 
-let ownHeap: Heap | undefined
+let cachedHeap: Heap | undefined
 
 /** Returns libczmq's heap. On Windows, koffi uses a different heap. */
 function heap(): Heap {
-  ownHeap ??= platform.isWindows ? heapOfLibrary() : { allocate: allocateByKoffi, free: koffi.free }
-  return ownHeap
+  cachedHeap ??= platform.isWindows ? heapOfLibrary() : { allocate: allocateWithKoffi, free: koffi.free }
+  return cachedHeap
 }
 
-function allocateByKoffi(size: number): Pointer {
+function allocateWithKoffi(size: number): Pointer {
   return koffi.alloc('uint8_t', size) as unknown as Pointer
 }
 
 function heapOfLibrary(): Heap {
-  const { c } = library()
-  const allocate = c.func('void *calloc(size_t, size_t)')
+  const { libc } = library()
+  const allocate = libc.func('void *calloc(size_t, size_t)')
   return {
     allocate: (size) => allocate(1, size) as Pointer,
-    free: c.func('void free(void *)') as Heap['free'],
+    free: libc.func('void free(void *)') as Heap['free'],
   }
 }
 
@@ -69,7 +69,7 @@ export function copyBytes(pointer: Pointer, size: number): Buffer {
 
 /** Copies `size` bytes of C memory to the start of `target`. The caller has checked that they fit. */
 export function copyBytesInto(target: Uint8Array, pointer: Pointer, size: number): void {
-  memcpy ??= library().c.func('void * memcpy(void * to, void * from, size_t size)') as Callable
+  memcpy ??= library().libc.func('void * memcpy(void * to, void * from, size_t size)') as Callable
   memcpy(target, pointer, size)
 }
 

@@ -2,18 +2,18 @@ import { platform } from '../../common/platform.ts'
 import { koffi, type TypeObject } from '../library/koffi.ts'
 import { library } from '../library/library.ts'
 
-let item: TypeObject | undefined
+let cachedPollItemType: TypeObject | undefined
 
 /**
  * Returns the type `zmq_pollitem_t`. Prototypes refer to it by name, and koffi's names are global within a
  * thread. If another copy of this package has already defined the type, its identical definition is used.
  */
-export function pollItem(): TypeObject {
-  item ??= define()
-  return item
+export function pollItemType(): TypeObject {
+  cachedPollItemType ??= definePollItemType()
+  return cachedPollItemType
 }
 
-function define(): TypeObject {
+function definePollItemType(): TypeObject {
   try {
     const fd = platform.isWindows ? 'uintptr_t' : 'int'
     return koffi.struct('czmq_pollitem', { socket: 'void *', fd, events: 'short', revents: 'short' })
@@ -22,22 +22,22 @@ function define(): TypeObject {
   }
 }
 
-let isDefined = false
+let isStringTypeDefined = false
 
 /**
  * Rewrites a prototype so that libczmq's C library frees the fresh string that it returns. koffi's `str!`
  * uses koffi's C library, which is a different one on Windows.
  */
-export function withOwnStrings(prototype: string): string {
+export function withLibraryFreedStrings(prototype: string): string {
   if (!platform.isWindows || !prototype.startsWith('str!')) return prototype
-  if (!isDefined) defineString()
+  if (!isStringTypeDefined) defineStringType()
   return prototype.replace('str!', 'czmq_string')
 }
 
-function defineString(): void {
-  isDefined = true
+function defineStringType(): void {
+  isStringTypeDefined = true
   try {
-    koffi.disposable('czmq_string', 'str', library().c.func('void free(void *)'))
+    koffi.disposable('czmq_string', 'str', library().libc.func('void free(void *)'))
   } catch {
     // Another copy of this package has defined it in this thread
   }

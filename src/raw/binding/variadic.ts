@@ -3,8 +3,8 @@ import { koffi } from '../library/koffi.ts'
 import { library } from '../library/library.ts'
 import type { Pointer, Ref, Variadic } from '../types.ts'
 import type { Callable, VariadicKind } from './declaration.ts'
-import { free, freeString, readPointer } from './memory.ts'
-import { checkPairs } from './parameters.ts'
+import { copyAndFreeString, free, readPointer } from './memory.ts'
+import { checkVariadicPairs } from './parameters.ts'
 
 /**
  * Variadic arguments. koffi needs the type of each argument. A printf format or a picture gives the types; a
@@ -12,20 +12,20 @@ import { checkPairs } from './parameters.ts'
  * is `%n`, because both would corrupt memory.
  */
 
-type Pairs = unknown[]
+type TypeValuePairs = unknown[]
 
 /** Binds a variadic function. The wrapper takes the same arguments as C, and passes their types to koffi. */
-export function variadic(name: string, prototype: string, kind: VariadicKind): Callable {
+export function bindVariadic(name: string, prototype: string, kind: VariadicKind): Callable {
   const plain = library().handle.func(prototype) as unknown as Callable
   const fixed = prototype.slice(prototype.indexOf('(')).split(',').length - 1
   const call: Callable = (...args) => {
-    checkPairs(args.slice(fixed))
+    checkVariadicPairs(args.slice(fixed))
     return plain(...args)
   }
-  return CALLERS[kind](call, fixed, name)
+  return WRAPPERS_BY_KIND[kind](call, fixed, name)
 }
 
-const CALLERS: Record<VariadicKind, (call: Callable, fixed: number, name: string) => Callable> = {
+const WRAPPERS_BY_KIND: Record<VariadicKind, (call: Callable, fixed: number, name: string) => Callable> = {
   format:
     (call, fixed, name) =>
     (...args) => {
@@ -35,39 +35,39 @@ const CALLERS: Record<VariadicKind, (call: Callable, fixed: number, name: string
   strings:
     (call, fixed) =>
     (...args) =>
-      call(...args.slice(0, fixed), ...terminated('const char *', args.slice(fixed))),
+      call(...args.slice(0, fixed), ...nullTerminatedPairs('const char *', args.slice(fixed))),
   pointers:
     (call, fixed) =>
     (...args) =>
-      call(...args.slice(0, fixed), ...terminated('void *', args.slice(fixed))),
-  'string-refs': (call, fixed) => references(call, fixed, freeString),
-  matches: (call, fixed) => references(call, fixed, readString),
+      call(...args.slice(0, fixed), ...nullTerminatedPairs('void *', args.slice(fixed))),
+  'string-refs': (call, fixed) => withOutputReferences(call, fixed, copyAndFreeString),
+  matches: (call, fixed) => withOutputReferences(call, fixed, readString),
   send:
     (call) =>
     (self, picture: unknown, ...args) =>
-      call(self, picture, ...sendPairs(picture, args, SEND)),
+      call(self, picture, ...picturePairs(picture, args, SEND_PICTURE_TYPES)),
   bsend:
     (call) =>
     (self, picture: unknown, ...args) =>
-      call(self, picture, ...sendPairs(picture, args, BSEND)),
+      call(self, picture, ...picturePairs(picture, args, BSEND_PICTURE_TYPES)),
   recv:
     (call) =>
     (self, picture: unknown, ...args) =>
-      receive(call, self, picture, args, RECV),
+      receivePicture(call, self, picture, args, RECV_PICTURE_SLOTS),
   brecv:
     (call) =>
     (self, picture: unknown, ...args) =>
-      receive(call, self, picture, args, BRECV),
+      receivePicture(call, self, picture, args, BRECV_PICTURE_SLOTS),
 }
 
 /** Ends a list with the NULL that C needs. The caller may pass that NULL or omit it. */
-function terminated(type: string, args: unknown[]): Pairs {
+function nullTerminatedPairs(type: string, args: unknown[]): TypeValuePairs {
   const end = args.indexOf(null)
   const given = end < 0 ? args : args.slice(0, end)
   return [...given.flatMap((each) => [type, each]), 'void *', null]
 }
 
-const SIGNED: Record<string, string> = {
+const SIGNED_TYPES: Record<string, string> = {
   '': 'int',
   hh: 'int',
   h: 'int',
@@ -77,7 +77,7 @@ const SIGNED: Record<string, string> = {
   j: 'int64_t',
   t: 'int64_t',
 }
-const UNSIGNED: Record<string, string> = {
+const UNSIGNED_TYPES: Record<string, string> = {
   '': 'unsigned int',
   hh: 'unsigned int',
   h: 'unsigned int',
@@ -87,15 +87,15 @@ const UNSIGNED: Record<string, string> = {
   j: 'uint64_t',
   t: 'uint64_t',
 }
-const FLOATING: Record<string, string> = { '': 'double', l: 'double' }
+const FLOAT_TYPES: Record<string, string> = { '': 'double', l: 'double' }
 /** The conversions that allow no length modifier, with which C would read wide characters. */
-const PLAIN: Record<string, string> = { c: 'int', s: 'const char *', p: 'void *' }
+const TYPES_WITHOUT_MODIFIER: Record<string, string> = { c: 'int', s: 'const char *', p: 'void *' }
 
 /**
  * Derives the types of printf arguments from the format. Refuses `%n`, and a format that does not match its
  * arguments, with which C would read the stack.
  */
-function formatPairs(name: string, format: unknown, args: unknown[]): Pairs {
+function formatPairs(name: string, format: unknown, args: unknown[]): TypeValuePairs {
   if (format === null && args.length === 0) return []
   if (typeof format !== 'string') throw invalidType('format', 'a string', format)
   const types: string[] = []
@@ -103,7 +103,7 @@ function formatPairs(name: string, format: unknown, args: unknown[]): Pairs {
     if (match[5] === '%') continue
     if (match[2] === '*') types.push('int')
     if (match[3] === '*') types.push('int')
-    types.push(conversion(match[4] ?? '', match[5] ?? ''))
+    types.push(requireConversionType(match[4] ?? '', match[5] ?? ''))
   }
   if (types.length !== args.length) {
     throw invalidValue(
@@ -114,27 +114,35 @@ function formatPairs(name: string, format: unknown, args: unknown[]): Pairs {
   return types.flatMap((type, index) => [type, args[index]])
 }
 
-function conversion(length: string, letter: string): string {
-  const type = typesOf(length, letter)
+function requireConversionType(length: string, letter: string): string {
+  const type = conversionType(length, letter)
   if (type !== undefined) return type
   throw invalidValue('format', `has a conversion that is not allowed here: %${length}${letter}`)
 }
 
-function typesOf(length: string, letter: string): string | undefined {
-  if (/^[di]$/.test(letter)) return SIGNED[length]
-  if (/^[uxXo]$/.test(letter)) return UNSIGNED[length]
-  if (/^[eEfFgGaA]$/.test(letter)) return FLOATING[length]
-  return length === '' ? PLAIN[letter] : undefined
+function conversionType(length: string, letter: string): string | undefined {
+  if (/^[di]$/.test(letter)) return SIGNED_TYPES[length]
+  if (/^[uxXo]$/.test(letter)) return UNSIGNED_TYPES[length]
+  if (/^[eEfFgGaA]$/.test(letter)) return FLOAT_TYPES[length]
+  return length === '' ? TYPES_WITHOUT_MODIFIER[letter] : undefined
 }
 
-function references(call: Callable, fixed: number, read: (pointer: Pointer) => string | null): Callable {
+function withOutputReferences(
+  call: Callable,
+  fixed: number,
+  read: (pointer: Pointer) => string | null,
+): Callable {
   return (...args) => {
     const first = fixed - 1
     const refs = args.slice(first).filter((each) => each !== null) as Ref<string>[]
     for (const each of refs) checkReference(each)
     const cells = refs.map(() => new BigUint64Array(1))
     const [head, ...rest] = cells
-    const result = call(...args.slice(0, first), head ?? null, ...terminated('void *', rest)) as number
+    const result = call(
+      ...args.slice(0, first),
+      head ?? null,
+      ...nullTerminatedPairs('void *', rest),
+    ) as number
     refs.forEach((ref, index) => {
       const pointer = readPointer(cells[index] as BigUint64Array)
       ref[0] = pointer === null ? null : read(pointer)
@@ -152,7 +160,7 @@ function readString(pointer: Pointer): string | null {
   return koffi.decode(pointer, 'char', -1) as string
 }
 
-const SEND: Record<string, string[]> = {
+const SEND_PICTURE_TYPES: Record<string, string[]> = {
   i: ['int'],
   1: ['int'],
   2: ['int'],
@@ -170,7 +178,7 @@ const SEND: Record<string, string[]> = {
   m: ['void *'],
   z: [],
 }
-const BSEND: Record<string, string[]> = {
+const BSEND_PICTURE_TYPES: Record<string, string[]> = {
   1: ['int'],
   2: ['int'],
   4: ['uint32_t'],
@@ -184,9 +192,9 @@ const BSEND: Record<string, string[]> = {
   p: ['void *'],
 }
 
-function sendPairs(picture: unknown, args: Variadic[], letters: Record<string, string[]>): Pairs {
+function picturePairs(picture: unknown, args: Variadic[], letters: Record<string, string[]>): TypeValuePairs {
   const types = pictureLetters(picture, letters).flatMap((letter) => letters[letter] ?? [])
-  if (types.length !== args.length) throw pictureCount(picture, types.length, args.length)
+  if (types.length !== args.length) throw argumentCountError(picture, types.length, args.length)
   return types.flatMap((type, index) => [type, args[index]])
 }
 
@@ -198,70 +206,80 @@ function pictureLetters(picture: unknown, letters: object): string[] {
   return [...picture]
 }
 
-function pictureCount(picture: unknown, wanted: number, got: number): TypeError {
+function argumentCountError(picture: unknown, wanted: number, got: number): TypeError {
   return invalidValue('picture', `'${String(picture)}' wants ${wanted} arguments and got ${got}`)
 }
 
 /** The memory into which C writes one value of a picture, and the function that reads the value. */
-interface Slot {
+interface OutputSlot {
   /** How many arguments the letter takes: `b` takes the bytes and their size. */
-  arguments: number
-  cells: () => NodeJS.TypedArray[]
+  argumentCount: number
+  allocateCells: () => NodeJS.TypedArray[]
   read: (cells: NodeJS.TypedArray[]) => unknown[]
 }
 
-const number = (cell: () => Int32Array | Uint8Array | Uint16Array | Uint32Array): Slot => ({
-  arguments: 1,
-  cells: () => [cell()],
+const numberSlot = (cell: () => Int32Array | Uint8Array | Uint16Array | Uint32Array): OutputSlot => ({
+  argumentCount: 1,
+  allocateCells: () => [cell()],
   read: ([value]) => [value?.[0]],
 })
-const pointer: Slot = {
-  arguments: 1,
-  cells: () => [new BigUint64Array(1)],
+const pointerSlot: OutputSlot = {
+  argumentCount: 1,
+  allocateCells: () => [new BigUint64Array(1)],
   read: ([cell]) => [readPointer(cell as BigUint64Array)],
 }
-const word: Slot = { arguments: 1, cells: () => [new BigUint64Array(1)], read: ([cell]) => [cell?.[0]] }
-const freshString: Slot = { ...pointer, read: ([cell]) => [textOf(cell as BigUint64Array, freeString)] }
-const borrowedString: Slot = { ...pointer, read: ([cell]) => [textOf(cell as BigUint64Array, readString)] }
-const bytes: Slot = {
-  arguments: 2,
-  cells: () => [new BigUint64Array(1), new BigUint64Array(1)],
+const uint64Slot: OutputSlot = {
+  argumentCount: 1,
+  allocateCells: () => [new BigUint64Array(1)],
+  read: ([cell]) => [cell?.[0]],
+}
+const freshStringSlot: OutputSlot = {
+  ...pointerSlot,
+  read: ([cell]) => [textOf(cell as BigUint64Array, copyAndFreeString)],
+}
+const borrowedStringSlot: OutputSlot = {
+  ...pointerSlot,
+  read: ([cell]) => [textOf(cell as BigUint64Array, readString)],
+}
+const bytesSlot: OutputSlot = {
+  argumentCount: 2,
+  allocateCells: () => [new BigUint64Array(1), new BigUint64Array(1)],
   read: ([data, size]) => {
     const length = Number(size?.[0] ?? 0)
     const from = readPointer(data as BigUint64Array)
-    return [from === null ? null : freeBytes(from, length), length]
+    return [from === null ? null : copyAndFreeBytes(from, length), length]
   },
 }
-const RECV: Record<string, Slot> = {
-  i: number(() => new Int32Array(1)),
-  1: number(() => new Uint8Array(1)),
-  2: number(() => new Uint16Array(1)),
-  4: number(() => new Uint32Array(1)),
-  8: word,
-  u: number(() => new Uint32Array(1)),
-  s: freshString,
-  b: bytes,
-  c: pointer,
-  f: pointer,
-  h: pointer,
-  l: pointer,
-  U: pointer,
-  p: pointer,
-  m: pointer,
-  z: { arguments: 0, cells: () => [], read: () => [] },
+const RECV_PICTURE_SLOTS: Record<string, OutputSlot> = {
+  i: numberSlot(() => new Int32Array(1)),
+  1: numberSlot(() => new Uint8Array(1)),
+  2: numberSlot(() => new Uint16Array(1)),
+  4: numberSlot(() => new Uint32Array(1)),
+  8: uint64Slot,
+  u: numberSlot(() => new Uint32Array(1)),
+  s: freshStringSlot,
+  b: bytesSlot,
+  c: pointerSlot,
+  f: pointerSlot,
+  h: pointerSlot,
+  l: pointerSlot,
+  U: pointerSlot,
+  p: pointerSlot,
+  m: pointerSlot,
+  z: { argumentCount: 0, allocateCells: () => [], read: () => [] },
 }
-const BRECV: Record<string, Slot> = {
-  1: RECV[1] as Slot,
-  2: RECV[2] as Slot,
-  4: RECV[4] as Slot,
-  8: word,
-  s: borrowedString,
-  S: freshString,
-  c: pointer,
-  f: pointer,
-  u: pointer,
-  m: pointer,
-  p: pointer,
+const BRECV_PICTURE_SLOTS: Record<string, OutputSlot> = {
+  1: RECV_PICTURE_SLOTS[1] as OutputSlot,
+  2: RECV_PICTURE_SLOTS[2] as OutputSlot,
+  4: RECV_PICTURE_SLOTS[4] as OutputSlot,
+  8: uint64Slot,
+  s: borrowedStringSlot,
+  S: freshStringSlot,
+  c: pointerSlot,
+  f: pointerSlot,
+  u: pointerSlot,
+  m: pointerSlot,
+  p: pointerSlot,
 }
 
 function textOf(cell: BigUint64Array, read: (pointer: Pointer) => string | null): string | null {
@@ -269,25 +287,25 @@ function textOf(cell: BigUint64Array, read: (pointer: Pointer) => string | null)
   return from === null ? null : read(from)
 }
 
-function freeBytes(from: Pointer, length: number): Buffer {
+function copyAndFreeBytes(from: Pointer, length: number): Buffer {
   const copy = Buffer.from(koffi.decode(from, 'uint8_t', length) as Uint8Array)
   free(from)
   return copy
 }
 
 /** Passes C a cell for each value. If the call succeeds, moves the values into the caller's references. */
-function receive(
+function receivePicture(
   call: Callable,
   self: unknown,
   picture: unknown,
   args: unknown[],
-  letters: Record<string, Slot>,
+  letters: Record<string, OutputSlot>,
 ): number {
-  const slots = pictureLetters(picture, letters).map((letter) => letters[letter] as Slot)
-  const wanted = slots.reduce((sum, slot) => sum + slot.arguments, 0)
-  if (wanted !== args.length) throw pictureCount(picture, wanted, args.length)
+  const slots = pictureLetters(picture, letters).map((letter) => letters[letter] as OutputSlot)
+  const wanted = slots.reduce((sum, slot) => sum + slot.argumentCount, 0)
+  if (wanted !== args.length) throw argumentCountError(picture, wanted, args.length)
   for (const each of args) if (each !== null) checkReference(each)
-  const cells = slots.map((slot) => slot.cells())
+  const cells = slots.map((slot) => slot.allocateCells())
   const result = call(self, picture, ...cells.flat().flatMap((cell) => ['void *', cell])) as number
   if (result !== 0) return result
   slots

@@ -5,7 +5,7 @@ export interface CompatFunction {
   /** The koffi prototype, used if the library exports the function. */
   prototype: string
   /** Always use `compose`, even if the library exports the function: for example, if koffi cannot call it. */
-  isOurs?: true
+  alwaysCompose?: true
   variadic?: VariadicKind
   /** The implementation to use if the library does not export the function. */
   compose: Callable

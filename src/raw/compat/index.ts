@@ -34,9 +34,9 @@ export interface ComposedFunctions
     VaListFunctions {}
 
 /** Functions of libzmq, `zsock` and `zsys` are not composed, except those with a `va_list`. */
-const NATIVE = ['zmq_', 'zsock_', 'zsys_']
+const NATIVE_PREFIXES = ['zmq_', 'zsock_', 'zsys_']
 /** The compatibility functions that asynchronous sockets need. */
-const common: Record<string, CompatFunction> = { ...zctx, ...zsocket, ...vaLists }
+const commonCompositions: Record<string, CompatFunction> = { ...zctx, ...zsocket, ...vaLists }
 
 /** Whether `C` has its own implementation of this function, for a library that does not export it. */
 export function isComposed(name: string): boolean {
@@ -50,8 +50,9 @@ export function composedNames(): string[] {
 
 /** Returns the compatibility function with this name, or null. */
 export function compositionOf(name: string): CompatFunction | null {
-  const isCommon = Object.hasOwn(common, name) || NATIVE.some((prefix) => name.startsWith(prefix))
-  const compositions = isCommon ? common : allCompositions()
+  const isCommon =
+    Object.hasOwn(commonCompositions, name) || NATIVE_PREFIXES.some((prefix) => name.startsWith(prefix))
+  const compositions = isCommon ? commonCompositions : allCompositions()
   return Object.hasOwn(compositions, name) ? (compositions[name] ?? null) : null
 }
 
@@ -59,6 +60,6 @@ export function compositionOf(name: string): CompatFunction | null {
  * Returns the library's function if the library exports it (CZMQ 2 and 3), otherwise this package's version.
  */
 export function bindComposed(name: string): Callable {
-  const { prototype, variadic, isOurs, compose } = compositionOf(name) as CompatFunction
-  return !isOurs && isExported(name) ? bind(name, prototype, variadic) : compose
+  const { prototype, variadic, alwaysCompose, compose } = compositionOf(name) as CompatFunction
+  return !alwaysCompose && isExported(name) ? bind(name, prototype, variadic) : compose
 }

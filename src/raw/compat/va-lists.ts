@@ -13,30 +13,30 @@ export interface VaListFunctions {
   zsys_vprintf(format: string, argptr: Variadic[]): string | null
 }
 
-const bound = new Map<string, Callable>()
+const boundFunctions = new Map<string, Callable>()
 
-function native(name: string): Callable {
-  const found = bound.get(name) ?? bindDeclared(name)
-  bound.set(name, found)
+function nativeFunction(name: string): Callable {
+  const found = boundFunctions.get(name) ?? bindDeclared(name)
+  boundFunctions.set(name, found)
   return found
 }
 
 export const vaLists: Record<keyof VaListFunctions, CompatFunction> = {
   zsock_vsend: {
     prototype: 'int zsock_vsend(void * self, const char * picture, va_list argptr)',
-    isOurs: true,
+    alwaysCompose: true,
     compose: (self: Pointer, picture: string, args: Variadic[]) =>
-      native('zsock_send')(self, picture, ...args),
+      nativeFunction('zsock_send')(self, picture, ...args),
   },
   zsock_vrecv: {
     prototype: 'int zsock_vrecv(void * self, const char * picture, va_list argptr)',
-    isOurs: true,
+    alwaysCompose: true,
     compose: (self: Pointer, picture: string, args: Variadic[]) =>
-      native('zsock_recv')(self, picture, ...args),
+      nativeFunction('zsock_recv')(self, picture, ...args),
   },
   zsys_vprintf: {
     prototype: 'str! zsys_vprintf(const char * format, va_list argptr)',
-    isOurs: true,
-    compose: (format: string, args: Variadic[]) => native('zsys_sprintf')(format, ...args),
+    alwaysCompose: true,
+    compose: (format: string, args: Variadic[]) => nativeFunction('zsys_sprintf')(format, ...args),
   },
 }

@@ -3,8 +3,8 @@ import { setErrno } from '../library/errno.ts'
 import { type AgentLink, openAgent, type ZapAgent } from '../threads/zap-agent.ts'
 import { cast, type Pointer, type Ref, type Variadic } from '../types.ts'
 import type { CompatFunction } from './composition.ts'
-import { contextOf, start } from './zctx.ts'
-import { formatted } from './zsocket.ts'
+import { contextOf, startContext } from './zctx.ts'
+import { formatString } from './zsocket.ts'
 
 /** Authentication of CZMQ 2: one agent per context decides which peers may connect to its sockets. */
 export interface ZauthCompatFunctions {
@@ -38,12 +38,12 @@ export interface ZauthCompatFunctions {
 interface Authentication {
   readonly agent: ZapAgent
   /** Cancels the cleanup that would run when the context is destroyed. */
-  readonly forget: () => void
+  readonly cancelCleanup: () => void
 }
 
 const EMFILE = 24
 const ALL_DOMAINS = '*'
-const ANY = '*'
+const ALLOW_ANY = '*'
 /** Indexed by the `zauth_t *`, which is the address of a small placeholder allocation. */
 const authentications = new Map<Pointer, Authentication>()
 
@@ -61,34 +61,34 @@ function authenticationOf(self: Pointer): Authentication {
 /** As `zauth_new`, with a link to its agent. */
 export function newZauth(ctx: Pointer, link: AgentLink | null = null): Pointer<'zauth_t'> | null {
   const context = contextOf(ctx)
-  const underlying = start(context)
+  const underlying = startContext(context)
   const agent = underlying ? openAgent(underlying, link) : EMFILE
   if (typeof agent === 'number') {
     setErrno(agent)
     return null
   }
   const self = cast<'zauth_t'>(allocate(16))
-  const ending = () => end(self)
-  context.agents.add(ending)
-  authentications.set(self, { agent, forget: () => context.agents.delete(ending) })
+  const ending = () => destroyZauth(self)
+  context.agentCleanups.add(ending)
+  authentications.set(self, { agent, cancelCleanup: () => context.agentCleanups.delete(ending) })
   return self
 }
 
-function end(self: Pointer): void {
-  const { agent } = dismiss(self)
+function destroyZauth(self: Pointer): void {
+  const { agent } = unregister(self)
   agent.close()
 }
 
 /** Ends an authentication without waiting, because the garbage collector must not block the program. */
 export function abandonZauth(self: Pointer): void {
-  const { agent } = dismiss(self)
+  const { agent } = unregister(self)
   agent.abandon()
 }
 
-function dismiss(self: Pointer): Authentication {
+function unregister(self: Pointer): Authentication {
   const found = authenticationOf(self)
   authentications.delete(self)
-  found.forget()
+  found.cancelCleanup()
   free(self)
   return found
 }
@@ -97,47 +97,51 @@ function dismiss(self: Pointer): Authentication {
  * Declares a function that never uses the library's version, because a second authenticator would abort the
  * process there.
  */
-function ours(prototype: string): Pick<CompatFunction, 'prototype' | 'isOurs'> {
-  return { prototype, isOurs: true }
+function alwaysComposed(prototype: string): Pick<CompatFunction, 'prototype' | 'alwaysCompose'> {
+  return { prototype, alwaysCompose: true }
 }
 
 export const zauth: Record<keyof ZauthCompatFunctions, CompatFunction> = {
-  zauth_new: { ...ours('void * zauth_new(void * ctx)'), compose: (ctx: Pointer) => newZauth(ctx) },
+  zauth_new: { ...alwaysComposed('void * zauth_new(void * ctx)'), compose: (ctx: Pointer) => newZauth(ctx) },
   zauth_destroy: {
-    ...ours('void zauth_destroy(_Inout_ void ** self_p)'),
+    ...alwaysComposed('void zauth_destroy(_Inout_ void ** self_p)'),
     compose: (ref: Ref<Pointer<'zauth_t'>>) => {
       const self = ref[0]
       ref[0] = null
-      if (self) end(self)
+      if (self) destroyZauth(self)
     },
   },
   zauth_allow: {
-    ...ours('void zauth_allow(void * self, const char * address)'),
-    compose: (self: Pointer, address: string) => agentOf(self).order({ do: 'allow', address }),
+    ...alwaysComposed('void zauth_allow(void * self, const char * address)'),
+    compose: (self: Pointer, address: string) => agentOf(self).execute({ do: 'allow', address }),
   },
   zauth_deny: {
-    ...ours('void zauth_deny(void * self, const char * address)'),
-    compose: (self: Pointer, address: string) => agentOf(self).order({ do: 'deny', address }),
+    ...alwaysComposed('void zauth_deny(void * self, const char * address)'),
+    compose: (self: Pointer, address: string) => agentOf(self).execute({ do: 'deny', address }),
   },
   zauth_configure_plain: {
-    ...ours('void zauth_configure_plain(void * self, const char * null_domain, const char * filename, ...)'),
+    ...alwaysComposed(
+      'void zauth_configure_plain(void * self, const char * null_domain, const char * filename, ...)',
+    ),
     variadic: 'format',
     compose: (self: Pointer, _domain: string, filename: string, ...args: Variadic[]) => {
-      const source = { file: formatted(filename, args), refuseExposed: false }
-      agentOf(self).order({ do: 'plain', domain: ALL_DOMAINS, source })
+      const source = { file: formatString(filename, args), refuseExposed: false }
+      agentOf(self).execute({ do: 'plain', domain: ALL_DOMAINS, source })
     },
   },
   zauth_configure_curve: {
-    ...ours('void zauth_configure_curve(void * self, const char * null_domain, const char * location, ...)'),
+    ...alwaysComposed(
+      'void zauth_configure_curve(void * self, const char * null_domain, const char * location, ...)',
+    ),
     variadic: 'format',
     compose: (self: Pointer, _domain: string, location: string, ...args: Variadic[]) => {
-      const directory = formatted(location, args)
-      const source = directory === ANY ? 'any' : { directory }
-      agentOf(self).order({ do: 'curve', domain: ALL_DOMAINS, source })
+      const directory = formatString(location, args)
+      const source = directory === ALLOW_ANY ? 'any' : { directory }
+      agentOf(self).execute({ do: 'curve', domain: ALL_DOMAINS, source })
     },
   },
   zauth_set_verbose: {
-    ...ours('void zauth_set_verbose(void * self, bool verbose)'),
-    compose: (self: Pointer, verbose: boolean) => agentOf(self).order({ do: 'verbose', verbose }),
+    ...alwaysComposed('void zauth_set_verbose(void * self, bool verbose)'),
+    compose: (self: Pointer, verbose: boolean) => agentOf(self).execute({ do: 'verbose', verbose }),
   },
 }

@@ -3,12 +3,12 @@ import { platform } from '../../common/platform.ts'
 import type { Callable } from '../binding/declaration.ts'
 import { native } from '../binding/native.ts'
 import * as zmq from '../generated/constants.ts'
-import { moreFollows, receiveBytes, receiveText, sendBytes } from '../io/messages.ts'
+import { hasMoreFrames, receiveBytes, receiveText, sendBytes } from '../io/messages.ts'
 import { lastErrno } from '../library/errno.ts'
 import { koffi } from '../library/koffi.ts'
-import { hasRoomFor } from '../system/headroom.ts'
+import { hasRoomForContext } from '../system/headroom.ts'
 import { joinWithin, runJoinable } from '../system/native-threads.ts'
-import { keepActor } from '../threads/worker-cleanup.ts'
+import { trackActor } from '../threads/worker-cleanup.ts'
 import type { Pointer } from '../types.ts'
 import { type ActorContext, newActorContext } from './zbeacon-context.ts'
 
@@ -36,18 +36,18 @@ export interface Actor {
   readonly thread: bigint
   readonly context: ActorContext
   /** Cancels the cleanup that would stop the actor when this thread ends. */
-  readonly forget: () => void
+  readonly cancelCleanup: () => void
 }
 
 /** The timeout in milliseconds for steps that an actor normally completes at once. */
-const PATIENCE = 5000
+const TIMEOUT_MS = 5000
 
-let refusal = 0
+let headroomErrno = 0
 
 /** Whether the system can provide the descriptors and threads for two actors. If not, errno is set. */
 export function hasRoomForActors(): boolean {
-  const hasRoom = hasRoomFor(5)
-  refusal = hasRoom ? 0 : lastErrno()
+  const hasRoom = hasRoomForContext(5)
+  headroomErrno = hasRoom ? 0 : lastErrno()
   return hasRoom
 }
 
@@ -55,8 +55,8 @@ export function hasRoomForActors(): boolean {
  * Returns the errno of the last {@link hasRoomForActors}, or 0. A new check could succeed, because resources
  * may have been released since.
  */
-export function lastRefusal(): number {
-  return refusal
+export function lastHeadroomErrno(): number {
+  return headroomErrno
 }
 
 /**
@@ -70,15 +70,20 @@ export function startActor(port: number): { actor: Actor; hostname: string } | n
     closeAll(sockets)
     return null
   }
-  const actor = { ...sockets, thread, forget: keep(sockets, thread) }
+  const actor = { ...sockets, thread, cancelCleanup: trackForThreadEnd(sockets, thread) }
   const hostname = configure(actor, port)
   if (hostname) return { actor, hostname }
   stopActor(actor)
   return null
 }
 
-function keep({ pipe, control, output, context: { context } }: Sockets, thread: bigint): () => void {
-  return context === null ? () => undefined : keepActor({ context, thread, sockets: [output, control, pipe] })
+function trackForThreadEnd(
+  { pipe, control, output, context: { context } }: Sockets,
+  thread: bigint,
+): () => void {
+  return context === null
+    ? () => undefined
+    : trackActor({ context, thread, sockets: [output, control, pipe] })
 }
 
 /**
@@ -86,10 +91,10 @@ function keep({ pipe, control, output, context: { context } }: Sockets, thread: 
  * is no interface or the port is in use.
  */
 function configure({ output, control }: Actor, port: number): string | null {
-  const started = uninterrupted(() => receiveBytes(output, 0)) !== null
-  if (!started || !command({ control }, 'CONFIGURE', String(port))) return null
-  const hostname = uninterrupted(() => receiveText(output, 0))
-  set(output, zmq.RCVTIMEO, -1)
+  const started = receiveWithRetry(() => receiveBytes(output, 0)) !== null
+  if (!started || !sendCommand({ control }, 'CONFIGURE', String(port))) return null
+  const hostname = receiveWithRetry(() => receiveText(output, 0))
+  setIntegerOption(output, zmq.RCVTIMEO, -1)
   return hostname
 }
 
@@ -98,14 +103,14 @@ const EINTR = 4
 /**
  * Retries a receive after `EINTR`. The wait is so short that even a signal with a listener need not end it.
  */
-function uninterrupted<Result>(receive: () => Result | null): Result | null {
+function receiveWithRetry<Result>(receive: () => Result | null): Result | null {
   let result: Result | null
   do result = receive()
   while (result === null && lastErrno() === EINTR)
   return result
 }
 
-type Sockets = Omit<Actor, 'thread' | 'forget'>
+type Sockets = Omit<Actor, 'thread' | 'cancelCleanup'>
 
 /** Creates and connects the actor's sockets; returns null if too many sockets are open. */
 function connectedSockets(): Sockets | null {
@@ -128,29 +133,32 @@ function connectedSockets(): Sockets | null {
  */
 function connect({ pipe, control, output }: Sockets): void {
   const endpoint = `inproc://zbeacon-${randomUUID()}`
-  for (const each of [pipe, control, output]) set(each, zmq.LINGER, 0)
-  set(pipe, zmq.SNDHWM, 1)
-  set(pipe, zmq.SNDTIMEO, 0)
-  set(control, zmq.RCVHWM, 1)
-  set(control, zmq.SNDTIMEO, PATIENCE)
-  set(output, zmq.RCVTIMEO, PATIENCE)
+  for (const each of [pipe, control, output]) setIntegerOption(each, zmq.LINGER, 0)
+  setIntegerOption(pipe, zmq.SNDHWM, 1)
+  setIntegerOption(pipe, zmq.SNDTIMEO, 0)
+  setIntegerOption(control, zmq.RCVHWM, 1)
+  setIntegerOption(control, zmq.SNDTIMEO, TIMEOUT_MS)
+  setIntegerOption(output, zmq.RCVTIMEO, TIMEOUT_MS)
   native.zmq_bind(pipe, endpoint)
   native.zmq_connect(control, endpoint)
   while (sendBytes(pipe, new Uint8Array(0), 0, zmq.DONTWAIT) >= 0);
-  set(pipe, zmq.SNDHWM, QUEUE)
+  setIntegerOption(pipe, zmq.SNDHWM, MIN_QUEUE_LENGTH)
   native.zmq_connect(output, endpoint)
   native.zmq_unbind(pipe, endpoint)
 }
 
 /** The minimum number of queued messages, in addition to the receiver's high-water mark. */
-const QUEUE = 1000
+const MIN_QUEUE_LENGTH = 1000
 
-function set(socket: Pointer, option: number, value: number): void {
+function setIntegerOption(socket: Pointer, option: number, value: number): void {
   native.zmq_setsockopt(socket, option, new Uint8Array(Int32Array.of(value).buffer), 4)
 }
 
 /** Sends a command; returns false if the actor does not accept it. */
-export function command({ control }: Pick<Actor, 'control'>, ...frames: (string | Uint8Array)[]): boolean {
+export function sendCommand(
+  { control }: Pick<Actor, 'control'>,
+  ...frames: (string | Uint8Array)[]
+): boolean {
   return frames.every((frame, index) => {
     const bytes = typeof frame === 'string' ? Buffer.from(frame) : frame
     const flags = index < frames.length - 1 ? zmq.SNDMORE : 0
@@ -163,9 +171,9 @@ export function command({ control }: Pick<Actor, 'control'>, ...frames: (string 
  * them.
  */
 export function stopActor(actor: Actor): void {
-  actor.forget()
-  command(actor, '$TERM')
-  if (joinWithin(actor.thread, PATIENCE)) closeAll(actor)
+  actor.cancelCleanup()
+  sendCommand(actor, '$TERM')
+  if (joinWithin(actor.thread, TIMEOUT_MS)) closeAll(actor)
 }
 
 function closeAll({ pipe, control, output, context }: Sockets): void {
@@ -174,25 +182,25 @@ function closeAll({ pipe, control, output, context }: Sockets): void {
 }
 
 interface SignalCalls {
-  fill: Callable
-  mask: Callable
+  sigfillset: Callable
+  pthreadSigmask: Callable
 }
 
-let calls: SignalCalls | undefined
+let signalCalls: SignalCalls | undefined
 
 /** Starts the actor's thread with all signals blocked, because a signal would stop the actor. */
 function startThread(pipe: Pointer): bigint | null {
   if (platform.isWindows) return null
   const libc = koffi.load(null)
-  calls ??= {
-    fill: libc.func('int sigfillset(void *)'),
-    mask: libc.func('int pthread_sigmask(int, void *, void *)'),
+  signalCalls ??= {
+    sigfillset: libc.func('int sigfillset(void *)'),
+    pthreadSigmask: libc.func('int pthread_sigmask(int, void *, void *)'),
   }
   const [all, before] = [Buffer.alloc(SIGSET_SIZE), Buffer.alloc(SIGSET_SIZE)]
-  calls.fill(all)
-  calls.mask(SIG_SETMASK, all, before)
+  signalCalls.sigfillset(all)
+  signalCalls.pthreadSigmask(SIG_SETMASK, all, before)
   const thread = runJoinable('zbeacon', pipe)
-  calls.mask(SIG_SETMASK, before, null)
+  signalCalls.pthreadSigmask(SIG_SETMASK, before, null)
   return thread
 }
 
@@ -206,10 +214,10 @@ export function receiveBeacon(socket: Pointer, flags: number): { address: string
     const address = receiveText(socket, flags)
     if (address === null) return null
     // A single frame is the rest of a message that another reader has begun
-    if (!moreFollows()) continue
+    if (!hasMoreFrames()) continue
     const data = receiveBytes(socket, flags)
     if (data === null) return null
-    while (moreFollows()) receiveBytes(socket, flags)
+    while (hasMoreFrames()) receiveBytes(socket, flags)
     return { address, data }
   }
 }

@@ -2,7 +2,7 @@ import { isMainThread } from 'node:worker_threads'
 import { native } from '../binding/native.ts'
 import * as zmq from '../generated/constants.ts'
 import { shutDownAtThreadEnd, shutDownEarly } from '../threads/thread-end.ts'
-import { endsContexts } from '../threads/worker-cleanup.ts'
+import { hasWorkerCleanup } from '../threads/worker-cleanup.ts'
 import type { Pointer } from '../types.ts'
 
 /**
@@ -21,11 +21,11 @@ export interface ActorContext {
 }
 
 export function newActorContext(): ActorContext {
-  return isMainThread ? PROCESS : contextOfItsOwn()
+  return isMainThread ? PROCESS_CONTEXT : newPrivateContext()
 }
 
 /** CZMQ's own context. Its sockets must be opened and closed through zsys, which counts them. */
-const PROCESS: ActorContext = {
+const PROCESS_CONTEXT: ActorContext = {
   context: null,
   open: (type) => native.zsys_socket(type, null, 0),
   close: (socket) => native.zsys_close(socket, null, 0),
@@ -33,10 +33,10 @@ const PROCESS: ActorContext = {
 }
 
 /** Creates a context without I/O threads, because it uses only `inproc://`. */
-function contextOfItsOwn(): ActorContext {
+function newPrivateContext(): ActorContext {
   const context = native.zmq_ctx_new() as Pointer<'void'>
   native.zmq_ctx_set(context, zmq.IO_THREADS, 0)
-  if (!endsContexts()) shutDownAtThreadEnd(context)
+  if (!hasWorkerCleanup()) shutDownAtThreadEnd(context)
   return {
     context,
     open: (type) => native.zmq_socket(context, type),

@@ -4,23 +4,23 @@ import type { Callable } from '../binding/declaration.ts'
 import { native } from '../binding/native.ts'
 import { lastErrno } from '../library/errno.ts'
 import { koffi } from '../library/koffi.ts'
-import { hasRoomForActors, lastRefusal } from './zbeacon-actor.ts'
+import { hasRoomForActors, lastHeadroomErrno } from './zbeacon-actor.ts'
 
-interface Calls {
+interface BoundFunctions {
   bind: Callable
   close: Callable
 }
 
-let calls: Calls | undefined
+let boundFunctions: BoundFunctions | undefined
 
 /** Returns the errno that explains why a beacon could not start on this port. libczmq does not report it. */
-export function refusalOf(port: number): number {
+export function startFailureErrno(port: number): number {
   const { ENOTSUP, ENODEV } = os.constants.errno
   if (platform.isWindows) return ENOTSUP
-  if (lastRefusal() !== 0 || !hasRoomForActors()) return lastRefusal()
+  if (lastHeadroomErrno() !== 0 || !hasRoomForActors()) return lastHeadroomErrno()
   const addresses = interfaceAddresses(native.zsys_interface())
   if (addresses.length === 0) return ENODEV
-  return ['0.0.0.0', ...addresses].map((each) => bindError(each, port)).find((errno) => errno !== 0) ?? ENODEV
+  return ['0.0.0.0', ...addresses].map((each) => bindErrno(each, port)).find((errno) => errno !== 0) ?? ENODEV
 }
 
 /** The IPv4 addresses of the interface that CZMQ would use. */
@@ -34,13 +34,16 @@ function interfaceAddresses(name: string): string[] {
 }
 
 /** Tries to bind a UDP socket with CZMQ's settings to an address; returns 0 or errno. */
-function bindError(address: string, port: number): number {
+function bindErrno(address: string, port: number): number {
   const libc = koffi.load(null)
-  calls ??= { bind: libc.func('int bind(int, void *, unsigned int)'), close: libc.func('int close(int)') }
+  boundFunctions ??= {
+    bind: libc.func('int bind(int, void *, unsigned int)'),
+    close: libc.func('int close(int)'),
+  }
   const socket = native.zsys_udp_new(false)
   const name = socketAddress(address, port)
-  const errno = calls.bind(socket, name, name.length) === 0 ? 0 : lastErrno()
-  calls.close(socket)
+  const errno = boundFunctions.bind(socket, name, name.length) === 0 ? 0 : lastErrno()
+  boundFunctions.close(socket)
   return errno
 }
 

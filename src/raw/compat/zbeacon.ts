@@ -2,7 +2,7 @@ import { CzmqError } from '../../common/errors.ts'
 import { allocate, free } from '../binding/memory.ts'
 import { cast, type Pointer, type Ref } from '../types.ts'
 import type { CompatFunction } from './composition.ts'
-import { type Actor, command, hasRoomForActors, startActor, stopActor } from './zbeacon-actor.ts'
+import { type Actor, hasRoomForActors, sendCommand, startActor, stopActor } from './zbeacon-actor.ts'
 import { contextOf } from './zctx.ts'
 
 /** Beacons of CZMQ 2: UDP broadcasts by which programs in a network find each other. */
@@ -41,14 +41,14 @@ export interface ZbeaconCompatFunctions {
 interface Beacon {
   readonly listener: Actor
   /** The publishing actor; null after `zbeacon_noecho`. */
-  speaker: Actor | null
+  publisher: Actor | null
   readonly hostname: string
   /** The interval between beacons, in milliseconds. */
   interval: number
   /** The data being published; null if the beacon is silent. */
-  transmit: Uint8Array | null
+  payload: Uint8Array | null
   /** Cancels the cleanup that would run when the context is destroyed. */
-  readonly forget: () => void
+  readonly cancelCleanup: () => void
 }
 
 const DEFAULT_INTERVAL = 1000
@@ -62,35 +62,42 @@ function beaconOf(self: Pointer): Beacon {
 }
 
 function create(ctx: Pointer, port: number): Pointer<'zbeacon_t'> | null {
-  const { agents } = contextOf(ctx)
+  const { agentCleanups } = contextOf(ctx)
   const listening = hasRoomForActors() ? startActor(port) : null
   if (!listening) return null
-  const speaking = startActor(port)
-  if (!speaking) {
+  const publishing = startActor(port)
+  if (!publishing) {
     stopActor(listening.actor)
     return null
   }
   const self = cast<'zbeacon_t'>(allocate(16))
   const { actor: listener, hostname } = listening
-  const speaker = speaking.actor
-  const stop = (): void => end(self)
-  agents.add(stop)
-  const forget = (): void => void agents.delete(stop)
-  beacons.set(self, { listener, speaker, hostname, interval: DEFAULT_INTERVAL, transmit: null, forget })
+  const publisher = publishing.actor
+  const stop = (): void => destroyBeacon(self)
+  agentCleanups.add(stop)
+  const cancelCleanup = (): void => void agentCleanups.delete(stop)
+  beacons.set(self, {
+    listener,
+    publisher,
+    hostname,
+    interval: DEFAULT_INTERVAL,
+    payload: null,
+    cancelCleanup,
+  })
   return self
 }
 
-function end(self: Pointer): void {
-  const { listener, speaker, forget } = beaconOf(self)
+function destroyBeacon(self: Pointer): void {
+  const { listener, publisher, cancelCleanup } = beaconOf(self)
   beacons.delete(self)
-  forget()
-  if (speaker) stopActor(speaker)
+  cancelCleanup()
+  if (publisher) stopActor(publisher)
   stopActor(listener)
   free(self)
 }
 
-function tell(actor: Actor, ...frames: (string | Uint8Array)[]): void {
-  if (!command(actor, ...frames))
+function sendCommandOrThrow(actor: Actor, ...frames: (string | Uint8Array)[]): void {
+  if (!sendCommand(actor, ...frames))
     throw new CzmqError('EAGAIN', 'EAGAIN: the beacon no longer accepts commands')
 }
 
@@ -98,16 +105,16 @@ function tell(actor: Actor, ...frames: (string | Uint8Array)[]): void {
  * Publishes the beacon's data. After `zbeacon_noecho` the listener publishes, because it drops its own
  * beacons.
  */
-function transmit({ listener, speaker, interval, transmit }: Beacon): void {
-  if (transmit) tell(speaker ?? listener, 'PUBLISH', transmit, String(interval))
+function publishPayload({ listener, publisher, interval, payload }: Beacon): void {
+  if (payload) sendCommandOrThrow(publisher ?? listener, 'PUBLISH', payload, String(interval))
 }
 
-function withoutEcho(beacon: Beacon): void {
-  const { speaker } = beacon
-  if (!speaker) return
-  beacon.speaker = null
-  stopActor(speaker)
-  transmit(beacon)
+function disableEcho(beacon: Beacon): void {
+  const { publisher } = beacon
+  if (!publisher) return
+  beacon.publisher = null
+  stopActor(publisher)
+  publishPayload(beacon)
 }
 
 function copyOf(data: Uint8Array | null, size: number): Uint8Array {
@@ -121,7 +128,7 @@ export const zbeacon: Record<keyof ZbeaconCompatFunctions, CompatFunction> = {
     compose: (ref: Ref<Pointer<'zbeacon_t'>>) => {
       const self = ref[0]
       ref[0] = null
-      if (self) end(self)
+      if (self) destroyBeacon(self)
     },
   },
   zbeacon_hostname: {
@@ -133,37 +140,37 @@ export const zbeacon: Record<keyof ZbeaconCompatFunctions, CompatFunction> = {
     compose: (self: Pointer, interval: number) => {
       const beacon = beaconOf(self)
       beacon.interval = interval
-      transmit(beacon)
+      publishPayload(beacon)
     },
   },
   zbeacon_noecho: {
     prototype: 'void zbeacon_noecho(void * self)',
-    compose: (self: Pointer) => withoutEcho(beaconOf(self)),
+    compose: (self: Pointer) => disableEcho(beaconOf(self)),
   },
   zbeacon_publish: {
     prototype: 'void zbeacon_publish(void * self, void * memory_transmit, size_t size)',
     compose: (self: Pointer, data: Uint8Array, size: number) => {
       const beacon = beaconOf(self)
-      beacon.transmit = copyOf(data, size)
-      transmit(beacon)
+      beacon.payload = copyOf(data, size)
+      publishPayload(beacon)
     },
   },
   zbeacon_silence: {
     prototype: 'void zbeacon_silence(void * self)',
     compose: (self: Pointer) => {
       const beacon = beaconOf(self)
-      beacon.transmit = null
-      tell(beacon.speaker ?? beacon.listener, 'SILENCE')
+      beacon.payload = null
+      sendCommandOrThrow(beacon.publisher ?? beacon.listener, 'SILENCE')
     },
   },
   zbeacon_subscribe: {
     prototype: 'void zbeacon_subscribe(void * self, void * null_memory_filter, size_t size)',
     compose: (self: Pointer, filter: Uint8Array | null, size: number) =>
-      tell(beaconOf(self).listener, 'SUBSCRIBE', copyOf(filter, size)),
+      sendCommandOrThrow(beaconOf(self).listener, 'SUBSCRIBE', copyOf(filter, size)),
   },
   zbeacon_unsubscribe: {
     prototype: 'void zbeacon_unsubscribe(void * self)',
-    compose: (self: Pointer) => tell(beaconOf(self).listener, 'UNSUBSCRIBE'),
+    compose: (self: Pointer) => sendCommandOrThrow(beaconOf(self).listener, 'UNSUBSCRIBE'),
   },
   zbeacon_socket: {
     prototype: 'void * zbeacon_socket(void * self)',

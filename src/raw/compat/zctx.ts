@@ -1,17 +1,17 @@
 import { isMainThread } from 'node:worker_threads'
 import { allocate, free } from '../binding/memory.ts'
 import { native } from '../binding/native.ts'
-import { isInterruptible, SLICE } from '../io/interruptible.ts'
+import { isInterruptible, TIME_SLICE_MS } from '../io/interruptible.ts'
 import { isCtrlCPending } from '../io/signals.ts'
-import { hasDescriptors, hasRoomFor } from '../system/headroom.ts'
+import { hasRoomForContext, hasSpareDescriptors } from '../system/headroom.ts'
 import { bindThreads, runDetached } from '../system/native-threads.ts'
 import { startTerminating } from '../threads/context-end.ts'
 import { beforeClose, waitAtExit } from '../threads/exit-wait.ts'
 import {
   closeSocket as closeKept,
   endContext,
-  keepContext,
-  setKeptLinger,
+  setTrackedLinger,
+  trackContext,
 } from '../threads/worker-cleanup.ts'
 import { cast, type Pointer, type Ref } from '../types.ts'
 import type { CompatFunction } from './composition.ts'
@@ -59,7 +59,7 @@ export interface Context {
   rcvhwm: number
   sockets: Set<Pointer>
   /** The functions that stop this context's agents, which must not outlive it. */
-  agents: Set<() => void>
+  agentCleanups: Set<() => void>
 }
 
 /**
@@ -88,15 +88,15 @@ function register(values: Partial<Context>): Pointer<'zctx_t'> {
     sndhwm: 1000,
     rcvhwm: 1000,
   }
-  contexts.set(self, { ...defaults, ...values, sockets: new Set(), agents: new Set() })
+  contexts.set(self, { ...defaults, ...values, sockets: new Set(), agentCleanups: new Set() })
   return self
 }
 
 /** Returns the ZeroMQ context, and creates it on first use; null if it cannot be created. */
 export function instantiate(context: Context): Pointer<'void'> | null {
-  if (context.underlying !== null || !hasDescriptors()) return context.underlying
+  if (context.underlying !== null || !hasSpareDescriptors()) return context.underlying
   context.underlying = native.zmq_init(context.iothreads)
-  if (context.underlying) keepContext(context.underlying, context.linger)
+  if (context.underlying) trackContext(context.underlying, context.linger)
   return context.underlying
 }
 
@@ -104,16 +104,16 @@ export function instantiate(context: Context): Pointer<'void'> | null {
  * Returns the ZeroMQ context, ready for a socket; null if it cannot be created or its threads could not
  * start.
  */
-export function start(context: Context): Pointer<'void'> | null {
+export function startContext(context: Context): Pointer<'void'> | null {
   const underlying = instantiate(context)
   if (!underlying || context.started) return underlying
-  if (!hasRoomFor(native.zmq_ctx_get(underlying, ZMQ_IO_THREADS))) return null
+  if (!hasRoomForContext(native.zmq_ctx_get(underlying, ZMQ_IO_THREADS))) return null
   context.started = true
   return underlying
 }
 
 /** Wraps a shared ZeroMQ context in a `zctx_t`. Its sockets keep their own linger. */
-export function shareContext(underlying: Pointer<'void'>): Pointer<'zctx_t'> {
+export function wrapSharedContext(underlying: Pointer<'void'>): Pointer<'zctx_t'> {
   return register({ underlying, shadow: true, linger: null })
 }
 
@@ -121,14 +121,14 @@ export function shareContext(underlying: Pointer<'void'>): Pointer<'zctx_t'> {
 export function newContext(): Pointer<'zctx_t'> | null {
   const underlying = native.zmq_ctx_new() as Pointer<'void'> | null
   if (!underlying) return null
-  keepContext(underlying, null)
+  trackContext(underlying, null)
   return register({ underlying, linger: null })
 }
 
 /** Whether the threads of a context can start. A context that the library created itself is not checked. */
 export function canStart(self: Pointer): boolean {
   const context = contexts.get(self)
-  return context === undefined || start(context) !== null
+  return context === undefined || startContext(context) !== null
 }
 
 /** Closes a socket. The context's linger, if set, overrides the socket's. */
@@ -146,7 +146,7 @@ const ZMQ_IO_THREADS = 1
 const EINTR = 4
 
 /** A ZeroMQ context whose sockets are closed, and its linger; null if each socket keeps its own linger. */
-interface Rest {
+interface UnterminatedContext {
   readonly underlying: Pointer<'void'>
   readonly linger: number | null
 }
@@ -155,9 +155,9 @@ interface Rest {
  * Stops the context's agents, closes its sockets and frees it. Returns the ZeroMQ context if that still has
  * to be terminated.
  */
-function dismantle(self: Pointer<'zctx_t'>): Rest | null {
+function closeAndFree(self: Pointer<'zctx_t'>): UnterminatedContext | null {
   const context = contextOf(self)
-  for (const end of context.agents) end()
+  for (const end of context.agentCleanups) end()
   for (const socket of context.sockets) closeSocket(context, socket)
   contexts.delete(self)
   free(self)
@@ -170,7 +170,7 @@ function dismantle(self: Pointer<'zctx_t'>): Rest | null {
  * so does terminating the worker. A native thread then continues to wait.
  */
 function terminate(underlying: Pointer<'void'>): void {
-  if (!isInterruptible && terminatePatiently(underlying)) return
+  if (!isInterruptible && terminateInSlices(underlying)) return
   while (native.zmq_ctx_term(underlying) === -1 && native.zmq_errno() === EINTR) {
     if (runDetached('zmq_ctx_term', underlying)) return
   }
@@ -179,11 +179,11 @@ function terminate(underlying: Pointer<'void'>): void {
 /**
  * Terminates a context on a native thread, and waits in time slices. Returns false if no thread can start.
  */
-function terminatePatiently(underlying: Pointer<'void'>): boolean {
+function terminateInSlices(underlying: Pointer<'void'>): boolean {
   // Process exit does not wait for it: if this worker is terminated meanwhile, the messages are abandoned
   const hasEnded = startTerminating(underlying)
   if (hasEnded === null) return false
-  while (!hasEnded(SLICE) && !isCtrlCPending());
+  while (!hasEnded(TIME_SLICE_MS) && !isCtrlCPending());
   return true
 }
 
@@ -194,12 +194,12 @@ function terminatePatiently(underlying: Pointer<'void'>): boolean {
  */
 export function abandon(self: Pointer<'zctx_t'>): boolean {
   if (!contexts.has(self)) return false
-  const rest = dismantle(self)
-  return rest === null || abandonRest(rest)
+  const rest = closeAndFree(self)
+  return rest === null || terminateInBackground(rest)
 }
 
 /** Terminates a context in the background; blocks only if no thread can start. */
-function abandonRest({ underlying, linger }: Rest): true {
+function terminateInBackground({ underlying, linger }: UnterminatedContext): true {
   if (!endContext(underlying, linger) && !runDetached('zmq_ctx_term', underlying)) terminate(underlying)
   return true
 }
@@ -214,27 +214,27 @@ function abandonRest({ underlying, linger }: Rest): true {
 export function endAtExit(self: Pointer<'zctx_t'>): boolean {
   const context = contexts.get(self)
   if (!context) return false
-  const rest = dismantle(self)
+  const rest = closeAndFree(self)
   if (!rest) return true
   const { underlying, linger } = rest
   // If possible, process exit waits for a worker's messages, so that the worker need not wait
   if (!isMainThread && endContext(underlying, linger)) return true
-  if (linger === 0) return isMainThread || abandonRest(rest)
+  if (linger === 0) return isMainThread || terminateInBackground(rest)
   waitAtExit(underlying, linger)
   return true
 }
 
-function withSockets({ underlying, shadow, sockets }: Context): Pointer[] {
+function contextAndSockets({ underlying, shadow, sockets }: Context): Pointer[] {
   return underlying && !shadow ? [underlying, ...sockets] : [...sockets]
 }
 
-function setting(name: 'iothreads' | 'linger' | 'pipehwm' | 'sndhwm' | 'rcvhwm'): CompatFunction {
+function setterFor(name: 'iothreads' | 'linger' | 'pipehwm' | 'sndhwm' | 'rcvhwm'): CompatFunction {
   return {
     prototype: `void zctx_set_${name}(void * self, int ${name})`,
     compose: (self: Pointer, value: number) => {
       const context = contextOf(self)
       context[name] = value
-      if (name === 'linger') setKeptLinger(withSockets(context), value)
+      if (name === 'linger') setTrackedLinger(contextAndSockets(context), value)
     },
   }
 }
@@ -249,8 +249,8 @@ export const zctx: Record<keyof ZctxFunctions, CompatFunction> = {
       ref[0] = null
       // This thread waits for the messages itself, so worker cleanup must not wait for them
       const context = contexts.get(self)
-      if (context) setKeptLinger(withSockets(context), 0)
-      const rest = dismantle(self)
+      if (context) setTrackedLinger(contextAndSockets(context), 0)
+      const rest = closeAndFree(self)
       if (rest) terminate(rest.underlying)
     },
   },
@@ -266,11 +266,11 @@ export const zctx: Record<keyof ZctxFunctions, CompatFunction> = {
     prototype: 'void * zctx_shadow_zmq_ctx(void * zmqctx)',
     compose: (underlying: Pointer<'void'>) => register({ underlying, shadow: true }),
   },
-  zctx_set_iothreads: setting('iothreads'),
-  zctx_set_linger: setting('linger'),
-  zctx_set_pipehwm: setting('pipehwm'),
-  zctx_set_sndhwm: setting('sndhwm'),
-  zctx_set_rcvhwm: setting('rcvhwm'),
+  zctx_set_iothreads: setterFor('iothreads'),
+  zctx_set_linger: setterFor('linger'),
+  zctx_set_pipehwm: setterFor('pipehwm'),
+  zctx_set_sndhwm: setterFor('sndhwm'),
+  zctx_set_rcvhwm: setterFor('rcvhwm'),
   zctx_underlying: {
     prototype: 'void * zctx_underlying(void * self)',
     compose: (self: Pointer) => contextOf(self).underlying,

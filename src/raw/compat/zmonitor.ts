@@ -2,12 +2,12 @@ import { randomUUID } from 'node:crypto'
 import { allocate, free } from '../binding/memory.ts'
 import { native } from '../binding/native.ts'
 import * as zmq from '../generated/constants.ts'
-import { moreFollows, receiveBytes } from '../io/messages.ts'
+import { hasMoreFrames, receiveBytes } from '../io/messages.ts'
 import { poll } from '../io/poll.ts'
 import { openSocket } from '../threads/worker-cleanup.ts'
 import { cast, type Pointer, type Ref } from '../types.ts'
 import type { CompatFunction } from './composition.ts'
-import { closeSocket, contextOf, start } from './zctx.ts'
+import { closeSocket, contextOf, startContext } from './zctx.ts'
 
 /** The monitor class of CZMQ 3. The library's own `zmonitor` is an actor. */
 export interface ZmonitorCompatFunctions {
@@ -40,15 +40,15 @@ interface Monitor {
   verbose: boolean
   /** Whether monitoring has stopped, because the monitor or its context was destroyed. */
   ended: boolean
-  readonly forget: () => void
+  readonly cancelCleanup: () => void
 }
 
 /** How long `zmonitor_recv` waits, in milliseconds. */
-const PATIENCE = 500
+const RECEIVE_TIMEOUT_MS = 500
 const LITTLE_ENDIAN = new Uint8Array(Uint16Array.of(1).buffer)[0] === 1
 const HEADER_SIZE = 6
 
-const DESCRIPTIONS = new Map<number, string>([
+const EVENT_DESCRIPTIONS = new Map<number, string>([
   [zmq.EVENT_CONNECTED, 'connected'],
   [zmq.EVENT_CONNECT_DELAYED, 'connection is being made'],
   [zmq.EVENT_CONNECT_RETRIED, 'connection is tried again'],
@@ -73,7 +73,7 @@ function monitorOf(self: Pointer): Monitor {
 
 function create(ctx: Pointer, socket: Pointer, events: number): Pointer<'zmonitor_t'> | null {
   const context = contextOf(ctx)
-  const underlying = start(context)
+  const underlying = startContext(context)
   const pair = underlying && openSocket(underlying, zmq.PAIR, context.linger)
   if (!pair) return null
   for (const option of [zmq.LINGER, zmq.RCVHWM]) native.zmq_setsockopt(pair, option, new Uint8Array(4), 4)
@@ -84,9 +84,9 @@ function create(ctx: Pointer, socket: Pointer, events: number): Pointer<'zmonito
   }
   const self = cast<'zmonitor_t'>(allocate(16))
   const ending = () => void stop(self)
-  context.agents.add(ending)
-  const forget = () => void context.agents.delete(ending)
-  monitors.set(self, { context: ctx, socket, pair, verbose: false, ended: false, forget })
+  context.agentCleanups.add(ending)
+  const cancelCleanup = () => void context.agentCleanups.delete(ending)
+  monitors.set(self, { context: ctx, socket, pair, verbose: false, ended: false, cancelCleanup })
   return self
 }
 
@@ -101,7 +101,7 @@ function stop(self: Pointer): void {
   const monitor = monitorOf(self)
   if (monitor.ended) return
   monitor.ended = true
-  monitor.forget()
+  monitor.cancelCleanup()
   native.zmq_socket_monitor(monitor.socket, null, 0)
 }
 
@@ -118,19 +118,19 @@ function destroy(self: Pointer): void {
 function receive(self: Pointer): Pointer<'zmsg_t'> | null {
   const { pair, verbose, ended } = monitorOf(self)
   const item = { socket: pair, fd: 0, events: zmq.POLLIN, revents: 0 }
-  if (ended || poll([item], PATIENCE) !== 1) return null
+  if (ended || poll([item], RECEIVE_TIMEOUT_MS) !== 1) return null
   const header = receiveBytes(pair, zmq.DONTWAIT)
   if (header?.length !== HEADER_SIZE) return null
-  const address = moreFollows() ? (receiveBytes(pair, zmq.DONTWAIT)?.toString() ?? '') : ''
+  const address = hasMoreFrames() ? (receiveBytes(pair, zmq.DONTWAIT)?.toString() ?? '') : ''
   const view = new DataView(header.buffer, header.byteOffset, HEADER_SIZE)
   const event = view.getUint16(0, LITTLE_ENDIAN)
   const value = view.getUint32(2, LITTLE_ENDIAN)
-  const description = DESCRIPTIONS.get(event) ?? `event ${event}`
+  const description = EVENT_DESCRIPTIONS.get(event) ?? `event ${event}`
   if (verbose) native.zsys_info('%s', `zmonitor: ${description} ${value} ${address}`)
-  return message([String(event), String(value), address, description])
+  return newZmsg([String(event), String(value), address, description])
 }
 
-function message(frames: readonly string[]): Pointer<'zmsg_t'> {
+function newZmsg(frames: readonly string[]): Pointer<'zmsg_t'> {
   const made = native.zmsg_new()
   for (const each of frames) native.zmsg_addstr(made, each)
   return made

@@ -1,9 +1,9 @@
 import * as zmq from '../generated/constants.ts'
 import { agentOf, endAgent, request, startAgent } from '../threads/agents.ts'
-import { giveAway } from '../threads/worker-cleanup.ts'
+import { untrackSocket } from '../threads/worker-cleanup.ts'
 import { cast, type Pointer, type Ref } from '../types.ts'
 import type { CompatFunction } from './composition.ts'
-import { contextOf, start } from './zctx.ts'
+import { contextOf, startContext } from './zctx.ts'
 
 /** The proxy class of CZMQ 3: it works in a thread of its own. The library's own `zproxy` is an actor. */
 export interface ZproxyCompatFunctions {
@@ -26,25 +26,25 @@ export interface ZproxyCompatFunctions {
 }
 
 /** For each proxy, the function that cancels its cleanup by the context. */
-const forgetting = new Map<Pointer, () => void>()
+const cleanupCancellers = new Map<Pointer, () => void>()
 
 function create(ctx: Pointer, frontend: Pointer, backend: Pointer): Pointer<'zproxy_t'> | null {
   const context = contextOf(ctx)
-  const underlying = start(context)
-  const control = underlying && attempt(underlying)
+  const underlying = startContext(context)
+  const control = underlying && tryStartAgent(underlying)
   if (!control) return null
   for (const each of [frontend, backend]) {
     context.sockets.delete(each)
-    giveAway(each)
+    untrackSocket(each)
   }
   request(control, 'adopt', String(frontend), String(backend), Math.max(-1, context.linger ?? 0))
-  const ending = () => end(control)
-  context.agents.add(ending)
-  forgetting.set(control, () => context.agents.delete(ending))
+  const ending = () => destroyProxy(control)
+  context.agentCleanups.add(ending)
+  cleanupCancellers.set(control, () => context.agentCleanups.delete(ending))
   return cast<'zproxy_t'>(control)
 }
 
-function attempt(underlying: Pointer): Pointer | null {
+function tryStartAgent(underlying: Pointer): Pointer | null {
   try {
     return startAgent('proxy', underlying).control
   } catch {
@@ -52,13 +52,13 @@ function attempt(underlying: Pointer): Pointer | null {
   }
 }
 
-function end(control: Pointer): void {
-  forgetting.get(control)?.()
-  forgetting.delete(control)
+function destroyProxy(control: Pointer): void {
+  cleanupCancellers.get(control)?.()
+  cleanupCancellers.delete(control)
   endAgent(control, 'asked')
 }
 
-function command(prototype: string, name: string): CompatFunction {
+function commandFunction(prototype: string, name: string): CompatFunction {
   return { prototype, compose: (self: Pointer) => void request(agentOf(self).control, name) }
 }
 
@@ -73,7 +73,7 @@ export const zproxy: Record<keyof ZproxyCompatFunctions, CompatFunction> = {
       const self = ref[0]
       if (!self) return
       ref[0] = null
-      end(self)
+      destroyProxy(self)
     },
   },
   zproxy_capture: {
@@ -82,6 +82,6 @@ export const zproxy: Record<keyof ZproxyCompatFunctions, CompatFunction> = {
       request(agentOf(self).control, 'capture', zmq.PUSH, endpoint)
     },
   },
-  zproxy_pause: command('void zproxy_pause(void * self)', 'pause'),
-  zproxy_resume: command('void zproxy_resume(void * self)', 'resume'),
+  zproxy_pause: commandFunction('void zproxy_pause(void * self)', 'pause'),
+  zproxy_resume: commandFunction('void zproxy_resume(void * self)', 'resume'),
 }

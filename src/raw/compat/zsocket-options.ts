@@ -11,16 +11,18 @@ import type { ZsocketOptionFunctions } from './zsocket-option-functions.ts'
 /** The options that have a setter for 32 bytes besides the one for text. */
 export const binaryOptions = ['connect_rid', 'curve_publickey', 'curve_secretkey', 'curve_serverkey'] as const
 
-const TEXTS: readonly string[] = ['text', 'bytes', 'key']
+const STRING_TYPES: readonly string[] = ['text', 'bytes', 'key']
 
 /** Reads an option, and returns the same value as CZMQ's getter. */
 export function readOption(zocket: Pointer, name: OptionName): number | string {
-  const { number, type, unreadable, standsFor }: SocketOption = socketOptions[name]
-  if (standsFor) return readOption(zocket, standsFor[0])
+  const { number, type, unreadable, replacedBy }: SocketOption = socketOptions[name]
+  if (replacedBy) return readOption(zocket, replacedBy[0])
   if (unreadable) return ''
-  if (number === null) throw lost(name)
-  const value = TEXTS.includes(type) ? readText(zocket, number, type) : readNumber(zocket, number, type)
-  if (value === null) throw refused(name, 'zmq_getsockopt')
+  if (number === null) throw removedOptionError(name)
+  const value = STRING_TYPES.includes(type)
+    ? readText(zocket, number, type)
+    : readNumber(zocket, number, type)
+  if (value === null) throw optionError(name, 'zmq_getsockopt')
   return value
 }
 
@@ -45,16 +47,16 @@ function untilNul(value: string): string {
 
 /** Sets an option like CZMQ's setter. `ETERM`, from a terminated context, is ignored. */
 export function writeOption(zocket: Pointer, name: OptionName, value: number | string | Pointer): void {
-  const { number, type, standsFor }: SocketOption = socketOptions[name]
-  for (const each of standsFor ?? []) writeOption(zocket, each, value)
-  if (standsFor) return
-  if (number === null) throw lost(name)
-  if (write(zocket, number, type, value) === -1) complain(name)
+  const { number, type, replacedBy }: SocketOption = socketOptions[name]
+  for (const each of replacedBy ?? []) writeOption(zocket, each, value)
+  if (replacedBy) return
+  if (number === null) throw removedOptionError(name)
+  if (write(zocket, number, type, value) === -1) throwUnlessTerminated(name)
 }
 
 function write(zocket: Pointer, option: number, type: string, value: unknown): number {
   if (type === 'frame') return writeFrame(zocket, option, value as Pointer<'zframe_t'>)
-  if (TEXTS.includes(type)) return writeText(zocket, option, value)
+  if (STRING_TYPES.includes(type)) return writeText(zocket, option, value)
   if (typeof value !== 'number' && typeof value !== 'bigint') throw invalidType('value', 'a number', value)
   if (type.endsWith('64')) return access.writeInt64(zocket, option, BigInt(value))
   return access.writeInteger(zocket, option, Number(value))
@@ -79,33 +81,34 @@ function writeFrame(zocket: Pointer, option: number, frame: Pointer<'zframe_t'>)
 function writeBinary(zocket: Pointer, name: (typeof binaryOptions)[number], value: Memory): void {
   if (typeof value !== 'bigint' && value.length < access.KEY_SIZE)
     throw new RangeError(`${name}: fewer than 32 bytes`)
-  if (access.writeBytes(zocket, socketOptions[name].number, value, access.KEY_SIZE) === -1) complain(name)
+  if (access.writeBytes(zocket, socketOptions[name].number, value, access.KEY_SIZE) === -1)
+    throwUnlessTerminated(name)
 }
 
-function complain(name: OptionName): void {
-  const error = refused(name, 'zmq_setsockopt')
+function throwUnlessTerminated(name: OptionName): void {
+  const error = optionError(name, 'zmq_setsockopt')
   if (error.code !== 'ETERM') throw error
 }
 
-function refused(name: OptionName, syscall: string): CzmqError {
+function optionError(name: OptionName, syscall: string): CzmqError {
   const errno = lastErrno()
   const code = errnoName(errno)
   return new CzmqError(code, `${code}: ${native.zmq_strerror(errno)}, ${syscall} ${name}`, { errno, syscall })
 }
 
 /** The error for an option of libzmq 2 that libzmq 4 does not have. */
-export function lost(name: OptionName): CzmqError {
+export function removedOptionError(name: OptionName): CzmqError {
   const { successor }: SocketOption = socketOptions[name]
   return new CzmqError('ENOTSUP', `libzmq has no ${name} since version 3; use ${successor}`)
 }
 
 function getter(name: OptionName, type: string): [string, CompatFunction] {
-  const prototype = `${TEXTS.includes(type) ? 'str!' : 'int'} zsocket_${name}(void * zocket)`
+  const prototype = `${STRING_TYPES.includes(type) ? 'str!' : 'int'} zsocket_${name}(void * zocket)`
   return [`zsocket_${name}`, { prototype, compose: (zocket: Pointer) => readOption(zocket, name) }]
 }
 
 function setter(name: OptionName, type: string): [string, CompatFunction] {
-  const parameter = type === 'frame' ? 'void *' : TEXTS.includes(type) ? 'const char *' : 'int'
+  const parameter = type === 'frame' ? 'void *' : STRING_TYPES.includes(type) ? 'const char *' : 'int'
   const prototype = `void zsocket_set_${name}(void * zocket, ${parameter} ${name})`
   const compose = (zocket: Pointer, value: number | string) => writeOption(zocket, name, value)
   return [`zsocket_set_${name}`, { prototype, compose }]
@@ -123,10 +126,10 @@ function accessors(name: OptionName): [string, CompatFunction][] {
   return access === 'rw' ? both : both.slice(access === 'r' ? 0 : 1, access === 'r' ? 1 : 2)
 }
 
-const names = Object.keys(socketOptions) as OptionName[]
+const optionNames = Object.keys(socketOptions) as OptionName[]
 
 /** The getters and setters, by name. Their interface is generated from the same table. */
 export const zsocketOptions = Object.fromEntries([
-  ...names.flatMap(accessors),
+  ...optionNames.flatMap(accessors),
   ...binaryOptions.map(binarySetter),
 ]) as Record<keyof ZsocketOptionFunctions, CompatFunction>

@@ -4,11 +4,11 @@ import * as zmq from '../generated/constants.ts'
 import { restoreBindErrno } from '../io/bind-errno.ts'
 import { inheritMessageLimit } from '../io/context-limit.ts'
 import { poll } from '../io/poll.ts'
-import { hasDescriptors } from '../system/headroom.ts'
+import { hasSpareDescriptors } from '../system/headroom.ts'
 import { openSocket } from '../threads/worker-cleanup.ts'
 import type { Pointer, Variadic } from '../types.ts'
 import type { CompatFunction } from './composition.ts'
-import { closeSocket, contextOf, start } from './zctx.ts'
+import { closeSocket, contextOf, startContext } from './zctx.ts'
 
 /** The socket class of CZMQ 2 and 3: a libzmq socket that a `zctx_t` closes. */
 export interface ZsocketFunctions {
@@ -73,7 +73,7 @@ const FRAME_MORE = 1
 const FRAME_DONTWAIT = 4
 
 /** Formats like `printf`. A format without arguments and without `%` is returned unchanged. */
-export function formatted(format: string, args: Variadic[]): string {
+export function formatString(format: string, args: Variadic[]): string {
   // The namespaces always pass '%s', so this shortcut spares them loading the format parser
   if (format === '%s' && args.length === 1 && typeof args[0] === 'string') return args[0]
   return args.length === 0 && !format.includes('%') ? format : (native.zsys_sprintf(format, ...args) ?? '')
@@ -81,7 +81,7 @@ export function formatted(format: string, args: Variadic[]): string {
 
 function create(self: Pointer, type: number): Pointer<'void'> | null {
   const context = contextOf(self)
-  const underlying = start(context)
+  const underlying = startContext(context)
   const socket = underlying && openSocket(underlying, type, context.linger)
   if (!socket) return null
   inheritMessageLimit(underlying, socket)
@@ -96,7 +96,7 @@ function setInteger(socket: Pointer, option: number, value: number): void {
 }
 
 function bind(socket: Pointer, endpoint: string): number {
-  if (!hasDescriptors()) return -1
+  if (!hasSpareDescriptors()) return -1
   if (endpoint.endsWith(':*')) return bindDynamic(socket, endpoint.slice(0, -1))
   if (native.zmq_bind(socket, endpoint) !== 0) return -1
   return Number.parseInt(endpoint.slice(endpoint.lastIndexOf(':') + 1), 10) || 0
@@ -140,25 +140,26 @@ export const zsocket: Record<keyof ZsocketFunctions, CompatFunction> = {
   zsocket_bind: {
     prototype: 'int zsocket_bind(void * socket, const char * format, ...)',
     variadic: 'format',
-    compose: (socket: Pointer, format: string, ...args: Variadic[]) => bind(socket, formatted(format, args)),
+    compose: (socket: Pointer, format: string, ...args: Variadic[]) =>
+      bind(socket, formatString(format, args)),
   },
   zsocket_unbind: {
     prototype: 'int zsocket_unbind(void * socket, const char * format, ...)',
     variadic: 'format',
     compose: (socket: Pointer, format: string, ...args: Variadic[]) =>
-      native.zmq_unbind(socket, formatted(format, args)),
+      native.zmq_unbind(socket, formatString(format, args)),
   },
   zsocket_connect: {
     prototype: 'int zsocket_connect(void * socket, const char * format, ...)',
     variadic: 'format',
     compose: (socket: Pointer, format: string, ...args: Variadic[]) =>
-      native.zmq_connect(socket, formatted(format, args)),
+      native.zmq_connect(socket, formatString(format, args)),
   },
   zsocket_disconnect: {
     prototype: 'int zsocket_disconnect(void * socket, const char * format, ...)',
     variadic: 'format',
     compose: (socket: Pointer, format: string, ...args: Variadic[]) =>
-      native.zmq_disconnect(socket, formatted(format, args)),
+      native.zmq_disconnect(socket, formatString(format, args)),
   },
   zsocket_poll: { prototype: 'bool zsocket_poll(void * socket, int msecs)', compose: isReadable },
   zsocket_type_str: { prototype: 'const char * zsocket_type_str(void * socket)', compose: typeName },

@@ -21,12 +21,14 @@ export const zsockopt: Record<keyof ZsockoptFunctions, CompatFunction> = {
 
 function selfTest(verbose: boolean): number {
   const names = Object.keys(socketOptions) as OptionName[]
-  const missing = names.filter((name) => !onSocket(samples[name][0], (socket) => tryOption(socket, name)))
+  const missing = names.filter(
+    (name) => !withTemporarySocket(samples[name][0], (socket) => tryOption(socket, name)),
+  )
   if (verbose) process.stdout.write(` * zsockopt: OK, without ${missing.join(', ')}\n`)
   return 0
 }
 
-function onSocket(type: number, use: (socket: Pointer) => boolean): boolean {
+function withTemporarySocket(type: number, use: (socket: Pointer) => boolean): boolean {
   const context = native.zmq_ctx_new()
   const socket = native.zmq_socket(context, type)
   try {
@@ -40,7 +42,7 @@ function onSocket(type: number, use: (socket: Pointer) => boolean): boolean {
 /** Whether libzmq has the option. */
 function tryOption(socket: Pointer, name: OptionName): boolean {
   const option: SocketOption = socketOptions[name]
-  if (option.number === null && !option.standsFor) return false
+  if (option.number === null && !option.replacedBy) return false
   try {
     setAndCompare(socket, name, option)
     return true

@@ -2,7 +2,7 @@ import { constants as system } from 'node:os'
 import { native } from '../binding/native.ts'
 import { BINDTODEVICE, DEALER, IPV6, LINGER } from '../generated/constants.ts'
 import { lastErrno, setErrno } from '../library/errno.ts'
-import { hasRoomFor } from '../system/headroom.ts'
+import { hasRoomForContext } from '../system/headroom.ts'
 import type { Pointer } from '../types.ts'
 import { readBytes, readInteger, writeBytes, writeInteger } from './socket-option-access.ts'
 
@@ -17,10 +17,10 @@ const { EADDRINUSE, EAGAIN } = system.errno
 /** Sets errno to the actual reason for a failed bind. Call it directly after the failure. */
 export function restoreBindErrno(socket: Pointer, address: string): void {
   if (lastErrno() !== EAGAIN) return
-  if (hasRoomFor(1)) setErrno(reasonFor(socket, address))
+  if (hasRoomForContext(1)) setErrno(probeBindErrno(socket, address))
 }
 
-function reasonFor(socket: Pointer, address: string): number {
+function probeBindErrno(socket: Pointer, address: string): number {
   const context = native.zmq_ctx_new()
   const trial = context && native.zmq_socket(context, DEALER)
   if (!trial) return lastErrno()

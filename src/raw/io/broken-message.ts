@@ -4,7 +4,7 @@ import { lastErrno, setErrno } from '../library/errno.ts'
 import type { Pointer } from '../types.ts'
 import { typeOf } from './socket-state.ts'
 
-const NOTHING = new Uint8Array(0)
+const EMPTY_FRAME = new Uint8Array(0)
 
 /**
  * Ends a partly sent message. If the peer disconnects in the middle of a message, libzmq refuses the next
@@ -16,6 +16,6 @@ export function endBrokenMessage(socket: Pointer): void {
   const type = typeOf(socket)
   if (type !== PUSH && type !== DEALER) return
   const errno = lastErrno()
-  native.zmq_send(socket, NOTHING, 0, DONTWAIT)
+  native.zmq_send(socket, EMPTY_FRAME, 0, DONTWAIT)
   setErrno(errno)
 }

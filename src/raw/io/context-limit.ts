@@ -4,7 +4,7 @@ import type { Pointer } from '../types.ts'
 import { writeInt64 } from './socket-option-access.ts'
 
 /** The default `ZMQ_MAX_MSGSZ` of a context. */
-const WITHOUT_LIMIT = 2 ** 31 - 1
+const NO_LIMIT = 2 ** 31 - 1
 
 /**
  * Copies a context's `ZMQ_MAX_MSGSZ` to the `ZMQ_MAXMSGSIZE` of a new socket. libzmq stores the context's
@@ -12,5 +12,5 @@ const WITHOUT_LIMIT = 2 ** 31 - 1
  */
 export function inheritMessageLimit(context: Pointer, socket: Pointer): void {
   const most = native.zmq_ctx_get(context, MAX_MSGSZ)
-  if (most >= 0 && most < WITHOUT_LIMIT) writeInt64(socket, MAXMSGSIZE, BigInt(most))
+  if (most >= 0 && most < NO_LIMIT) writeInt64(socket, MAXMSGSIZE, BigInt(most))
 }

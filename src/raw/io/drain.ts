@@ -7,7 +7,7 @@ import { MSG_T_SIZE, type Pointer } from '../types.ts'
 import { bindReceive } from './receive.ts'
 
 /** The memory into which {@link drainFrames} puts frames, in the same layout as the addon. */
-export interface FrameRoom {
+export interface FrameBuffers {
   slab: Buffer
   offset: number
   sizes: Int32Array
@@ -17,14 +17,14 @@ export interface FrameRoom {
 const DONTWAIT = 1
 const FRAME_MORE = 1
 const FRAME_LARGE = 2
-const SMALL_SIZE = 4096
-/** A drain stops after this many bytes of large frames. */
-const LARGE_BUDGET = 1 << 20
+const MAX_SMALL_FRAME_SIZE = 4096
+/** A drain stops after this many bytes of large frames, like `LARGE_BUDGET` in `native/io/receive.c`. */
+const MAX_LARGE_BYTES_PER_DRAIN = 1 << 20
 
 /** A message above this size is freed at once instead of when the next one is received. */
-const KEPT_SIZE = 1 << 16
+const MAX_RETAINED_SIZE = 1 << 16
 
-interface Calls {
+interface BoundFunctions {
   receive: Callable
   data: Callable
   more: Callable
@@ -36,31 +36,31 @@ interface Calls {
   message: Buffer
 }
 
-let calls: Calls | undefined
+let boundFunctions: BoundFunctions | undefined
 
-function bound(): Calls {
-  if (calls) return calls
-  const { handle, c } = library()
+function cFunctions(): BoundFunctions {
+  if (boundFunctions) return boundFunctions
+  const { handle, libc } = library()
   const message = Buffer.alloc(MSG_T_SIZE)
   const initialise = handle.func('int zmq_msg_init(void *)') as Callable
   initialise(message)
-  calls = {
+  boundFunctions = {
     message,
     receive: retryOnEintr(bindReceive()),
     data: handle.func('void *zmq_msg_data(void *)'),
     more: handle.func('int zmq_msg_more(void *)'),
     property: handle.func('void *zmq_msg_gets(void *, const char *)'),
-    length: c.func('size_t strlen(void *)'),
+    length: libc.func('size_t strlen(void *)'),
     close: handle.func('int zmq_msg_close(void *)'),
     initialise,
-    copy: c.func('void *memcpy(void *, void *, size_t)'),
+    copy: libc.func('void *memcpy(void *, void *, size_t)'),
   }
-  return calls
+  return boundFunctions
 }
 
 /** Binds the C functions of this module in advance. */
 export function bindDrain(): void {
-  bound()
+  cFunctions()
 }
 
 /**
@@ -70,17 +70,17 @@ export function bindDrain(): void {
  */
 export function drainFrames(
   socket: Pointer,
-  into: FrameRoom,
+  into: FrameBuffers,
   most: number,
   properties: readonly string[] = [],
 ): number {
-  const { receive, more, property, length, copy, message } = bound()
+  const { receive, more, property, length, copy, message } = cFunctions()
   const { slab, sizes } = into
   let frames = 0
   let messages = 0
   let large = 0
   let { offset } = into
-  const fits = () => frames + properties.length < sizes.length && slab.length - offset >= SMALL_SIZE
+  const fits = () => frames + properties.length < sizes.length && slab.length - offset >= MAX_SMALL_FRAME_SIZE
   const appendValue = (name: string, index: number): void => {
     const value = property(message, name) as Pointer | null
     const size = value ? Number(length(value)) : 0
@@ -92,38 +92,38 @@ export function drainFrames(
     if (isSmall) offset += (size + 7) & ~7
     else into.large.push(frame)
   }
-  while (messages < most && large < LARGE_BUDGET && fits()) {
+  while (messages < most && large < MAX_LARGE_BYTES_PER_DRAIN && fits()) {
     const size = receive(message, socket, DONTWAIT) as number
     if (size < 0) return frames || -lastErrno()
     const isLast = !more(message)
-    if (size > SMALL_SIZE) large += keepLarge(into, size)
-    else copySmall(slab, offset, size)
+    if (size > MAX_SMALL_FRAME_SIZE) large += copyLargeFrame(into, size)
+    else copySmallFrame(slab, offset, size)
     const follows = isLast && properties.length === 0 ? 0 : FRAME_MORE
-    sizes[frames++] = (size > SMALL_SIZE ? FRAME_LARGE : size << 2) | follows
-    if (size <= SMALL_SIZE) offset += (size + 7) & ~7
+    sizes[frames++] = (size > MAX_SMALL_FRAME_SIZE ? FRAME_LARGE : size << 2) | follows
+    if (size <= MAX_SMALL_FRAME_SIZE) offset += (size + 7) & ~7
     if (isLast) properties.forEach(appendValue)
     if (isLast) messages++
-    freeCopied(size)
+    freeIfLarge(size)
   }
   return frames
 }
 
-function copySmall(slab: Buffer, offset: number, size: number): void {
-  const { copy, data, message } = bound()
+function copySmallFrame(slab: Buffer, offset: number, size: number): void {
+  const { copy, data, message } = cFunctions()
   if (size > 0) copy(slab.subarray(offset, offset + size), data(message), size)
 }
 
-function keepLarge(into: FrameRoom, size: number): number {
-  const { copy, data, message } = bound()
+function copyLargeFrame(into: FrameBuffers, size: number): number {
+  const { copy, data, message } = cFunctions()
   const buffer = Buffer.allocUnsafeSlow(size)
   copy(buffer, data(message), size)
   into.large.push(buffer)
   return size
 }
 
-function freeCopied(size: number): void {
-  if (size <= KEPT_SIZE) return
-  const { close, initialise, message } = bound()
+function freeIfLarge(size: number): void {
+  if (size <= MAX_RETAINED_SIZE) return
+  const { close, initialise, message } = cFunctions()
   close(message)
   initialise(message)
 }
@@ -133,13 +133,13 @@ function freeCopied(size: number): void {
  * of its message; otherwise into a new buffer.
  */
 export function receiveInto(socket: Pointer, room: Uint8Array, more: Int32Array): number | Buffer {
-  const { receive, more: follows, copy, data, message } = bound()
+  const { receive, more: follows, copy, data, message } = cFunctions()
   const size = receive(message, socket, DONTWAIT) as number
   if (size < 0) return -lastErrno()
   more[0] = follows(message) ? FRAME_MORE : 0
   const fits = size <= sizeOf(room) && more[0] === 0
   const target = fits ? room : Buffer.allocUnsafeSlow(size)
   if (size > 0) copy(target, data(message), size)
-  freeCopied(size)
+  freeIfLarge(size)
   return fits ? size : (target as Buffer)
 }

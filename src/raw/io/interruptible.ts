@@ -25,36 +25,36 @@ import { isCtrlCPending, isSignalled } from './signals.ts'
 /**
  * The length of a time slice in milliseconds: the longest delay before a blocked worker can be terminated.
  */
-export const SLICE = 50
+export const TIME_SLICE_MS = 50
 /** Whether this thread may block in a single C call, because a signal can interrupt the call. */
 export const isInterruptible: boolean = isMainThread && !platform.isWindows
-const LONGEST = isInterruptible ? Number.POSITIVE_INFINITY : SLICE
+const MAX_BLOCKING_MS = isInterruptible ? Number.POSITIVE_INFINITY : TIME_SLICE_MS
 const { EAGAIN, EINTR } = system.errno
 
-interface Options {
+interface BoundFunctions {
   get: Callable
   set: Callable
 }
 
-let options: Options | undefined
+let boundFunctions: BoundFunctions | undefined
 
-function bound(): Options {
+function cFunctions(): BoundFunctions {
   const { handle } = library()
-  options ??= {
+  boundFunctions ??= {
     get: retryOnEintr(
       handle.func('int zmq_getsockopt(void * s, int option, void * value, void * size)') as Callable,
     ),
     set: handle.func('int zmq_setsockopt(void * s, int option, void * value, size_t size)'),
   }
-  return options
+  return boundFunctions
 }
 
 /**
  * Binds the C functions of this module in advance. koffi aborts the process if it binds a function while a
  * worker is being terminated.
  */
-export function bindPatience(): void {
-  bound()
+export function bindInterruptible(): void {
+  cFunctions()
 }
 
 /**
@@ -65,12 +65,12 @@ export function bindPatience(): void {
  */
 export function interruptible(call: Callable, socketAt: number, option: number): Callable {
   const now = retryOnEintr(call)
-  const isToWait = isInterruptible ? goesOn : wouldBlock
+  const isToWait = isInterruptible ? shouldRetry : wouldBlock
   return (...args) => {
     const flags = args.at(-1) as number
     if (flags & DONTWAIT) return now(...args)
     const result: unknown = isInterruptible ? call(...args) : now(...args.slice(0, -1), flags | DONTWAIT)
-    return isToWait(result) ? sliced(() => call(...args), args[socketAt] as Pointer, option) : result
+    return isToWait(result) ? callInSlices(() => call(...args), args[socketAt] as Pointer, option) : result
   }
 }
 
@@ -81,9 +81,9 @@ export function interruptible(call: Callable, socketAt: number, option: number):
  * @param option - The socket's timeout: `RCVTIMEO` or `SNDTIMEO`.
  */
 export function callInterruptibly<Result>(call: () => Result, socket: Pointer, option: number): Result {
-  if (!isInterruptible) return sliced(call, socket, option)
+  if (!isInterruptible) return callInSlices(call, socket, option)
   const result = call()
-  return goesOn(result) ? sliced(call, socket, option) : result
+  return shouldRetry(result) ? callInSlices(call, socket, option) : result
 }
 
 /**
@@ -93,7 +93,7 @@ export function callInterruptibly<Result>(call: () => Result, socket: Pointer, o
  * @param wait - Waits for at most the given number of milliseconds.
  * @param isNothing - Whether a result means that the wait timed out.
  */
-export function waitPatiently<Result>(
+export function waitInterruptibly<Result>(
   milliseconds: number,
   wait: (milliseconds: number) => Result,
   isNothing: (result: Result) => boolean,
@@ -102,13 +102,13 @@ export function waitPatiently<Result>(
     // A wait that times out does not change errno
     setErrno(0)
     const result = wait(milliseconds)
-    if (!goesOn(result)) return result
+    if (!shouldRetry(result)) return result
   }
   const deadline = deadlineIn(milliseconds)
   let result: Result
   do {
     result = wait(sliceUntil(deadline))
-  } while (goesOn(result) || (!isInterruptible && isNothing(result) && mayWaitUntil(deadline)))
+  } while (shouldRetry(result) || (!isInterruptible && isNothing(result) && mayWaitUntil(deadline)))
   return result
 }
 
@@ -125,7 +125,7 @@ function deadlineIn(milliseconds: number): number {
 
 /** Returns the timeout of the next slice; -1 means no limit. */
 function sliceUntil(deadline: number): number {
-  const slice = Math.min(LONGEST, deadline - monotonicTime())
+  const slice = Math.min(MAX_BLOCKING_MS, deadline - monotonicTime())
   return slice === Number.POSITIVE_INFINITY ? -1 : Math.ceil(Math.max(0, slice))
 }
 
@@ -134,7 +134,7 @@ function wouldBlock(result: unknown): boolean {
 }
 
 /** Whether a call failed only because of a signal without a listener. */
-function goesOn(result: unknown): boolean {
+function shouldRetry(result: unknown): boolean {
   if ((result !== -1 && result !== null && result !== false) || lastErrno() !== EINTR) return false
   const signalled = isSignalled()
   setErrno(signalled ? EINTR : 0)
@@ -142,14 +142,14 @@ function goesOn(result: unknown): boolean {
 }
 
 /** Repeats a blocking call with a short socket timeout, until the socket's original timeout has expired. */
-function sliced<Result>(attempt: () => Result, socket: Pointer, option: number): Result {
+function callInSlices<Result>(attempt: () => Result, socket: Pointer, option: number): Result {
   const timeout = timeoutOf(socket, option)
   const deadline = deadlineIn(timeout)
   let result: Result
   do {
     setTimeoutOf(socket, option, sliceUntil(deadline))
     result = attempt()
-  } while (goesOn(result) || (wouldBlock(result) && mayWaitUntil(deadline)))
+  } while (shouldRetry(result) || (wouldBlock(result) && mayWaitUntil(deadline)))
   const errno = lastErrno()
   setTimeoutOf(socket, option, timeout)
   setErrno(errno)
@@ -158,10 +158,10 @@ function sliced<Result>(attempt: () => Result, socket: Pointer, option: number):
 
 function timeoutOf(socket: Pointer, option: number): number {
   const value = new Int32Array(1)
-  bound().get(socket, option, value, BigUint64Array.of(4n))
+  cFunctions().get(socket, option, value, BigUint64Array.of(4n))
   return value[0] ?? -1
 }
 
 function setTimeoutOf(socket: Pointer, option: number, value: number): void {
-  bound().set(socket, option, Int32Array.of(value), 4)
+  cFunctions().set(socket, option, Int32Array.of(value), 4)
 }

@@ -20,7 +20,7 @@ const { EAGAIN } = constants.errno
 const MESSAGE_SIZE = 64
 
 /** A frame that the receiving libzmq discards. */
-interface Unseen {
+interface DiscardedFrame {
   readonly flags: number
   readonly content: string
 }
@@ -29,13 +29,13 @@ interface Unseen {
  * For network peers: the ZMTP 3 command PONG, which may be sent at any time. The flag is `command` of
  * libzmq's `msg_t`.
  */
-const PONG: Unseen = { flags: 2, content: '\x04PONG' }
+const PONG: DiscardedFrame = { flags: 2, content: '\x04PONG' }
 /**
  * For `inproc://` peers, which would receive a command as a message. Sockets skip a frame with the flag
  * `credential`, and `routing_id` keeps it from counting as a message. Closing a network connection after such
  * a frame would abort the process.
  */
-const SKIPPED: Unseen = { flags: 32 | 64, content: '' }
+const SKIPPED_FRAME: DiscardedFrame = { flags: 32 | 64, content: '' }
 
 /**
  * Whether a ROUTER has a peer with this routing id. Do not call it in the middle of a message.
@@ -46,35 +46,35 @@ export function hasPeer(router: Pointer, id: Uint8Array, isInside: boolean): boo
   // Makes libzmq register the peers that have connected meanwhile
   readInteger(router, EVENTS)
   if (native.zmq_has('draft') === 1) return native.zmq_socket_get_peer_state(router, id, id.length) !== -1
-  const last = isInside ? SKIPPED : PONG
-  const isMandatory = !canBegin(router, randomBytes(16), last)
+  const last = isInside ? SKIPPED_FRAME : PONG
+  const isMandatory = !canStartMessage(router, randomBytes(16), last)
   writeInteger(router, ROUTER_MANDATORY, 1)
-  const found = canBegin(router, id, last)
+  const found = canStartMessage(router, id, last)
   if (!isMandatory) writeInteger(router, ROUTER_MANDATORY, 0)
   return found
 }
 
 /** Whether libzmq accepts a message for this peer, now or once its queue has space. */
-function canBegin(router: Pointer, id: Uint8Array, last: Unseen): boolean {
+function canStartMessage(router: Pointer, id: Uint8Array, last: DiscardedFrame): boolean {
   while (native.zmq_send(router, id, id.length, SNDMORE | DONTWAIT) === -1) {
     const errno = lastErrno()
     if (errno !== EINTR) return errno === EAGAIN
   }
-  end(router, last)
+  finishMessage(router, last)
   return true
 }
 
-function end(router: Pointer, { flags, content }: Unseen): void {
+function finishMessage(router: Pointer, { flags, content }: DiscardedFrame): void {
   const message = new Uint8Array(new ArrayBuffer(MESSAGE_SIZE))
   native.zmq_msg_init_size(message, content.length)
   if (content) writeText(native.zmq_msg_data(message), content)
-  const place = flagsOf(message)
+  const place = flagsOffset(message)
   if (place !== -1) message[place] = flags
   while (native.zmq_msg_send(message, router, DONTWAIT) === -1 && lastErrno() === EINTR);
 }
 
 /** Returns the offset of the flags in a `zmq_msg_t`, by finding the byte that `zmq_msg_more` reads. */
-function flagsOf(message: Uint8Array): number {
+function flagsOffset(message: Uint8Array): number {
   return message.findIndex((before, place) => {
     message[place] = before | 1
     const isThere = before % 2 === 0 && native.zmq_msg_more(message) === 1

@@ -7,7 +7,7 @@ import { SNDMORE } from '../generated/constants.ts'
 import { lastErrno } from '../library/errno.ts'
 import { library } from '../library/library.ts'
 import { MSG_T_SIZE, type Pointer } from '../types.ts'
-import type { FrameRoom } from './drain.ts'
+import type { FrameBuffers } from './drain.ts'
 import { bindReceive } from './receive.ts'
 
 /**
@@ -23,18 +23,18 @@ import { bindReceive } from './receive.ts'
 export type Label = 'routingId' | 'group' | 'address'
 
 /** The largest datagram: libzmq copies it to memory of this size unchecked (`udp_engine.cpp`). */
-export const LARGEST_DATAGRAM = 8192
+export const MAX_DATAGRAM_SIZE = 8192
 
 const DONTWAIT = 1
 const FRAME_MORE = 1
 const FRAME_LARGE = 2
 /** A drain stops after this many bytes. */
-const BUDGET = 1 << 20
+const MAX_BYTES_PER_DRAIN = 1 << 20
 /** The size of a routing id in bytes. */
-const ID_SIZE = 4
+const ROUTING_ID_SIZE = 4
 const { EINVAL, EMSGSIZE, ENOTCONN } = os.constants.errno
 
-interface Calls {
+interface BoundFunctions {
   initialise: Callable
   receive: Callable
   send: Callable
@@ -46,17 +46,17 @@ interface Calls {
   setGroup: Callable
   join: Callable
   leave: Callable
-  length: Callable
+  strlen: Callable
   copy: Callable
   message: Buffer
 }
 
-let calls: Calls | undefined
+let boundFunctions: BoundFunctions | undefined
 
-function bound(): Calls {
-  if (calls) return calls
-  const { handle, c } = library()
-  calls = {
+function cFunctions(): BoundFunctions {
+  if (boundFunctions) return boundFunctions
+  const { handle, libc } = library()
+  boundFunctions = {
     initialise: handle.func('int zmq_msg_init_size(void *, size_t)'),
     receive: retryOnEintr(bindReceive()),
     send: retryOnEintr(handle.func('int zmq_msg_send(void *, void *, int)') as Callable),
@@ -68,20 +68,20 @@ function bound(): Calls {
     setGroup: handle.func('int zmq_msg_set_group(void *, void *)'),
     join: handle.func('int zmq_join(void *, void *)'),
     leave: handle.func('int zmq_leave(void *, void *)'),
-    length: c.func('size_t strlen(void *)'),
-    copy: c.func('void *memcpy(void *, void *, size_t)'),
+    strlen: libc.func('size_t strlen(void *)'),
+    copy: libc.func('void *memcpy(void *, void *, size_t)'),
     message: Buffer.alloc(MSG_T_SIZE),
   }
-  return calls
+  return boundFunctions
 }
 
 /** Like {@link drainFrames}, but each message becomes two frames: the content and the label. */
-export function drainLabelled(socket: Pointer, label: Label, into: FrameRoom, most: number): number {
-  const { receive, initialise, close, message } = bound()
+export function drainLabelled(socket: Pointer, label: Label, into: FrameBuffers, most: number): number {
+  const { receive, initialise, close, message } = cFunctions()
   let frames = 0
   let bytes = 0
   initialise(message, 0)
-  while (frames < most * 2 && frames + 2 <= into.sizes.length && bytes < BUDGET) {
+  while (frames < most * 2 && frames + 2 <= into.sizes.length && bytes < MAX_BYTES_PER_DRAIN) {
     const size = receive(message, socket, DONTWAIT) as number
     if (size < 0) {
       const errno = lastErrno()
@@ -98,14 +98,14 @@ export function drainLabelled(socket: Pointer, label: Label, into: FrameRoom, mo
 }
 
 function contentOf(message: Buffer, size: number): Buffer {
-  return size === 0 ? Buffer.alloc(0) : copyBytes(bound().data(message), size)
+  return size === 0 ? Buffer.alloc(0) : copyBytes(cFunctions().data(message), size)
 }
 
 function labelOf(message: Buffer, label: Label): Buffer {
-  const { routingId, group, length } = bound()
+  const { routingId, group, strlen } = cFunctions()
   if (label === 'group') {
     const name = group(message) as Pointer
-    const size = Number(length(name))
+    const size = Number(strlen(name))
     return size === 0 ? Buffer.alloc(0) : copyBytes(name, size)
   }
   const number = Buffer.alloc(4)
@@ -143,14 +143,14 @@ function sendLabelled(
   value: Uint8Array,
   content: Uint8Array,
 ): number | undefined {
-  const { setRoutingId, setGroup } = bound()
-  if (label === 'routingId' && sizeOf(value) !== ID_SIZE) return EINVAL
+  const { setRoutingId, setGroup } = cFunctions()
+  if (label === 'routingId' && sizeOf(value) !== ROUTING_ID_SIZE) return EINVAL
   const message = messageOf(content)
   if (!message) return lastErrno()
   const result = (
-    label === 'group' ? setGroup(message, ended(value)) : setRoutingId(message, idOf(value))
+    label === 'group' ? setGroup(message, nulTerminated(value)) : setRoutingId(message, idOf(value))
   ) as number
-  return result === 0 ? sendMessage(socket, message, DONTWAIT) : closeAfter(message)
+  return result === 0 ? sendMessage(socket, message, DONTWAIT) : closeAfterFailure(message)
 }
 
 function idOf(value: Uint8Array): number {
@@ -159,19 +159,19 @@ function idOf(value: Uint8Array): number {
 
 /** The first frame is sent only if there is memory for both. */
 function sendDatagram(socket: Pointer, address: Uint8Array, content: Uint8Array): number | undefined {
-  if (sizeOf(content) > LARGEST_DATAGRAM) return EMSGSIZE
+  if (sizeOf(content) > MAX_DATAGRAM_SIZE) return EMSGSIZE
   const first = messageOf(address)
   if (!first) return lastErrno()
   const second = messageOf(content)
-  if (!second) return closeAfter(first)
+  if (!second) return closeAfterFailure(first)
   const errno = sendMessage(socket, first, DONTWAIT | SNDMORE)
   if (errno === undefined) return sendMessage(socket, second, DONTWAIT)
-  bound().close(second)
+  cFunctions().close(second)
   return errno
 }
 
 function messageOf(content: Uint8Array): Buffer | null {
-  const { initialise, copy, data } = bound()
+  const { initialise, copy, data } = cFunctions()
   const message = Buffer.alloc(MSG_T_SIZE)
   const size = sizeOf(content)
   if (initialise(message, size) !== 0) return null
@@ -180,24 +180,24 @@ function messageOf(content: Uint8Array): Buffer | null {
 }
 
 function sendMessage(socket: Pointer, message: Buffer, flags: number): number | undefined {
-  return (bound().send(message, socket, flags) as number) < 0 ? closeAfter(message) : undefined
+  return (cFunctions().send(message, socket, flags) as number) < 0 ? closeAfterFailure(message) : undefined
 }
 
 /**
  * Closes a message after a failure, and returns errno. An unbound DGRAM socket has already closed the message
  * without reporting why, which gives `ENOTCONN`.
  */
-function closeAfter(message: Buffer): number {
+function closeAfterFailure(message: Buffer): number {
   const errno = lastErrno()
-  return bound().close(message) === 0 ? errno : ENOTCONN
+  return cFunctions().close(message) === 0 ? errno : ENOTCONN
 }
 
 /** Joins or leaves a group: 0, or -1. */
 export function changeGroup(socket: Pointer, group: Uint8Array, action: 'join' | 'leave'): number {
-  return bound()[action](socket, ended(group)) as number
+  return cFunctions()[action](socket, nulTerminated(group)) as number
 }
 
 /** Returns a NUL-terminated copy. */
-function ended(text: Uint8Array): Buffer {
+function nulTerminated(text: Uint8Array): Buffer {
   return Buffer.concat([text, Buffer.alloc(1)])
 }

@@ -9,7 +9,7 @@ export function isPatched(): boolean {
 }
 
 /** Whether the loaded libzmq sends a wrong size for some subscriptions, as 4.3.3 and 4.3.4 do. */
-export function garblesLongTopics(): boolean {
+export function hasLongTopicBug(): boolean {
   const version: [[number], [number], [number]] = [[0], [0], [0]]
   native.zmq_version(...version)
   return !isPatched() && ['4.3.3', '4.3.4'].includes(version.join('.'))

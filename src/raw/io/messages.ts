@@ -9,7 +9,7 @@ import { lastErrno } from '../library/errno.ts'
 import { koffi } from '../library/koffi.ts'
 import { library } from '../library/library.ts'
 import { MSG_T_SIZE, type Pointer } from '../types.ts'
-import { bindPatience, callInterruptibly, interruptible, isInterruptible } from './interruptible.ts'
+import { bindInterruptible, callInterruptibly, interruptible, isInterruptible } from './interruptible.ts'
 import { bindReceive } from './receive.ts'
 
 /**
@@ -18,9 +18,9 @@ import { bindReceive } from './receive.ts'
  */
 
 /** A message above this size is freed at once instead of when the next one is received. */
-const KEPT_SIZE = 1 << 16
+const MAX_RETAINED_SIZE = 1 << 16
 
-interface Calls {
+interface BoundFunctions {
   send: Callable
   sendText: Callable
   /** Null if this thread must wait in time slices, which `zstr_send` does not support. */
@@ -37,14 +37,14 @@ interface Calls {
  * copying it.
  */
 const message = Buffer.alloc(MSG_T_SIZE)
-let calls: Calls | undefined
+let boundFunctions: BoundFunctions | undefined
 /** The "more" flag of the last frame, if that frame was already freed. */
-let droppedMore: boolean | null = null
+let savedMoreFlag: boolean | null = null
 
-function bound(): Calls {
-  if (calls) return calls
+function cFunctions(): BoundFunctions {
+  if (boundFunctions) return boundFunctions
   const { handle } = library()
-  calls = {
+  boundFunctions = {
     send: interruptible(
       handle.func('int zmq_send(void * s, void * buf, size_t len, int flags)'),
       0,
@@ -58,26 +58,26 @@ function bound(): Calls {
     close: handle.func('int zmq_msg_close(void * msg)'),
     initialise: handle.func('int zmq_msg_init(void * msg)'),
   }
-  calls.initialise(message)
-  if (!isMainThread) bindPatience()
-  return calls
+  boundFunctions.initialise(message)
+  if (!isMainThread) bindInterruptible()
+  return boundFunctions
 }
 
 /** Binds the C functions of this module in advance. */
 export function bindMessages(): void {
-  bound()
+  cFunctions()
 }
 
 /** Sends one frame; -1 when it failed. `text` must not contain NUL. */
 export function sendText(socket: Pointer, text: string, flags: number): number {
-  const { sendText, sendString } = bound()
+  const { sendText, sendString } = cFunctions()
   if (flags === 0 && sendString) return callInterruptibly(() => sendString(socket, text), socket, SNDTIMEO)
   return sendText(socket, text, Buffer.byteLength(text), flags)
 }
 
 /** Sends one frame of `size` bytes; -1 when it failed. */
 export function sendBytes(socket: Pointer, data: Uint8Array, size: number, flags: number): number {
-  return bound().send(socket, data, size, flags)
+  return cFunctions().send(socket, data, size, flags)
 }
 
 /** Sends one frame, text or bytes: undefined, or errno. */
@@ -95,19 +95,19 @@ export function sendFrame(socket: Pointer, frame: Uint8Array | string, flags: nu
  * @throws {@link CzmqError} `EMSGSIZE` for a frame that no string can hold; the frame is in its `frames`.
  */
 export function receiveText(socket: Pointer, flags: number): string | null {
-  const { receive, data } = bound()
+  const { receive, data } = cFunctions()
   const size = receive(message, socket, flags) as number
   if (size < 0) return null
-  droppedMore = null
+  savedMoreFlag = null
   if (size === 0) return ''
-  if (size > constants.MAX_STRING_LENGTH) throw tooLong(copyBytes(data(message), size))
+  if (size > constants.MAX_STRING_LENGTH) throw frameTooLongError(copyBytes(data(message), size))
   const text = koffi.decode.string(data(message), size) as string
-  if (size > KEPT_SIZE) drop()
+  if (size > MAX_RETAINED_SIZE) freeLastFrame()
   return text
 }
 
 /** The error for a frame that no string can hold. */
-export function tooLong(frame: Buffer): CzmqError {
+export function frameTooLongError(frame: Buffer): CzmqError {
   return new CzmqError('EMSGSIZE', `A frame of ${frame.length} bytes does not fit into a string`, {
     frames: [frame],
   })
@@ -115,24 +115,24 @@ export function tooLong(frame: Buffer): CzmqError {
 
 /** Receives one frame as a copy; null when it failed. */
 export function receiveBytes(socket: Pointer, flags: number): Buffer | null {
-  const { receive, data } = bound()
+  const { receive, data } = cFunctions()
   const size = receive(message, socket, flags) as number
   if (size < 0) return null
-  droppedMore = null
+  savedMoreFlag = null
   const copy = size === 0 ? Buffer.alloc(0) : copyBytes(data(message), size)
-  if (size > KEPT_SIZE) drop()
+  if (size > MAX_RETAINED_SIZE) freeLastFrame()
   return copy
 }
 
 /** Whether more frames of the same message follow the one received last. */
-export function moreFollows(): boolean {
-  return droppedMore ?? bound().more(message) !== 0
+export function hasMoreFrames(): boolean {
+  return savedMoreFlag ?? cFunctions().more(message) !== 0
 }
 
 /** Frees the last received frame, and keeps its "more" flag. */
-function drop(): void {
-  const { close, initialise, more } = bound()
-  droppedMore = more(message) !== 0
+function freeLastFrame(): void {
+  const { close, initialise, more } = cFunctions()
+  savedMoreFlag = more(message) !== 0
   close(message)
   initialise(message)
 }

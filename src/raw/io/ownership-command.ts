@@ -4,7 +4,7 @@ import { poll } from './poll.ts'
 import { descriptorOf, eventsOf } from './socket-state.ts'
 
 /** The longest wait in milliseconds: more than a thread waits for a CPU core on a busy machine. */
-const LONGEST = 100
+const MAX_WAIT_MS = 100
 
 /**
  * Makes a socket take ownership of the listener or connection that `zmq_bind` or `zmq_connect` has just
@@ -19,6 +19,6 @@ export function takeOwnership(socket: Pointer, address: string): void {
   if (address.startsWith('inproc:')) return
   const fd = descriptorOf(socket)
   if (fd === -1) return
-  poll([{ socket: null, fd, events: POLLIN, revents: 0 }], LONGEST)
+  poll([{ socket: null, fd, events: POLLIN, revents: 0 }], MAX_WAIT_MS)
   eventsOf(socket)
 }

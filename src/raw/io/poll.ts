@@ -1,13 +1,13 @@
 import { platform } from '../../common/platform.ts'
 import type { Callable } from '../binding/declaration.ts'
-import { uninterrupted } from '../binding/eintr.ts'
+import { withEintrRetry } from '../binding/eintr.ts'
 import { library } from '../library/library.ts'
 import type { PollItem } from '../types.ts'
 
 /** The layout of a `zmq_pollitem_t`: a pointer, a descriptor and two shorts. */
 const DESCRIPTOR_SIZE = platform.descriptorSize
-const EVENTS = 8 + DESCRIPTOR_SIZE
-const REVENTS = EVENTS + 2
+const EVENTS_OFFSET = 8 + DESCRIPTOR_SIZE
+const REVENTS_OFFSET = EVENTS_OFFSET + 2
 const ITEM_SIZE = platform.isWindows ? 24 : 16
 
 const PROTOTYPE = 'int zmq_poll(void * items, int nitems, long timeout)'
@@ -18,12 +18,12 @@ let zmqPoll: Callable | undefined
  * call would crash a worker that was terminated while it waited.
  */
 export function poll(items: readonly PollItem[], timeout: number): number {
-  zmqPoll ??= uninterrupted('zmq_poll', library().handle.func(PROTOTYPE) as Callable)
+  zmqPoll ??= withEintrRetry('zmq_poll', library().handle.func(PROTOTYPE) as Callable)
   const memory = Buffer.alloc(items.length * ITEM_SIZE)
-  for (const [index, each] of items.entries()) pack(each, memory.subarray(index * ITEM_SIZE))
+  for (const [index, each] of items.entries()) writePollItem(each, memory.subarray(index * ITEM_SIZE))
   const ready = zmqPoll(memory, items.length, timeout) as number
   items.forEach((each, index) => {
-    each.revents = memory.readInt16LE(index * ITEM_SIZE + REVENTS)
+    each.revents = memory.readInt16LE(index * ITEM_SIZE + REVENTS_OFFSET)
   })
   return ready
 }
@@ -38,8 +38,8 @@ export function openFilesLimit(): number {
   return Number(limits[0])
 }
 
-function pack({ socket, fd, events }: PollItem, memory: Buffer): void {
+function writePollItem({ socket, fd, events }: PollItem, memory: Buffer): void {
   memory.writeBigUInt64LE(socket ?? 0n, 0)
   memory.writeInt32LE(fd, 8)
-  memory.writeInt16LE(events, EVENTS)
+  memory.writeInt16LE(events, EVENTS_OFFSET)
 }

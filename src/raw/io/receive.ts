@@ -2,7 +2,7 @@ import type { Callable } from '../binding/declaration.ts'
 import { library } from '../library/library.ts'
 
 /** The largest size that `zmq_msg_recv` returns, even for larger frames. */
-const LARGEST = 2 ** 31 - 1
+const MAX_REPORTED_SIZE = 2 ** 31 - 1
 
 /**
  * Binds a version of `zmq_msg_recv(message, socket, flags)` that returns the correct size for frames of 2 GiB
@@ -14,6 +14,6 @@ export function bindReceive(): Callable {
   const sizeOf = handle.func('size_t zmq_msg_size(void *)')
   return (message, socket, flags) => {
     const size: number = receive(message, socket, flags)
-    return size === LARGEST ? Number(sizeOf(message)) : size
+    return size === MAX_REPORTED_SIZE ? Number(sizeOf(message)) : size
   }
 }

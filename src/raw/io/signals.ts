@@ -12,7 +12,7 @@ const interrupted = dataProperty('zsys_interrupted')
 export function isSignalled(): boolean {
   if (interrupted.get?.() !== 0) return true
   const found = process.env.CZMQ_EVENT_LOOP === 'poll' ? null : addon()
-  return found ? found.signalled() : process.eventNames().some(isListenedTo)
+  return found ? found.signalled() : process.eventNames().some(isRelevantSignal)
 }
 
 /** Whether a Ctrl-C listener is waiting to run on Windows, where Ctrl-C does not interrupt C calls. */
@@ -20,6 +20,6 @@ export function isCtrlCPending(): boolean {
   return platform.isWindows && addon()?.signalled() === true
 }
 
-function isListenedTo(name: string | symbol): boolean {
+function isRelevantSignal(name: string | symbol): boolean {
   return typeof name === 'string' && /^SIG(?!WINCH$)/.test(name)
 }

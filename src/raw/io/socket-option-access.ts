@@ -7,11 +7,11 @@ import type { Memory, Pointer } from '../types.ts'
  * errno.
  */
 
-const int64 = new BigInt64Array(1)
-const int = new Int32Array(int64.buffer)
-const number = new Uint8Array(int64.buffer)
+const int64Buffer = new BigInt64Array(1)
+const int32View = new Int32Array(int64Buffer.buffer)
+const byteView = new Uint8Array(int64Buffer.buffer)
 /** The buffer sizes to try. The first fits nearly every string, but an endpoint can be longer. */
-const TEXT_SIZES = [256, 4096, 65_536, 1_048_576]
+const TEXT_BUFFER_SIZES = [256, 4096, 65_536, 1_048_576]
 /** The size of a binary key. */
 export const KEY_SIZE = 32
 /** The size of a Z85 key with its NUL. libzmq returns a key in Z85 only for exactly this size. */
@@ -19,14 +19,14 @@ export const KEY_TEXT_SIZE = 41
 
 /** Writes an `int`. */
 export function writeInteger(socket: Pointer, option: number, value: number): number {
-  int[0] = value
-  return native.zmq_setsockopt(socket, option, number, 4)
+  int32View[0] = value
+  return native.zmq_setsockopt(socket, option, byteView, 4)
 }
 
 /** Writes an `int64_t` or a `uint64_t`. */
 export function writeInt64(socket: Pointer, option: number, value: bigint): number {
-  int64[0] = value
-  return native.zmq_setsockopt(socket, option, number, 8)
+  int64Buffer[0] = value
+  return native.zmq_setsockopt(socket, option, byteView, 8)
 }
 
 /** Writes bytes. */
@@ -36,16 +36,16 @@ export function writeBytes(socket: Pointer, option: number, value: Memory, size:
 
 /** Reads an `int`. */
 export function readInteger(socket: Pointer, option: number): number | null {
-  return native.zmq_getsockopt(socket, option, number, [4]) === 0 ? (int[0] ?? 0) : null
+  return native.zmq_getsockopt(socket, option, byteView, [4]) === 0 ? (int32View[0] ?? 0) : null
 }
 
 /** Reads an `int64_t`. */
 export function readInt64(socket: Pointer, option: number): bigint | null {
-  return native.zmq_getsockopt(socket, option, number, [8]) === 0 ? (int64[0] ?? 0n) : null
+  return native.zmq_getsockopt(socket, option, byteView, [8]) === 0 ? (int64Buffer[0] ?? 0n) : null
 }
 
 /** Reads bytes into a copy; text has its NUL at the end. */
-export function readBytes(socket: Pointer, option: number, sizes = TEXT_SIZES): Buffer | null {
+export function readBytes(socket: Pointer, option: number, sizes = TEXT_BUFFER_SIZES): Buffer | null {
   for (const room of sizes) {
     const bytes = Buffer.alloc(room)
     const size: [number] = [room]

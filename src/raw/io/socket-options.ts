@@ -8,17 +8,17 @@ import * as zmq from '../generated/constants.ts'
  */
 
 /** The largest number of seconds, and of probes, that Linux takes for TCP keepalive. */
-const KEEPALIVE_SECONDS = 32_767
-const KEEPALIVE_PROBES = 127
+const MAX_KEEPALIVE_SECONDS = 32_767
+const MAX_KEEPALIVE_PROBES = 127
 /**
  * The range of a heartbeat's time to live. The value is sent in steps of 100 ms, and the receiving libzmq
  * stores it as 16-bit milliseconds. So 65.6 s would overflow to 64 ms, and the peer would disconnect.
  */
-const TIME_TO_LIVE = { least: 100, most: 65_535 } as const
+const TIME_TO_LIVE_RANGE = { least: 100, most: 65_535 } as const
 /** The range of IP packet sizes: from the size that every IPv4 network must carry to the largest possible. */
-const PACKET = { least: 68, most: 65_535 } as const
+const PACKET_SIZE_RANGE = { least: 68, most: 65_535 } as const
 /** The highest multicast rate in kbit/s, because libzmq stores bits per second in an `int`. */
-const MULTICAST_RATE = 2_147_483
+const MAX_MULTICAST_RATE = 2_147_483
 
 /** The type of an option's value in libzmq. */
 export type OptionType =
@@ -60,7 +60,7 @@ export interface SocketOption {
   /** Whether CZMQ has a getter although libzmq cannot read the option. */
   readonly unreadable?: true
   /** For an option that libzmq 4 does not have: the options that are used in its place. */
-  readonly standsFor?: readonly ['sndhwm', 'rcvhwm']
+  readonly replacedBy?: readonly ['sndhwm', 'rcvhwm']
   /** For an option that libzmq 4 does not have: the alternative that the error message suggests. */
   readonly successor?: string
 }
@@ -145,7 +145,7 @@ export const socketOptions = {
   },
   bindtodevice: { number: zmq.BINDTODEVICE, type: 'text', access: 'rw', least: 1, most: 16, optional: true },
   heartbeat_ivl: { number: zmq.HEARTBEAT_IVL, type: 'int', access: 'rw', least: 0 },
-  heartbeat_ttl: { number: zmq.HEARTBEAT_TTL, type: 'int', access: 'rw', special: 0, ...TIME_TO_LIVE },
+  heartbeat_ttl: { number: zmq.HEARTBEAT_TTL, type: 'int', access: 'rw', special: 0, ...TIME_TO_LIVE_RANGE },
   heartbeat_timeout: { number: zmq.HEARTBEAT_TIMEOUT, type: 'int', access: 'rw', least: 0 },
   use_fd: { number: zmq.USE_FD, type: 'int', access: 'rw', least: -1 },
   xpub_manual: { number: zmq.XPUB_MANUAL, type: 'flag', access: 'w', sockets: ['XPUB'] },
@@ -161,7 +161,7 @@ export const socketOptions = {
   connect_timeout: { number: zmq.CONNECT_TIMEOUT, type: 'int', access: 'rw', least: 0 },
   tcp_maxrt: { number: zmq.TCP_MAXRT, type: 'int', access: 'rw', least: 0 },
   thread_safe: { number: zmq.THREAD_SAFE, type: 'int', access: 'r' },
-  multicast_maxtpdu: { number: zmq.MULTICAST_MAXTPDU, type: 'int', access: 'rw', ...PACKET },
+  multicast_maxtpdu: { number: zmq.MULTICAST_MAXTPDU, type: 'int', access: 'rw', ...PACKET_SIZE_RANGE },
   vmci_buffer_size: { number: zmq.VMCI_BUFFER_SIZE, type: 'uint64', access: 'rw', optional: true },
   vmci_buffer_min_size: { number: zmq.VMCI_BUFFER_MIN_SIZE, type: 'uint64', access: 'rw', optional: true },
   vmci_buffer_max_size: { number: zmq.VMCI_BUFFER_MAX_SIZE, type: 'uint64', access: 'rw', optional: true },
@@ -236,7 +236,7 @@ export const socketOptions = {
     access: 'rw',
     special: -1,
     least: 1,
-    most: KEEPALIVE_SECONDS,
+    most: MAX_KEEPALIVE_SECONDS,
   },
   tcp_keepalive_cnt: {
     number: zmq.TCP_KEEPALIVE_CNT,
@@ -244,7 +244,7 @@ export const socketOptions = {
     access: 'rw',
     special: -1,
     least: 1,
-    most: KEEPALIVE_PROBES,
+    most: MAX_KEEPALIVE_PROBES,
   },
   tcp_keepalive_intvl: {
     number: zmq.TCP_KEEPALIVE_INTVL,
@@ -252,7 +252,7 @@ export const socketOptions = {
     access: 'rw',
     special: -1,
     least: 1,
-    most: KEEPALIVE_SECONDS,
+    most: MAX_KEEPALIVE_SECONDS,
   },
   tcp_accept_filter: {
     number: zmq.TCP_ACCEPT_FILTER,
@@ -266,7 +266,7 @@ export const socketOptions = {
   router_raw: { number: zmq.ROUTER_RAW, type: 'flag', access: 'w', sockets: ['ROUTER'] },
   ipv4only: { number: zmq.IPV4ONLY, type: 'flag', access: 'rw' },
   delay_attach_on_connect: { number: zmq.DELAY_ATTACH_ON_CONNECT, type: 'flag', access: 'w' },
-  hwm: { number: null, standsFor: ['sndhwm', 'rcvhwm'], type: 'int', access: 'rw', least: 0 },
+  hwm: { number: null, replacedBy: ['sndhwm', 'rcvhwm'], type: 'int', access: 'rw', least: 0 },
   swap: { number: null, successor: 'sndhwm', type: 'int', access: 'rw' },
   affinity: { number: zmq.AFFINITY, type: 'uint64', access: 'rw' },
   identity: {
@@ -277,7 +277,7 @@ export const socketOptions = {
     least: 1,
     most: 255,
   },
-  rate: { number: zmq.RATE, type: 'int', access: 'rw', least: 1, most: MULTICAST_RATE },
+  rate: { number: zmq.RATE, type: 'int', access: 'rw', least: 1, most: MAX_MULTICAST_RATE },
   recovery_ivl: { number: zmq.RECOVERY_IVL, type: 'int', access: 'rw', least: 0 },
   recovery_ivl_msec: {
     number: null,

@@ -6,16 +6,16 @@ import { library } from '../library/library.ts'
 import type { Pointer } from '../types.ts'
 
 /** Holds an `int`, or a Windows `SOCKET`, whose value fits in the first element. */
-const value = new Int32Array(2)
-const size = new BigUint64Array(1)
+const valueBuffer = new Int32Array(2)
+const sizeBuffer = new BigUint64Array(1)
 let getsockopt: Callable | undefined
 
 function integerOption(socket: Pointer, option: number, bytes = 4n): number {
   getsockopt ??= retryOnEintr(
     library().handle.func('int zmq_getsockopt(void *, int, void *, void *)') as Callable,
   )
-  size[0] = bytes
-  return getsockopt(socket, option, value, size) === 0 ? (value[0] ?? 0) : -1
+  sizeBuffer[0] = bytes
+  return getsockopt(socket, option, valueBuffer, sizeBuffer) === 0 ? (valueBuffer[0] ?? 0) : -1
 }
 
 /**
@@ -31,7 +31,7 @@ export function eventsOf(socket: Pointer): number {
  * Makes libzmq process the socket's pending commands: connections, disconnections and subscriptions. Returns
  * false if the context was terminated, after which libzmq processes no more commands.
  */
-export function takeCommands(socket: Pointer): boolean {
+export function processCommands(socket: Pointer): boolean {
   return integerOption(socket, zmq.EVENTS) >= 0
 }
 

@@ -6,7 +6,7 @@ import type { Addon } from '../library/addon-interface.ts'
 import { setErrno } from '../library/errno.ts'
 import type { Pointer } from '../types.ts'
 import { isInterruptible } from './interruptible.ts'
-import { receiveText as receiveByKoffi, sendText as sendByKoffi, tooLong } from './messages.ts'
+import { frameTooLongError, receiveText as receiveByKoffi, sendText as sendByKoffi } from './messages.ts'
 import { isSignalled } from './signals.ts'
 
 /**
@@ -19,54 +19,54 @@ import { isSignalled } from './signals.ts'
  */
 
 /** The addon's functions for one socket. */
-interface Line {
+interface SocketFunctions {
   receive: ReturnType<Addon['receiver']>
   send: ReturnType<Addon['sender']>
-  sendPlain: ReturnType<Addon['textSender']>
+  sendWithoutFlags: ReturnType<Addon['textSender']>
 }
 
-const MOST_LINES = 256
+const MAX_CACHED_SOCKETS = 256
 /**
  * Indexed by address. An entry also works for a later socket at that address, because callers pass only live
  * pointers.
  */
-const lines = new Map<Pointer, Line>()
-let last: Pointer | undefined
-let lastLine: Line | null = null
+const functionsBySocket = new Map<Pointer, SocketFunctions>()
+let lastSocket: Pointer | undefined
+let lastFunctions: SocketFunctions | null = null
 
 /** Returns the functions for a socket, which is usually the socket of the previous call. */
-function lineTo(socket: Pointer): Line | null {
-  if (socket !== last) {
-    last = socket
-    lastLine = lines.get(socket) ?? newLine(socket)
+function functionsFor(socket: Pointer): SocketFunctions | null {
+  if (socket !== lastSocket) {
+    lastSocket = socket
+    lastFunctions = functionsBySocket.get(socket) ?? createFunctions(socket)
   }
-  return lastLine
+  return lastFunctions
 }
 
-function newLine(socket: Pointer): Line | null {
+function createFunctions(socket: Pointer): SocketFunctions | null {
   const found = process.env.CZMQ_EVENT_LOOP === 'poll' ? null : addon()
   if (!found) return null
-  if (lines.size >= MOST_LINES) lines.clear()
+  if (functionsBySocket.size >= MAX_CACHED_SOCKETS) functionsBySocket.clear()
   const made = {
     receive: found.receiver(socket),
     send: found.sender(socket),
-    sendPlain: found.textSender(socket),
+    sendWithoutFlags: found.textSender(socket),
   }
-  lines.set(socket, made)
+  functionsBySocket.set(socket, made)
   return made
 }
 
 /** Workers and Windows must wait in time slices (interruptible.ts), so the addon must not block there. */
-const WAIT = isInterruptible ? 0 : DONTWAIT
+const BLOCKING_FLAGS = isInterruptible ? 0 : DONTWAIT
 
 /** Sends one frame; -1 when it failed, and errno says why. `text` must not contain NUL. */
 export function sendText(socket: Pointer, text: string, flags: number): number {
-  const line = lineTo(socket)
+  const line = functionsFor(socket)
   if (line === null) return sendByKoffi(socket, text, flags)
-  const how = flags | WAIT
-  const errno = how === 0 ? line.sendPlain(text) : line.send(text, how)
+  const how = flags | BLOCKING_FLAGS
+  const errno = how === 0 ? line.sendWithoutFlags(text) : line.send(text, how)
   if (errno === undefined) return 0
-  if (mayWait(errno, flags)) return sendByKoffi(socket, text, flags)
+  if (shouldRetry(errno, flags)) return sendByKoffi(socket, text, flags)
   setErrno(errno)
   return -1
 }
@@ -77,11 +77,11 @@ export function sendText(socket: Pointer, text: string, flags: number): number {
  * @throws {@link CzmqError} `EMSGSIZE` for a frame that no string can hold; the frame is in its `frames`.
  */
 export function receiveText(socket: Pointer, flags: number): string | null {
-  const result = lineTo(socket)?.receive(flags | WAIT)
+  const result = functionsFor(socket)?.receive(flags | BLOCKING_FLAGS)
   if (typeof result === 'string') return result
   if (result === undefined) return receiveByKoffi(socket, flags)
-  if (typeof result !== 'number') return decoded(result)
-  if (mayWait(-result, flags)) return receiveByKoffi(socket, flags)
+  if (typeof result !== 'number') return decodeFrame(result)
+  if (shouldRetry(-result, flags)) return receiveByKoffi(socket, flags)
   setErrno(-result)
   return null
 }
@@ -90,12 +90,12 @@ export function receiveText(socket: Pointer, flags: number): string | null {
  * Whether to retry through koffi: this thread must wait in time slices, or a signal without a listener
  * interrupted the call.
  */
-function mayWait(errno: number, flags: number): boolean {
+function shouldRetry(errno: number, flags: number): boolean {
   if (isInterruptible) return errno === system.errno.EINTR && !isSignalled()
   return (flags & DONTWAIT) === 0 && errno === system.errno.EAGAIN
 }
 
-function decoded(frame: Buffer): string {
-  if (frame.length > constants.MAX_STRING_LENGTH) throw tooLong(frame)
+function decodeFrame(frame: Buffer): string {
+  if (frame.length > constants.MAX_STRING_LENGTH) throw frameTooLongError(frame)
   return frame.toString()
 }

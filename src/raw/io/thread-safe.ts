@@ -4,7 +4,7 @@ import { POLLIN } from '../generated/constants.ts'
 import { lastErrno, setErrno } from '../library/errno.ts'
 import { koffi } from '../library/koffi.ts'
 import { library } from '../library/library.ts'
-import { signalReader } from '../system/descriptors.ts'
+import { descriptorDrainer } from '../system/descriptors.ts'
 import type { Pointer } from '../types.ts'
 
 /**
@@ -15,7 +15,7 @@ import type { Pointer } from '../types.ts'
  */
 
 /** A descriptor that becomes readable when commands arrive for a socket. */
-export interface Signal {
+export interface CommandSignal {
   readonly descriptor: number
   /**
    * The poller, as the `void **` that `zmq_poller_destroy` takes. It must be destroyed before its socket is
@@ -28,42 +28,42 @@ export interface Signal {
   readonly end: () => void
 }
 
-interface Calls {
+interface BoundFunctions {
   create: Callable
   add: Callable
   descriptor: Callable
   destroy: Callable
 }
 
-let calls: Calls | undefined
+let boundFunctions: BoundFunctions | undefined
 /** Unused cells for poller pointers, kept for reuse. */
-const spare: Pointer[] = []
+const spareCells: Pointer[] = []
 
-function bound(): Calls {
+function cFunctions(): BoundFunctions {
   const { handle } = library()
-  calls ??= {
+  boundFunctions ??= {
     create: handle.func('void *zmq_poller_new()'),
     add: handle.func('int zmq_poller_add(void *, void *, void *, short)'),
     descriptor: handle.func('int zmq_poller_fd(void *, void *)'),
     destroy: handle.func('int zmq_poller_destroy(void *)'),
   }
-  return calls
+  return boundFunctions
 }
 
 /** Creates the signal of a thread-safe socket. On failure, returns null and sets errno. */
-export function signalOf(socket: Pointer): Signal | null {
-  const { create, add, descriptor, destroy } = bound()
+export function createCommandSignal(socket: Pointer): CommandSignal | null {
+  const { create, add, descriptor, destroy } = cFunctions()
   // Bind it now: koffi aborts the process if it binds a function while a worker is being terminated
-  const drain = signalReader()
+  const drain = descriptorDrainer()
   const pointer = create() as Pointer
-  const poller = spare.pop() ?? allocate(8)
+  const poller = spareCells.pop() ?? allocate(8)
   koffi.encode(poller, 'void *', pointer)
   // A SOCKET of Windows has 8 bytes, of which the first four are enough
   const number = new Int32Array(2)
   if (add(pointer, socket, null, POLLIN) !== 0 || descriptor(pointer, number) !== 0) {
     const errno = lastErrno()
     destroy(poller)
-    spare.push(poller)
+    spareCells.push(poller)
     setErrno(errno)
     return null
   }
@@ -74,7 +74,7 @@ export function signalOf(socket: Pointer): Signal | null {
     clear: () => drain(found),
     end: once(() => {
       destroy(poller)
-      spare.push(poller)
+      spareCells.push(poller)
     }),
   }
 }

@@ -6,52 +6,55 @@ import { nativeFolder, platformPackageFile } from './platform-package.ts'
 
 /** Where the addon was found: in the package for the platform, or built from the sources. */
 export interface AddonOrigin {
-  /** The file. */
+  /** The path of the `.node` file. */
   readonly path: string
-  /** `'package'` for a package of npm, `'build'` for `npm run build:native`. */
+  /** `'package'` for an npm package, `'build'` for the result of `npm run build:native`. */
   readonly origin: 'package' | 'build'
 }
 
-/** The addon as it was loaded, which knows no library yet. */
+/** The loaded addon, before it is configured with the functions of libczmq. */
 export interface AddonFile extends AddonOrigin {
   readonly addon: Addon
 }
 
-/** Changed together with what the addon exports: one that was built for other sources would be called wrongly. */
-const INTERFACE = 14
+/**
+ * Must equal `INTERFACE` in `native/module.c`. Change both whenever the exports change, because an addon
+ * built from other sources would be called with the wrong arguments.
+ */
+const INTERFACE_VERSION = 14
 
-let found: AddonFile | null | undefined
+let cachedFile: AddonFile | null | undefined
 
-/** The addon of this thread; null where there is none. koffi is not needed for that. */
+/** Returns this thread's addon, or null if it is not available. It does not load koffi. */
 export function addonFile(): AddonFile | null {
-  if (found === undefined) found = hasLibuv() ? find() : null
-  return found
+  if (cachedFile === undefined) cachedFile = hasLibuv() ? findAddon() : null
+  return cachedFile
 }
 
-function find(): AddonFile | null {
+function findAddon(): AddonFile | null {
   const inPackage = platformPackageFile()
-  return (inPackage === null ? null : open(inPackage, 'package')) ?? built()
+  return (inPackage === null ? null : loadAddon(inPackage, 'package')) ?? findLocalBuild()
 }
 
 /**
- * The addon that node-gyp-build finds: in `build/Release`, `build/Debug` or `prebuilds` of this package's folder `native`.
- * `CZMQ_PREBUILD` names another folder, such as one with a build for sanitizers.
+ * Loads the addon that node-gyp-build finds in `build/Release`, `build/Debug` or `prebuilds` of this
+ * package's folder `native`. `CZMQ_PREBUILD` selects another folder, such as one with a build for sanitizers.
  */
-function built(): AddonFile | null {
+function findLocalBuild(): AddonFile | null {
   try {
     const folder = process.env.CZMQ_PREBUILD || nativeFolder()
     const path: string = ownRequire('node-gyp-build').resolve(folder)
-    // node-gyp-build also looks beside Node's program, where the addon of another package may be
-    return basename(path).startsWith('czmq') ? open(path, 'build') : null
+    // node-gyp-build also searches beside the Node executable, and may find another package's addon there
+    return basename(path).startsWith('czmq') ? loadAddon(path, 'build') : null
   } catch {
     return null
   }
 }
 
-function open(path: string, origin: AddonOrigin['origin']): AddonFile | null {
+function loadAddon(path: string, origin: AddonOrigin['origin']): AddonFile | null {
   try {
     const addon = (origin === 'package' ? loadNativeModule(path) : ownRequire(path)) as Addon
-    return addon.interface === INTERFACE ? { addon, path, origin } : null
+    return addon.interface === INTERFACE_VERSION ? { addon, path, origin } : null
   } catch {
     return null
   }

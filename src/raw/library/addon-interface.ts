@@ -49,9 +49,9 @@ export interface Addon {
   checkHeadroom: (descriptors: number, threads: number) => number
   /**
    * Opens a socket and tracks it: it is closed when this worker ends, with its context's linger if that has
-   * one. Returns the socket, or -errno. For kinds other than `KEPT.plain`, `context` is 0n.
+   * one. Returns the socket, or -errno. For kinds other than `TRACKED_KIND.plain`, `context` is 0n.
    */
-  openSocket: (kind: KeptKind, context: bigint, type: number, linger: number | null) => bigint | number
+  openSocket: (kind: TrackedKind, context: bigint, type: number, linger: number | null) => bigint | number
   /** Closes a tracked socket; returns false for any other. */
   closeSocket: (socket: bigint) => boolean
   /** Tracks a socket that was opened elsewhere. Its poller, a `void **`, is destroyed first. */
@@ -86,7 +86,7 @@ export interface Addon {
   keepActor: (addresses: BigUint64Array) => void
   /** Writes a message to stderr when this worker ends. The caller chooses the id. */
   setExitMessage: (id: number, text: string) => void
-  /** Removes that message. */
+  /** Removes a message that {@link setExitMessage} has registered. */
   clearExitMessage: (id: number) => void
   /**
    * Patches koffi, so that terminating this worker neither aborts the process nor leaks koffi's stack. Loads
@@ -111,8 +111,8 @@ export interface Addon {
 }
 
 /**
- * The kinds of tracked sockets: of any context; of CZMQ's own context, which counts them; a `zsock_t` in that
- * context.
+ * The kinds of tracked sockets. `plain` is a libzmq socket of any context. `counted` is a libzmq socket of
+ * CZMQ's own context, which counts its sockets. `zsock` is a `zsock_t` of that context.
  */
-export const KEPT = { plain: 0, counted: 1, zsock: 2 } as const
-export type KeptKind = (typeof KEPT)[keyof typeof KEPT]
+export const TRACKED_KIND = { plain: 0, counted: 1, zsock: 2 } as const
+export type TrackedKind = (typeof TRACKED_KIND)[keyof typeof TRACKED_KIND]

@@ -5,7 +5,7 @@ import { pin } from './loader.ts'
 
 export type { AddonOrigin } from './addon-file.ts'
 
-/** In the order of `functions_t` in the addon. */
+/** The C functions that the addon calls, in the order of its `functions_t`. */
 const FUNCTIONS = [
   'zmq_msg_init',
   'zmq_msg_recv',
@@ -33,37 +33,37 @@ const FUNCTIONS = [
   'zmq_msg_size',
 ]
 
-let found: Addon | null | undefined
+let configuredAddon: Addon | null | undefined
 let pinned = false
 
 /**
- * The addon of this thread, configured for the library that was loaded; null where there is none for this platform
- * and it was not built.
+ * Returns this thread's addon, configured for the loaded library. Returns null if this platform has no
+ * prebuilt addon and none was built locally.
  */
 export function addon(): Addon | null {
-  if (found !== undefined) return found
-  found = unconfigured()
-  found?.configure(addresses())
-  return found
+  if (configuredAddon !== undefined) return configuredAddon
+  configuredAddon = unconfiguredAddon()
+  configuredAddon?.configure(functionAddresses())
+  return configuredAddon
 }
 
-/** The addon, without a library: most of its functions refuse to work. */
-export function unconfigured(): Addon | null {
+/** Returns the addon without loading libczmq. Most of its functions fail until it is configured. */
+export function unconfiguredAddon(): Addon | null {
   const file = addonFile()
-  // Node closes it when the worker ends that has opened it last, while threads of it are still at work
+  // Node would unload the addon when the last worker that loaded it ends, even if its threads still run
   if (file && !pinned) pin(file.path)
   pinned = true
   return file?.addon ?? null
 }
 
-/** Where the addon of this thread comes from; null where there is none. */
+/** Returns where this thread's addon was found; null if it is not available. */
 export function addonOrigin(): AddonOrigin | null {
   const file = addon() && addonFile()
   return file ? { path: file.path, origin: file.origin } : null
 }
 
-/** 0 for a function of the drafts that the library does not have. */
-function addresses(): BigUint64Array {
+/** Returns the addresses of {@link FUNCTIONS}; 0 for a draft function that the library lacks. */
+function functionAddresses(): BigUint64Array {
   const { address } = library()
   return BigUint64Array.from(FUNCTIONS, (name) => address(name) ?? 0n)
 }

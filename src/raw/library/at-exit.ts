@@ -3,9 +3,9 @@ import type { Pointer } from '../types.ts'
 import { koffi } from './koffi.ts'
 
 /**
- * Shuts CZMQ's process-wide context down when the process ends, before libczmq's own exit handler looks at it: an
- * actor that still runs then stops, where it would abort the process otherwise. It is C that does it, because no
- * JavaScript of a terminated worker runs any more, and the main thread may not even know the library.
+ * Arranges for CZMQ's process-wide context to be shut down at process exit, before libczmq's own exit handler
+ * runs. A running actor then stops instead of aborting the process. The handler is a C function, because a
+ * terminated worker runs no more JavaScript, and the main thread may never have loaded the library.
  */
 export function shutDownAtExit(address: (name: string) => Pointer | null, context: Pointer | null): void {
   if (platform.isWindows || context === null) return

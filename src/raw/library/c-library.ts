@@ -2,31 +2,35 @@ import { platform } from '../../common/platform.ts'
 import { koffi, type LibraryHandle } from './koffi.ts'
 
 /**
- * The C library that libczmq uses. Elsewhere a process has one; on Windows each program and each DLL may have its own, and koffi has another
- * one. What libczmq has allocated, opened or set belongs to its own: memory, `FILE *`, errno, variables of the environment.
+ * Finds the C library that libczmq uses. On POSIX systems, a process has only one. On Windows, each program
+ * and DLL may have its own, and koffi's differs from libczmq's. Memory, `FILE *` streams, errno and
+ * environment variables belong to one C library, so libczmq's must be used for them.
  */
 
-/** Those that compilers for Windows link with. */
-const RUNTIMES = ['msvcrt.dll', 'ucrtbase.dll']
-/** No error has this number. */
-const MARK = 0x636d71
+/** The C libraries that Windows compilers link with. */
+const WINDOWS_RUNTIMES = ['msvcrt.dll', 'ucrtbase.dll']
+/** A value that is not a real errno. */
+const ERRNO_SENTINEL = 0x636d71
 
-/** Finds it for a library that was loaded: what is written into its errno, libzmq reads there. */
+/**
+ * Returns the C library of a loaded libczmq. On Windows, it writes a sentinel into each candidate's errno,
+ * and checks whether `zmq_errno` returns it.
+ */
 export function cLibraryOf(library: LibraryHandle): LibraryHandle {
   if (!platform.isWindows) return koffi.load(null)
   const read = library.func('int zmq_errno()')
-  const found = RUNTIMES.map((name) => koffi.load(name)).find((runtime) => {
-    const place = errnoIn(runtime)
-    koffi.encode(place, 'int', MARK)
-    const isRead = read() === MARK
+  const found = WINDOWS_RUNTIMES.map((name) => koffi.load(name)).find((runtime) => {
+    const place = errnoAddressIn(runtime)
+    koffi.encode(place, 'int', ERRNO_SENTINEL)
+    const isRead = read() === ERRNO_SENTINEL
     koffi.encode(place, 'int', 0)
     return isRead
   })
-  if (!found) throw new Error(`it uses another C library than ${RUNTIMES.join(' or ')}`)
+  if (!found) throw new Error(`it uses another C library than ${WINDOWS_RUNTIMES.join(' or ')}`)
   return found
 }
 
-/** Where a C library of Windows has the errno of this thread. */
-export function errnoIn(runtime: LibraryHandle): bigint {
+/** Returns the address of this thread's errno in a Windows C library. */
+export function errnoAddressIn(runtime: LibraryHandle): bigint {
   return runtime.func('void *_errno()')() as bigint
 }

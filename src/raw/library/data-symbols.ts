@@ -3,15 +3,15 @@ import { library } from './library.ts'
 
 /** Variables of libczmq. */
 export interface DataSymbols {
-  /** C: `volatile int zsys_interrupted`; not 0 makes `zpoller_wait` and `zloop_start` return. */
+  /** C: `volatile int zsys_interrupted`; a non-zero value makes `zpoller_wait` and `zloop_start` return. */
   zsys_interrupted: number
-  /** C: `volatile int zctx_interrupted`; its old name, a variable of its own. */
+  /** C: `volatile int zctx_interrupted`; the old name of `zsys_interrupted`, but a separate variable. */
   zctx_interrupted: number
 }
 
 export const dataSymbols = ['zsys_interrupted', 'zctx_interrupted'] as const
 
-/** Reads and writes the variable itself each time. */
+/** Returns a property descriptor that reads or writes the C variable on every access. */
 export function dataProperty(name: keyof DataSymbols): PropertyDescriptor {
   const address = () => library().address(name) as unknown as bigint
   return {

@@ -1,28 +1,31 @@
 import { platform } from '../../common/platform.ts'
-import { errnoIn } from './c-library.ts'
+import { errnoAddressIn } from './c-library.ts'
 import { koffi } from './koffi.ts'
 import { library } from './library.ts'
 
-let place: bigint | undefined
+let cachedAddress: bigint | undefined
 
-/** Where libczmq's C library has the errno of this thread, on Windows: koffi has another C library there, and so another errno. */
-function placeOfErrno(): bigint {
-  place ??= errnoIn(library().c)
-  return place
+/**
+ * Returns the address of this thread's errno in libczmq's C library. Only Windows needs it: there, koffi uses
+ * a different C library with a separate errno.
+ */
+function errnoAddress(): bigint {
+  cachedAddress ??= errnoAddressIn(library().libc)
+  return cachedAddress
 }
 
-/** `errno` as the last C call of this thread left it. */
+/** Returns the `errno` of this thread's last C call. */
 export const lastErrno: () => number = platform.isWindows
-  ? () => koffi.decode(placeOfErrno(), 'int') as number
+  ? () => koffi.decode(errnoAddress(), 'int') as number
   : koffi.errno
 
-/** Writes `errno`, for those who look at it next. */
+/** Sets `errno`, so that {@link lastErrno} returns this value. */
 export const setErrno: (value: number) => void = platform.isWindows
-  ? (value) => koffi.encode(placeOfErrno(), 'int', value)
+  ? (value) => koffi.encode(errnoAddress(), 'int', value)
   : koffi.errno
 
-/** Calls C between a call that may have failed and the look at its `errno`. */
-export function keepErrno(call: () => void): void {
+/** Runs `call` and then restores `errno`, so that the error of an earlier C call can still be read. */
+export function preserveErrno(call: () => void): void {
   const errno = lastErrno()
   call()
   setErrno(errno)

@@ -3,7 +3,10 @@ import type { Pointer } from '../types.ts'
 import { koffi } from './koffi.ts'
 import { library } from './library.ts'
 
-/** The file that was loaded, whatever name it was found by; that name where the system does not tell. */
+/**
+ * Returns the path of the loaded library file. If the system does not report the path, returns the name by
+ * which the library was loaded.
+ */
 export function libraryFile(): string {
   const { path, address } = library()
   if (platform.isWindows) return path

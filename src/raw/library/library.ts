@@ -4,9 +4,9 @@ import type { Pointer } from '../types.ts'
 import { shutDownAtExit } from './at-exit.ts'
 import { cLibraryOf } from './c-library.ts'
 import { koffi, type LibraryHandle } from './koffi.ts'
-import { type Failure, notFound, unfit } from './library-problems.ts'
-import { addressIn, pin } from './loader.ts'
-import { builtAtInstallation, packageName, platformPackageFile } from './platform-package.ts'
+import { incompatibilityOf, type LoadFailure, libraryNotFoundError } from './library-problems.ts'
+import { pin, symbolAddress } from './loader.ts'
+import { fileBuiltAtInstall, packageName, platformPackageFile } from './platform-package.ts'
 
 /** Where the library was found: named by `CZMQ_LIBRARY`, in the package for the platform, or on the system. */
 export type LibraryOrigin = 'CZMQ_LIBRARY' | 'package' | 'system'
@@ -21,11 +21,17 @@ export interface Library {
   path: string
   origin: LibraryOrigin
   handle: LibraryHandle
-  /** The C library that it uses. */
-  c: LibraryHandle
-  /** Whether it exports a symbol. It does not throw, because that ends the process in a Worker being terminated. */
+  /** The C library that libczmq uses. */
+  libc: LibraryHandle
+  /**
+   * Whether the library exports a symbol. It never throws, because an exception would abort the process in a
+   * worker that is being terminated.
+   */
   has: (name: string) => boolean
-  /** The address of a symbol, by a call, which koffi can make in a Worker that is being terminated, too; null if there is none. */
+  /**
+   * Returns the address of a symbol, or null. It uses an ordinary C call, which works even in a worker that
+   * is being terminated.
+   */
   address: (name: string) => Pointer | null
 }
 
@@ -44,19 +50,21 @@ const UNIX_NAMES = ['libczmq.so.4', 'libczmq.so.3', 'libczmq.so']
 let loaded: Library | undefined
 
 /**
- * The CZMQ library, loaded on first use: `CZMQ_LIBRARY`, then the self-contained build for this platform, then the
- * system's, then one that was built during the installation. It stays loaded until the process ends.
+ * Returns the CZMQ library, and loads it on first use. If `CZMQ_LIBRARY` is set, only that file is tried.
+ * Otherwise the order is: the package for this platform, the system's library, and a library built during
+ * installation. The library stays loaded until process exit.
  *
- * @throws {@link CzmqError} `ERR_CZMQ_LIBRARY` when there is none, with every path tried.
+ * @throws {@link CzmqError} `ERR_CZMQ_LIBRARY` if no library can be loaded; the message lists every path
+ * tried.
  */
 export function library(): Library {
-  loaded ??= open()
+  loaded ??= findAndLoad()
   return loaded
 }
 
-function open(): Library {
+function findAndLoad(): Library {
   const chosen = process.env.CZMQ_LIBRARY
-  const failures: Failure[] = []
+  const failures: LoadFailure[] = []
   for (const candidate of chosen
     ? [{ path: chosen, origin: 'CZMQ_LIBRARY' } as const]
     : candidates(failures)) {
@@ -66,63 +74,66 @@ function open(): Library {
       failures.push({ path: candidate.path, reason: error instanceof Error ? error.message : String(error) })
     }
   }
-  throw notFound(failures, chosen)
+  throw libraryNotFoundError(failures, chosen)
 }
 
 function load({ path, origin }: Candidate): Library {
   const pinned = pin(path)
   const handle = koffi.load(path)
-  const address = (name: string) => pinned && addressIn(pinned, name)
+  const address = (name: string) => pinned && symbolAddress(pinned, name)
   const has = (name: string) => address(name) !== null
-  const problem = unfit(has)
+  const problem = incompatibilityOf(has)
   if (problem !== null) throw new Error(problem)
-  const found = { path, origin, handle, address, has, c: cLibraryOf(handle) }
-  shutDownAtExit(address, tame(found))
+  const found = { path, origin, handle, address, has, libc: cLibraryOf(handle) }
+  shutDownAtExit(address, initialiseCzmq(found))
   return found
 }
 
 /** The files to try, in order. A missing package for the platform is added to `failures`. */
-function* candidates(failures: Failure[]): Generator<Candidate> {
+function* candidates(failures: LoadFailure[]): Generator<Candidate> {
   const inPackage = platformPackageFile()
   if (inPackage === null) failures.push({ path: packageName, reason: 'not installed' })
   else yield { path: inPackage, origin: 'package' }
   for (const path of SYSTEM_NAMES[process.platform] ?? UNIX_NAMES) yield { path, origin: 'system' }
-  const built = builtAtInstallation()
+  const built = fileBuiltAtInstall()
   if (built !== null) yield { path: built, origin: 'package' }
 }
 
 /**
- * Before anything else: CZMQ must leave SIGINT and SIGTERM to Node, and its log off stdout. The log's destination is
- * read once, when zsys starts, so a program's own `ZSYS_LOGSTREAM` and later `zsys_set_logstream` are respected.
- * Answers CZMQ's context.
+ * Initialises CZMQ and returns its context. It must run before any other call, so that CZMQ leaves SIGINT and
+ * SIGTERM to Node and does not log to stdout. zsys reads the log destination only once, when it starts. So a
+ * program's own `ZSYS_LOGSTREAM`, or a later `zsys_set_logstream`, still applies.
  */
-function tame({ handle, c }: Library): Pointer | null {
+function initialiseCzmq({ handle, libc }: Library): Pointer | null {
   handle.func('void zsys_handler_set(void *)')(null)
   const start = handle.func('void *zsys_init()')
   if (process.env.ZSYS_LOGSTREAM !== undefined) return start() as Pointer | null
-  const set = setterFor(c)
+  const set = environmentSetter(libc)
   set('ZSYS_LOGSTREAM', 'none')
   const context = start() as Pointer | null
   set('ZSYS_LOGSTREAM')
   return context
 }
 
-/** How variables of the environment are set for C; undefined unsets them. */
+/** Sets an environment variable for C code, or unsets it if `value` is undefined. */
 type SetVariable = (name: string, value?: string) => void
 
-/** What C does not see: `process.env` of a worker, which is a copy, and on Windows that of every thread. */
-function setterFor(c: LibraryHandle): SetVariable {
+/**
+ * Returns a setter whose changes C can see. C does not see changes to `process.env` in a worker, which has a
+ * copy, or in any thread on Windows.
+ */
+function environmentSetter(c: LibraryHandle): SetVariable {
   if (platform.isWindows) {
     const put = c.func('int _putenv_s(const char *, const char *)')
     return (name, value = '') => put(name, value)
   }
-  if (isMainThread) return setOwn
+  if (isMainThread) return setProcessEnv
   const set = c.func('int setenv(const char *, const char *, int)')
   const unset = c.func('int unsetenv(const char *)')
   return (name, value) => (value === undefined ? unset(name) : set(name, value, 1))
 }
 
-function setOwn(name: string, value?: string): void {
+function setProcessEnv(name: string, value?: string): void {
   if (value === undefined) delete process.env[name]
   else process.env[name] = value
 }

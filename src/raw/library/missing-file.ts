@@ -2,17 +2,21 @@ import { fileURLToPath } from 'node:url'
 import { CzmqError } from '../../common/errors.ts'
 import { ownUrl } from './own-file.ts'
 
-const PAGE = 'The section "Bundlers" of node_modules/czmq/docs/guide/installing.md lists what a bundle needs.'
+const DOCS_HINT =
+  'The section "Bundlers" of node_modules/czmq/docs/guide/installing.md lists what a bundle needs.'
 
-/** The error for a file of this package that a bundled program needs beside it and does not have. */
-export function missingBeside(name: string): CzmqError {
+/** The error for a file of this package that is missing beside a bundled program. */
+export function missingFileError(name: string): CzmqError {
   const path = fileURLToPath(new URL(name, ownUrl))
   const advice = `Copy node_modules/czmq/dist/${name} there.`
-  return new CzmqError('ERR_CZMQ_BUNDLE', `${name} is missing beside the program: ${path}. ${advice} ${PAGE}`)
+  return new CzmqError(
+    'ERR_CZMQ_BUNDLE',
+    `${name} is missing beside the program: ${path}. ${advice} ${DOCS_HINT}`,
+  )
 }
 
 /** The error for a package with native files that cannot be found from a bundle, or is not installed at all. */
-export function missingPackage(name: string, cause: unknown): CzmqError {
+export function missingPackageError(name: string, cause: unknown): CzmqError {
   const advice = `Install it for ${fileURLToPath(ownUrl)}.`
-  return new CzmqError('ERR_CZMQ_BUNDLE', `The package ${name} is missing. ${advice} ${PAGE}`, { cause })
+  return new CzmqError('ERR_CZMQ_BUNDLE', `The package ${name} is missing. ${advice} ${DOCS_HINT}`, { cause })
 }

@@ -3,8 +3,8 @@ import { toNamespacedPath } from 'node:path'
 import { ownRequire } from './own-file.ts'
 
 /**
- * Only Node has libuv itself. Bun ends the process over uv_poll; Deno's imitation loses events, and frees memory twice
- * at the end of the process.
+ * Whether the runtime has the real libuv, which only Node does. Bun aborts the process on `uv_poll`. Deno's
+ * emulation loses events, and frees memory twice at process exit.
  */
 export function hasLibuv(): boolean {
   return !('bun' in process.versions || 'deno' in process.versions)

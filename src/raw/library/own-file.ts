@@ -1,4 +1,5 @@
-// Where this code is: in the package, or in the bundle of a program. What is beside it, and other packages, are found from here.
+// The location of this code: in the package, or in a program's bundle. Neighbouring files and other packages
+// are resolved from there.
 
 import { existsSync } from 'node:fs'
 import { createRequire } from 'node:module'
@@ -6,19 +7,20 @@ import { isAbsolute } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 
 /** The URL of the file with this code. */
-export const ownUrl: string = find(import.meta.url)
+export const ownUrl: string = resolveOwnUrl(import.meta.url)
 
-/** Its path. */
+/** The path of the file with this code. */
 export const ownPath: string = fileURLToPath(ownUrl)
 
-/** Loads what is beside that file, or installed for it. */
+/** A `require` that resolves from {@link ownPath}. */
 export const ownRequire: NodeJS.Require = createRequire(ownPath)
 
 /**
- * In a bundle for CommonJS `import.meta.url` is empty, or it is the file that the bundler has read, which another machine does
- * not have. CommonJS has `__filename` instead. The package's own worker threads have neither, and are the program of their thread.
+ * Returns the URL of the running file. In a CommonJS bundle, `import.meta.url` is empty, or names a source
+ * file that exists only on the build machine; `__filename` is used instead. The package's own worker threads
+ * may have neither, but then this file is the thread's main program.
  */
-function find(url: string | undefined): string {
+function resolveOwnUrl(url: string | undefined): string {
   const file = typeof __filename === 'string' && isAbsolute(__filename) ? __filename : undefined
   if (url && (file === undefined || !url.startsWith('file:') || existsSync(fileURLToPath(url)))) return url
   return pathToFileURL(file ?? process.argv[1] ?? process.execPath).href

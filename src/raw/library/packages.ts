@@ -2,10 +2,11 @@ import { existsSync, realpathSync } from 'node:fs'
 import { dirname, sep } from 'node:path'
 
 /**
- * The real path of something in the nearest `node_modules` above a file; null if there is none. Node's own resolver takes ten times as
- * long at the start of a program. Ask it if this finds nothing: only it knows of `NODE_PATH` and Yarn's Plug'n'Play.
+ * Returns the real path of `name` in the nearest `node_modules` above a file, or null. At start-up, Node's
+ * resolver takes ten times as long. Fall back to that resolver if the result is null, because only it
+ * supports `NODE_PATH` and Yarn's Plug'n'Play.
  */
-export function inNodeModules(name: string, from: string): string | null {
+export function findInNodeModules(name: string, from: string): string | null {
   if ('pnp' in process.versions) return null
   try {
     for (

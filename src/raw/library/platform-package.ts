@@ -1,22 +1,25 @@
 import { join } from 'node:path'
 import { isMusl } from './musl.ts'
 import { ownPath, ownRequire } from './own-file.ts'
-import { inNodeModules } from './packages.ts'
+import { findInNodeModules } from './packages.ts'
 
-/** The package with libczmq and the addon in one file, where there is one for the platform. */
+/** The name of the package that has libczmq and the addon in one file. Not every platform has one. */
 export const packageName: string = `@czmq/native-${process.platform}-${process.arch}${isMusl ? '-musl' : ''}`
 
-let found: string | null | undefined
+let cachedPath: string | null | undefined
 
-/** The file of that package; null when it is not installed. Looked for once, because that takes files and folders. */
+/**
+ * Returns the native file of the platform's package; null if the package is not installed. The result is
+ * cached, because the search accesses the file system.
+ */
 export function platformPackageFile(): string | null {
-  if (found === undefined) found = resolve()
-  return found
+  if (cachedPath === undefined) cachedPath = resolve()
+  return cachedPath
 }
 
 function resolve(): string | null {
   try {
-    return inNodeModules(`${packageName}/czmq.node`, ownPath) ?? ownRequire.resolve(packageName)
+    return findInNodeModules(`${packageName}/czmq.node`, ownPath) ?? ownRequire.resolve(packageName)
   } catch {
     return null
   }
@@ -27,8 +30,11 @@ export function nativeFolder(): string {
   return join(ownRequire.resolve('czmq/package.json'), '../native')
 }
 
-/** Returns the same kind of file if an installation from a git URL has built one, because the system had no libczmq. */
-export function builtAtInstallation(): string | null {
+/**
+ * Returns the file with libczmq and the addon that an installation from a git URL builds if the system has no
+ * libczmq; null if no such file was built.
+ */
+export function fileBuiltAtInstall(): string | null {
   try {
     return ownRequire.resolve(join(nativeFolder(), `prebuilds/${process.platform}-${process.arch}/czmq.node`))
   } catch {

@@ -8,7 +8,7 @@ export interface DescriptorCalls {
   /** Two descriptors: what is written to the second can be read from the first. Neither blocks. */
   pipe: () => [number, number]
   /** Writes one byte, unless the pipe is full. */
-  poke: (descriptor: number) => void
+  writeByte: (descriptor: number) => void
   /** Reads and discards pending bytes. */
   drain: (descriptor: number) => void
   /**
@@ -16,7 +16,7 @@ export interface DescriptorCalls {
    */
   poll: (descriptors: readonly number[], milliseconds: number, done: (ready: boolean[]) => void) => void
   /** Returns for each descriptor whether it is readable, without waiting. */
-  look: (descriptors: readonly number[]) => boolean[]
+  pollNow: (descriptors: readonly number[]) => boolean[]
   /** Lets other threads run; returns whether that worked. */
   yieldCore: () => boolean
 }
@@ -28,18 +28,18 @@ const { O_NONBLOCK } = constants
 const F_SETFL = 4
 
 let calls: DescriptorCalls | undefined
-let reader: ((descriptor: number) => void) | undefined
+let drainer: ((descriptor: number) => void) | undefined
 
 /**
  * Returns a function that discards the pending bytes of a pipe, or of the socket that libzmq uses instead on
  * Windows.
  */
-export function signalReader(): (descriptor: number) => void {
-  reader ??= bindReader()
-  return reader
+export function descriptorDrainer(): (descriptor: number) => void {
+  drainer ??= bindDrainer()
+  return drainer
 }
 
-function bindReader(): (descriptor: number) => void {
+function bindDrainer(): (descriptor: number) => void {
   const bin = Buffer.alloc(256)
   if (platform.isWindows) {
     const receive = koffi.load('ws2_32.dll').func('int recv(uintptr_t, void *, int, int)')
@@ -71,16 +71,16 @@ function bind(): DescriptorCalls {
       for (const end of ends) fcntl(end, F_SETFL, 'int', O_NONBLOCK)
       return [ends[0] ?? -1, ends[1] ?? -1]
     },
-    poke: (descriptor) => write(descriptor, byte, 1),
-    drain: signalReader(),
+    writeByte: (descriptor) => write(descriptor, byte, 1),
+    drain: descriptorDrainer(),
     poll: (descriptors, milliseconds, done) => {
-      const memory = pollMemory(descriptors)
-      poll.async(memory, descriptors.length, milliseconds, () => done(readyOf(memory)))
+      const memory = newPollFds(descriptors)
+      poll.async(memory, descriptors.length, milliseconds, () => done(readableFlags(memory)))
     },
-    look: (descriptors) => {
-      const memory = pollMemory(descriptors)
+    pollNow: (descriptors) => {
+      const memory = newPollFds(descriptors)
       ;(poll as Callable)(memory, descriptors.length, 0)
-      return readyOf(memory)
+      return readableFlags(memory)
     },
     yieldCore: () => schedYield() === 0,
   }
@@ -90,7 +90,7 @@ function bind(): DescriptorCalls {
  * Creates an array of `struct pollfd`. An asynchronous call can use it: the call keeps the Buffer alive, and
  * Node does not move its memory.
  */
-function pollMemory(descriptors: readonly number[]): Buffer {
+function newPollFds(descriptors: readonly number[]): Buffer {
   const memory = Buffer.alloc(descriptors.length * POLLFD_SIZE)
   descriptors.forEach((descriptor, index) => {
     memory.writeInt32LE(descriptor, index * POLLFD_SIZE)
@@ -99,7 +99,7 @@ function pollMemory(descriptors: readonly number[]): Buffer {
   return memory
 }
 
-function readyOf(memory: Buffer): boolean[] {
+function readableFlags(memory: Buffer): boolean[] {
   const count = memory.length / POLLFD_SIZE
   return Array.from({ length: count }, (_, index) => memory.readInt16LE(index * POLLFD_SIZE + 6) !== 0)
 }

@@ -25,11 +25,11 @@ const IO_THREAD_DESCRIPTORS = 3
  * The descriptors needed to create a context or to bind a socket. When binding, libzmq opens a descriptor to
  * look up interface names, and aborts the process if that fails.
  */
-const FEW = 2
+const BIND_DESCRIPTORS = 2
 /** Enough for a `pthread_rwlock_t` on every platform (56 bytes on Linux x64, 200 on macOS). */
-const LOCK_MEMORY = 256
+const RWLOCK_BYTES = 256
 
-interface Calls {
+interface BoundFunctions {
   pipe: Callable
   close: Callable
   initialise: Callable
@@ -38,12 +38,12 @@ interface Calls {
   destroy: Callable
 }
 
-let calls: Calls | undefined
+let boundFunctions: BoundFunctions | undefined
 
-function bound(): Calls {
-  if (calls) return calls
+function cFunctions(): BoundFunctions {
+  if (boundFunctions) return boundFunctions
   const libc = koffi.load(null)
-  calls = {
+  boundFunctions = {
     pipe: libc.func('int pipe(void *)'),
     close: libc.func('int close(int)'),
     initialise: libc.func('int pthread_rwlock_init(void *, void *)'),
@@ -51,19 +51,19 @@ function bound(): Calls {
     unlock: libc.func('int pthread_rwlock_unlock(void *)'),
     destroy: libc.func('int pthread_rwlock_destroy(void *)'),
   }
-  return calls
+  return boundFunctions
 }
 
 /**
  * Whether a ZeroMQ context with this many I/O threads can start and open one socket. If not, errno is set.
  * Another thread may still use up the resources after the check.
  */
-export function hasRoomFor(iothreads: number): boolean {
+export function hasRoomForContext(iothreads: number): boolean {
   return hasRoom(CONTEXT_DESCRIPTORS + IO_THREAD_DESCRIPTORS * iothreads, iothreads + 1)
 }
 
-/** The maximum number of descriptors or threads that the addon can check. */
-const MOST_PROBES = 256
+/** The most descriptors or threads that the addon can check: `MOST_PROBES` in `native/system/headroom.c`. */
+const MAX_PROBES = 256
 
 /**
  * Runs the check. A worker uses a single call of the addon if possible, because being terminated between two
@@ -72,9 +72,9 @@ const MOST_PROBES = 256
  */
 function hasRoom(descriptors: number, threads: number): boolean {
   if (platform.isWindows) return true
-  const found = isMainThread || Math.max(descriptors, threads) > MOST_PROBES ? null : addon()
+  const found = isMainThread || Math.max(descriptors, threads) > MAX_PROBES ? null : addon()
   if (found) return succeeded(found.checkHeadroom(descriptors, threads))
-  return canOpen(descriptors) && (threads === 0 || canStart(threads))
+  return canOpenDescriptors(descriptors) && (threads === 0 || canStartThreads(threads))
 }
 
 function succeeded(errno: number): boolean {
@@ -86,23 +86,23 @@ function succeeded(errno: number): boolean {
  * A worker thread needs fewer resources than this many I/O threads. Without them, Node would abort the
  * process or fail to start the worker.
  */
-const WORKER = 8
+const WORKER_COST_IN_IO_THREADS = 8
 
 /** Whether a worker thread can start. If not, errno is set. */
 export function hasRoomForWorker(): boolean {
-  return hasRoomFor(WORKER)
+  return hasRoomForContext(WORKER_COST_IN_IO_THREADS)
 }
 
 /**
  * Whether a few descriptors can be opened. If not, errno is set. Another thread may still use them up after
  * the check.
  */
-export function hasDescriptors(): boolean {
-  return hasRoom(FEW, 0)
+export function hasSpareDescriptors(): boolean {
+  return hasRoom(BIND_DESCRIPTORS, 0)
 }
 
-function canOpen(count: number): boolean {
-  const { pipe, close } = bound()
+function canOpenDescriptors(count: number): boolean {
+  const { pipe, close } = cFunctions()
   const opened: number[] = []
   const pair = new Int32Array(2)
   while (opened.length < count && pipe(pair) === 0) opened.push(...pair)
@@ -113,14 +113,14 @@ function canOpen(count: number): boolean {
 }
 
 /** Whether this many threads can exist at once. Each waits for a lock until all have started. */
-function canStart(count: number): boolean {
-  const found = count > MOST_PROBES ? null : addon()
+function canStartThreads(count: number): boolean {
+  const found = count > MAX_PROBES ? null : addon()
   if (found) return succeeded(found.checkHeadroom(0, count))
-  const { initialise, lock, unlock, destroy } = bound()
-  const memory = allocate(LOCK_MEMORY)
+  const { initialise, lock, unlock, destroy } = cFunctions()
+  const memory = allocate(RWLOCK_BYTES)
   initialise(memory, null)
   lock(memory)
-  const threads = startAll(count, memory)
+  const threads = startThreads(count, memory)
   unlock(memory)
   for (const each of threads) join(each)
   destroy(memory)
@@ -129,7 +129,7 @@ function canStart(count: number): boolean {
   return threads.length === count
 }
 
-function startAll(count: number, memory: Pointer): bigint[] {
+function startThreads(count: number, memory: Pointer): bigint[] {
   const threads: bigint[] = []
   while (threads.length < count) {
     const thread = runJoinable('pthread_rwlock_rdlock', memory)

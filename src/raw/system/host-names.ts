@@ -13,11 +13,11 @@ let resolve: ((host: string, family: number) => string | null) | undefined
 
 /** The first address of a host, or null if it has none in this version of IP. Blocks while the resolver waits. */
 export function addressOfHost(host: string, version: 4 | 6): string | null {
-  resolve ??= bind()
+  resolve ??= bindResolver()
   return resolve(host, version === 4 ? AF_INET : platform.constants.AF_INET6)
 }
 
-function bind(): (host: string, family: number) => string | null {
+function bindResolver(): (host: string, family: number) => string | null {
   const libc = koffi.load(platform.isWindows ? 'ws2_32.dll' : null)
   const getaddrinfo = libc.func('int getaddrinfo(const char *, void *, void *, _Out_ void **)')
   const getnameinfo = libc.func(

@@ -6,10 +6,10 @@ import { bindObservedCalls, type ObservedCall, observedCall } from './observed-c
 import { windowsThreads } from './windows-threads.ts'
 
 /** Enough for a `pthread_attr_t` and a `pthread_t` on every platform (56 and 8 bytes on Linux x64, 64 on macOS). */
-const PTHREAD_MEMORY = 128
+const PTHREAD_BYTES = 128
 const { PTHREAD_CREATE_DETACHED, PTHREAD_CREATE_JOINABLE } = platform.constants
 
-interface Calls {
+interface BoundFunctions {
   initialise: Callable
   setDetachState: Callable
   destroy: Callable
@@ -19,19 +19,19 @@ interface Calls {
 
 const hasTimedJoin = platform.isLinux || platform.isWindows
 /** The calls of joinable threads, on systems without a timed join. */
-const observed = new Map<bigint, ObservedCall>()
-let calls: Calls | undefined
+const observedCalls = new Map<bigint, ObservedCall>()
+let boundFunctions: BoundFunctions | undefined
 
-function bound(): Calls {
+function cFunctions(): BoundFunctions {
   const { handle } = library()
-  calls ??= {
+  boundFunctions ??= {
     initialise: handle.func('int pthread_attr_init(void *)'),
     setDetachState: handle.func('int pthread_attr_setdetachstate(void *, int)'),
     destroy: handle.func('int pthread_attr_destroy(void *)'),
     create: handle.func('int pthread_create(void *, void *, void *, void *)'),
     join: handle.func('int pthread_join(size_t, void *)'),
   }
-  return calls
+  return boundFunctions
 }
 
 /**
@@ -47,19 +47,19 @@ export function runDetached(name: string, argument: Pointer): boolean {
 /** Waits until the thread has ended, no longer than `milliseconds`; false when it has not. */
 export function joinWithin(thread: bigint, milliseconds: number): boolean {
   if (platform.isWindows) return windowsThreads().join(thread, milliseconds)
-  const call = observed.get(thread)
-  if (!call) return boundJoin()(thread, milliseconds)
+  const call = observedCalls.get(thread)
+  if (!call) return timedJoin()(thread, milliseconds)
   if (!call.returnsWithin(milliseconds)) return false
   join(thread)
   return true
 }
 
 type TimedJoin = (thread: bigint, milliseconds: number) => boolean
-let timed: TimedJoin | undefined
+let cachedTimedJoin: TimedJoin | undefined
 
-function boundJoin(): TimedJoin {
-  timed ??= monotonicJoin() ?? realtimeJoin()
-  return timed
+function timedJoin(): TimedJoin {
+  cachedTimedJoin ??= monotonicJoin() ?? realtimeJoin()
+  return cachedTimedJoin
 }
 
 /**
@@ -68,13 +68,13 @@ function boundJoin(): TimedJoin {
  */
 export function bindThreads(): void {
   if (platform.isWindows) windowsThreads()
-  else bound()
-  if (platform.isLinux) boundJoin()
+  else cFunctions()
+  if (platform.isLinux) timedJoin()
   if (!hasTimedJoin) bindObservedCalls()
 }
 
 /** CLOCK_MONOTONIC. */
-const MONOTONIC = 1
+const CLOCK_MONOTONIC = 1
 
 /** Binds a timed join that uses the monotonic clock; null with musl, or with glibc before 2.31. */
 function monotonicJoin(): TimedJoin | null {
@@ -85,10 +85,10 @@ function monotonicJoin(): TimedJoin | null {
     const time = handle.func('int clock_gettime(int, void *)')
     return (thread, milliseconds) => {
       const at = new BigInt64Array(2)
-      time(MONOTONIC, at)
+      time(CLOCK_MONOTONIC, at)
       const [seconds = 0n, nanoseconds = 0n] = at
       const now = Number(seconds) * 1000 + Math.floor(Number(nanoseconds) / 1e6)
-      return call(thread, null, MONOTONIC, timespec(now + milliseconds)) === 0
+      return call(thread, null, CLOCK_MONOTONIC, timespec(now + milliseconds)) === 0
     }
   } catch {
     return null
@@ -115,23 +115,23 @@ export function runJoinable(name: string, argument: Pointer): bigint | null {
   const call = observedCall(name, argument)
   const thread = start(call.name, call.argument, PTHREAD_CREATE_JOINABLE)
   if (thread === null) call.destroy()
-  else observed.set(thread, call)
+  else observedCalls.set(thread, call)
   return thread
 }
 
 /** Waits until the thread has ended. */
 export function join(thread: bigint): void {
   if (platform.isWindows) windowsThreads().join(thread)
-  else bound().join(thread, null)
-  observed.get(thread)?.destroy()
-  observed.delete(thread)
+  else cFunctions().join(thread, null)
+  observedCalls.get(thread)?.destroy()
+  observedCalls.delete(thread)
 }
 
 function start(name: string, argument: Pointer, detachState: number): bigint | null {
   if (platform.isWindows) return windowsThreads().start(library().address(name), argument)
-  const { initialise, setDetachState, destroy, create } = bound()
-  const attributes = Buffer.alloc(PTHREAD_MEMORY)
-  const thread = new BigUint64Array(PTHREAD_MEMORY / 8)
+  const { initialise, setDetachState, destroy, create } = cFunctions()
+  const attributes = Buffer.alloc(PTHREAD_BYTES)
+  const thread = new BigUint64Array(PTHREAD_BYTES / 8)
   initialise(attributes)
   setDetachState(attributes, detachState)
   const failed = create(thread, attributes, library().address(name), argument) !== 0

@@ -28,19 +28,19 @@ const PROTOTYPES = {
   destroyCounter: 'void zmq_atomic_counter_destroy(void *)',
   sleep: 'void zclock_sleep(int)',
 }
-type Calls = Record<keyof typeof PROTOTYPES, Callable>
+type BoundFunctions = Record<keyof typeof PROTOTYPES, Callable>
 
-let calls: Calls | undefined
+let boundFunctions: BoundFunctions | undefined
 
 /** Binds what {@link observedCall} needs. */
-export function bindObservedCalls(): Calls {
-  calls ??= Object.fromEntries(
+export function bindObservedCalls(): BoundFunctions {
+  boundFunctions ??= Object.fromEntries(
     Object.entries(PROTOTYPES).map(([name, prototype]) => [
       name,
       library().handle.func(prototype) as Callable,
     ]),
-  ) as Calls
-  return calls
+  ) as BoundFunctions
+  return boundFunctions
 }
 
 /** Prepares the call `name(argument)`. */
@@ -53,7 +53,7 @@ export function observedCall(name: string, argument: Pointer): ObservedCall {
   return {
     name: 'zlist_purge',
     argument: list,
-    returnsWithin: (milliseconds) => isSetWithin(counter, milliseconds),
+    returnsWithin: (milliseconds) => waitForCounter(counter, milliseconds),
     destroy: () => destroy(list, counter),
   }
 }
@@ -64,7 +64,7 @@ function addCall(list: Pointer, name: string, argument: Pointer): void {
   setFunction(list, argument, library().address(name), true)
 }
 
-function isSetWithin(counter: Pointer, milliseconds: number): boolean {
+function waitForCounter(counter: Pointer, milliseconds: number): boolean {
   const { count, sleep } = bindObservedCalls()
   const deadline = monotonicTime() + milliseconds
   while (count(counter) === 0 && monotonicTime() < deadline) sleep(1)

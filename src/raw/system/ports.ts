@@ -12,31 +12,31 @@ const AF_INET = 2
 const SOCKET_TYPES = { stream: 1, datagram: 2 }
 const { AF_INET6, SOL_SOCKET, SO_REUSEADDR } = platform.constants
 
-interface Calls {
+interface BoundFunctions {
   socket: Callable
   bind: Callable
-  name: Callable
-  option: Callable
+  getsockname: Callable
+  setsockopt: Callable
   close: Callable
-  parse: Callable
+  inetPton: Callable
   errno: () => number
 }
 
-let calls: Calls | undefined
+let boundFunctions: BoundFunctions | undefined
 
-function bound(): Calls {
-  if (calls) return calls
+function cFunctions(): BoundFunctions {
+  if (boundFunctions) return boundFunctions
   const libc = koffi.load(platform.isWindows ? 'ws2_32.dll' : null)
-  calls = {
+  boundFunctions = {
     socket: libc.func('int socket(int, int, int)'),
     bind: libc.func('int bind(int, void *, unsigned int)'),
-    name: libc.func('int getsockname(int, void *, void *)'),
-    option: libc.func('int setsockopt(int, int, int, void *, unsigned int)'),
+    getsockname: libc.func('int getsockname(int, void *, void *)'),
+    setsockopt: libc.func('int setsockopt(int, int, int, void *, unsigned int)'),
     close: libc.func(platform.isWindows ? 'int closesocket(int)' : 'int close(int)'),
     errno: platform.isWindows ? errnoOfWinsock(libc) : lastErrno,
-    parse: libc.func('int inet_pton(int, const char *, void *)'),
+    inetPton: libc.func('int inet_pton(int, const char *, void *)'),
   }
-  return calls
+  return boundFunctions
 }
 
 /** Windows' functions for sockets have error numbers of their own, whose names begin with WSA. */
@@ -51,10 +51,10 @@ function errnoOfWinsock(library: LibraryHandle): () => number {
 }
 
 /** The settings of the socket that tries an address. */
-export interface Trial {
+export interface ProbeOptions {
   type: keyof typeof SOCKET_TYPES
   /** Whether to use `SO_REUSEADDR`, with which only a listening socket counts as a conflict. */
-  shared: boolean
+  reuseAddress: boolean
 }
 
 /**
@@ -63,24 +63,25 @@ export interface Trial {
  *
  * @param address - A numeric address. An IPv6 address may include its interface (`fe80::1%eth0`).
  */
-export function tryPort(address: string, port: number, trial: Trial): number {
+export function tryPort(address: string, port: number, trial: ProbeOptions): number {
   const name = address.includes(':') ? ipv6Address(address, port) : ipv4Address(address, port)
-  return tryName(name, trial)
+  return trySockaddr(name, trial)
 }
 
 /** Like {@link tryPort}, for an abstract Unix socket name on Linux. Returns 0, or -errno. */
 export function tryAbstractName(name: string): number {
   const bytes = Buffer.from(`\0\0\0${name}`)
   bytes.writeUInt16LE(AF_UNIX)
-  return tryName(bytes, { type: 'stream', shared: false })
+  return trySockaddr(bytes, { type: 'stream', reuseAddress: false })
 }
 
-function tryName(name: Buffer, { type, shared }: Trial): number {
-  const { socket, bind, option, close, errno } = bound()
+function trySockaddr(name: Buffer, { type, reuseAddress }: ProbeOptions): number {
+  const { socket, bind, setsockopt, close, errno } = cFunctions()
   const descriptor = socket(familyOf(name), SOCKET_TYPES[type], 0) as number
   if (descriptor < 0) return -errno()
   // On Windows, SO_REUSEADDR would take the address from a listening socket
-  if (shared && !platform.isWindows) option(descriptor, SOL_SOCKET, SO_REUSEADDR, Int32Array.of(1), 4)
+  if (reuseAddress && !platform.isWindows)
+    setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, Int32Array.of(1), 4)
   const result = bind(descriptor, name, name.length) === 0 ? portOf(descriptor, name) : -errno()
   close(descriptor)
   return result
@@ -92,13 +93,13 @@ function familyOf(name: Buffer): number {
 
 function portOf(descriptor: number, name: Buffer): number {
   if (familyOf(name) === AF_UNIX) return 0
-  return bound().name(descriptor, name, Uint32Array.of(name.length)) === 0
+  return cFunctions().getsockname(descriptor, name, Uint32Array.of(name.length)) === 0
     ? name.readUInt16BE(2)
-    : -bound().errno()
+    : -cFunctions().errno()
 }
 
 /** The beginning of a `struct sockaddr`. */
-function started(size: number, family: number, port: number): Buffer {
+function sockaddrHeader(size: number, family: number, port: number): Buffer {
   const name = Buffer.alloc(size)
   if (platform.hasAddressSize) name.set([size, family])
   else name.writeUInt16LE(family)
@@ -108,16 +109,16 @@ function started(size: number, family: number, port: number): Buffer {
 
 /** A `struct sockaddr_in`. */
 function ipv4Address(address: string, port: number): Buffer {
-  const name = started(16, AF_INET, port)
+  const name = sockaddrHeader(16, AF_INET, port)
   name.set(address.split('.').map(Number), 4)
   return name
 }
 
 /** A `struct sockaddr_in6`. */
 function ipv6Address(address: string, port: number): Buffer {
-  const name = started(28, AF_INET6, port)
+  const name = sockaddrHeader(28, AF_INET6, port)
   const [plain = '', zone] = address.split('%')
-  bound().parse(AF_INET6, plain, name.subarray(8, 24))
+  cFunctions().inetPton(AF_INET6, plain, name.subarray(8, 24))
   const scope = zone && networkInterfaces()[zone]?.find(({ family }) => family === 'IPv6')?.scopeid
   name.writeUInt32LE(scope || 0, 24)
   return name

@@ -18,56 +18,56 @@ const SCHED_RR = 2
 /** Any thread may enter this policy, but leaving it needs privileges. */
 const SCHED_IDLE = 5
 /** The lowest nice value, which libzmq asks for. */
-const HIGHEST_PRIORITY = -20
+const LOWEST_NICE_VALUE = -20
 const EPERM = 1
 /** The size in bytes of a `cpu_set_t`, which covers 1024 CPUs. */
-const PROCESSORS = 128
+const CPU_SET_BYTES = 128
 const SCHED_DEADLINE = 6
 const SCHED_RESET_ON_FORK = 0x40000000
 
-interface Calls {
+interface BoundFunctions {
   socket: Callable
-  option: Callable
+  setsockopt: Callable
   close: Callable
-  self: Callable
-  scheduling: Callable
-  schedule: Callable
-  niceness: Callable
+  currentThread: Callable
+  getScheduling: Callable
+  setScheduling: Callable
+  getNiceness: Callable
   setNiceness: Callable
-  highest: Callable
-  affinity: Callable
+  maxPriority: Callable
+  getAffinity: Callable
   setAffinity: Callable
 }
 
-let calls: Calls | undefined
+let boundFunctions: BoundFunctions | undefined
 
-function bound(): Calls {
-  if (calls) return calls
+function cFunctions(): BoundFunctions {
+  if (boundFunctions) return boundFunctions
   const libc = koffi.load(null)
-  calls = {
+  boundFunctions = {
     socket: libc.func('int socket(int, int, int)'),
-    option: libc.func('int setsockopt(int, int, int, void *, unsigned int)'),
+    setsockopt: libc.func('int setsockopt(int, int, int, void *, unsigned int)'),
     close: libc.func('int close(int)'),
     // The functions that libzmq calls; with musl, sched_setscheduler always fails
-    self: libc.func('size_t pthread_self()'),
-    scheduling: libc.func('int pthread_getschedparam(size_t, void *, void *)'),
-    schedule: libc.func('int pthread_setschedparam(size_t, int, void *)'),
-    niceness: libc.func('int getpriority(int, unsigned int)'),
+    currentThread: libc.func('size_t pthread_self()'),
+    getScheduling: libc.func('int pthread_getschedparam(size_t, void *, void *)'),
+    setScheduling: libc.func('int pthread_setschedparam(size_t, int, void *)'),
+    getNiceness: libc.func('int getpriority(int, unsigned int)'),
     setNiceness: libc.func('int setpriority(int, unsigned int, int)'),
-    highest: libc.func('int sched_get_priority_max(int)'),
-    affinity: libc.func('int sched_getaffinity(int, size_t, void *)'),
+    maxPriority: libc.func('int sched_get_priority_max(int)'),
+    getAffinity: libc.func('int sched_getaffinity(int, size_t, void *)'),
     setAffinity: libc.func('int sched_setaffinity(int, size_t, void *)'),
   }
-  return calls
+  return boundFunctions
 }
 
 /** Tries to set this packet priority on a socket; returns 0 or errno. */
 export function packetPriorityErrno(priority: number): number {
   if (!platform.isLinux) return 0
-  const { socket, option, close } = bound()
+  const { socket, setsockopt, close } = cFunctions()
   const descriptor = socket(AF_INET, SOCK_DGRAM, 0) as number
   if (descriptor < 0) return lastErrno()
-  const errno = errnoOf(option(descriptor, SOL_SOCKET, SO_PRIORITY, Int32Array.of(priority), 4))
+  const errno = errnoOf(setsockopt(descriptor, SOL_SOCKET, SO_PRIORITY, Int32Array.of(priority), 4))
   close(descriptor)
   return errno
 }
@@ -78,25 +78,29 @@ export function packetPriorityErrno(priority: number): number {
  */
 export function schedulingErrno(policy: number | undefined, priority: number | undefined): number {
   if (!platform.isLinux) return 0
-  const { self, scheduling, schedule } = bound()
+  const { currentThread, getScheduling, setScheduling } = cFunctions()
   const before = { policy: new Int32Array(1), parameter: new Int32Array(1) }
-  scheduling(self(), before.policy, before.parameter)
+  getScheduling(currentThread(), before.policy, before.parameter)
   const wanted = policy ?? before.policy[0]
   const isRealTime = wanted === SCHED_FIFO || wanted === SCHED_RR
   if (wanted !== SCHED_IDLE && wanted !== before.policy[0]) {
-    const errno = schedule(self(), wanted, Int32Array.of(isRealTime ? (priority ?? 0) : 0)) as number
+    const errno = setScheduling(
+      currentThread(),
+      wanted,
+      Int32Array.of(isRealTime ? (priority ?? 0) : 0),
+    ) as number
     if (errno !== 0) return errno
-    schedule(self(), before.policy[0], before.parameter)
+    setScheduling(currentThread(), before.policy[0], before.parameter)
   }
   return isRealTime || priority === undefined ? 0 : nicenessErrno()
 }
 
 function nicenessErrno(): number {
-  const { niceness, setNiceness } = bound()
-  const before = niceness(PRIO_PROCESS, 0) as number
+  const { getNiceness, setNiceness } = cFunctions()
+  const before = getNiceness(PRIO_PROCESS, 0) as number
   // libzmq treats the result -1 of nice(3) as a failure
-  if (before + HIGHEST_PRIORITY === -1) return EPERM
-  if (setNiceness(PRIO_PROCESS, 0, HIGHEST_PRIORITY) === -1) return EPERM
+  if (before + LOWEST_NICE_VALUE === -1) return EPERM
+  if (setNiceness(PRIO_PROCESS, 0, LOWEST_NICE_VALUE) === -1) return EPERM
   setNiceness(PRIO_PROCESS, 0, before)
   return 0
 }
@@ -104,16 +108,16 @@ function nicenessErrno(): number {
 /** Checks whether a thread can be restricted to these CPUs; returns 0 or errno. */
 export function affinityErrno(processors: Iterable<number>): number {
   if (!platform.isLinux) return 0
-  const { affinity, setAffinity } = bound()
-  const before = new Uint8Array(PROCESSORS)
-  if (affinity(0, before.length, before) === -1) return lastErrno()
-  const errno = errnoOf(setAffinity(0, before.length, maskOf(processors)))
+  const { getAffinity, setAffinity } = cFunctions()
+  const before = new Uint8Array(CPU_SET_BYTES)
+  if (getAffinity(0, before.length, before) === -1) return lastErrno()
+  const errno = errnoOf(setAffinity(0, before.length, cpuSetOf(processors)))
   if (errno === 0) setAffinity(0, before.length, before)
   return errno
 }
 
-function maskOf(processors: Iterable<number>): Uint8Array {
-  const mask = new Uint8Array(PROCESSORS)
+function cpuSetOf(processors: Iterable<number>): Uint8Array {
+  const mask = new Uint8Array(CPU_SET_BYTES)
   for (const each of processors) mask[each >> 3] = (mask[each >> 3] ?? 0) | (1 << (each & 7))
   return mask
 }
@@ -122,7 +126,7 @@ function maskOf(processors: Iterable<number>): Uint8Array {
 export function isSchedulingPolicy(policy: number): boolean {
   if (!platform.isLinux) return true
   // SCHED_DEADLINE needs parameters that libzmq cannot pass
-  return policy !== SCHED_DEADLINE && bound().highest(policy & ~SCHED_RESET_ON_FORK) !== -1
+  return policy !== SCHED_DEADLINE && cFunctions().maxPriority(policy & ~SCHED_RESET_ON_FORK) !== -1
 }
 
 function errnoOf(result: number): number {

@@ -12,7 +12,7 @@ interface ThreadKeys {
 }
 
 /** A `pthread_key_t` has 4 bytes on Linux and 8 on macOS. */
-const ofPosix: ThreadKeys = {
+const posixKeys: ThreadKeys = {
   create: (destructor) => {
     const key = new BigUint64Array(1)
     const create = koffi.load(null).func('int pthread_key_create(void *, void *)')
@@ -23,7 +23,7 @@ const ofPosix: ThreadKeys = {
 }
 
 /** Fiber-local storage, because thread-local storage has no destructors. */
-const ofWindows: ThreadKeys = {
+const windowsKeys: ThreadKeys = {
   create: (destructor) => {
     const key = koffi.load('kernel32.dll').func('int FlsAlloc(void *)')(destructor) as number
     return key === -1 ? null : key
@@ -32,5 +32,5 @@ const ofWindows: ThreadKeys = {
   set: (key, value) => koffi.load('kernel32.dll').func('int FlsSetValue(int, void *)')(key, value) !== 0,
 }
 
-/** The keys of this system. */
-export const threadKeys: ThreadKeys = platform.isWindows ? ofWindows : ofPosix
+/** The thread-specific keys for this operating system. */
+export const threadKeys: ThreadKeys = platform.isWindows ? windowsKeys : posixKeys

@@ -5,7 +5,7 @@ import { koffi } from '../library/koffi.ts'
 
 /** Finds out whether libzmq has bound a UDP port, which libzmq does not report. */
 
-const SOCKETS = '/proc/net/udp'
+const UDP_TABLE_PATH = '/proc/net/udp'
 
 /** Counts the sockets that are bound to an IPv4 address and port; null if the system does not report them. */
 export function countUdpSockets(address: string, port: number): number | null {
@@ -15,7 +15,7 @@ export function countUdpSockets(address: string, port: number): number | null {
   if (!platform.isLinux) return null
   const place = `: ${hexadecimal(number, 8)}:${hexadecimal(port, 4)} `
   try {
-    return readFileSync(SOCKETS, 'latin1').split(place).length - 1
+    return readFileSync(UDP_TABLE_PATH, 'latin1').split(place).length - 1
   } catch {
     return null
   }

@@ -1,5 +1,5 @@
 import { DONTWAIT, SNDMORE } from '../generated/constants.ts'
-import { moreFollows, receiveBytes, sendBytes } from '../io/messages.ts'
+import { hasMoreFrames, receiveBytes, sendBytes } from '../io/messages.ts'
 import type { Pointer } from '../types.ts'
 
 /**
@@ -15,7 +15,7 @@ export interface AgentData {
   /** The endpoint of the program's control socket. */
   control: string
   /** The endpoint to which the agent delivers updates; `''` if it has no updates. */
-  news: string
+  updates: string
 }
 
 /** An agent's reply: a value, or a failure. */
@@ -36,7 +36,7 @@ export class AgentFailure extends Error {
 }
 
 /** Sends a message; false when it failed. Does not block. */
-export function sendAll(socket: Pointer, frames: readonly (string | Buffer)[]): boolean {
+export function sendMultipart(socket: Pointer, frames: readonly (string | Buffer)[]): boolean {
   return frames.every((each, index) => {
     const frame = Buffer.from(each)
     const more = index < frames.length - 1 ? SNDMORE : 0
@@ -45,12 +45,12 @@ export function sendAll(socket: Pointer, frames: readonly (string | Buffer)[]): 
 }
 
 /** Receives a whole message; null when there is none, or it failed. Does not block. */
-export function receiveAll(socket: Pointer): Buffer[] | null {
+export function receiveMultipart(socket: Pointer): Buffer[] | null {
   const frames: Buffer[] = []
   do {
     const frame = receiveBytes(socket, DONTWAIT)
     if (frame === null) return null
     frames.push(frame)
-  } while (moreFollows())
+  } while (hasMoreFrames())
   return frames
 }

@@ -4,16 +4,22 @@ import { CzmqError, errnoName } from '../../common/errors.ts'
 import { monotonicTime } from '../../common/timers.ts'
 import { native } from '../binding/native.ts'
 import { LINGER, PAIR, POLLIN, RCVHWM, SNDHWM } from '../generated/constants.ts'
-import { SLICE } from '../io/interruptible.ts'
+import { TIME_SLICE_MS } from '../io/interruptible.ts'
 import { bindMessages } from '../io/messages.ts'
 import { poll } from '../io/poll.ts'
 import { lastErrno } from '../library/errno.ts'
-import { hasDescriptors, hasRoomForWorker } from '../system/headroom.ts'
+import { hasRoomForWorker, hasSpareDescriptors } from '../system/headroom.ts'
 import type { Pointer } from '../types.ts'
-import { type AgentData, type Reply, receiveAll, sendAll } from './agent-link.ts'
+import { type AgentData, type Reply, receiveMultipart, sendMultipart } from './agent-link.ts'
 import { ProgramThread } from './launch.ts'
 import { closeAtThreadEnd } from './thread-end.ts'
-import { closeCounted, closeSocket, closesCounted, openCounted, openSocket } from './worker-cleanup.ts'
+import {
+  closeCzmqSocket,
+  closeSocket,
+  closesCzmqSocketsAtExit,
+  openCzmqSocket,
+  openSocket,
+} from './worker-cleanup.ts'
 
 /**
  * Agents do the work of CZMQ's actors in a worker thread. The native actors abort or hang the process if a
@@ -27,7 +33,7 @@ export interface Agent {
   /** The socket for commands and their replies. */
   readonly control: Pointer<'void'>
   /** The socket on which the agent delivers updates, if it has any. */
-  readonly news: Pointer<'void'> | null
+  readonly updates: Pointer<'void'> | null
   /** The agent's worker thread. */
   readonly thread: ProgramThread
 }
@@ -36,12 +42,12 @@ export interface Agent {
  * The timeout in milliseconds for an agent to start or reply. It normally needs a few, but longer on a busy
  * machine.
  */
-const PATIENCE = 30_000
+const REPLY_TIMEOUT_MS = 30_000
 /** How long process exit waits for an agent, in milliseconds. */
-const LAST_PATIENCE = 3000
+const EXIT_TIMEOUT_MS = 3000
 
 const agents = new Map<Pointer, Agent>()
-const counted = new Set<Pointer>()
+const czmqSockets = new Set<Pointer>()
 let lastId = 0
 
 /** The agent with this control socket. */
@@ -60,19 +66,19 @@ export function agentOf(control: Pointer): Agent {
 export function startAgent(kind: AgentData['agent'], context: Pointer): Agent {
   // Bind them now: koffi aborts the process if it binds a function while a worker is being terminated
   bindMessages()
-  if (!hasRoomForWorker()) throw failed(lastErrno(), 'an agent')
+  if (!hasRoomForWorker()) throw agentError(lastErrno(), 'an agent')
   const name = `inproc://czmq.agent.${randomUUID()}`
-  const control = pair(context, name)
-  let news: Pointer<'void'> | null = null
+  const control = bindPair(context, name)
+  let updates: Pointer<'void'> | null = null
   try {
-    if (kind === 'gossip') news = pair(context, `${name}.news`)
-    const thread = launch({ agent: kind, context, control: name, news: news ? `${name}.news` : '' })
-    valueIn(replyTo('0', { control, thread }, PATIENCE))
-    const agent = { control, news, thread }
+    if (kind === 'gossip') updates = bindPair(context, `${name}.news`)
+    const thread = launch({ agent: kind, context, control: name, updates: updates ? `${name}.news` : '' })
+    unwrapReply(waitForReply('0', { control, thread }, REPLY_TIMEOUT_MS))
+    const agent = { control, updates, thread }
     agents.set(control, agent)
     return agent
   } catch (error) {
-    for (const each of [control, news]) if (each) close(each)
+    for (const each of [control, updates]) if (each) close(each)
     throw error
   }
 }
@@ -81,16 +87,16 @@ export function startAgent(kind: AgentData['agent'], context: Pointer): Agent {
  * Binds a PAIR socket for an agent. It has no high-water marks, because an agent never waits. It lingers, so
  * that the last command arrives.
  */
-function pair(context: Pointer, endpoint: string): Pointer<'void'> {
-  const socket = hasDescriptors() ? newSocket(context) : null
-  if (!socket) throw failed(lastErrno(), 'zmq_socket')
+function bindPair(context: Pointer, endpoint: string): Pointer<'void'> {
+  const socket = hasSpareDescriptors() ? newSocket(context) : null
+  if (!socket) throw agentError(lastErrno(), 'zmq_socket')
   closeAtThreadEnd(socket)
   native.zmq_setsockopt(socket, LINGER, new Uint8Array(Int32Array.of(-1).buffer), 4)
   for (const option of [SNDHWM, RCVHWM]) native.zmq_setsockopt(socket, option, new Uint8Array(4), 4)
   if (native.zmq_bind(socket, endpoint) === -1) {
     const errno = lastErrno()
     close(socket)
-    throw failed(errno, 'zmq_bind', endpoint)
+    throw agentError(errno, 'zmq_bind', endpoint)
   }
   return socket
 }
@@ -100,14 +106,14 @@ function pair(context: Pointer, endpoint: string): Pointer<'void'> {
  * it.
  */
 function newSocket(context: Pointer): Pointer<'void'> | null {
-  if (context !== native.zsys_init() || !closesCounted()) return openSocket(context, PAIR, null)
-  const socket = openCounted(PAIR)
-  if (socket) counted.add(socket)
+  if (context !== native.zsys_init() || !closesCzmqSocketsAtExit()) return openSocket(context, PAIR, null)
+  const socket = openCzmqSocket(PAIR)
+  if (socket) czmqSockets.add(socket)
   return socket
 }
 
 function close(socket: Pointer): void {
-  if (counted.delete(socket)) closeCounted(socket)
+  if (czmqSockets.delete(socket)) closeCzmqSocket(socket)
   else closeSocket(socket)
 }
 
@@ -126,41 +132,41 @@ function launch(data: AgentData): ProgramThread {
  */
 export function request(control: Pointer, command: string, ...args: readonly unknown[]): unknown {
   const id = String(++lastId)
-  if (!sendAll(control, [id, command, JSON.stringify(args)])) throw failed(lastErrno(), command)
-  return valueIn(replyTo(id, agentOf(control), PATIENCE))
+  if (!sendMultipart(control, [id, command, JSON.stringify(args)])) throw agentError(lastErrno(), command)
+  return unwrapReply(waitForReply(id, agentOf(control), REPLY_TIMEOUT_MS))
 }
 
 /** Waits for the reply with this id. Late replies to earlier requests are skipped. */
-function replyTo(id: string, { control, thread }: Omit<Agent, 'news'>, milliseconds: number): Reply {
+function waitForReply(id: string, { control, thread }: Omit<Agent, 'updates'>, milliseconds: number): Reply {
   const deadline = monotonicTime() + milliseconds
   let ended = false
   while (monotonicTime() < deadline) {
-    const [tag, text] = receiveAll(control) ?? []
+    const [tag, text] = receiveMultipart(control) ?? []
     if (tag !== undefined && tag.toString() === id) return JSON.parse(String(text)) as Reply
     if (tag !== undefined) continue
-    if (ended) throw failed(constants.errno.EPIPE, "the agent's thread has ended")
+    if (ended) throw agentError(constants.errno.EPIPE, "the agent's thread has ended")
     // Even if the thread has ended, check once more for its last reply
-    ended = !comes(control) && thread.ended
+    ended = !pollForReply(control) && thread.ended
   }
-  throw failed(constants.errno.ETIMEDOUT, 'an agent')
+  throw agentError(constants.errno.ETIMEDOUT, 'an agent')
 }
 
 /** Waits for one time slice; returns whether a message may have arrived. */
-function comes(control: Pointer): boolean {
-  const count = poll([{ socket: control, fd: 0, events: POLLIN, revents: 0 }], SLICE)
+function pollForReply(control: Pointer): boolean {
+  const count = poll([{ socket: control, fd: 0, events: POLLIN, revents: 0 }], TIME_SLICE_MS)
   if (count !== -1) return count > 0
   const errno = lastErrno()
-  if (errnoName(errno) !== 'EINTR') throw failed(errno, 'zmq_poll')
+  if (errnoName(errno) !== 'EINTR') throw agentError(errno, 'zmq_poll')
   return true
 }
 
-function valueIn(reply: Reply): unknown {
+function unwrapReply(reply: Reply): unknown {
   if ('value' in reply) return reply.value
   const { errno, syscall, address } = reply.failed
-  throw failed(errno, syscall, address)
+  throw agentError(errno, syscall, address)
 }
 
-function failed(errno: number, syscall: string, address?: string): CzmqError {
+function agentError(errno: number, syscall: string, address?: string): CzmqError {
   const code = errnoName(errno)
   const where = address === undefined ? '' : ` '${address}'`
   return new CzmqError(code, `${code}: ${native.zmq_strerror(errno)}, ${syscall}${where}`, {
@@ -180,11 +186,11 @@ export function endAgent(control: Pointer, reason: 'asked' | 'collected' | 'exit
   agents.delete(control)
   const id = String(++lastId)
   try {
-    if (sendAll(control, [id, 'end', '[]']) && reason !== 'collected')
-      replyTo(id, agent, reason === 'exit' ? LAST_PATIENCE : PATIENCE)
+    if (sendMultipart(control, [id, 'end', '[]']) && reason !== 'collected')
+      waitForReply(id, agent, reason === 'exit' ? EXIT_TIMEOUT_MS : REPLY_TIMEOUT_MS)
   } catch {
     // The agent has already ended with its context or its thread
   }
   close(control)
-  if (agent.news) close(agent.news)
+  if (agent.updates) close(agent.updates)
 }

@@ -1,6 +1,6 @@
 import { executionAsyncResource } from 'node:async_hooks'
 import { isMainThread } from 'node:worker_threads'
-import { unconfigured } from '../library/addon.ts'
+import { unconfiguredAddon } from '../library/addon.ts'
 
 /**
  * Why the process exits. Signals are noticed without a listener of our own: that would keep them from killing the
@@ -11,8 +11,8 @@ import { unconfigured } from '../library/addon.ts'
 export const isNode: boolean = !process.versions.bun && !process.versions.deno
 
 let isWatching = false
-let wasAskedToEnd = false
-let fatal: { readonly error: unknown } | null = null
+let hasTerminationSignal = false
+let fatalError: { readonly error: unknown } | null = null
 let isAbnormal = false
 
 /** Starts to note terminating signals and uncaught errors, in the main thread. */
@@ -26,12 +26,12 @@ export function watchExitCauses(): void {
   process.on('uncaughtExceptionMonitor', (error) => {
     const isHandled =
       process.listenerCount('uncaughtException') > 0 || process.hasUncaughtExceptionCaptureCallback()
-    fatal = isHandled ? null : { error }
+    fatalError = isHandled ? null : { error }
   })
 }
 
 function noteSignals(): void {
-  wasAskedToEnd ||= isInSignalListener() || (isNode && unconfigured()?.wasAskedToEnd() === true)
+  hasTerminationSignal ||= isInSignalListener() || (isNode && unconfiguredAddon()?.wasAskedToEnd() === true)
 }
 
 function isInSignalListener(): boolean {
@@ -42,7 +42,7 @@ function isInSignalListener(): boolean {
 export function noteExit(code: unknown): void {
   if (!isMainThread) return
   if (process.listenerCount('SIGINT') + process.listenerCount('SIGTERM') > 0) noteSignals()
-  isAbnormal = wasAskedToEnd || isInSignalListener() || fatal !== null || Number(code ?? 0) !== 0
+  isAbnormal = hasTerminationSignal || isInSignalListener() || fatalError !== null || Number(code ?? 0) !== 0
 }
 
 /** Whether the process is exiting after a failure or a terminating signal. */
@@ -52,7 +52,7 @@ export function isAbnormalExit(): boolean {
 
 /** Returns, once, the uncaught error that Node prints only after the `exit` listeners. */
 export function takeFatalError(): { readonly error: unknown } | null {
-  const taken = fatal
-  fatal = null
+  const taken = fatalError
+  fatalError = null
   return taken
 }

@@ -6,7 +6,7 @@ import { monotonicTime } from '../../common/timers.ts'
 import { native } from '../binding/native.ts'
 import { LINGER } from '../generated/constants.ts'
 import { readInteger, writeInteger } from '../io/socket-option-access.ts'
-import { addon, unconfigured } from '../library/addon.ts'
+import { addon, unconfiguredAddon } from '../library/addon.ts'
 import { koffi } from '../library/koffi.ts'
 import type { Pointer } from '../types.ts'
 import { startTerminating } from './context-end.ts'
@@ -19,18 +19,18 @@ import { isAbnormalExit, isNode, noteExit, takeFatalError } from './exit-cause.t
  */
 
 /** How long an abnormal exit waits for an absent peer, in milliseconds. */
-const LIMIT = 5000
+const ABNORMAL_EXIT_TIMEOUT_MS = 5000
 /** The time in milliseconds for closing connections, in addition to the linger time. */
-const GRACE = 1000
+const GRACE_PERIOD_MS = 1000
 /** The delay in milliseconds before a warning is printed and signals are allowed to kill the process. */
-const WARNING_AFTER = 500
-const WARNING =
+const WARNING_DELAY_MS = 500
+const WAITING_MESSAGE =
   "czmq: waiting for queued messages to be delivered. Check that the peer is running and accepts this connection. To discard the messages, set a finite linger, or the context's blocky to false.\n"
-const DISCARDED =
+const DISCARDED_MESSAGE =
   'czmq: queued messages were discarded, because no peer took them. To wait longer, set linger.\n'
 
 /** The open sockets of this thread for which the program has chosen to wait indefinitely. */
-const unlimited = new Set<Pointer>()
+const infiniteLingerSockets = new Set<Pointer>()
 /** The longest linger that this thread has set, if it is above the limit. */
 let longestLinger = 0
 let exitStart = 0
@@ -38,8 +38,8 @@ let exitStart = 0
 /** Notes that the program has set the linger of a socket. */
 export function noteLinger(socket: Pointer): void {
   const linger = readInteger(socket, LINGER) ?? 0
-  if (linger < 0) unlimited.add(socket)
-  else if (linger <= LIMIT) return
+  if (linger < 0) infiniteLingerSockets.add(socket)
+  else if (linger <= ABNORMAL_EXIT_TIMEOUT_MS) return
   longestLinger = Math.max(longestLinger, linger < 0 ? Number.POSITIVE_INFINITY : linger)
   addon()?.noteLinger(linger)
 }
@@ -49,15 +49,15 @@ export function noteLinger(socket: Pointer): void {
  * the limit, libzmq itself has to apply the limit to this one.
  */
 export function beforeClose(socket: Pointer): void {
-  if (unlimited.delete(socket) || longestLinger === 0 || !isAbnormalExit()) return
-  if (readInteger(socket, LINGER) === -1) writeInteger(socket, LINGER, LIMIT)
+  if (infiniteLingerSockets.delete(socket) || longestLinger === 0 || !isAbnormalExit()) return
+  if (readInteger(socket, LINGER) === -1) writeInteger(socket, LINGER, ABNORMAL_EXIT_TIMEOUT_MS)
 }
 
 /** Called by the `exit` listener, before anything is closed. */
 export function beginExit(code: unknown): void {
   noteExit(code)
   exitStart = monotonicTime()
-  if (isAbnormalExit()) unconfigured()?.limitExit()
+  if (isAbnormalExit()) unconfiguredAddon()?.limitExit()
 }
 
 /**
@@ -77,18 +77,21 @@ export function waitAtExit(context: Pointer, linger: number | null): void {
     return
   }
   const deadline = deadlineOf(linger)
-  if (hasEnded(WARNING_AFTER)) return
+  if (hasEnded(WARNING_DELAY_MS)) return
   printFatalError()
-  letSignalsEnd()
-  if (linger === null && deadline === Number.POSITIVE_INFINITY) writeSync(2, WARNING)
+  restoreDefaultSignals()
+  if (linger === null && deadline === Number.POSITIVE_INFINITY) writeSync(2, WAITING_MESSAGE)
   while (monotonicTime() < deadline)
     if (hasEnded(Math.ceil(Math.min(Math.max(deadline - monotonicTime(), 1), 60_000)))) return
-  if (linger === null) writeSync(2, DISCARDED)
+  if (linger === null) writeSync(2, DISCARDED_MESSAGE)
 }
 
 function deadlineOf(linger: number | null): number {
-  if (linger !== null) return linger < 0 ? Number.POSITIVE_INFINITY : monotonicTime() + linger + GRACE
-  return isAbnormalExit() ? exitStart + Math.max(LIMIT, longestLinger + GRACE) : Number.POSITIVE_INFINITY
+  if (linger !== null)
+    return linger < 0 ? Number.POSITIVE_INFINITY : monotonicTime() + linger + GRACE_PERIOD_MS
+  return isAbnormalExit()
+    ? exitStart + Math.max(ABNORMAL_EXIT_TIMEOUT_MS, longestLinger + GRACE_PERIOD_MS)
+    : Number.POSITIVE_INFINITY
 }
 
 function printFatalError(): void {
@@ -97,7 +100,7 @@ function printFatalError(): void {
 }
 
 /** Lets SIGHUP, SIGINT and SIGTERM kill the process, because their listeners can no longer run. */
-function letSignalsEnd(): void {
+function restoreDefaultSignals(): void {
   if (!isMainThread) return
   for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM'] as const) process.removeAllListeners(signal)
   if (process.pid !== 1 || platform.isWindows) return

@@ -4,7 +4,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url'
 import { ownRequire, ownUrl } from '../library/own-file.ts'
 
 /** The folder for bundled programs. It is inside the repository, so that they can find koffi. */
-const FOLDER = '../../../build/thread-programs/'
+const OUTPUT_FOLDER = '../../../build/thread-programs/'
 
 const compiled = new Map<string, URL>()
 
@@ -13,7 +13,7 @@ const compiled = new Map<string, URL>()
  * tsx would need a second of CPU time for each thread. This is used only in the repository; the package
  * contains built programs.
  */
-export function fromSources(entry: URL): URL {
+export function bundleFromSources(entry: URL): URL {
   const known = compiled.get(entry.href)
   if (known) return known
   const { buildSync } = ownRequire('esbuild') as typeof import('esbuild')
@@ -30,14 +30,17 @@ export function fromSources(entry: URL): URL {
     write: false,
   })
   const text = outputFiles[0]?.text ?? ''
-  const file = new URL(`${FOLDER}${createHash('sha256').update(text).digest('hex').slice(0, 16)}.mjs`, ownUrl)
-  if (!existsSync(file)) save(file, text)
+  const file = new URL(
+    `${OUTPUT_FOLDER}${createHash('sha256').update(text).digest('hex').slice(0, 16)}.mjs`,
+    ownUrl,
+  )
+  if (!existsSync(file)) writeAtomically(file, text)
   compiled.set(entry.href, file)
   return file
 }
 
 /** Writes a file atomically, because other processes may be writing the same file. */
-function save(file: URL, text: string): void {
+function writeAtomically(file: URL, text: string): void {
   mkdirSync(new URL('.', file), { recursive: true })
   const unfinished = pathToFileURL(`${fileURLToPath(file)}.${process.pid}`)
   writeFileSync(unfinished, text)

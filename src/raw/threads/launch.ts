@@ -2,9 +2,9 @@ import { existsSync, readdirSync } from 'node:fs'
 import { pathToFileURL } from 'node:url'
 import { Worker, type WorkerOptions } from 'node:worker_threads'
 import { platform } from '../../common/platform.ts'
-import { missingBeside } from '../library/missing-file.ts'
+import { missingFileError } from '../library/missing-file.ts'
 import { ownRequire, ownUrl } from '../library/own-file.ts'
-import { fromSources } from './from-sources.ts'
+import { bundleFromSources } from './from-sources.ts'
 
 /**
  * The source paths of the package's worker programs, relative to `library/own-file.ts`. In the built package,
@@ -15,13 +15,13 @@ const PROGRAMS = {
   'agent-program': '../agent/agent-program',
 } as const
 
-const THREADS = '/proc/self/task'
+const THREAD_LIST_PATH = '/proc/self/task'
 
 /** A worker thread with one of the package's programs. It never keeps the process alive. */
 export class ProgramThread {
   readonly worker: Worker
   /** The ids of the system threads that started with this worker; null if the system does not report them. */
-  readonly #ids: readonly string[] | null
+  readonly #threadIds: readonly string[] | null
   #ended = false
 
   /**
@@ -30,9 +30,9 @@ export class ProgramThread {
    * @throws {@link CzmqError} `ERR_CZMQ_BUNDLE` when the program is neither beside a bundle nor installed.
    */
   constructor(program: keyof typeof PROGRAMS, options: WorkerOptions = {}) {
-    const before = new Set(threads())
+    const before = new Set(listThreadIds())
     this.worker = startWorker(program, { ...options, execArgv: [] })
-    this.#ids = threads()?.filter((each) => !before.has(each)) ?? null
+    this.#threadIds = listThreadIds()?.filter((each) => !before.has(each)) ?? null
     this.worker.unref()
     this.worker.once('exit', () => {
       this.#ended = true
@@ -44,15 +44,16 @@ export class ProgramThread {
    * so the value does not change while this thread blocks.
    */
   get ended(): boolean {
-    if (!this.#ended && this.#ids?.every((each) => !existsSync(`${THREADS}/${each}`))) this.#ended = true
+    if (!this.#ended && this.#threadIds?.every((each) => !existsSync(`${THREAD_LIST_PATH}/${each}`)))
+      this.#ended = true
     return this.#ended
   }
 }
 
-function threads(): string[] | null {
+function listThreadIds(): string[] | null {
   if (!platform.isLinux) return null
   try {
-    return readdirSync(THREADS)
+    return readdirSync(THREAD_LIST_PATH)
   } catch {
     return null
   }
@@ -62,7 +63,7 @@ function threads(): string[] | null {
 function startWorker(program: keyof typeof PROGRAMS, options: WorkerOptions): Worker {
   const entry = entryPoint(program)
   return new Worker(
-    entry.pathname.endsWith('.ts') ? fromSources(entry) : existing(entry, `${program}.js`),
+    entry.pathname.endsWith('.ts') ? bundleFromSources(entry) : findProgramFile(entry, `${program}.js`),
     options,
   )
 }
@@ -71,13 +72,13 @@ function startWorker(program: keyof typeof PROGRAMS, options: WorkerOptions): Wo
  * Finds a program's file beside the bundle, or else in an installed czmq package. Throws if the file is
  * missing, because Node would report that only later, to the worker's listeners.
  */
-function existing(entry: URL, name: string): URL {
-  const found = [entry, inPackage(name)].find((each) => each !== null && existsSync(each))
-  if (!found) throw missingBeside(name)
+function findProgramFile(entry: URL, name: string): URL {
+  const found = [entry, installedProgramUrl(name)].find((each) => each !== null && existsSync(each))
+  if (!found) throw missingFileError(name)
   return found
 }
 
-function inPackage(name: string): URL | null {
+function installedProgramUrl(name: string): URL | null {
   try {
     return new URL(`dist/${name}`, pathToFileURL(ownRequire.resolve('czmq/package.json')))
   } catch {

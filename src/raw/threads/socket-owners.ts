@@ -16,6 +16,6 @@ export function disown(socket: Pointer): void {
 }
 
 /** Whether another thread has the socket. */
-export function isElsewhere(socket: Pointer): boolean {
+export function isOwnedByOtherThread(socket: Pointer): boolean {
   return addon()?.isElsewhere(socket) === true
 }

@@ -13,14 +13,14 @@ import type { Pointer } from '../types.ts'
  * `zhash_destroy`, which calls a C function for each entry when the thread ends.
  */
 
-interface Calls {
+interface BoundFunctions {
   newTable: Callable
   insert: Callable
-  setFunction: Callable
+  setDestructor: Callable
   remove: Callable
   newList: Callable
   append: Callable
-  setItemFunction: Callable
+  setItemDestructor: Callable
   purgeList: Callable
   destroyList: Callable
   sizeOfList: Callable
@@ -30,34 +30,34 @@ interface Calls {
  * The name of the shared memory in which the first thread stores the key. Threads share one key, because a
  * process has only 1024.
  */
-const SHARED = 'czmq:thread-end'
-const shared = find()
-let calls: Calls | undefined
-let table: Pointer | undefined
+const ENVIRONMENT_KEY = 'czmq:thread-end'
+const sharedKeyMemory = inheritOrCreateMemory()
+let boundFunctions: BoundFunctions | undefined
+let cachedTable: Pointer | undefined
 
 /** Returns the shared memory for the key, and creates it unless it was inherited. */
-function find(): Int32Array {
-  const inherited = getEnvironmentData(SHARED)
+function inheritOrCreateMemory(): Int32Array {
+  const inherited = getEnvironmentData(ENVIRONMENT_KEY)
   const memory = inherited instanceof SharedArrayBuffer ? inherited : new SharedArrayBuffer(8)
-  if (memory !== inherited) setEnvironmentData(SHARED, memory as never)
+  if (memory !== inherited) setEnvironmentData(ENVIRONMENT_KEY, memory as never)
   return new Int32Array(memory)
 }
 
-function bound(): Calls {
+function cFunctions(): BoundFunctions {
   const { handle } = library()
-  calls ??= {
+  boundFunctions ??= {
     newTable: handle.func('void *zhash_new()'),
     insert: handle.func('int zhash_insert(void *, str, void *)'),
-    setFunction: handle.func('void *zhash_freefn(void *, str, void *)'),
+    setDestructor: handle.func('void *zhash_freefn(void *, str, void *)'),
     remove: handle.func('void zhash_delete(void *, str)'),
     newList: handle.func('void *zlist_new()'),
     append: handle.func('int zlist_append(void *, void *)'),
-    setItemFunction: handle.func('void *zlist_freefn(void *, void *, void *, bool)'),
+    setItemDestructor: handle.func('void *zlist_freefn(void *, void *, void *, bool)'),
     purgeList: handle.func('void zlist_purge(void *)'),
     destroyList: handle.func('void zlist_destroy(void *)'),
     sizeOfList: handle.func('size_t zlist_size(void *)'),
   }
-  return calls
+  return boundFunctions
 }
 
 /**
@@ -65,26 +65,26 @@ function bound(): Calls {
  * first.
  */
 function sharedKey(): number {
-  if (Atomics.load(shared, 0) === 0) {
+  if (Atomics.load(sharedKeyMemory, 0) === 0) {
     const made = threadKeys.create(library().address('zhash_destroy'))
     if (made === null) return 0
     // The key is stored plus 1, so that 0 can mean "no key"
-    if (Atomics.compareExchange(shared, 0, 0, made + 1) !== 0) threadKeys.remove(made)
+    if (Atomics.compareExchange(sharedKeyMemory, 0, 0, made + 1) !== 0) threadKeys.remove(made)
   }
-  return Atomics.load(shared, 0)
+  return Atomics.load(sharedKeyMemory, 0)
 }
 
 /** Returns this thread's cleanup table, and registers it on first use; null if that fails. */
-function ownTable(): Pointer | null {
-  if (table) return table
+function cleanupTable(): Pointer | null {
+  if (cachedTable) return cachedTable
   const key = sharedKey()
   if (key === 0) return null
-  const made = bound().newTable() as Pointer
+  const made = cFunctions().newTable() as Pointer
   const cell = allocate(8)
   koffi.encode(cell, 'void *', made)
   if (!threadKeys.set(key - 1, cell)) return null
-  table = made
-  return table
+  cachedTable = made
+  return cachedTable
 }
 
 /**
@@ -92,26 +92,26 @@ function ownTable(): Pointer | null {
  * binds a function aborts the process.
  */
 export function bindThreadEnd(): void {
-  if (!isMainThread) ownTable()
+  if (!isMainThread) cleanupTable()
 }
 
 /** In a worker, arranges for the C function `name` to be called with `value` when the thread ends. */
 function atThreadEnd(name: string, value: Pointer): void {
   if (isMainThread) return
-  const own = ownTable()
+  const own = cleanupTable()
   if (!own) return
-  bound().insert(own, entry(name, value), value)
-  bound().setFunction(own, entry(name, value), library().address(name))
+  cFunctions().insert(own, tableKey(name, value), value)
+  cFunctions().setDestructor(own, tableKey(name, value), library().address(name))
 }
 
-function entry(name: string, value: Pointer): string {
+function tableKey(name: string, value: Pointer): string {
   return `${name} ${value}`
 }
 
 /** For each socket, its key in the cleanup table, and its list of cleanup steps if it has a poller. */
 const sockets = new Map<Pointer, { key: string; list: Pointer | null }>()
 /** Unused cells for list pointers, kept for reuse. */
-const spare: Pointer[] = []
+const spareCells: Pointer[] = []
 
 /**
  * In a worker, arranges for the socket to be closed when the thread ends. Until then, only {@link closeEarly}
@@ -127,32 +127,32 @@ export function closeAtThreadEnd(socket: Pointer, poller?: Pointer): void {
   }
   if (poller === undefined) {
     atThreadEnd('zmq_close', socket)
-    if (table) sockets.set(socket, { key: entry('zmq_close', socket), list: null })
+    if (cachedTable) sockets.set(socket, { key: tableKey('zmq_close', socket), list: null })
     return
   }
   if (isMainThread) return
-  const list = cellOf(inOrder(['zmq_poller_destroy', poller], ['zmq_close', socket]))
+  const list = cellOf(newCallList(['zmq_poller_destroy', poller], ['zmq_close', socket]))
   atThreadEnd('zlist_destroy', list)
-  if (table) sockets.set(socket, { key: entry('zlist_destroy', list), list })
+  if (cachedTable) sockets.set(socket, { key: tableKey('zlist_destroy', list), list })
 }
 
 /**
  * Returns a `zlist_t *` that makes these calls in order when it is emptied. A hash table would not keep the
  * order.
  */
-function inOrder(...calls: [name: string, value: Pointer][]): Pointer {
-  const { newList, append, setItemFunction } = bound()
+function newCallList(...calls: [name: string, value: Pointer][]): Pointer {
+  const { newList, append, setItemDestructor } = cFunctions()
   const list = newList() as Pointer
   for (const [name, value] of calls) {
     append(list, value)
-    setItemFunction(list, value, library().address(name), true)
+    setItemDestructor(list, value, library().address(name), true)
   }
   return list
 }
 
 /** A `zlist_t **`. */
 function cellOf(list: Pointer): Pointer {
-  const cell = spare.pop() ?? allocate(8)
+  const cell = spareCells.pop() ?? allocate(8)
   koffi.encode(cell, 'void *', list)
   return cell
 }
@@ -163,10 +163,10 @@ function cellOf(list: Pointer): Pointer {
  */
 export function closeEarly(socket: Pointer): boolean {
   const found = sockets.get(socket)
-  if (!table || !found) return false
+  if (!cachedTable || !found) return false
   sockets.delete(socket)
-  bound().remove(table, found.key)
-  if (found.list) spare.push(found.list)
+  cFunctions().remove(cachedTable, found.key)
+  if (found.list) spareCells.push(found.list)
   return true
 }
 
@@ -177,7 +177,7 @@ export function shutDownAtThreadEnd(context: Pointer): void {
 
 /** Shuts down a context that was passed to {@link shutDownAtThreadEnd}. It may then be terminated. */
 export function shutDownEarly(context: Pointer): void {
-  if (table) bound().remove(table, entry('zmq_ctx_shutdown', context))
+  if (cachedTable) cFunctions().remove(cachedTable, tableKey('zmq_ctx_shutdown', context))
 }
 
 /** In a worker, arranges for the descriptor to be closed when the thread ends. */
@@ -189,7 +189,7 @@ export function closeDescriptorAtThreadEnd(descriptor: number): void {
  * A socket that this thread owns and another thread uses. Either thread may close it; the second attempt does
  * nothing.
  */
-export interface Lent {
+export interface LentSocket {
   readonly socket: Pointer
   /**
    * A `zlist_t *` that contains the socket while it is open. A single C call removes and closes the socket.
@@ -200,33 +200,33 @@ export interface Lent {
 }
 
 /** Lends a socket to a thread that will end first. The socket is closed when the lending thread ends. */
-export function lend(socket: Pointer): Lent {
-  const list = inOrder(['zmq_close', socket])
+export function lend(socket: Pointer): LentSocket {
+  const list = newCallList(['zmq_close', socket])
   const cell = cellOf(list)
   atThreadEnd('zlist_destroy', cell)
   return { socket, list, cell }
 }
 
 /** Whether a lent socket is still open. */
-export function isLent({ list }: Lent): boolean {
-  return Number(bound().sizeOfList(list)) > 0
+export function isLentSocketOpen({ list }: LentSocket): boolean {
+  return Number(cFunctions().sizeOfList(list)) > 0
 }
 
 /** Closes a socket that was lent to this thread. Further calls do nothing. */
-export function closeLent({ list }: Lent): void {
-  bound().purgeList(list)
+export function closeLent({ list }: LentSocket): void {
+  cFunctions().purgeList(list)
 }
 
 /** Closes a socket that this thread has lent, if it is still open. The other thread must not use it any more. */
-export function takeBack({ cell }: Lent): void {
-  if (table) bound().remove(table, entry('zlist_destroy', cell))
-  else bound().destroyList(cell)
-  spare.push(cell)
+export function reclaimAndClose({ cell }: LentSocket): void {
+  if (cachedTable) cFunctions().remove(cachedTable, tableKey('zlist_destroy', cell))
+  else cFunctions().destroyList(cell)
+  spareCells.push(cell)
 }
 
 /**
  * Binds in advance the C functions for closing, because a thread that is being terminated must not bind any.
  */
 export function bindClosing(): void {
-  bound()
+  cFunctions()
 }

@@ -1,7 +1,7 @@
 import { isMainThread } from 'node:worker_threads'
 import { native } from '../binding/native.ts'
-import { addon, unconfigured } from '../library/addon.ts'
-import { type Addon, KEPT } from '../library/addon-interface.ts'
+import { addon, unconfiguredAddon } from '../library/addon.ts'
+import { type Addon, TRACKED_KIND } from '../library/addon-interface.ts'
 import { setErrno } from '../library/errno.ts'
 import { cast, type Pointer } from '../types.ts'
 import { closeEarly } from './thread-end.ts'
@@ -11,7 +11,7 @@ import { closeEarly } from './thread-end.ts'
  * so the addon opens and closes them, and always knows which are open. The main thread closes its own at
  * process exit. `thread-end.ts` has the fallback without the addon.
  */
-function keeper(): Addon | null {
+function workerAddon(): Addon | null {
   return isMainThread ? null : addon()
 }
 
@@ -21,76 +21,78 @@ function keeper(): Addon | null {
  * @param linger - The context's linger. Unless it is null, it overrides the socket's when the worker ends.
  */
 export function openSocket(context: Pointer, type: number, linger: number | null): Pointer<'void'> | null {
-  const opened = keeper()?.openSocket(KEPT.plain, context, type, linger)
-  return opened === undefined ? (native.zmq_socket(context, type) as Pointer<'void'> | null) : result(opened)
+  const opened = workerAddon()?.openSocket(TRACKED_KIND.plain, context, type, linger)
+  return opened === undefined
+    ? (native.zmq_socket(context, type) as Pointer<'void'> | null)
+    : socketOrNull(opened)
 }
 
 /** Closes a socket from {@link openSocket}, or one that is registered for closing when this thread ends. */
 export function closeSocket(socket: Pointer): void {
-  if (!keeper()?.closeSocket(socket) && !closeEarly(socket)) native.zmq_close(socket)
+  if (!workerAddon()?.closeSocket(socket) && !closeEarly(socket)) native.zmq_close(socket)
 }
 
 /**
  * Like {@link openSocket}, in CZMQ's own context. CZMQ counts the socket, so that it can shut down cleanly.
  */
-export function openCounted(type: number): Pointer<'void'> | null {
-  const opened = keeper()?.openSocket(KEPT.counted, 0n, type, null)
-  return opened === undefined ? native.zsys_socket(type, null, 0) : result(opened)
+export function openCzmqSocket(type: number): Pointer<'void'> | null {
+  const opened = workerAddon()?.openSocket(TRACKED_KIND.counted, 0n, type, null)
+  return opened === undefined ? native.zsys_socket(type, null, 0) : socketOrNull(opened)
 }
 
-/** Closes a socket of {@link openCounted}. */
-export function closeCounted(socket: Pointer): void {
-  if (!keeper()?.closeSocket(socket)) native.zsys_close(socket, null, 0)
+/** Closes a socket of {@link openCzmqSocket}. */
+export function closeCzmqSocket(socket: Pointer): void {
+  if (!workerAddon()?.closeSocket(socket)) native.zsys_close(socket, null, 0)
 }
 
 /** Opens a `zsock_t`. libczmq aborts the process if the socket cannot be created. */
 export function openZsock(type: number): Pointer<'zsock_t'> {
-  const opened = keeper()?.openSocket(KEPT.zsock, 0n, type, null)
+  const opened = workerAddon()?.openSocket(TRACKED_KIND.zsock, 0n, type, null)
   return opened === undefined ? native.zsock_new(type) : cast<'zsock_t'>(opened as unknown as Pointer)
 }
 
 /** Destroys a socket from {@link openZsock}. */
 export function closeZsock(socket: Pointer<'zsock_t'>): void {
-  if (!keeper()?.closeSocket(socket)) native.zsock_destroy([socket])
+  if (!workerAddon()?.closeSocket(socket)) native.zsock_destroy([socket])
 }
 
 /** Cancels the cleanup of a socket, because another thread now owns it. */
-export function giveAway(socket: Pointer): void {
-  keeper()?.forget(socket)
+export function untrackSocket(socket: Pointer): void {
+  workerAddon()?.forget(socket)
 }
 
-function result(opened: bigint | number): Pointer<'void'> | null {
+function socketOrNull(opened: bigint | number): Pointer<'void'> | null {
   if (typeof opened === 'bigint') return opened as unknown as Pointer<'void'>
   setErrno(-opened)
   return null
 }
 
-/** Whether sockets of {@link openCounted} are closed when this thread ends. */
-export function closesCounted(): boolean {
-  return isMainThread || endsContexts()
+/** Whether sockets of {@link openCzmqSocket} are closed when this thread ends. */
+export function closesCzmqSocketsAtExit(): boolean {
+  return isMainThread || hasWorkerCleanup()
 }
 
 /** In a worker, arranges for one of its own ZeroMQ contexts to be terminated when the thread ends. */
-export function keepContext(context: Pointer, linger: number | null): void {
-  keeper()?.keepContext(context, linger)
+export function trackContext(context: Pointer, linger: number | null): void {
+  workerAddon()?.keepContext(context, linger)
 }
 
 /**
  * In a worker, arranges for a context to be terminated when the thread ends. The context's pointer is read
  * from `address` at that time.
  */
-export function keepShared(address: BigUint64Array): void {
-  if (!isMainThread) unconfigured()?.keepShared(address)
+export function trackSharedContext(address: BigUint64Array): void {
+  if (!isMainThread) unconfiguredAddon()?.keepShared(address)
 }
 
 /** Whether this worker's contexts and sockets are all closed when it ends. */
-export function endsContexts(): boolean {
-  return keeper() !== null
+export function hasWorkerCleanup(): boolean {
+  return workerAddon() !== null
 }
 
 /** Updates the linger that worker cleanup uses for these contexts and sockets. */
-export function setKeptLinger(addresses: Iterable<Pointer>, linger: number | null): void {
-  const found = keeper()
+export function setTrackedLinger(addresses: Iterable<Pointer>, linger: number | null): void {
+  const found = workerAddon()
   if (found) for (const each of addresses) found.setLinger(each, linger)
 }
 
@@ -103,13 +105,13 @@ export function endContext(
   context: Pointer,
   linger: number | null,
 ): ((milliseconds: number) => boolean) | null {
-  const found = keeper()
+  const found = workerAddon()
   const ending = found?.endContext(context, linger)
   return found && ending ? (milliseconds) => found.hasEnded(ending, milliseconds) : null
 }
 
 /** An actor with its own ZeroMQ context. */
-export interface KeptActor {
+export interface TrackedActor {
   readonly context: Pointer
   readonly thread: bigint
   readonly sockets: readonly [Pointer, Pointer, Pointer]
@@ -119,22 +121,22 @@ export interface KeptActor {
  * In a worker, arranges for an actor to be stopped when the thread ends. Returns a function that cancels
  * this; call it before stopping the actor yourself.
  */
-export function keepActor({ context, thread, sockets }: KeptActor): () => void {
-  const found = keeper()
+export function trackActor({ context, thread, sockets }: TrackedActor): () => void {
+  const found = workerAddon()
   found?.keepActor(BigUint64Array.of(context, thread, ...sockets))
   return () => found?.forget(context)
 }
 
-let lastNote = 0
+let lastMessageId = 0
 
 /**
  * Registers a message that is written to stderr if this worker is terminated and so runs no more JavaScript.
  * Returns a function that cancels the message; null in the main thread, or without the addon.
  */
 export function setExitMessage(text: string): (() => void) | null {
-  const found = isMainThread ? null : unconfigured()
+  const found = isMainThread ? null : unconfiguredAddon()
   if (!found) return null
-  const id = ++lastNote
+  const id = ++lastMessageId
   found.setExitMessage(id, text)
   return () => found.clearExitMessage(id)
 }

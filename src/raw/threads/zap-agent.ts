@@ -4,7 +4,7 @@ import { lastErrno } from '../library/errno.ts'
 import { hasRoomForWorker } from '../system/headroom.ts'
 import type { Pointer } from '../types.ts'
 import { ProgramThread } from './launch.ts'
-import type { Lent } from './thread-end.ts'
+import type { LentSocket } from './thread-end.ts'
 import { ZapEndpoint } from './zap-endpoint.ts'
 
 /**
@@ -33,7 +33,7 @@ export type KeySource =
 
 /** A command for an agent. */
 export type AgentCommand =
-  | { do: 'open'; lent: Lent; link: AgentLink | null }
+  | { do: 'open'; lent: LentSocket; link: AgentLink | null }
   | { do: 'close' }
   | { do: 'allow' | 'deny'; address: string }
   | { do: 'plain'; domain: string; source: PasswordSource }
@@ -60,12 +60,12 @@ export const COUNTERS = ['accepted', 'later', 'refused', 'failed', 'malformed', 
  * The index of the credit: the number of decisions that the agent may still report. It is negative if there
  * is no listener.
  */
-export const CREDIT = COUNTERS.length
+export const CREDIT_INDEX = COUNTERS.length
 
 /** Creates the memory for the counters and the credit, 64 bits each. The credit starts as -1: no listener. */
 export function newCounters(): SharedArrayBuffer {
   const memory = new SharedArrayBuffer((COUNTERS.length + 1) * BigInt64Array.BYTES_PER_ELEMENT)
-  new BigInt64Array(memory)[CREDIT] = -1n
+  new BigInt64Array(memory)[CREDIT_INDEX] = -1n
   return memory
 }
 
@@ -73,7 +73,7 @@ export function newCounters(): SharedArrayBuffer {
  * A message to the worker: a command, the id of its agent, and the memory for the reply (null if the sender
  * does not wait).
  */
-export interface AgentOrder {
+export interface CommandMessage {
   readonly agent: number
   readonly command: AgentCommand
   readonly reply: SharedArrayBuffer | null
@@ -85,34 +85,35 @@ export interface AgentWarning {
 }
 
 /** Indexes of 32-bit numbers in a reply. */
-export const DONE = 0
-export const ERRNO = 1
+export const DONE_INDEX = 0
+export const ERRNO_INDEX = 1
 /** The timeout in milliseconds. The worker needs 50 ms to start, and microseconds for a command. */
-const PATIENCE = 20_000
+const REPLY_TIMEOUT_MS = 20_000
 /** The interval in milliseconds between checks that the thread still exists. */
-const SLICE = 20
-const TIMED_OUT = 'ETIMEDOUT: the authentication thread does not respond'
-const ENDED = 'EPIPE: the authentication thread has ended; destroy this authentication and make another one'
+const CHECK_INTERVAL_MS = 20
+const TIMED_OUT_MESSAGE = 'ETIMEDOUT: the authentication thread does not respond'
+const THREAD_ENDED_MESSAGE =
+  'EPIPE: the authentication thread has ended; destroy this authentication and make another one'
 
 const EPIPE = 32
 
-let host: Host | undefined
-let agents = 0
+let agentWorker: AgentWorker | undefined
+let lastAgentId = 0
 
 /** The worker thread. */
-class Host {
+class AgentWorker {
   readonly #thread = new ProgramThread('zap-agent')
   #reply: Int32Array<SharedArrayBuffer> = newReply()
   /** The endpoints of agents that are closing in the background, indexed by the memory for their reply. */
   readonly #abandoned = new Map<Int32Array, ZapEndpoint>()
-  #told = false
+  #hasWarned = false
 
   constructor() {
     this.#thread.worker.on('message', ({ warning }: AgentWarning) => warn(warning))
     // Listening to messages would keep the process alive
     this.#thread.worker.unref()
-    this.#thread.worker.on('error', (error) => this.#end(error))
-    this.#thread.worker.on('exit', (code) => this.#end(new Error(`exit code ${code}`)))
+    this.#thread.worker.on('error', (error) => this.#onThreadEnd(error))
+    this.#thread.worker.on('exit', (code) => this.#onThreadEnd(new Error(`exit code ${code}`)))
   }
 
   get ended(): boolean {
@@ -120,41 +121,41 @@ class Host {
   }
 
   /** Sends a command and blocks until it is done. Returns errno, or 0 on success. */
-  order(agent: number, command: AgentCommand, transfer: MessagePort[] = []): number {
+  execute(agent: number, command: AgentCommand, transfer: MessagePort[] = []): number {
     const reply = this.#reply
-    Atomics.store(reply, DONE, 0)
-    this.#post({ agent, command, reply: reply.buffer }, transfer)
-    for (let waited = 0; waited < PATIENCE; waited += SLICE) {
+    Atomics.store(reply, DONE_INDEX, 0)
+    this.#postMessage({ agent, command, reply: reply.buffer }, transfer)
+    for (let waited = 0; waited < REPLY_TIMEOUT_MS; waited += CHECK_INTERVAL_MS) {
       // Read this before the reply, so that a reply written just before the thread ended is not missed
       const last = waited > 0 && this.ended
-      if (isDone(reply, last ? 0 : SLICE)) return reply[ERRNO] ?? 0
-      if (last) throw new CzmqError('EPIPE', ENDED, { errno: EPIPE })
+      if (waitForReply(reply, last ? 0 : CHECK_INTERVAL_MS)) return reply[ERRNO_INDEX] ?? 0
+      if (last) throw new CzmqError('EPIPE', THREAD_ENDED_MESSAGE, { errno: EPIPE })
     }
     // A late reply must not be mistaken for the reply to the next command
     this.#reply = newReply()
-    throw new CzmqError('ETIMEDOUT', TIMED_OUT)
+    throw new CzmqError('ETIMEDOUT', TIMED_OUT_MESSAGE)
   }
 
   /** Sends a command and does not wait. */
-  tell(agent: number, command: AgentCommand): void {
-    this.#post({ agent, command, reply: null })
+  post(agent: number, command: AgentCommand): void {
+    this.#postMessage({ agent, command, reply: null })
   }
 
   /** Closes an agent, and later its endpoint, without waiting. */
   abandon(agent: number, endpoint: ZapEndpoint): void {
     const reply = newReply()
     this.#abandoned.set(reply, endpoint)
-    this.#post({ agent, command: { do: 'close' }, reply: reply.buffer })
-    this.#sweep()
+    this.#postMessage({ agent, command: { do: 'close' }, reply: reply.buffer })
+    this.#closeAbandoned()
   }
 
-  #post(order: AgentOrder, transfer: MessagePort[] = []): void {
+  #postMessage(order: CommandMessage, transfer: MessagePort[] = []): void {
     this.#thread.worker.postMessage(order, transfer)
   }
 
-  #sweep(): void {
+  #closeAbandoned(): void {
     for (const [reply, endpoint] of this.#abandoned) {
-      if (Atomics.load(reply, DONE) === 0 && !this.ended) continue
+      if (Atomics.load(reply, DONE_INDEX) === 0 && !this.ended) continue
       this.#abandoned.delete(reply)
       endpoint.close()
     }
@@ -163,11 +164,11 @@ class Host {
   /**
    * Handles the end of the worker. No client is accepted until there is a new agent, so this emits a warning.
    */
-  #end(reason: unknown): void {
-    if (this.#told) return
-    this.#told = true
-    if (host === this) host = undefined
-    this.#sweep()
+  #onThreadEnd(reason: unknown): void {
+    if (this.#hasWarned) return
+    this.#hasWarned = true
+    if (agentWorker === this) agentWorker = undefined
+    this.#closeAbandoned()
     warn(`The authentication thread has ended: ${String(reason)}`)
   }
 }
@@ -180,9 +181,9 @@ function warn(message: string): void {
  * Waits up to `milliseconds` for a reply; returns whether it has arrived. A late notification for the
  * previous reply in the same memory can end the wait, so only the stored flag is trusted.
  */
-export function isDone(reply: Int32Array<SharedArrayBuffer>, milliseconds: number): boolean {
-  Atomics.wait(reply, DONE, 0, milliseconds)
-  return Atomics.load(reply, DONE) !== 0
+export function waitForReply(reply: Int32Array<SharedArrayBuffer>, milliseconds: number): boolean {
+  Atomics.wait(reply, DONE_INDEX, 0, milliseconds)
+  return Atomics.load(reply, DONE_INDEX) !== 0
 }
 
 function newReply(): Int32Array<SharedArrayBuffer> {
@@ -191,14 +192,14 @@ function newReply(): Int32Array<SharedArrayBuffer> {
 
 /** The agent of one context, until it is closed. */
 export class ZapAgent {
-  readonly #host: Host
+  readonly #worker: AgentWorker
   readonly #id: number
   readonly #endpoint: ZapEndpoint
   #closed = false
 
   /** @internal */
-  constructor(host: Host, id: number, endpoint: ZapEndpoint) {
-    this.#host = host
+  constructor(host: AgentWorker, id: number, endpoint: ZapEndpoint) {
+    this.#worker = host
     this.#id = id
     this.#endpoint = endpoint
   }
@@ -212,27 +213,27 @@ export class ZapAgent {
    *
    * @throws {@link CzmqError} `EPIPE` when its thread has ended, `ETIMEDOUT`.
    */
-  order(command: AgentCommand): void {
-    this.#host.order(this.#id, command)
+  execute(command: AgentCommand): void {
+    this.#worker.execute(this.#id, command)
   }
 
-  /** Like {@link order}, but does not wait, and may be called after the agent was closed. */
-  tell(command: AgentCommand): void {
-    this.#host.tell(this.#id, command)
+  /** Like {@link execute}, but does not wait, and may be called after the agent was closed. */
+  post(command: AgentCommand): void {
+    this.#worker.post(this.#id, command)
   }
 
   /** Closes the agent and frees its endpoint. Further calls do nothing. */
   close(): void {
     if (this.#closed) return
     this.#closed = true
-    if (!this.#host.ended) this.#finish()
+    if (!this.#worker.ended) this.#sendClose()
     this.#endpoint.close()
   }
 
   /** Sends the command `close`. It is not an error if the thread has already ended. */
-  #finish(): void {
+  #sendClose(): void {
     try {
-      this.#host.order(this.#id, { do: 'close' })
+      this.#worker.execute(this.#id, { do: 'close' })
     } catch (error) {
       if ((error as CzmqError).code !== 'EPIPE') throw error
     }
@@ -242,7 +243,7 @@ export class ZapAgent {
   abandon(): void {
     if (this.#closed) return
     this.#closed = true
-    this.#host.abandon(this.#id, this.#endpoint)
+    this.#worker.abandon(this.#id, this.#endpoint)
   }
 }
 
@@ -253,15 +254,15 @@ export class ZapAgent {
  * @throws {@link CzmqError} `EPIPE` when its thread ends while it starts, `ETIMEDOUT`.
  */
 export function openAgent(context: Pointer, link: AgentLink | null = null): ZapAgent | number {
-  if (host?.ended) host = undefined
-  if (!host && !hasRoomForWorker()) return lastErrno()
+  if (agentWorker?.ended) agentWorker = undefined
+  if (!agentWorker && !hasRoomForWorker()) return lastErrno()
   // Start the thread first: if Node refuses it, an open endpoint would keep the context from terminating
-  host ??= new Host()
+  agentWorker ??= new AgentWorker()
   const endpoint = ZapEndpoint.open(context)
   if (typeof endpoint === 'number') return endpoint
-  const id = ++agents
-  const errno = opened(host, id, endpoint, link)
-  if (errno === 0) return new ZapAgent(host, id, endpoint)
+  const id = ++lastAgentId
+  const errno = sendOpen(agentWorker, id, endpoint, link)
+  if (errno === 0) return new ZapAgent(agentWorker, id, endpoint)
   endpoint.close()
   return errno
 }
@@ -269,9 +270,9 @@ export function openAgent(context: Pointer, link: AgentLink | null = null): ZapA
 /**
  * Sends the command `open`. If that throws, the agent is abandoned, so that it does not keep the endpoint.
  */
-function opened(host: Host, id: number, endpoint: ZapEndpoint, link: AgentLink | null): number {
+function sendOpen(host: AgentWorker, id: number, endpoint: ZapEndpoint, link: AgentLink | null): number {
   try {
-    return host.order(id, { do: 'open', lent: endpoint.lent, link }, link ? [link.port] : [])
+    return host.execute(id, { do: 'open', lent: endpoint.lent, link }, link ? [link.port] : [])
   } catch (error) {
     host.abandon(id, endpoint)
     throw error

@@ -1,9 +1,9 @@
 import { native } from '../binding/native.ts'
 import { LINGER, ROUTER } from '../generated/constants.ts'
 import { lastErrno } from '../library/errno.ts'
-import { hasDescriptors } from '../system/headroom.ts'
+import { hasSpareDescriptors } from '../system/headroom.ts'
 import type { Pointer } from '../types.ts'
-import { isLent, type Lent, lend, takeBack } from './thread-end.ts'
+import { isLentSocketOpen, type LentSocket, lend, reclaimAndClose } from './thread-end.ts'
 import { ZAP_ENDPOINT } from './zap-address.ts'
 
 /**
@@ -13,15 +13,15 @@ import { ZAP_ENDPOINT } from './zap-address.ts'
  */
 export class ZapEndpoint {
   /** The socket, as it is passed to the agent's thread. */
-  readonly lent: Lent
+  readonly lent: LentSocket
 
-  private constructor(lent: Lent) {
+  private constructor(lent: LentSocket) {
     this.lent = lent
   }
 
   /** Binds the endpoint; returns errno on failure. */
   static open(context: Pointer): ZapEndpoint | number {
-    const socket = hasDescriptors() ? native.zmq_socket(context, ROUTER) : null
+    const socket = hasSpareDescriptors() ? native.zmq_socket(context, ROUTER) : null
     if (!socket) return lastErrno()
     native.zmq_setsockopt(socket, LINGER, new Uint8Array(4), 4)
     const endpoint = new ZapEndpoint(lend(socket))
@@ -36,7 +36,7 @@ export class ZapEndpoint {
    * first, because closing alone does not free the address at once.
    */
   close(): void {
-    if (isLent(this.lent)) native.zmq_unbind(this.lent.socket, ZAP_ENDPOINT)
-    takeBack(this.lent)
+    if (isLentSocketOpen(this.lent)) native.zmq_unbind(this.lent.socket, ZAP_ENDPOINT)
+    reclaimAndClose(this.lent)
   }
 }

@@ -1,6 +1,6 @@
 import { MessageChannel, type MessagePort } from 'node:worker_threads'
-import { type AgentLink, CREDIT, newCounters } from '../../raw/threads/zap-agent.ts'
-import type { Answer, FromAgent, Question, Told } from '../../zap/link.ts'
+import { type AgentLink, CREDIT_INDEX, newCounters } from '../../raw/threads/zap-agent.ts'
+import type { AgentMessage, DecisionReply, DecisionReport, DecisionRequest } from '../../zap/link.ts'
 import { FAILED } from '../../zap/reply.ts'
 import type { Decision } from './decisions.ts'
 import { Decisions } from './decisions.ts'
@@ -36,7 +36,7 @@ export class AgentPort {
     this.link = { port: port2, counters }
     this.#counters = new BigInt64Array(counters)
     this.#port = port1
-    port1.on('message', (message: FromAgent) => {
+    port1.on('message', (message: AgentMessage) => {
       if ('decision' in message) this.#hear(message.decision)
       else void this.#answer(message)
     })
@@ -60,7 +60,7 @@ export class AgentPort {
     if (this.#readers.size === 0) {
       this.#told = 0
       // No message, because a client that connects from now on could be quicker
-      Atomics.store(this.#counters, CREDIT, BigInt(MOST_UNHEARD))
+      Atomics.store(this.#counters, CREDIT_INDEX, BigInt(MOST_UNHEARD))
       this.#port.ref()
     }
     this.#readers.add(reader)
@@ -71,11 +71,11 @@ export class AgentPort {
   #leave(reader: Decisions): void {
     if (!this.#readers.delete(reader) || this.#readers.size > 0) return
     this.#errors.clear()
-    Atomics.store(this.#counters, CREDIT, -1n)
+    Atomics.store(this.#counters, CREDIT_INDEX, -1n)
     this.#port.unref()
   }
 
-  #hear(told: Told): void {
+  #hear(told: DecisionReport): void {
     const { question, metadata, routingId, ...rest } = told
     const decision: Decision = {
       ...rest,
@@ -86,11 +86,11 @@ export class AgentPort {
     if (question !== null) this.#errors.delete(question)
     for (const each of this.#readers) each.push(decision)
     this.#told = (this.#told + 1) % REFILL
-    if (this.#told === 0 && this.#readers.size > 0) Atomics.add(this.#counters, CREDIT, BigInt(REFILL))
+    if (this.#told === 0 && this.#readers.size > 0) Atomics.add(this.#counters, CREDIT_INDEX, BigInt(REFILL))
   }
 
   /** What a handler throws is no secret of the program, but it is the client that must not learn of it. */
-  async #answer({ question, request, verdict }: Question): Promise<void> {
+  async #answer({ question, request, verdict }: DecisionRequest): Promise<void> {
     try {
       if (!this.#handler) throw new Error('nobody decides')
       const ruling = await this.#handler(requestFrom(request, verdict))
@@ -109,7 +109,7 @@ export class AgentPort {
     if (this.#errors.size > MOST_UNHEARD && oldest !== undefined) this.#errors.delete(oldest)
   }
 
-  #send(message: Answer): void {
+  #send(message: DecisionReply): void {
     this.#port.postMessage(message)
   }
 

@@ -229,7 +229,7 @@ export class Authenticator {
   }
 
   #order(command: AgentCommand): void {
-    agentOf(this.handle.pointer).order(command)
+    agentOf(this.handle.pointer).execute(command)
   }
 
   #domainOf(options: DomainOptions): string {

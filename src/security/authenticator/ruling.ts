@@ -2,7 +2,7 @@ import { types } from 'node:util'
 import type { Metadata } from '../../certificates/metadata.ts'
 import { text } from '../../common/arguments.ts'
 import { invalidType, invalidValue } from '../../common/errors.ts'
-import { FAILED, LATER, metadataProblem, REFUSED, type Verdict, type ZapStatus } from '../../zap/reply.ts'
+import { FAILED, metadataProblem, REFUSED, TRY_LATER, type Verdict, type ZapStatus } from '../../zap/reply.ts'
 import type { ZapRequest } from '../../zap/request.ts'
 import { checkNames } from './options.ts'
 import { userIdOf } from './request.ts'
@@ -22,7 +22,7 @@ export interface Ruling {
   readonly text?: string | undefined
 }
 
-const STANDARD = { 200: 'OK', 300: LATER.text, 400: REFUSED.text, 500: FAILED.text } as const
+const STANDARD = { 200: 'OK', 300: TRY_LATER.text, 400: REFUSED.text, 500: FAILED.text } as const
 const LONGEST_TEXT = 255
 const LONGEST_USER_ID = 65_535
 

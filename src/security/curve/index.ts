@@ -151,7 +151,7 @@ function ownDomain(socket: Socket, authenticator: Authenticator): string {
   const domain = newPrivateDomain()
   const agent = agentOf(authenticator.handle.pointer)
   onDestroy(internals(socket).core.handle, () => {
-    agent.tell({ do: 'curve', domain, source: null })
+    agent.post({ do: 'curve', domain, source: null })
   })
   return domain
 }

@@ -5,7 +5,7 @@ import { certificatePath, loadCertificate, readPublicKey, SECRET } from '../../c
 import type { CertificateContent } from '../../certificates/text.ts'
 import { sizeOf } from '../../common/arguments.ts'
 import { CzmqError, invalidType, invalidValue } from '../../common/errors.ts'
-import { refuseKey } from '../../zap/sources.ts'
+import { refuseKeyAsPath } from '../../zap/sources.ts'
 import { curvePublic } from '../../zmq/curve.ts'
 
 /** A public and a secret key, each as 40 characters of Z85. A `Certificate` has this shape. */
@@ -50,7 +50,7 @@ export function identityFrom(name: string, value: unknown): { publicKey: string;
 function keyPairFrom(name: string, value: unknown): Partial<KeyPair> {
   if (typeof value === 'string') {
     if (!existsSync(value + SECRET))
-      refuseKey(name, value, 'give a certificate with both keys, or the path of its files')
+      refuseKeyAsPath(name, value, 'give a certificate with both keys, or the path of its files')
     return loadCertificate(certificatePath(name, value), { refuseExposed: true })
   }
   if (typeof value !== 'object' || value === null)
@@ -79,7 +79,7 @@ const HAS_SECRET =
   "has the server's secret key, which its clients must not know; give its public key or its public certificate"
 
 function keyInFile(name: string, path: string): string {
-  refuseKey(name, path, 'a key has 40 characters of Z85')
+  refuseKeyAsPath(name, path, 'a key has 40 characters of Z85')
   const { publicKey, secretKey } = readPublic(name, certificatePath(name, path))
   if (secretKey !== null || path.endsWith(SECRET)) throw invalidValue(name, HAS_SECRET)
   return publicOf(name, publicKey)

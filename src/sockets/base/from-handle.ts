@@ -8,27 +8,27 @@ import type { Core } from '../io/core.ts'
 import { type ConcreteClass, classOf } from './class-table.ts'
 
 /** The asynchronous socket for each handle that the program has. */
-const known = new WeakMap<Zsocket, { socket: WeakRef<object>; core: Core }>()
+const wrappersByHandle = new WeakMap<Zsocket, { socket: WeakRef<object>; core: Core }>()
 
 /** Records which asynchronous socket wraps a handle. */
 export function rememberWrapper(handle: Zsocket, socket: object, core: Core): void {
-  known.set(handle, { socket: new WeakRef(socket), core })
+  wrappersByHandle.set(handle, { socket: new WeakRef(socket), core })
 }
 
 /** Returns the open socket that wraps a handle, or creates one. It must be of the wanted class. */
 export function socketFrom<S extends object>(wanted: { prototype: S }, handle: Zsocket): S {
   const type = typeOf(handle)
-  const socket = openSocketOf(handle) ?? make(wanted, classOf(type), handle)
-  if (!isOf(wanted, socket)) throw otherClass()
+  const socket = openSocketOf(handle) ?? createWrapper(wanted, classOf(type), handle)
+  if (!isInstanceOf(wanted, socket)) throw wrongTypeError()
   return socket
 }
 
-function make(wanted: { prototype: object }, socketClass: ConcreteClass, handle: Zsocket): object {
-  if (!isOf(wanted, socketClass.prototype) && socketClass !== wanted) throw otherClass()
+function createWrapper(wanted: { prototype: object }, socketClass: ConcreteClass, handle: Zsocket): object {
+  if (!isInstanceOf(wanted, socketClass.prototype) && socketClass !== wanted) throw wrongTypeError()
   return new socketClass(handle)
 }
 
-function isOf<S extends object>(wanted: { prototype: S }, value: unknown): value is S {
+function isInstanceOf<S extends object>(wanted: { prototype: S }, value: unknown): value is S {
   return (
     typeof value === 'object' &&
     value !== null &&
@@ -41,7 +41,7 @@ function isOf<S extends object>(wanted: { prototype: S }, value: unknown): value
  * have only one watcher.
  */
 function openSocketOf(handle: Zsocket): object | null {
-  const found = known.get(handle)
+  const found = wrappersByHandle.get(handle)
   if (!found || found.core.closed) return null
   const socket = found.socket.deref()
   if (!socket) found.core.close()
@@ -50,12 +50,12 @@ function openSocketOf(handle: Zsocket): object | null {
 
 /** Returns the handle if a new socket of this type may borrow it; otherwise throws. */
 export function checkBorrowed(handle: Zsocket, type: number): Zsocket {
-  if (typeOf(handle) !== type) throw otherClass()
+  if (typeOf(handle) !== type) throw wrongTypeError()
   if (openSocketOf(handle)) throw invalidValue('handle', 'has an asynchronous socket already')
   return handle
 }
 
-function otherClass(): CzmqError {
+function wrongTypeError(): CzmqError {
   return new CzmqError('ERR_CZMQ_SOCKET_TYPE', 'The handle is a socket of another type')
 }
 

@@ -2,12 +2,12 @@ import { endpoint } from '../../common/arguments.ts'
 import { illegalConstructor } from '../../common/errors.ts'
 import { forgetAddress } from '../../endpoints/attached-addresses.ts'
 import { bindFailure, checkedBind, checkedConnect } from '../../endpoints/attaching.ts'
-import { unbinding } from '../../endpoints/bound-endpoints.ts'
+import { checkedUnbind } from '../../endpoints/bound-endpoints.ts'
 import { hasHostName, lookUpHost, withNumericHost } from '../../endpoints/host-names.ts'
-import { untilFree } from '../../endpoints/released-endpoints.ts'
+import { waitUntilFreeAsync } from '../../endpoints/released-endpoints.ts'
 import { failure } from '../../guards/failure.ts'
 import { refuseDisconnectInside } from '../../guards/inproc.ts'
-import { isHandle, rememberHandleOf } from '../../handles/handle.ts'
+import { isHandle, markAsHandleWrapper } from '../../handles/handle.ts'
 import { type Zsocket, zsocketKind } from '../../handles/socket-kinds.ts'
 import { POLLIN, POLLOUT } from '../../raw/generated/constants.ts'
 import { C } from '../../raw/index.ts'
@@ -42,7 +42,7 @@ export interface Internals {
   readonly receiver: Receiver
   readonly sender: Sender
   /** The number of endpoints that the socket is bound or connected to. */
-  endpoints: number
+  endpointCount: number
   /** Whether the socket was ever bound or connected to an `inproc://` endpoint. */
   usesInproc: boolean
   /** The socket's latest `Observer`; null until `events` is first used. */
@@ -121,16 +121,16 @@ export abstract class Socket {
       core,
       receiver: new Receiver(core),
       sender: new Sender(core),
-      endpoints: 0,
+      endpointCount: 0,
       usesInproc: false,
       observer: null,
     }
     core.setOwner(this)
     core.identity = { id: nextId(), type: typeNames[type] ?? String(type) }
     registry.register(this, core, core)
-    rememberHandleOf(this)
+    markAsHandleWrapper(this)
     Object.preventExtensions(this)
-    if (borrowed) this.#share(borrowed)
+    if (borrowed) this.#shareHandle(borrowed)
     else this.#setOptions(options)
     if (channels.create.hasSubscribers) core.publish('create', {})
   }
@@ -156,9 +156,9 @@ export abstract class Socket {
     return socketFrom(this, handle)
   }
 
-  #share(handle: Zsocket): void {
+  #shareHandle(handle: Zsocket): void {
     const { core, receiver, sender } = this.#internals
-    receiver.share()
+    receiver.disableReadAhead()
     ;[receiver.timeout, sender.timeout] = timeoutsOf(core.pointer)
     endEarlyMonitor(core)
     core.shareHandle()
@@ -193,7 +193,7 @@ export abstract class Socket {
    */
   get handle(): Zsocket {
     const { core } = this.#internals
-    if (!core.closed) this.#share(core.handle)
+    if (!core.closed) this.#shareHandle(core.handle)
     return core.handle
   }
 
@@ -204,15 +204,15 @@ export abstract class Socket {
 
   /** Whether a message can be received without waiting. */
   get readable(): boolean {
-    return this.#internals.receiver.hasMessage || this.#ready(POLLIN)
+    return this.#internals.receiver.hasMessage || this.#isReady(POLLIN)
   }
 
   /** Whether a message can be sent without waiting. */
   get writable(): boolean {
-    return !this.#internals.sender.waiting && this.#ready(POLLOUT)
+    return !this.#internals.sender.waiting && this.#isReady(POLLOUT)
   }
 
-  #ready(event: number): boolean {
+  #isReady(event: number): boolean {
     const { core } = this.#internals
     if (core.closed) return false
     const ready = (core.events() & event) !== 0
@@ -230,7 +230,7 @@ export abstract class Socket {
    */
   async bind(address: string): Promise<string> {
     const checked = endpoint('address', address)
-    const free = untilFree(checked)
+    const free = waitUntilFreeAsync(checked)
     if (free) await free
     const numeric = hasHostName(checked) ? await lookUpHost(checked, this.ipv6) : null
     return whileBindIsPending(this.#internals.core, () =>
@@ -241,11 +241,11 @@ export abstract class Socket {
   /** Like {@link bind}, but throws instead of rejecting, and blocks if this thread has just released the port. */
   bindSync(address: string): string {
     const checked = endpoint('address', address)
-    return this.#bind(checked, withNumericHost(this.#open().pointer, checked))
+    return this.#bind(checked, withNumericHost(this.#requireOpen().pointer, checked))
   }
 
   #bind(checked: string, numeric: string): string {
-    const core = this.#open()
+    const core = this.#requireOpen()
     const { handle, pointer: socket } = core
     const { endpoint: real } = checkedBind({ handle, socket }, checked, () => {
       this.#monitorEarly(checked)
@@ -253,7 +253,7 @@ export abstract class Socket {
       if (C.zmq_bind(socket, numeric) === -1)
         throw core.publishError(bindFailure('zmq_bind', socket, checked, numeric))
     })
-    this.#attached('zmq_bind', checked)
+    this.#onAttached('zmq_bind', checked)
     if (channels.bind.hasSubscribers) core.publish('bind', { address: checked, endpoint: real })
     return real
   }
@@ -266,7 +266,7 @@ export abstract class Socket {
    *   a Router or a Reply is connected to it inside the process.
    */
   async unbind(address: string): Promise<void> {
-    await untilFree(this.#unbind(address))
+    await waitUntilFreeAsync(this.#unbind(address))
   }
 
   /** {@link unbind}, which throws instead of rejecting. The port is free a moment later. */
@@ -276,9 +276,9 @@ export abstract class Socket {
 
   #unbind(address: string): string {
     const checked = endpoint('address', address)
-    const { handle, pointer } = this.#open()
-    return unbinding(handle, pointer, checked, (real) =>
-      this.#command('zmq_unbind', C.zmq_unbind(pointer, real), checked),
+    const { handle, pointer } = this.#requireOpen()
+    return checkedUnbind(handle, pointer, checked, (real) =>
+      this.#checkResult('zmq_unbind', C.zmq_unbind(pointer, real), checked),
     )
   }
 
@@ -290,14 +290,14 @@ export abstract class Socket {
    */
   connect(address: string): void {
     const checked = endpoint('address', address)
-    const core = this.#open()
+    const core = this.#requireOpen()
     const { handle, pointer: socket } = core
     checkedConnect({ handle, socket }, checked, () => {
       this.#monitorEarly(checked)
       if (C.zmq_connect(socket, checked) === -1)
         throw core.publishError(failure('zmq_connect', { address: checked }))
     })
-    this.#attached('zmq_connect', checked)
+    this.#onAttached('zmq_connect', checked)
   }
 
   /**
@@ -308,23 +308,23 @@ export abstract class Socket {
    */
   disconnect(address: string): void {
     const checked = endpoint('address', address)
-    const { handle, pointer } = this.#open()
+    const { handle, pointer } = this.#requireOpen()
     refuseDisconnectInside(pointer, checked)
-    this.#internals.receiver.complete()
+    this.#internals.receiver.drainPartialMessage()
     forgetAddress(handle, checked)
-    this.#command('zmq_disconnect', C.zmq_disconnect(pointer, checked), checked)
+    this.#checkResult('zmq_disconnect', C.zmq_disconnect(pointer, checked), checked)
   }
 
-  #command(name: string, result: number, address: string): void {
+  #checkResult(name: string, result: number, address: string): void {
     if (result === -1) throw this.#internals.core.publishError(failure(name, { address }))
-    this.#attached(name, address)
+    this.#onAttached(name, address)
   }
 
-  #attached(name: string, address: string): void {
+  #onAttached(name: string, address: string): void {
     const { core } = this.#internals
     if (address.startsWith('inproc://')) this.#internals.usesInproc = true
-    if (name === 'zmq_bind' || name === 'zmq_connect') this.#internals.endpoints++
-    else if (this.#internals.endpoints > 0) this.#internals.endpoints--
+    if (name === 'zmq_bind' || name === 'zmq_connect') this.#internals.endpointCount++
+    else if (this.#internals.endpointCount > 0) this.#internals.endpointCount--
     core.watchCommands()
     core.servePending()
     this.#publishCommand(name, address)
@@ -344,7 +344,7 @@ export abstract class Socket {
   /**
    * Returns the core of an open socket, and retries the waiting calls, whose event the caller may consume.
    */
-  #open(): Core {
+  #requireOpen(): Core {
     const { core } = this.#internals
     if (core.closed) throw closedError()
     core.markUsed(null)

@@ -4,7 +4,7 @@ import { defineOptions } from '../mixins/properties.ts'
 import { type Readable, readable } from '../mixins/readable.ts'
 import { type Writable, writable } from '../mixins/writable.ts'
 import type { ConflateOption } from '../options/directions.ts'
-import { receiving, sending } from '../options/directions.ts'
+import { readableOptionNames, writableOptionNames } from '../options/directions.ts'
 import { SocketType } from '../socket-types.ts'
 
 /**
@@ -28,7 +28,7 @@ export class Push extends Socket {
 }
 export interface Push extends Writable, ConflateOption {}
 Object.assign(Push.prototype, writable)
-defineOptions(Push.prototype, ...sending, 'conflate')
+defineOptions(Push.prototype, ...writableOptionNames, 'conflate')
 
 /** Receives messages from all connected {@link Push} sockets, fair-queued. */
 export class Pull extends Socket {
@@ -39,7 +39,7 @@ export class Pull extends Socket {
 }
 export interface Pull extends Readable, ConflateOption {}
 Object.assign(Pull.prototype, readable)
-defineOptions(Pull.prototype, ...receiving, 'conflate')
+defineOptions(Pull.prototype, ...readableOptionNames, 'conflate')
 
 /** Exchanges messages with exactly one peer of the same type. */
 export class Pair extends Socket {
@@ -50,4 +50,4 @@ export class Pair extends Socket {
 }
 export interface Pair extends Readable, Writable {}
 Object.assign(Pair.prototype, readable, writable)
-defineOptions(Pair.prototype, ...receiving, ...sending)
+defineOptions(Pair.prototype, ...readableOptionNames, ...writableOptionNames)

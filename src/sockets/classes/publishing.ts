@@ -15,9 +15,9 @@ import {
   type ConflateOption,
   type InvertMatchingOption,
   type NoDropOption,
-  receiving,
-  sending,
+  readableOptionNames,
   type TopicsCountOption,
+  writableOptionNames,
 } from '../options/directions.ts'
 import { SocketType } from '../socket-types.ts'
 import { inspectMessages } from './xsub-messages.ts'
@@ -47,7 +47,14 @@ export interface Publisher
     NoDropOption,
     TopicsCountOption {}
 Object.assign(Publisher.prototype, writable)
-defineOptions(Publisher.prototype, ...sending, 'conflate', 'invertMatching', 'noDrop', 'topicsCount')
+defineOptions(
+  Publisher.prototype,
+  ...writableOptionNames,
+  'conflate',
+  'invertMatching',
+  'noDrop',
+  'topicsCount',
+)
 
 /** Receives the messages that begin with one of its subscriptions. */
 export class Subscriber extends Socket {
@@ -80,7 +87,7 @@ export class Subscriber extends Socket {
 }
 export interface Subscriber extends Readable, ConflateOption, InvertMatchingOption, TopicsCountOption {}
 Object.assign(Subscriber.prototype, readable)
-defineOptions(Subscriber.prototype, ...receiving, 'conflate', 'invertMatching', 'topicsCount')
+defineOptions(Subscriber.prototype, ...readableOptionNames, 'conflate', 'invertMatching', 'topicsCount')
 
 /** All are checked before the first is given to libzmq. */
 function changeSubscriptions(
@@ -195,8 +202,8 @@ export interface XPublisher
 Object.assign(XPublisher.prototype, readable, writable)
 defineOptions(
   XPublisher.prototype,
-  ...receiving,
-  ...sending,
+  ...readableOptionNames,
+  ...writableOptionNames,
   'invertMatching',
   'noDrop',
   'topicsCount',
@@ -232,8 +239,8 @@ export interface XSubscriber extends Readable, Writable, TopicsCountOption {
 Object.assign(XSubscriber.prototype, readable, writable)
 defineOptions(
   XSubscriber.prototype,
-  ...receiving,
-  ...sending,
+  ...readableOptionNames,
+  ...writableOptionNames,
   'topicsCount',
   'onlyFirstSubscribe',
   'verboseUnsubscribe',

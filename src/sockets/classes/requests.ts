@@ -3,7 +3,12 @@ import type { SocketOptions } from '../mixins/constructor-options.ts'
 import { defineOptions, limitPrefetch } from '../mixins/properties.ts'
 import { type Readable, readable } from '../mixins/readable.ts'
 import { type Writable, writable } from '../mixins/writable.ts'
-import { type ProbeRouterOption, type RoutingIdOptions, receiving, sending } from '../options/directions.ts'
+import {
+  type ProbeRouterOption,
+  type RoutingIdOptions,
+  readableOptionNames,
+  writableOptionNames,
+} from '../options/directions.ts'
 import { SocketType } from '../socket-types.ts'
 
 /**
@@ -45,8 +50,8 @@ export interface Request extends Readable, Writable, RoutingIdOptions, ProbeRout
 Object.assign(Request.prototype, readable, writable)
 defineOptions(
   Request.prototype,
-  ...receiving,
-  ...sending,
+  ...readableOptionNames,
+  ...writableOptionNames,
   'routingId',
   'routingIdBytes',
   'probeRouter',
@@ -64,4 +69,4 @@ export class Reply extends Socket {
 }
 export interface Reply extends Readable, Writable, RoutingIdOptions {}
 Object.assign(Reply.prototype, readable, writable)
-defineOptions(Reply.prototype, ...receiving, ...sending, 'routingId', 'routingIdBytes')
+defineOptions(Reply.prototype, ...readableOptionNames, ...writableOptionNames, 'routingId', 'routingIdBytes')

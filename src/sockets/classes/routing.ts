@@ -10,8 +10,8 @@ import {
   type ConflateOption,
   type ProbeRouterOption,
   type RoutingIdOptions,
-  receiving,
-  sending,
+  readableOptionNames,
+  writableOptionNames,
 } from '../options/directions.ts'
 import { SocketType } from '../socket-types.ts'
 
@@ -26,8 +26,8 @@ export interface Dealer extends Readable, Writable, RoutingIdOptions, ProbeRoute
 Object.assign(Dealer.prototype, readable, writable)
 defineOptions(
   Dealer.prototype,
-  ...receiving,
-  ...sending,
+  ...readableOptionNames,
+  ...writableOptionNames,
   'routingId',
   'routingIdBytes',
   'probeRouter',
@@ -100,8 +100,8 @@ export interface Router extends Readable, Writable, RoutingIdOptions, ProbeRoute
 Object.assign(Router.prototype, readable, writable)
 defineOptions(
   Router.prototype,
-  ...receiving,
-  ...sending,
+  ...readableOptionNames,
+  ...writableOptionNames,
   'routingId',
   'routingIdBytes',
   'probeRouter',
@@ -140,7 +140,7 @@ export interface Stream extends Readable<[Message, Message]>, Writable<[MessageL
   notify: boolean
 }
 Object.assign(Stream.prototype, readable, writable)
-defineOptions(Stream.prototype, ...receiving, ...sending, ['notify', 'streamNotify'])
+defineOptions(Stream.prototype, ...readableOptionNames, ...writableOptionNames, ['notify', 'streamNotify'])
 
 /** The address is checked before, because libzmq keeps the name for whatever it connects to next. */
 function nameNextPeer(socket: Router | Stream, address: string, options: RouterConnectOptions = {}): void {

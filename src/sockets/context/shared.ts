@@ -1,11 +1,11 @@
 import { getEnvironmentData, isMainThread, setEnvironmentData } from 'node:worker_threads'
 import { failure } from '../../guards/failure.ts'
-import { beforeExit } from '../../handles/exit-hook.ts'
-import { shareContext } from '../../raw/compat/zctx.ts'
+import { addExitHook } from '../../handles/exit-hook.ts'
+import { wrapSharedContext } from '../../raw/compat/zctx.ts'
 import { C } from '../../raw/index.ts'
 import { terminateAtExit } from '../../raw/threads/context-end.ts'
 import { waitAtExit } from '../../raw/threads/exit-wait.ts'
-import { endsContexts, keepShared } from '../../raw/threads/worker-cleanup.ts'
+import { hasWorkerCleanup, trackSharedContext } from '../../raw/threads/worker-cleanup.ts'
 import type { Pointer } from '../../raw/types.ts'
 
 /**
@@ -32,9 +32,9 @@ const cell = find()
 /** Whether this thread has used the context. */
 let used = false
 if (cell.mine) {
-  beforeExit({ end: () => used || leaveUnused() })
+  addExitHook({ end: () => used || leaveUnused() })
   // A nested worker may create the context, and this thread may be terminated
-  keepShared(cell.address)
+  trackSharedContext(cell.address)
 }
 
 function find(): Cell {
@@ -53,13 +53,13 @@ export function sharedZctx(ended: () => void): Pointer<'zctx_t'> {
   const underlying = knownAddress() ?? makeContext()
   used = true
   Atomics.add(cell.users, USERS, 1)
-  beforeExit({
+  addExitHook({
     end: () => {
       ended()
       leave(underlying)
     },
   })
-  return shareContext(underlying)
+  return wrapSharedContext(underlying)
 }
 
 function knownAddress(): Pointer<'void'> | null {
@@ -83,7 +83,7 @@ function makeContext(): Pointer<'void'> {
 function leaveUnused(): void {
   const underlying = knownAddress()
   if (!underlying || Atomics.load(cell.users, PINNED) > 0) return
-  if (isMainThread || !endsContexts()) terminateAtExit(underlying)
+  if (isMainThread || !hasWorkerCleanup()) terminateAtExit(underlying)
 }
 
 /**
@@ -91,7 +91,7 @@ function leaveUnused(): void {
  * I/O. Process exit then does not wait for messages. Returns a function to call when the socket is closed.
  */
 export function pinned(): () => void {
-  if (isMainThread || endsContexts()) return () => undefined
+  if (isMainThread || hasWorkerCleanup()) return () => undefined
   Atomics.add(cell.users, PINNED, 1)
   return () => void Atomics.sub(cell.users, PINNED, 1)
 }
@@ -103,7 +103,7 @@ export function pinned(): () => void {
  */
 function leave(underlying: Pointer<'void'>): void {
   const others = Atomics.sub(cell.users, USERS, 1) - 1
-  if (!cell.mine || endsContexts()) return
+  if (!cell.mine || hasWorkerCleanup()) return
   if (Atomics.load(cell.users, PINNED) > 0) return
   if (others === 0) waitAtExit(underlying, null)
   else if (isMainThread) terminateAtExit(underlying)

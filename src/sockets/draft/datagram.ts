@@ -10,7 +10,7 @@ import { defineOptions, open } from '../mixins/properties.ts'
 import { type Message, type Readable, readable } from '../mixins/readable.ts'
 import { sendEach } from '../mixins/send-many.ts'
 import { type MessageLike, type Writable, writable } from '../mixins/writable.ts'
-import { receiving, sending } from '../options/directions.ts'
+import { readableOptionNames, writableOptionNames } from '../options/directions.ts'
 import { available } from './available.ts'
 import { bindUdp, peerAddress, udpEndpoint } from './udp.ts'
 
@@ -48,7 +48,7 @@ export class Datagram extends Socket {
   override bindSync(address: string): string {
     const checked = endpoint('address', address)
     const pointer = open(this)
-    if (internals(this).endpoints > 0)
+    if (internals(this).endpointCount > 0)
       throw new CzmqError('EBUSY', 'The Datagram is bound already', { address })
     if (readInteger(pointer, IPV6) !== 0)
       throw new CzmqError('ENOTSUP', 'libzmq aborts the process when it receives IPv6 datagrams', { address })
@@ -113,4 +113,4 @@ function trySend(this: Socket, message: Datagrams): boolean {
 }
 
 Object.assign(Datagram.prototype, readable, { send, sendMany, sendJson, trySend })
-defineOptions(Datagram.prototype, ...receiving, ...sending)
+defineOptions(Datagram.prototype, ...readableOptionNames, ...writableOptionNames)

@@ -12,7 +12,7 @@ import type { MessageLike } from '../io/sender.ts'
 import type { SocketOptions } from '../mixins/constructor-options.ts'
 import { defineOptions, open } from '../mixins/properties.ts'
 import type { Message } from '../mixins/readable.ts'
-import { type NoDropOption, receiving, sending } from '../options/directions.ts'
+import { type NoDropOption, readableOptionNames, writableOptionNames } from '../options/directions.ts'
 import { available } from './available.ts'
 import { type LabelledReadable, type LabelledWritable, labelledReadable, labelledWritable } from './labels.ts'
 import { bindUdp, udpEndpoint } from './udp.ts'
@@ -87,7 +87,7 @@ export class Radio extends Socket {
 }
 export interface Radio extends LabelledWritable<RadioGroupOptions>, NoDropOption {}
 Object.assign(Radio.prototype, labelledWritable('group', write))
-defineOptions(Radio.prototype, ...sending, 'noDrop')
+defineOptions(Radio.prototype, ...writableOptionNames, 'noDrop')
 
 /** Receives what {@link Radio} sockets send to the groups that it has joined. Draft. */
 export class Dish extends Socket {
@@ -134,7 +134,7 @@ Object.assign(
   Dish.prototype,
   labelledReadable((group): DishGroupOptions => ({ group })),
 )
-defineOptions(Dish.prototype, ...receiving)
+defineOptions(Dish.prototype, ...readableOptionNames)
 
 /** All are checked before the first is given to libzmq. */
 function changeGroups(socket: Dish, action: 'join' | 'leave', groups: (Buffer | string)[]): void {
@@ -142,7 +142,7 @@ function changeGroups(socket: Dish, action: 'join' | 'leave', groups: (Buffer | 
   const pointer = open(socket)
   for (const each of checked) if (changeGroup(pointer, each, action) === -1) throw failure(`zmq_${action}`)
   const { core, receiver } = internals(socket)
-  if (action === 'leave') receiver.keep(([, group]) => !checked.some((each) => group?.equals(each)))
+  if (action === 'leave') receiver.filter(([, group]) => !checked.some((each) => group?.equals(each)))
   core.servePending()
 }
 

@@ -9,7 +9,7 @@ import { channels } from '../io/diagnostics.ts'
 import type { SocketOptions } from '../mixins/constructor-options.ts'
 import { defineOptions, open } from '../mixins/properties.ts'
 import type { Message } from '../mixins/readable.ts'
-import { receiving, sending } from '../options/directions.ts'
+import { readableOptionNames, writableOptionNames } from '../options/directions.ts'
 import { available } from './available.ts'
 import { type LabelledReadable, type LabelledWritable, labelledReadable, labelledWritable } from './labels.ts'
 
@@ -60,7 +60,7 @@ export interface Server
   extends LabelledReadable<[Message, ServerRoutingOptions]>,
     LabelledWritable<ServerRoutingOptions> {}
 Object.assign(Server.prototype, labelledReadable(read), labelledWritable('routingId', write))
-defineOptions(Server.prototype, ...receiving, ...sending)
+defineOptions(Server.prototype, ...readableOptionNames, ...writableOptionNames)
 
 /** Exchanges messages with other Peer sockets, which it identifies by numeric routing ids, like {@link Server}. Draft. */
 export class Peer extends Socket {
@@ -93,7 +93,7 @@ export class Peer extends Socket {
     const routingId = withWireLimit(pointer, () => C.zmq_connect_peer(pointer, checked))
     const parts = internals(this)
     if (routingId === 0) throw parts.core.publishError(failure('zmq_connect_peer', { address: checked }))
-    parts.endpoints++
+    parts.endpointCount++
     parts.core.servePending()
     if (channels.connect.hasSubscribers) parts.core.publish('connect', { address: checked })
     return routingId
@@ -103,4 +103,4 @@ export interface Peer
   extends LabelledReadable<[Message, ServerRoutingOptions]>,
     LabelledWritable<ServerRoutingOptions> {}
 Object.assign(Peer.prototype, labelledReadable(read), labelledWritable('routingId', write))
-defineOptions(Peer.prototype, ...receiving, ...sending)
+defineOptions(Peer.prototype, ...readableOptionNames, ...writableOptionNames)

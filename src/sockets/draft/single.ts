@@ -4,7 +4,7 @@ import { defineOptions } from '../mixins/properties.ts'
 import { type Message, type Readable, readable } from '../mixins/readable.ts'
 import { type MessageLike, type Writable, writable } from '../mixins/writable.ts'
 import type { ConflateOption } from '../options/directions.ts'
-import { receiving, sending } from '../options/directions.ts'
+import { readableOptionNames, writableOptionNames } from '../options/directions.ts'
 import { available } from './available.ts'
 
 /** The draft types whose messages are one frame, and nothing else. */
@@ -22,7 +22,7 @@ export class Client extends Socket {
 }
 export interface Client extends Readable<[Message]>, Writable<MessageLike> {}
 Object.assign(Client.prototype, readable, writable)
-defineOptions(Client.prototype, ...receiving, ...sending)
+defineOptions(Client.prototype, ...readableOptionNames, ...writableOptionNames)
 
 /** Receives messages from all connected {@link Scatter} sockets, fair-queued. Draft. */
 export class Gather extends Socket {
@@ -37,7 +37,7 @@ export class Gather extends Socket {
 }
 export interface Gather extends Readable<[Message]>, ConflateOption {}
 Object.assign(Gather.prototype, readable)
-defineOptions(Gather.prototype, ...receiving, 'conflate')
+defineOptions(Gather.prototype, ...readableOptionNames, 'conflate')
 
 /** Sends messages round-robin to the connected {@link Gather} sockets. Sending waits while there is no peer. Draft. */
 export class Scatter extends Socket {
@@ -52,7 +52,7 @@ export class Scatter extends Socket {
 }
 export interface Scatter extends Writable<MessageLike>, ConflateOption {}
 Object.assign(Scatter.prototype, writable)
-defineOptions(Scatter.prototype, ...sending, 'conflate')
+defineOptions(Scatter.prototype, ...writableOptionNames, 'conflate')
 
 /** Exchanges single-frame messages with exactly one peer of the same type. Draft. */
 export class Channel extends Socket {
@@ -67,4 +67,4 @@ export class Channel extends Socket {
 }
 export interface Channel extends Readable<[Message]>, Writable<MessageLike> {}
 Object.assign(Channel.prototype, readable, writable)
-defineOptions(Channel.prototype, ...receiving, ...sending)
+defineOptions(Channel.prototype, ...readableOptionNames, ...writableOptionNames)

@@ -29,7 +29,7 @@ export function udpEndpoint(endpoint: string): string {
   // If that is impossible, libzmq would try forever. It shares any port, but only one socket gets what is sent there
   const port = tryPort(localAddress(address), wanted === '*' ? 0 : Number(wanted), {
     type: 'datagram',
-    shared,
+    reuseAddress: shared,
   })
   if (port < 0) throw failureOf(-port, 'bind', { address: endpoint })
   return `udp://${place}:${port}`

@@ -9,7 +9,7 @@ import { internals, isSocket } from '../base/socket.ts'
 import { pinned } from '../context/shared.ts'
 import { Core } from '../io/core.ts'
 import { Receiver } from '../io/receiver.ts'
-import { checkWait, type WaitOptions } from '../io/waiting.ts'
+import { checkWaitOptions, type WaitOptions } from '../io/waiting.ts'
 import { decodeEvent, eventTypes } from '../monitor/decode.ts'
 import { takeEarlyMonitor } from '../monitor/early.ts'
 import type { Event, EventOfType, EventType } from '../monitor/events.ts'
@@ -161,7 +161,7 @@ export class Observer implements EventSubscriber {
   }
 
   async #next(options?: WaitOptions): Promise<Event> {
-    checkWait(options, -1)
+    checkWaitOptions(options, -1)
     const kept = this.#rest.shift()
     if (kept) return kept
     if (this.#core.closed) throw new CzmqError('EBADF', 'EBADF: the observer is closed', { errno: 9 })

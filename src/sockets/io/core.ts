@@ -4,13 +4,13 @@ import { type IoBackend, ioBackend, type Watcher } from '../../event-loop/index.
 import { failure } from '../../guards/failure.ts'
 import { abandon, type Handle, onDestroy, onUse, socketOf } from '../../handles/handle.ts'
 import type { Label } from '../../raw/io/labelled-frames.ts'
-import { descriptorOf, eventsOf, takeCommands, typeOf } from '../../raw/io/socket-state.ts'
-import { type Signal, signalOf } from '../../raw/io/thread-safe.ts'
+import { descriptorOf, eventsOf, processCommands, typeOf } from '../../raw/io/socket-state.ts'
+import { type CommandSignal, createCommandSignal } from '../../raw/io/thread-safe.ts'
 import { closeAtThreadEnd } from '../../raw/threads/thread-end.ts'
 import type { Pointer } from '../../raw/types.ts'
 import { atEndOfIteration, cancelAtEndOfIteration } from './deferred-watching.ts'
-import { type ChannelName, channels, type Details, type Identity } from './diagnostics.ts'
-import { isThreadSafe, labelled, labelOf } from './draft-types.ts'
+import { type ChannelName, channels, type SocketIdentity, type TraceDetails } from './diagnostics.ts'
+import { isThreadSafe, labelledBackend, labelOf } from './draft-types.ts'
 import { closedError } from './waiting.ts'
 
 /** The number of messages that a socket may send and receive before it yields to timers and other I/O. */
@@ -20,7 +20,7 @@ const THREAD_BUDGET = 4096
 /**
  * This many bytes count as one message in the budget: 512 frames of 1 MiB would delay a timer by a second.
  */
-export const LARGE = 8192
+export const BYTES_PER_BUDGET_UNIT = 8192
 
 /** The number of sockets that have used up their budget and wait for the next event loop iteration. */
 let throttledSockets = 0
@@ -72,7 +72,7 @@ export class Core {
    */
   readonly label: Label | null
   /** Provides a descriptor for a thread-safe socket, which has none of its own. */
-  readonly #signal: Signal | null
+  readonly #signal: CommandSignal | null
   #watcher: Watcher | null = null
   #queues: WaitQueue[] = []
   #watching = false
@@ -90,10 +90,10 @@ export class Core {
   #owner: WeakRef<object> | null = null
   #retainedOwner: object | undefined
   /** Identifies the socket in diagnostics channels; null for internal sockets. */
-  identity: Identity | null = null
+  identity: SocketIdentity | null = null
   closed = false
   /** Counts every use of the C socket, so that a caller can detect a use by other code. */
-  uses = 0
+  useCount = 0
 
   constructor(handle: Handle<'zsocket'>, ownership: Ownership = 'owned') {
     this.handle = handle
@@ -101,8 +101,8 @@ export class Core {
     this.pointer = socketOf(handle, 'handle')
     const type = typeOf(this.pointer)
     this.label = labelOf(type)
-    const backend = ownership === 'borrowed' ? ioBackend() : orDestroy(handle, ioBackend)
-    this.backend = labelled(backend, this.label)
+    const backend = ownership === 'borrowed' ? ioBackend() : destroyOnError(handle, ioBackend)
+    this.backend = labelledBackend(backend, this.label)
     this.#signal = isThreadSafe(type) ? signalFor(this, ownership) : null
     if (ownership === 'owned') closeAtThreadEnd(this.pointer, this.#signal?.poller)
     this.#detach = onDestroy(handle, () => this.#end())
@@ -114,7 +114,7 @@ export class Core {
   }
 
   /** Publishes a trace in a microtask, after the current operation. Check `hasSubscribers` first. */
-  publish<Name extends ChannelName>(name: Name, details: Details<Name>): void {
+  publish<Name extends ChannelName>(name: Name, details: TraceDetails<Name>): void {
     if (!this.identity) return
     const trace = { socket: this.#owner?.deref() ?? null, ...this.identity, ...details }
     queueMicrotask(() => channels[name].publish(trace))
@@ -156,7 +156,7 @@ export class Core {
 
   /** Charges large frames extra: they take time to copy, and are freed only between event loop iterations. */
   charge(bytes: number): void {
-    if (bytes >= LARGE) this.#budget -= Math.trunc(bytes / LARGE)
+    if (bytes >= BYTES_PER_BUDGET_UNIT) this.#budget -= Math.trunc(bytes / BYTES_PER_BUDGET_UNIT)
   }
 
   /** Whether the socket may send or receive more in this event loop iteration. */
@@ -226,7 +226,7 @@ export class Core {
    * retried.
    */
   markUsed(by: WaitQueue | null): void {
-    this.uses++
+    this.useCount++
     if (this.#isServeScheduled || this.#isServing) return
     for (const each of this.#queues) {
       if (each === by || !each.waiting) continue
@@ -249,7 +249,7 @@ export class Core {
 
   /** Retries all waiting calls. Call it after any operation that may have processed commands. */
   servePending(): void {
-    this.uses++
+    this.useCount++
     this.#isServing = true
     try {
       do {
@@ -308,7 +308,7 @@ export class Core {
     this.#budget = nextBudget()
     this.#signal?.clear()
     if (this.#queues.some((each) => each.waiting)) this.servePending()
-    else if (!takeCommands(this.pointer)) this.#stop()
+    else if (!processCommands(this.pointer)) this.#stopWatching()
   }
 
   /** Continues with a new budget in an immediate, which runs after timers and I/O. */
@@ -340,14 +340,14 @@ export class Core {
    * Stops watching. After the context is terminated, libzmq processes no commands, so the descriptor stays
    * readable.
    */
-  #stop(): void {
+  #stopWatching(): void {
     this.#watching = false
     this.#watcher?.stop()
   }
 }
 
 /** Runs `make`, and destroys the new socket if that throws. */
-function orDestroy<Result>(handle: Handle<'zsocket'>, make: () => Result): Result {
+function destroyOnError<Result>(handle: Handle<'zsocket'>, make: () => Result): Result {
   try {
     return make()
   } catch (error) {
@@ -356,11 +356,11 @@ function orDestroy<Result>(handle: Handle<'zsocket'>, make: () => Result): Resul
   }
 }
 
-function signalFor({ handle, pointer }: Core, ownership: Ownership): Signal {
-  const make = (): Signal => {
-    const signal = signalOf(pointer)
+function signalFor({ handle, pointer }: Core, ownership: Ownership): CommandSignal {
+  const make = (): CommandSignal => {
+    const signal = createCommandSignal(pointer)
     if (!signal) throw failure('zmq_poller_add')
     return signal
   }
-  return ownership === 'borrowed' ? make() : orDestroy(handle, make)
+  return ownership === 'borrowed' ? make() : destroyOnError(handle, make)
 }

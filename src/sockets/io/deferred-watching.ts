@@ -1,7 +1,7 @@
 import { setImmediate } from '../../common/timers.ts'
 
 /** Callbacks for one socket each. They must not throw. */
-const waiting = new Set<() => void>()
+const pendingCallbacks = new Set<() => void>()
 let isScheduled = false
 
 /**
@@ -9,19 +9,19 @@ let isScheduled = false
  * socket that only sends a message and is closed then needs no watcher, which saves a tenth of its CPU time.
  */
 export function atEndOfIteration(watch: () => void): void {
-  if (!isScheduled) setImmediate(watchAll)
+  if (!isScheduled) setImmediate(runCallbacks)
   isScheduled = true
-  waiting.add(watch)
+  pendingCallbacks.add(watch)
 }
 
 /** Cancels a callback, so that a closed socket and its context can be garbage-collected. */
 export function cancelAtEndOfIteration(watch: () => void): void {
-  waiting.delete(watch)
+  pendingCallbacks.delete(watch)
 }
 
-function watchAll(): void {
+function runCallbacks(): void {
   isScheduled = false
-  const all = [...waiting]
-  waiting.clear()
+  const all = [...pendingCallbacks]
+  pendingCallbacks.clear()
   for (const watch of all) watch()
 }

@@ -4,7 +4,7 @@ import { type Channel, channel } from 'node:diagnostics_channel'
 import type { CzmqError } from '../../common/errors.ts'
 
 /** The fields that identify a socket in every trace. */
-export interface Identity {
+export interface SocketIdentity {
   readonly id: number
   readonly type: string
 }
@@ -33,7 +33,7 @@ interface Payloads {
 export type ChannelName = keyof Payloads
 
 /** The fields of a channel's traces, except those that identify the socket. */
-export type Details<Name extends ChannelName> = Payloads[Name]
+export type TraceDetails<Name extends ChannelName> = Payloads[Name]
 
 /** Check `hasSubscribers` before building a trace: that costs only a load and a comparison. */
 export const channels: Readonly<Record<ChannelName, Channel>> = {

@@ -6,11 +6,11 @@ import { SocketType } from '../socket-types.ts'
 
 const { Server, Client, Radio, Dish, Gather, Scatter, Datagram, Peer, Channel } = SocketType
 
-const THREAD_SAFE: readonly number[] = [Server, Client, Radio, Dish, Gather, Scatter, Peer, Channel]
+const THREAD_SAFE_TYPES: readonly number[] = [Server, Client, Radio, Dish, Gather, Scatter, Peer, Channel]
 
 /** Whether sockets of a type may be used by several threads, and so have no descriptor. */
 export function isThreadSafe(type: number): boolean {
-  return THREAD_SAFE.includes(type)
+  return THREAD_SAFE_TYPES.includes(type)
 }
 
 /** Returns the kind of label that messages of a type carry besides their one frame, or null. */
@@ -21,7 +21,7 @@ export function labelOf(type: number): Label | null {
 }
 
 /** Adapts a backend to sockets whose messages have a label. Do not call `receiveInto` on the result. */
-export function labelled(backend: IoBackend, label: Label | null): IoBackend {
+export function labelledBackend(backend: IoBackend, label: Label | null): IoBackend {
   if (label === null) return backend
   const sender = (socket: Parameters<IoBackend['sender']>[0]) => labelledSender(socket, label)
   const sending = { ...backend, sender, partsSender: undefined }

@@ -4,8 +4,8 @@ import {
   FRAME_LARGE,
   FRAME_MORE,
   type Frames,
-  MOST_METADATA_FRAMES,
-  SMALL_SIZE,
+  MAX_METADATA_FRAMES,
+  MAX_SMALL_FRAME_SIZE,
 } from '../../event-loop/index.ts'
 import { transferFailureOf } from '../../guards/failure.ts'
 import { drainFrames } from '../../raw/io/drain.ts'
@@ -15,7 +15,7 @@ import { channels } from './diagnostics.ts'
 /** Small frames share a buffer (slab) of this size. Keeping one frame keeps its whole slab alive. */
 const SLAB_SIZE = 16_384
 /** The maximum number of messages that are read from libzmq before the program asks for them. */
-export const PREFETCH = 256
+export const MAX_PREFETCH = 256
 
 /** Missing in some runtimes. */
 const markAsUntransferable = threads.markAsUntransferable as typeof threads.markAsUntransferable | undefined
@@ -27,36 +27,38 @@ type BufferClass = new (memory: ArrayBufferLike, offset: number, size: number) =
  */
 const FastBuffer = Reflect.get(Buffer, Symbol.species) as BufferClass
 
-const isFast = typeof FastBuffer === 'function' && (FastBuffer as unknown) !== Buffer
+const hasFastBuffer = typeof FastBuffer === 'function' && (FastBuffer as unknown) !== Buffer
 
 /** Returns the first argument for {@link sliceOf}. Read it once per drain: `slab.buffer` takes 15 ns. */
-const memoryOf = isFast ? (slab: Buffer): ArrayBufferLike => slab.buffer : (slab: Buffer): Buffer => slab
+const memoryOf = hasFastBuffer
+  ? (slab: Buffer): ArrayBufferLike => slab.buffer
+  : (slab: Buffer): Buffer => slab
 
 /** Like `subarray`, but without checking the arguments: 20 ns instead of 55. */
-const sliceOf: (memory: ArrayBufferLike | Buffer, offset: number, size: number) => Buffer = isFast
+const sliceOf: (memory: ArrayBufferLike | Buffer, offset: number, size: number) => Buffer = hasFastBuffer
   ? (memory, offset, size) => new FastBuffer(memory as ArrayBufferLike, offset, size)
   : (slab, offset, size) => (slab as Buffer).subarray(offset, offset + size)
 
 /** All sockets of a thread share these two arrays, which are read directly after the call that fills them. */
-const frameSizes = new Int32Array(PREFETCH * 2)
-const more = new Int32Array(1)
+const frameSizes = new Int32Array(MAX_PREFETCH * 2)
+const moreFlag = new Int32Array(1)
 
 /**
  * The slab in which all sockets of a thread receive their first bytes, so that thousands of quiet sockets do
  * not need one each. Busy sockets get their own: otherwise each retained frame of a quiet socket would keep a
  * whole slab alive.
  */
-const firstFrames = newFrames()
-const ALLOWANCE = 4096
+const sharedFrames = newFrames()
+const SHARED_SLAB_ALLOWANCE = 4096
 
 function newFrames(): Frames {
   return { slab: Buffer.alloc(0), offset: 0, sizes: frameSizes, large: [] }
 }
 
-const NO_NAMES: readonly string[] = []
+const NO_METADATA: readonly string[] = []
 
 /** Replaces a message that was returned to the program, so that the socket does not keep it alive. */
-const HANDED_OUT: ReceivedMessage = []
+const CONSUMED_MESSAGE: ReceivedMessage = []
 
 /**
  * Whether an error means that a REQ or REP socket must send first. A call that may wait then waits for its
@@ -74,18 +76,18 @@ export type ReceivedMessage = Buffer[]
  */
 export abstract class Inbox implements WaitQueue {
   readonly #core: Core
-  #frames = firstFrames
-  /** How many more bytes of {@link firstFrames} this socket may use. */
-  #allowance = ALLOWANCE
+  #frames = sharedFrames
+  /** How many more bytes of {@link sharedFrames} this socket may use. */
+  #allowance = SHARED_SLAB_ALLOWANCE
   /** Messages that were drained but not yet returned. */
-  #inbox: ReceivedMessage[] = []
-  #next = 0
+  #messages: ReceivedMessage[] = []
+  #nextIndex = 0
   /** The first frames of a message that has not been drained completely. */
   #partial: ReceivedMessage | null = null
   /** The maximum number of messages per drain; 1 turns read-ahead off. */
-  prefetchLimit = PREFETCH
+  prefetchLimit = MAX_PREFETCH
   /** The connection properties that are appended to each message. */
-  metadataFrames = NO_NAMES
+  metadataFrames = NO_METADATA
   #shared = false
   /** Whether the last drain emptied libzmq's queue, rather than stopping at a limit. */
   #isDrained = false
@@ -98,13 +100,13 @@ export abstract class Inbox implements WaitQueue {
   abstract serve(): void
 
   end(): void {
-    this.#inbox = []
-    this.#next = 0
+    this.#messages = []
+    this.#nextIndex = 0
   }
 
   /** Whether a message can be taken without asking libzmq. */
   get hasMessage(): boolean {
-    return this.#next < this.#inbox.length
+    return this.#nextIndex < this.#messages.length
   }
 
   /** Whether another message may be available. It saves a call to libzmq that would find nothing. */
@@ -122,8 +124,8 @@ export abstract class Inbox implements WaitQueue {
   /** Like {@link take}, but publishes no trace. For messages that the program does not see. */
   takeUntraced(): ReceivedMessage | undefined {
     if (!this.hasMessage && !this.#fill()) return undefined
-    const message = this.#inbox[this.#next]
-    this.#inbox[this.#next++] = HANDED_OUT
+    const message = this.#messages[this.#nextIndex]
+    this.#messages[this.#nextIndex++] = CONSUMED_MESSAGE
     return message
   }
 
@@ -133,14 +135,14 @@ export abstract class Inbox implements WaitQueue {
    */
   takeMore(messages: ReceivedMessage[], most: number): ReceivedMessage[] {
     while (messages.length < most && this.mayHaveMore && !this.#core.closed && this.#core.takeBudget()) {
-      const message = this.#takeQuietly()
+      const message = this.#takeIgnoringErrors()
       if (message === undefined) break
       messages.push(message)
     }
     return messages
   }
 
-  #takeQuietly(): ReceivedMessage | undefined {
+  #takeIgnoringErrors(): ReceivedMessage | undefined {
     try {
       return this.take()
     } catch {
@@ -154,7 +156,7 @@ export abstract class Inbox implements WaitQueue {
    */
   takeInto(target: Uint8Array): number | ReceivedMessage | undefined {
     if (this.hasMessage || this.#partial) return this.take()
-    const result = this.#core.backend.receiveInto(this.#core.pointer, target, more)
+    const result = this.#core.backend.receiveInto(this.#core.pointer, target, moreFlag)
     this.#core.markUsed(this)
     if (typeof result !== 'number') return this.#completeMessage(result)
     if (result < 0) return this.#throwUnlessEmpty(-result)
@@ -166,7 +168,7 @@ export abstract class Inbox implements WaitQueue {
 
   /** Returns the whole message that starts with this frame. */
   #completeMessage(frame: Buffer): ReceivedMessage | undefined {
-    if (more[0] === 0) {
+    if (moreFlag[0] === 0) {
       if (channels.receive.hasSubscribers) this.#core.publish('receive', { message: [frame] })
       return [frame]
     }
@@ -183,7 +185,7 @@ export abstract class Inbox implements WaitQueue {
   }
 
   /** Returns `error`, after publishing it if it is the `EFSM` of a call that does not wait. */
-  publishRefusal(error: unknown): unknown {
+  publishIfOutOfTurn(error: unknown): unknown {
     return isOutOfTurn(error) ? this.#core.publishError(error) : error
   }
 
@@ -191,30 +193,30 @@ export abstract class Inbox implements WaitQueue {
    * Turns read-ahead off, because other code receives from the socket too. Completes a partly drained
    * message.
    */
-  share(): void {
+  disableReadAhead(): void {
     if (this.#shared) return
     this.#shared = true
     if (!this.#partial) return
-    const ahead = this.#inbox.slice(this.#next)
+    const ahead = this.#messages.slice(this.#nextIndex)
     try {
       this.#fill()
     } finally {
-      this.#inbox = [...ahead, ...this.#inbox]
+      this.#messages = [...ahead, ...this.#messages]
     }
   }
 
   /** Refills the empty inbox; returns false if no message has arrived. */
   #fill(): boolean {
-    this.#inbox = []
-    this.#next = 0
-    while (this.#drain()) if (this.#inbox.length > 0) return true
+    this.#messages = []
+    this.#nextIndex = 0
+    while (this.#drain()) if (this.#messages.length > 0) return true
     return false
   }
 
   /** Reads available frames from libzmq; returns false if there are none. */
   #drain(): boolean {
     const frames = this.#frames
-    if (frames.slab.length - frames.offset < SMALL_SIZE) this.#newSlab()
+    if (frames.slab.length - frames.offset < MAX_SMALL_FRAME_SIZE) this.#newSlab()
     // Left by a drain that threw, perhaps of another socket
     if (frames.large.length > 0) frames.large = []
     const { backend, pointer } = this.#core
@@ -230,15 +232,15 @@ export abstract class Inbox implements WaitQueue {
   }
 
   /** Drops the drained messages that fail a test. */
-  keep(isWanted: (message: ReceivedMessage) => boolean): void {
-    this.complete()
+  filter(isWanted: (message: ReceivedMessage) => boolean): void {
+    this.drainPartialMessage()
     if (!this.hasMessage) return
-    this.#inbox = this.#inbox.slice(this.#next).filter(isWanted)
-    this.#next = 0
+    this.#messages = this.#messages.slice(this.#nextIndex).filter(isWanted)
+    this.#nextIndex = 0
   }
 
   /** Drains the rest of a partly received message. libzmq must not end a connection in the middle of one. */
-  complete(): void {
+  drainPartialMessage(): void {
     while (this.#partial !== null && this.#drain());
   }
 
@@ -278,7 +280,7 @@ export abstract class Inbox implements WaitQueue {
       if (message) message.push(frame)
       else message = [frame]
       if (!(entry & FRAME_MORE)) {
-        this.#inbox.push(message)
+        this.#messages.push(message)
         message = null
       }
     }
@@ -286,10 +288,12 @@ export abstract class Inbox implements WaitQueue {
     const used = offset - this.#frames.offset
     this.#frames.offset = offset
     const hadSpace =
-      count + MOST_METADATA_FRAMES < sizes.length && slab.length - offset >= SMALL_SIZE && nextLarge === 0
-    this.#isDrained = hadSpace && this.#inbox.length < (this.#shared ? 1 : this.prefetchLimit)
+      count + MAX_METADATA_FRAMES < sizes.length &&
+      slab.length - offset >= MAX_SMALL_FRAME_SIZE &&
+      nextLarge === 0
+    this.#isDrained = hadSpace && this.#messages.length < (this.#shared ? 1 : this.prefetchLimit)
     if (nextLarge > 0) this.#chargeLarge()
-    if (this.#frames === firstFrames) this.#useAllowance(used)
+    if (this.#frames === sharedFrames) this.#useAllowance(used)
   }
 
   #useAllowance(bytes: number): void {

@@ -1,12 +1,12 @@
 import { POLLIN } from '../../raw/generated/constants.ts'
 import type { Core, WaitQueue } from './core.ts'
 
-const known = new WeakMap<Core, Readiness>()
+const readinessByCore = new WeakMap<Core, Readiness>()
 
 /** Returns the socket's `Readiness`, and creates it on first use. */
 export function readinessOf({ core, receiver }: { core: Core; receiver: Inbox }): Readiness {
-  const found = known.get(core) ?? new Readiness(core, receiver)
-  known.set(core, found)
+  const found = readinessByCore.get(core) ?? new Readiness(core, receiver)
+  readinessByCore.set(core, found)
   return found
 }
 
@@ -53,7 +53,7 @@ export class Readiness implements WaitQueue {
   }
 
   /** Takes one message from the socket's budget. */
-  spend(): void {
+  takeBudget(): void {
     this.#core.takeBudget()
   }
 

@@ -2,12 +2,18 @@ import { AsyncResource } from 'node:async_hooks'
 import { Spinner } from '../../event-loop/spinner.ts'
 import { POLLIN } from '../../raw/generated/constants.ts'
 import type { Core } from './core.ts'
-import { Inbox, isOutOfTurn, PREFETCH, type ReceivedMessage } from './inbox.ts'
+import { Inbox, isOutOfTurn, MAX_PREFETCH, type ReceivedMessage } from './inbox.ts'
 import { Queue } from './queue.ts'
-import { checkWait, closedWhileWaiting, timedOut, Waiter, type WaitOptions } from './waiting.ts'
+import {
+  checkWaitOptions,
+  closedWhileWaitingError,
+  timeoutError,
+  Waiter,
+  type WaitOptions,
+} from './waiting.ts'
 
 /** A waiting call. */
-interface Pending {
+interface PendingReceive {
   /** Tries to complete the call with a message; returns whether the call is finished. */
   readonly serve: () => boolean
   readonly fail: (reason: unknown) => void
@@ -18,7 +24,7 @@ export class Receiver extends Inbox {
   /** Receiving calls always wait for a message. */
   readonly awaitedEvents = POLLIN
   readonly #core: Core
-  readonly #pending = new Queue<Pending>()
+  readonly #pending = new Queue<PendingReceive>()
   /** The default timeout in milliseconds; -1 means no limit. */
   timeout = -1
   #isDelivering = false
@@ -51,27 +57,27 @@ export class Receiver extends Inbox {
 
   /** Resolves to the next message. Earlier calls are served first. */
   receive(options?: WaitOptions): Promise<ReceivedMessage> {
-    return this.receiveBy(this.#take, options)
+    return this.receiveWith(this.#take, options)
   }
 
   /**
    * Like {@link receive}, but resolves to the result of `take`, which returns undefined if no message has
    * arrived.
    */
-  receiveBy<Form>(take: () => Form | undefined, options?: WaitOptions): Promise<Form> {
+  receiveWith<Form>(take: () => Form | undefined, options?: WaitOptions): Promise<Form> {
     let timeout = 0
     try {
-      timeout = checkWait(options, this.timeout)
+      timeout = checkWaitOptions(options, this.timeout)
       this.#core.checkOpen()
       if (this.#pending.size === 0 && (this.#core.takeBudget() || timeout === 0)) {
         const message = take()
         if (message !== undefined) return Promise.resolve(message)
       }
-      if (timeout === 0) return Promise.reject(timedOut())
+      if (timeout === 0) return Promise.reject(timeoutError())
       return this.#wait(take, timeout, options?.signal)
     } catch (error) {
       if (timeout !== 0 && isOutOfTurn(error)) return this.#waitForTurn(take, timeout, options)
-      return Promise.reject(this.publishRefusal(error) as Error)
+      return Promise.reject(this.publishIfOutOfTurn(error) as Error)
     }
   }
 
@@ -106,7 +112,7 @@ export class Receiver extends Inbox {
       }
       return isActive
     }
-    const pending: Pending = {
+    const pending: PendingReceive = {
       serve: () => {
         this.#deliver(guarded)
         return !isActive
@@ -115,7 +121,7 @@ export class Receiver extends Inbox {
     }
     // The descriptor does not signal messages that arrived earlier
     this.#core.scheduleServe()
-    return this.#queue(pending, waiter, -1, signal)
+    return this.#enqueue(pending, waiter, -1, signal)
   }
 
   /**
@@ -128,11 +134,11 @@ export class Receiver extends Inbox {
     this.#isDelivering = true
     try {
       for (let first = this.take(); first; first = this.take()) {
-        this.#spinner?.arrived()
-        const messages = this.takeMore([first], PREFETCH)
-        const { uses } = this.#core
+        this.#spinner?.onMessage()
+        const messages = this.takeMore([first], MAX_PREFETCH)
+        const { useCount } = this.#core
         if (!deliver(messages) || this.#core.closed || !this.#core.hasBudget) return
-        if (!this.mayHaveMore && uses === this.#core.uses) return
+        if (!this.mayHaveMore && useCount === this.#core.useCount) return
       }
     } finally {
       this.#isDelivering = false
@@ -152,7 +158,7 @@ export class Receiver extends Inbox {
         next.fail(error)
       }
       this.#pending.shift()
-      this.#spinner?.arrived()
+      this.#spinner?.onMessage()
     }
     if (this.#pending.size > 0) this.#awaitMessage()
   }
@@ -164,12 +170,12 @@ export class Receiver extends Inbox {
 
   override end(): void {
     super.end()
-    for (const { fail } of this.#pending.drain()) fail(closedWhileWaiting())
+    for (const { fail } of this.#pending.drain()) fail(closedWhileWaitingError())
   }
 
   #wait<Form>(take: () => Form | undefined, timeout: number, signal: AbortSignal | undefined): Promise<Form> {
     const waiter = new Waiter<Form>()
-    const pending: Pending = {
+    const pending: PendingReceive = {
       serve: () => {
         const message = take()
         if (message !== undefined) waiter.resolve(message)
@@ -177,11 +183,11 @@ export class Receiver extends Inbox {
       },
       fail: (reason) => waiter.reject(reason),
     }
-    return this.#queue(pending, waiter, timeout, signal)
+    return this.#enqueue(pending, waiter, timeout, signal)
   }
 
-  #queue<Result>(
-    pending: Pending,
+  #enqueue<Result>(
+    pending: PendingReceive,
     waiter: Waiter<Result>,
     timeout: number,
     signal: AbortSignal | undefined,

@@ -1,15 +1,21 @@
 import { types } from 'node:util'
 import { sizeOf } from '../../common/arguments.ts'
 import { errnoName, invalidType } from '../../common/errors.ts'
-import { MOST_PARTS, type Send, type SendParts } from '../../event-loop/index.ts'
+import { MAX_PARTS, type Send, type SendParts } from '../../event-loop/index.ts'
 import { transferFailureOf } from '../../guards/failure.ts'
 import { refuseParts } from '../../guards/sockets.ts'
 import { DONTWAIT, POLLOUT, SNDMORE } from '../../raw/generated/constants.ts'
 import { endBrokenMessage } from '../../raw/io/broken-message.ts'
-import { type Core, LARGE, type WaitQueue } from './core.ts'
+import { BYTES_PER_BUDGET_UNIT, type Core, type WaitQueue } from './core.ts'
 import { channels } from './diagnostics.ts'
 import { Queue } from './queue.ts'
-import { checkWait, closedWhileWaiting, timedOut, Waiter, type WaitOptions } from './waiting.ts'
+import {
+  checkWaitOptions,
+  closedWhileWaitingError,
+  timeoutError,
+  Waiter,
+  type WaitOptions,
+} from './waiting.ts'
 
 /** What a frame can be made of. Text becomes UTF-8, a number its decimal text, `null` an empty frame. */
 export type MessageLike = ArrayBufferView | ArrayBuffer | SharedArrayBuffer | string | number | null
@@ -17,7 +23,7 @@ export type MessageLike = ArrayBufferView | ArrayBuffer | SharedArrayBuffer | st
 /** In a constant, because it is checked for every message. */
 const sendChannel = channels.send
 
-interface Pending {
+interface PendingSend {
   readonly frames: (Uint8Array | string)[]
   readonly waiter: Waiter<void>
 }
@@ -30,9 +36,9 @@ export class Sender implements WaitQueue {
   readonly #send: Send
   /** Created for the first multipart message. */
   #sendParts: SendParts | undefined
-  readonly #pending = new Queue<Pending>()
+  readonly #pending = new Queue<PendingSend>()
   /** Caches that multipart messages are allowed, because checking takes longer than sending one. */
-  #partsAllowed = false
+  #isMultipartAllowed = false
   /** Called with each message that is to be sent. */
   onMessage: ((message: MessageLike | MessageLike[]) => void) | null = null
   /** Set during close, once libzmq has refused a queued message. */
@@ -68,7 +74,7 @@ export class Sender implements WaitQueue {
   #tryFastPath(frame: MessageLike | MessageLike[]): boolean {
     if (typeof frame !== 'string' && !types.isUint8Array(frame)) return false
     if (this.#pending.size > 0 || sendChannel.hasSubscribers || this.#core.closed) return false
-    if (lengthOf(frame) >= LARGE) return false
+    if (lengthOf(frame) >= BYTES_PER_BUDGET_UNIT) return false
     if (this.#send(frame) !== undefined) return false
     this.#core.markUsed(this)
     return true
@@ -80,21 +86,22 @@ export class Sender implements WaitQueue {
     if (this.#pending.size > 0) return false
     this.#core.markUsed(this)
     // Reading the events processes pending commands, which may free space in the queue
-    const isSent = this.#attempt(frames) || ((this.#core.events() & POLLOUT) !== 0 && this.#attempt(frames))
-    if (sendChannel.hasSubscribers && isSent) this.#core.publish('send', { message: copies(frames) })
+    const isSent =
+      this.#trySendFrames(frames) || ((this.#core.events() & POLLOUT) !== 0 && this.#trySendFrames(frames))
+    if (sendChannel.hasSubscribers && isSent) this.#core.publish('send', { message: copyFrames(frames) })
     return isSent
   }
 
   /** Sends a message, after any that are already queued. */
   send(message: MessageLike | MessageLike[], options?: WaitOptions): Promise<void> {
     try {
-      const timeout = checkWait(options, this.timeout)
+      const timeout = checkWaitOptions(options, this.timeout)
       const hasBudget = this.#core.takeBudget() || timeout === 0
       // If the budget is used up, the message is still sent and only the promise waits: queueing would cost a
       // copy
-      if (this.trySend(message)) return hasBudget ? SENT : this.#wait(SENT_ALREADY, -1, undefined)
-      if (timeout === 0) return Promise.reject(timedOut())
-      return this.#wait(copied(message), timeout, options?.signal)
+      if (this.trySend(message)) return hasBudget ? SENT : this.#wait(NO_FRAMES, -1, undefined)
+      if (timeout === 0) return Promise.reject(timeoutError())
+      return this.#wait(copyMessage(message), timeout, options?.signal)
     } catch (error) {
       return Promise.reject(error as Error)
     }
@@ -114,7 +121,7 @@ export class Sender implements WaitQueue {
     for (let next = this.#pending.peek(); next && this.#core.takeBudget(); next = this.#pending.peek()) {
       try {
         if (!this.#sendAll(next.frames)) return
-        this.#report(next.frames)
+        this.#publishSend(next.frames)
         next.waiter.resolve()
       } catch (error) {
         next.waiter.reject(error)
@@ -130,31 +137,31 @@ export class Sender implements WaitQueue {
   end(): void {
     for (const { frames, waiter } of this.#pending.drain()) {
       if (this.#sendAtClose(frames)) waiter.resolve()
-      else waiter.reject(closedWhileWaiting())
+      else waiter.reject(closedWhileWaitingError())
     }
-    for (const each of this.sendManyCalls ?? []) each.reject(closedWhileWaiting())
+    for (const each of this.sendManyCalls ?? []) each.reject(closedWhileWaitingError())
   }
 
   /**
    * Returns whether libzmq accepted the message. After one refusal, all later messages are refused, to keep
    * the order.
    */
-  #sendAtClose(frames: Pending['frames']): boolean {
+  #sendAtClose(frames: PendingSend['frames']): boolean {
     if (this.#isFull) return false
     try {
       this.#isFull = !this.#sendAll(frames)
     } catch {
       this.#isFull = true
     }
-    if (!this.#isFull) this.#report(frames)
+    if (!this.#isFull) this.#publishSend(frames)
     return !this.#isFull
   }
 
-  #report(frames: Pending['frames']): void {
-    if (sendChannel.hasSubscribers && frames !== SENT_ALREADY) this.#core.publish('send', { message: frames })
+  #publishSend(frames: PendingSend['frames']): void {
+    if (sendChannel.hasSubscribers && frames !== NO_FRAMES) this.#core.publish('send', { message: frames })
   }
 
-  #wait(frames: Pending['frames'], timeout: number, signal: AbortSignal | undefined): Promise<void> {
+  #wait(frames: PendingSend['frames'], timeout: number, signal: AbortSignal | undefined): Promise<void> {
     this.#core.checkOpen()
     const waiter = new Waiter<void>()
     const pending = { frames, waiter }
@@ -173,7 +180,7 @@ export class Sender implements WaitQueue {
     return waiter.promise
   }
 
-  #attempt(frames: Uint8Array | string | (Uint8Array | string)[]): boolean {
+  #trySendFrames(frames: Uint8Array | string | (Uint8Array | string)[]): boolean {
     return Array.isArray(frames) ? this.#sendAll(frames) : this.#sendFrame(frames)
   }
 
@@ -183,10 +190,11 @@ export class Sender implements WaitQueue {
    * message is sent again.
    */
   #sendAll(frames: (Uint8Array | string)[]): boolean {
-    if (frames.length > 1 && (this.#core.isHandleShared || !this.#partsAllowed)) this.#checkParts()
+    if (frames.length > 1 && (this.#core.isHandleShared || !this.#isMultipartAllowed))
+      this.#checkMultipartAllowed()
     const errno =
-      this.#sendParts && frames.length <= MOST_PARTS
-        ? spread(this.#sendParts, frames)
+      this.#sendParts && frames.length <= MAX_PARTS
+        ? callWithFixedArity(this.#sendParts, frames)
         : this.#sendEach(frames)
     if (errno !== undefined) return this.#throwUnlessFull(errno)
     for (const frame of frames) this.#core.charge(lengthOf(frame))
@@ -206,15 +214,15 @@ export class Sender implements WaitQueue {
     return undefined
   }
 
-  #checkParts(): void {
+  #checkMultipartAllowed(): void {
     refuseParts(this.#core.pointer)
-    this.#partsAllowed = true
+    this.#isMultipartAllowed = true
     this.#sendParts ??= this.#core.backend.partsSender?.(this.#core.pointer)
   }
 
   /** Call it after `conflate` was set, which forbids multipart messages. */
   conflateChanged(): void {
-    this.#partsAllowed = false
+    this.#isMultipartAllowed = false
   }
 
   #sendFrame(frame: Uint8Array | string): boolean {
@@ -235,9 +243,10 @@ export class Sender implements WaitQueue {
 }
 
 /** V8 calls the addon directly only if it knows the number of arguments. */
-function spread(send: SendParts, frames: (Uint8Array | string)[]): number | undefined {
-  if (frames.length === 2) return send(frames[0] ?? NOTHING, frames[1] ?? NOTHING)
-  if (frames.length === 3) return send(frames[0] ?? NOTHING, frames[1] ?? NOTHING, frames[2] ?? NOTHING)
+function callWithFixedArity(send: SendParts, frames: (Uint8Array | string)[]): number | undefined {
+  if (frames.length === 2) return send(frames[0] ?? EMPTY_FRAME, frames[1] ?? EMPTY_FRAME)
+  if (frames.length === 3)
+    return send(frames[0] ?? EMPTY_FRAME, frames[1] ?? EMPTY_FRAME, frames[2] ?? EMPTY_FRAME)
   return send(...frames)
 }
 
@@ -248,20 +257,20 @@ function lengthOf(frame: Uint8Array | string): number {
 /** The result of every send that did not wait. It is shared, because creating a promise takes 10 ns. */
 export const SENT = Promise.resolve()
 /** The frames of a call that only waits for the next event loop iteration. */
-const SENT_ALREADY: Pending['frames'] = []
-const NOTHING = new Uint8Array(0)
+const NO_FRAMES: PendingSend['frames'] = []
+const EMPTY_FRAME = new Uint8Array(0)
 
 function frameOf(value: MessageLike | undefined, index = -1): Uint8Array | string {
   if (typeof value === 'string') return value
   if (types.isUint8Array(value)) return value
   if (typeof value === 'number') return String(value)
-  if (value === null) return NOTHING
+  if (value === null) return EMPTY_FRAME
   if (types.isAnyArrayBuffer(value)) return new Uint8Array(value)
   if (ArrayBuffer.isView(value)) return new Uint8Array(value.buffer, value.byteOffset, value.byteLength)
-  throw invalidFrame(index < 0 ? 'message' : `message[${index}]`, value)
+  throw invalidFrameError(index < 0 ? 'message' : `message[${index}]`, value)
 }
 
-function invalidFrame(name: string, value: unknown): TypeError {
+function invalidFrameError(name: string, value: unknown): TypeError {
   const isSingle = name === 'message'
   const expected = isSingle
     ? 'a string, a number, null, a buffer or an array of these'
@@ -273,18 +282,18 @@ function invalidFrame(name: string, value: unknown): TypeError {
  * Converts and checks all frames before the first is sent, without calling any method of the caller's array.
  */
 function framesOf(message: readonly (MessageLike | undefined)[]): (Uint8Array | string)[] {
-  const frames: (Uint8Array | string)[] = new Array(Math.min(message.length, MOST_PARTS))
+  const frames: (Uint8Array | string)[] = new Array(Math.min(message.length, MAX_PARTS))
   for (let index = 0; index < frames.length || index < message.length; index++)
     frames[index] = frameOf(message[index], index)
   return frames
 }
 
 /** Copies a message for the queue, because the caller may reuse its memory. */
-function copied(message: MessageLike | MessageLike[]): (Uint8Array | string)[] {
-  return copies(Array.isArray(message) ? framesOf(message) : frameOf(message))
+function copyMessage(message: MessageLike | MessageLike[]): (Uint8Array | string)[] {
+  return copyFrames(Array.isArray(message) ? framesOf(message) : frameOf(message))
 }
 
-function copies(frames: Uint8Array | string | (Uint8Array | string)[]): (Uint8Array | string)[] {
+function copyFrames(frames: Uint8Array | string | (Uint8Array | string)[]): (Uint8Array | string)[] {
   const all = Array.isArray(frames) ? frames : [frames]
   return all.map((each) => (typeof each === 'string' ? each : copyOf(each)))
 }
@@ -294,5 +303,5 @@ function copies(frames: Uint8Array | string | (Uint8Array | string)[]): (Uint8Ar
  * size is 0.
  */
 function copyOf(view: Uint8Array): Uint8Array {
-  return sizeOf(view) === 0 ? NOTHING : new Uint8Array(view)
+  return sizeOf(view) === 0 ? EMPTY_FRAME : new Uint8Array(view)
 }

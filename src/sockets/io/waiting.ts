@@ -21,7 +21,7 @@ export class Waiter<T> {
   #resolve: (value: T) => void
   #reject: (reason: unknown) => void
   #timer: NodeJS.Timeout | undefined
-  #forgetSignal: (() => void) | undefined
+  #removeAbortListener: (() => void) | undefined
 
   constructor() {
     let resolve: (value: T) => void = () => undefined
@@ -55,11 +55,11 @@ export class Waiter<T> {
     if (timeout >= 0) {
       this.#timer = setTimeout(() => {
         remove()
-        this.reject(timedOut())
+        this.reject(timeoutError())
       }, timeout)
     }
     if (signal) {
-      this.#forgetSignal = onAbort(signal, () => {
+      this.#removeAbortListener = onAbort(signal, () => {
         remove()
         this.reject(signal.reason)
       })
@@ -68,7 +68,7 @@ export class Waiter<T> {
 
   #release(): void {
     if (this.#timer) clearTimeout(this.#timer)
-    this.#forgetSignal?.()
+    this.#removeAbortListener?.()
   }
 }
 
@@ -80,17 +80,17 @@ interface AbortListeners {
   readonly abort: () => void
 }
 
-const listening = new WeakMap<AbortSignal, AbortListeners>()
+const listenersBySignal = new WeakMap<AbortSignal, AbortListeners>()
 
 /** Calls `callback` when the signal is aborted. Returns a function that removes it. */
 function onAbort(signal: AbortSignal, callback: () => void): () => void {
-  const { callbacks, abort } = listening.get(signal) ?? listenTo(signal)
+  const { callbacks, abort } = listenersBySignal.get(signal) ?? listenTo(signal)
   callbacks.add(callback)
   return () => {
     if (!callbacks.delete(callback) || callbacks.size > 0) return
     // Node keeps a signal of AbortSignal.any alive for as long as it has a listener
     signal.removeEventListener('abort', abort)
-    listening.delete(signal)
+    listenersBySignal.delete(signal)
   }
 }
 
@@ -108,17 +108,17 @@ function listenTo(signal: AbortSignal): AbortListeners {
   }
   signal.addEventListener('abort', abort, { once: true })
   const made = { callbacks, abort }
-  listening.set(signal, made)
+  listenersBySignal.set(signal, made)
   return made
 }
 
 /** The error for a call that timed out. */
-export function timedOut(): CzmqError {
+export function timeoutError(): CzmqError {
   return new CzmqError('EAGAIN', 'EAGAIN: the operation was not possible or timed out', { errno: EAGAIN })
 }
 
 /** The error for a call whose socket was closed while it waited. */
-export function closedWhileWaiting(): CzmqError {
+export function closedWhileWaitingError(): CzmqError {
   return new CzmqError('EAGAIN', 'EAGAIN: the socket was closed while the operation waited', {
     errno: EAGAIN,
   })
@@ -130,29 +130,29 @@ export function closedError(): CzmqError {
 }
 
 /** The error for an unknown option: a misspelt `timeout` must not mean waiting indefinitely. */
-function unknownOption(name: string): TypeError {
+function unknownOptionError(name: string): TypeError {
   return invalidValue(`options.${name}`, 'is not an option of this call; valid options: timeout, signal')
 }
 
-const LONGEST_TIMEOUT = 2 ** 31 - 1
+const MAX_TIMEOUT_MS = 2 ** 31 - 1
 
 /**
  * Checks the options of a call, and returns its timeout, or `fallback` if it has none. It is small so that V8
  * inlines it: a real call would add a tenth to the time of a send.
  */
-export function checkWait(options: WaitOptions | undefined, fallback: number): number {
+export function checkWaitOptions(options: WaitOptions | undefined, fallback: number): number {
   return options === undefined ? fallback : checkOptions(options, fallback)
 }
 
 function checkOptions(options: WaitOptions, fallback: number): number {
   if (typeof options !== 'object' || options === null) throw invalidType('options', 'an object', options)
-  for (const name in options) if (name !== 'timeout' && name !== 'signal') throw unknownOption(name)
+  for (const name in options) if (name !== 'timeout' && name !== 'signal') throw unknownOptionError(name)
   const { signal, timeout = fallback } = options
   if (signal !== undefined && !(signal instanceof AbortSignal))
     throw invalidType('options.signal', 'an AbortSignal', signal)
   if (typeof timeout !== 'number') throw invalidType('options.timeout', 'a number', timeout)
-  if (timeout !== -1 && !(timeout >= 0 && timeout <= LONGEST_TIMEOUT))
-    throw outOfRange('options.timeout', `-1 or 0 to ${LONGEST_TIMEOUT}`, timeout)
+  if (timeout !== -1 && !(timeout >= 0 && timeout <= MAX_TIMEOUT_MS))
+    throw outOfRange('options.timeout', `-1 or 0 to ${MAX_TIMEOUT_MS}`, timeout)
   signal?.throwIfAborted()
   return timeout
 }

@@ -3,20 +3,20 @@ import { invalidValue } from '../../common/errors.ts'
 import { type SocketOption, socketOptions } from '../../raw/io/socket-options.ts'
 import type { Socket } from '../base/socket.ts'
 import type { OptionValue } from '../options/access.ts'
-import { classProperties, generalProperties, type Property } from '../options/table.ts'
+import { classProperties, generalProperties, type OptionProperty } from '../options/table.ts'
 
 /**
  * Socket options by their number in C, for classes that define their own properties. An option in the tables
  * is checked and applied like its property; libzmq checks all others.
  */
 
-type Named = [name: string, property: Property]
+type Named = [name: string, property: OptionProperty]
 type Kind = 'flag' | 'int' | 'int64' | 'uint64' | 'bytes'
 
 /** Reads and writes an option of a socket. */
 export interface OptionAccess {
   readonly get: (socket: Socket, ...named: Named) => OptionValue
-  readonly set: (socket: Socket, name: string, property: Property, value: unknown) => void
+  readonly set: (socket: Socket, name: string, property: OptionProperty, value: unknown) => void
 }
 
 let known: Map<number, Named> | undefined
@@ -25,7 +25,7 @@ function byNumber(): Map<number, Named> {
   const found = new Map<number, Named>()
   const others = Object.entries(socketOptions).map(([name, option]): Named => [name, propertyOf(option)])
   for (const named of [
-    ...Object.entries<Property>({ ...classProperties, ...generalProperties }),
+    ...Object.entries<OptionProperty>({ ...classProperties, ...generalProperties }),
     ...others,
   ]) {
     const { number } = named[1].option
@@ -34,7 +34,7 @@ function byNumber(): Map<number, Named> {
   return found
 }
 
-function propertyOf(option: SocketOption): Property {
+function propertyOf(option: SocketOption): OptionProperty {
   return option === socketOptions.subscribe || option === socketOptions.unsubscribe
     ? { option, appliesImmediately: true }
     : { option }
@@ -54,10 +54,10 @@ function find(option: unknown, type: Kind): Named {
 }
 
 /** Converts a value from its form in C to the form that the property takes. */
-function valueFor({ option, names }: Property, value: unknown): unknown {
+function valueFor({ option, valueNames }: OptionProperty, value: unknown): unknown {
   if (value === null && (option === socketOptions.subscribe || option === socketOptions.unsubscribe))
     return ''
-  if (names && typeof value === 'number') return names[value]
+  if (valueNames && typeof value === 'number') return valueNames[value]
   if (option.type === 'flag' && typeof value === 'number') return value !== 0
   return option.type !== 'flag' && typeof value === 'boolean' ? Number(value) : value
 }
@@ -73,7 +73,7 @@ export function numberedOptions({ get, set }: OptionAccess) {
     function (this: Socket, option: number): number {
       const [name, property] = find(option, type)
       const value = get(this, name, property)
-      return property.names ? property.names.indexOf(value as string | null) : Number(value)
+      return property.valueNames ? property.valueNames.indexOf(value as string | null) : Number(value)
     }
   return {
     getBoolOption(this: Socket, option: number): boolean {

@@ -1,7 +1,7 @@
 import { integer, text } from '../../common/arguments.ts'
 import { CzmqError, invalidType, invalidValue } from '../../common/errors.ts'
-import { MOST_METADATA_FRAMES } from '../../event-loop/index.ts'
-import { LONGEST_SPIN } from '../../event-loop/spinner.ts'
+import { MAX_METADATA_FRAMES } from '../../event-loop/index.ts'
+import { MAX_SPIN_MICROSECONDS } from '../../event-loop/spinner.ts'
 import { type Internals, internals, type Socket } from '../base/socket.ts'
 
 /** The options that czmq implements itself, as property descriptors. */
@@ -11,7 +11,7 @@ export const ownOptions = {
       return opened(this).receiver.spin
     },
     set(this: Socket, value: unknown): void {
-      opened(this).receiver.spin = integer('spin', value, 0, LONGEST_SPIN)
+      opened(this).receiver.spin = integer('spin', value, 0, MAX_SPIN_MICROSECONDS)
     },
   },
   metadataFrames: {
@@ -20,9 +20,9 @@ export const ownOptions = {
     },
     set(this: Socket, value: unknown): void {
       const names = propertyNames(value)
-      const { receiver, endpoints } = opened(this)
+      const { receiver, endpointCount } = opened(this)
       // Messages that were read ahead would have other frames than later ones
-      if (endpoints > 0 || receiver.hasMessage)
+      if (endpointCount > 0 || receiver.hasMessage)
         throw new CzmqError('EBUSY', 'EBUSY: set metadataFrames before the socket is bound or connected')
       receiver.metadataFrames = names
     },
@@ -37,7 +37,7 @@ function opened(socket: Socket): Internals {
 
 function propertyNames(value: unknown): string[] {
   if (!Array.isArray(value)) throw invalidType('metadataFrames', 'an array of strings', value)
-  if (value.length > MOST_METADATA_FRAMES)
-    throw invalidValue('metadataFrames', `must have at most ${MOST_METADATA_FRAMES} names`)
+  if (value.length > MAX_METADATA_FRAMES)
+    throw invalidValue('metadataFrames', `must have at most ${MAX_METADATA_FRAMES} names`)
   return Array.from(value, (each, index) => text(`metadataFrames[${index}]`, each))
 }

@@ -2,25 +2,25 @@ import { REP, REQ } from '../../raw/generated/constants.ts'
 import type { Pointer } from '../../raw/types.ts'
 import { internals, Socket } from '../base/socket.ts'
 import { observerOf } from '../events/observer.ts'
-import { PREFETCH } from '../io/inbox.ts'
+import { MAX_PREFETCH } from '../io/inbox.ts'
 import { closedError } from '../io/waiting.ts'
 import {
   initialValue,
   isNullable,
-  mustRemember,
+  isWriteOnly,
   type OptionValue,
   read,
   unset,
   write,
 } from '../options/access.ts'
-import { classProperties, generalProperties, type Property } from '../options/table.ts'
+import { classProperties, generalProperties, type OptionProperty } from '../options/table.ts'
 import { numberedOptions } from './numbered-options.ts'
 import { ownOptions } from './own-options.ts'
 import { subscriptionsChanged } from './subscriptions.ts'
 
 /** Socket options as properties: defined on the prototypes of the classes that have them. */
 
-const remembered = new WeakMap<Socket, Map<Property, OptionValue>>()
+const remembered = new WeakMap<Socket, Map<OptionProperty, OptionValue>>()
 
 /** Defines option properties. Each has its name in the table, or another name if given as `[name, entry]`. */
 export function defineOptions(
@@ -51,7 +51,7 @@ Object.defineProperty(Socket.prototype, 'events', {
   },
 })
 
-function define(prototype: Socket, name: string, property: Property): void {
+function define(prototype: Socket, name: string, property: OptionProperty): void {
   const get = function (this: Socket): OptionValue {
     return current(this, name, property)
   }
@@ -62,14 +62,14 @@ function define(prototype: Socket, name: string, property: Property): void {
   Object.defineProperty(prototype, name, { configurable: true, get, ...(access === 'r' ? {} : { set }) })
 }
 
-function current(socket: Socket, name: string, property: Property): OptionValue {
+function current(socket: Socket, name: string, property: OptionProperty): OptionValue {
   const pointer = open(socket)
-  if (!mustRemember(property.option)) return read(pointer, name, property)
+  if (!isWriteOnly(property.option)) return read(pointer, name, property)
   return remembered.get(socket)?.get(property) ?? initialValue(property)
 }
 
 /** Like {@link current}, but retries waiting calls, because reading `ZMQ_EVENTS` may consume their event. */
-function readAndMarkUsed(socket: Socket, name: string, property: Property): OptionValue {
+function readAndMarkUsed(socket: Socket, name: string, property: OptionProperty): OptionValue {
   const value = current(socket, name, property)
   internals(socket).core.markUsed(null)
   return value
@@ -85,7 +85,7 @@ export function setOption(
   assign(socket, name, classProperties[entry], value)
 }
 
-function assign(socket: Socket, name: string, property: Property, value: unknown): void {
+function assign(socket: Socket, name: string, property: OptionProperty, value: unknown): void {
   const pointer = open(socket)
   if (value === null && isNullable(property)) {
     if (current(socket, name, property) === null) return
@@ -95,19 +95,19 @@ function assign(socket: Socket, name: string, property: Property, value: unknown
   adapt(socket, property)
   if (typeof value === 'string' || value instanceof Uint8Array)
     subscriptionsChanged(socket, property.option.number, [value])
-  if (!property.appliesImmediately && internals(socket).endpoints > 0) {
+  if (!property.appliesImmediately && internals(socket).endpointCount > 0) {
     process.emitWarning(`The socket option ${name} will not take effect until the next connect or bind`)
   }
 }
 
-function remember(socket: Socket, property: Property, value: OptionValue): void {
-  if (!mustRemember(property.option)) return
-  const values = remembered.get(socket) ?? new Map<Property, OptionValue>()
+function remember(socket: Socket, property: OptionProperty, value: OptionValue): void {
+  if (!isWriteOnly(property.option)) return
+  const values = remembered.get(socket) ?? new Map<OptionProperty, OptionValue>()
   remembered.set(socket, values.set(property, value))
 }
 
 /** Applies a changed option to the socket's sender and receiver. */
-function adapt(socket: Socket, property: Property): void {
+function adapt(socket: Socket, property: OptionProperty): void {
   const { sender, receiver } = internals(socket)
   if (property === classProperties.sendTimeout) sender.timeout = Number(current(socket, '', property))
   else if (property === classProperties.receiveTimeout)
@@ -122,7 +122,7 @@ function adapt(socket: Socket, property: Property): void {
  * Options that turn read-ahead off. With `conflate`, only the last message counts. In manual mode, libzmq
  * applies a subscription to the peer whose message was received last.
  */
-const ONE_BY_ONE: readonly Property[] = [
+const ONE_BY_ONE: readonly OptionProperty[] = [
   classProperties.conflate,
   classProperties.manual,
   classProperties.manualLastValue,
@@ -133,7 +133,7 @@ export function limitPrefetch(socket: Socket): void {
   const options = remembered.get(socket)
   const single = socket.type === REQ || socket.type === REP || ONE_BY_ONE.some((each) => options?.get(each))
   const mark = current(socket, 'receiveHighWaterMark', classProperties.receiveHighWaterMark)
-  internals(socket).receiver.prefetchLimit = single ? 1 : Math.min(PREFETCH, Number(mark) || PREFETCH)
+  internals(socket).receiver.prefetchLimit = single ? 1 : Math.min(MAX_PREFETCH, Number(mark) || MAX_PREFETCH)
 }
 
 /** Returns the libzmq socket; throws if it is closed. */

@@ -4,7 +4,7 @@ import type { Socket } from '../base/socket.ts'
 import { type Internals, internals } from '../base/socket.ts'
 import { isOutOfTurn, type ReceivedMessage } from '../io/inbox.ts'
 import type { Receiver } from '../io/receiver.ts'
-import { checkWait, closedError, keepAbortListener, type WaitOptions } from '../io/waiting.ts'
+import { checkWaitOptions, closedError, keepAbortListener, type WaitOptions } from '../io/waiting.ts'
 import type { ReadableOptions } from '../options/directions.ts'
 
 /** A frame as it is received. */
@@ -95,7 +95,7 @@ function takeNow(receiver: Receiver): ReceivedMessage | undefined {
   try {
     return receiver.take()
   } catch (error) {
-    throw receiver.publishRefusal(error)
+    throw receiver.publishIfOutOfTurn(error)
   }
 }
 
@@ -113,7 +113,7 @@ async function consume(
 ): Promise<void> {
   const { core, receiver } = internals(this)
   if (typeof deliver !== 'function') throw invalidType('deliver', 'a function', deliver)
-  checkWait(options, -1)
+  checkWaitOptions(options, -1)
   if ('timeout' in options)
     throw invalidValue('options.timeout', 'is not supported by calls that run indefinitely')
   core.checkOpen()
@@ -124,7 +124,7 @@ async function receiveInto(this: Socket, buffer: Uint8Array, options?: WaitOptio
   const room = bytes('buffer', buffer)
   const { core, receiver } = internals(this)
   if (core.closed) throw closedError()
-  const received = await receiver.receiveBy(() => receiver.takeInto(room), options)
+  const received = await receiver.receiveWith(() => receiver.takeInto(room), options)
   return typeof received === 'number' ? received : copyInto(room, received)
 }
 
@@ -233,7 +233,7 @@ class Batches extends Iteration<ReceivedMessage[]> {
 }
 
 function batches(this: Socket, most = 256, options: WaitOptions = {}): Batches {
-  checkWait(options, -1)
+  checkWaitOptions(options, -1)
   return new Batches(this, integer('most', most, 1, MOST), options)
 }
 

@@ -2,7 +2,7 @@ import { invalidType } from '../../common/errors.ts'
 import type { Socket } from '../base/socket.ts'
 import { internals } from '../base/socket.ts'
 import { SENT } from '../io/sender.ts'
-import { checkWait, Waiter, type WaitOptions } from '../io/waiting.ts'
+import { checkWaitOptions, Waiter, type WaitOptions } from '../io/waiting.ts'
 
 /** Sends one message. */
 type Send<M> = (message: M) => Promise<void>
@@ -63,7 +63,7 @@ async function sendAsyncIterator<M>(
     }
   }
   try {
-    const timeout = checkWait(options, -1)
+    const timeout = checkWaitOptions(options, -1)
     core.checkOpen()
     sender.sendManyCalls ??= new Set()
     sender.sendManyCalls.add(call)

@@ -33,7 +33,7 @@ export function subscriptionsChanged(
   }
   const { core, receiver } = internals(socket)
   // Code that has the handle may have added subscriptions that are unknown here
-  if (option === UNSUBSCRIBE && !core.isHandleShared) receiver.keep(wantedBy(socket, counts))
+  if (option === UNSUBSCRIBE && !core.isHandleShared) receiver.filter(wantedBy(socket, counts))
 }
 
 function wantedBy(

@@ -3,7 +3,7 @@ import { ioBackend } from '../../event-loop/index.ts'
 import { onDestroy, socketOf } from '../../handles/handle.ts'
 import type { Zsocket } from '../../handles/socket-kinds.ts'
 import { DONTWAIT } from '../../raw/generated/constants.ts'
-import { moreFollows, receiveBytes } from '../../raw/io/messages.ts'
+import { hasMoreFrames, receiveBytes } from '../../raw/io/messages.ts'
 import { descriptorOf } from '../../raw/io/socket-state.ts'
 import type { Pointer } from '../../raw/types.ts'
 import { decodeEvent } from './decode.ts'
@@ -43,6 +43,6 @@ export function nextEvent(socket: Pointer): Event | null {
     const frame = receiveBytes(socket, DONTWAIT)
     if (!frame) return null
     frames.push(frame)
-  } while (moreFollows())
+  } while (hasMoreFrames())
   return decodeEvent(frames)
 }

@@ -2,7 +2,7 @@ import { integer } from '../../common/arguments.ts'
 import { CzmqError, invalidType } from '../../common/errors.ts'
 import { internals } from '../base/socket.ts'
 import { type Readiness, readinessOf } from '../io/readiness.ts'
-import { checkWait, Waiter, type WaitOptions } from '../io/waiting.ts'
+import { checkWaitOptions, Waiter, type WaitOptions } from '../io/waiting.ts'
 import { checkReadable, type ReadableSocket } from '../mixins/checks.ts'
 
 /** A reader or a timer of a {@link Loop}. */
@@ -93,7 +93,7 @@ class Reader<S extends ReadableSocket> extends Entry {
   }
 
   protected call(): unknown {
-    this.#readiness.spend()
+    this.#readiness.takeBudget()
     return this.#handler(this.#socket)
   }
 }
@@ -219,7 +219,7 @@ export class Loop {
    *   signal's reason.
    */
   async run(options?: WaitOptions): Promise<void> {
-    const timeout = checkWait(options, -1)
+    const timeout = checkWaitOptions(options, -1)
     if (this.running) throw new CzmqError('EBUSY', 'EBUSY: the loop is already running', { errno: 16 })
     if (this.#entries.size === 0) return
     const run = new Waiter<void>()

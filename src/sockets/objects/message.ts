@@ -70,8 +70,8 @@ export class Message {
     checkPlain('socket', socket)
     const parts = internals(socket)
     if (parts.core.closed) throw closedError()
-    parts.receiver.share()
-    return new Message(await parts.receiver.receiveBy(() => takeFrom(parts), options))
+    parts.receiver.disableReadAhead()
+    return new Message(await parts.receiver.receiveWith(() => takeFrom(parts), options))
   }
 
   /**

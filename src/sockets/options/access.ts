@@ -9,7 +9,7 @@ import { C } from '../../raw/index.ts'
 import { KEY_TEXT_SIZE, readBytes, readInt64, readInteger } from '../../raw/io/socket-option-access.ts'
 import type { SocketOption } from '../../raw/io/socket-options.ts'
 import type { Pointer } from '../../raw/types.ts'
-import type { Property } from './table.ts'
+import type { OptionProperty } from './table.ts'
 
 /** What the value of an option can be in JavaScript. */
 export type OptionValue = number | boolean | string | Buffer | null
@@ -17,35 +17,39 @@ export type OptionValue = number | boolean | string | Buffer | null
 const UNSET_KEY = '0'.repeat(KEY_TEXT_SIZE - 1)
 
 /** Whether libzmq cannot read the option, so that the value that was set has to be remembered. */
-export function mustRemember({ access, unreadable }: SocketOption): boolean {
+export function isWriteOnly({ access, unreadable }: SocketOption): boolean {
   return access === 'w' || unreadable === true
 }
 
 /** Returns the default of an option that libzmq cannot read. */
-export function initialValue({ option, initial }: Property): OptionValue {
-  return option.type === 'flag' ? initial === true : null
+export function initialValue({ option, defaultsToTrue }: OptionProperty): OptionValue {
+  return option.type === 'flag' ? defaultsToTrue === true : null
 }
 
 /** Reads an option from libzmq. */
-export function read(pointer: Pointer, name: string, property: Property): OptionValue {
+export function read(pointer: Pointer, name: string, property: OptionProperty): OptionValue {
   const { type } = property.option
   if (property.mechanism !== undefined && readInteger(pointer, MECHANISM) !== property.mechanism) return null
   if (type === 'text' || type === 'bytes' || type === 'key') return readText(pointer, name, property)
   const value = readNumber(pointer, name, property.option)
   if (type === 'flag') return value !== 0
-  return property.names ? (property.names[value] ?? null) : value
+  return property.valueNames ? (property.valueNames[value] ?? null) : value
 }
 
 function readNumber(pointer: Pointer, name: string, option: SocketOption): number {
   const wide = option.type === 'int64' || option.type === 'uint64'
   const value = wide ? readInt64(pointer, numberOf(option)) : readInteger(pointer, numberOf(option))
-  if (value === null) throw refused('zmq_getsockopt', name, option)
+  if (value === null) throw optionError('zmq_getsockopt', name, option)
   return Number(typeof value === 'bigint' && option.type === 'uint64' ? BigInt.asUintN(64, value) : value)
 }
 
-function readText(pointer: Pointer, name: string, { option, binary }: Property): string | Buffer | null {
+function readText(
+  pointer: Pointer,
+  name: string,
+  { option, binary }: OptionProperty,
+): string | Buffer | null {
   const value = readBytes(pointer, numberOf(option), option.type === 'key' ? [KEY_TEXT_SIZE] : undefined)
-  if (value === null) throw refused('zmq_getsockopt', name, option)
+  if (value === null) throw optionError('zmq_getsockopt', name, option)
   const content = option.type !== 'bytes' && value.at(-1) === 0 ? value.subarray(0, -1) : value
   if (content.length === 0) return null
   if (binary) return Buffer.from(content)
@@ -54,19 +58,23 @@ function readText(pointer: Pointer, name: string, { option, binary }: Property):
 }
 
 /** Writes an option to libzmq, and returns its new value. */
-export function write(pointer: Pointer, name: string, property: Property, value: unknown): OptionValue {
-  const { option, names } = property
+export function write(pointer: Pointer, name: string, property: OptionProperty, value: unknown): OptionValue {
+  const { option, valueNames } = property
   if (option.type === 'flag' && typeof value !== 'boolean') throw invalidType(name, 'a boolean', value)
-  const encoded = encode(name, names ? indexOf(name, names, value) : coerced(name, option, value), option)
+  const encoded = encode(
+    name,
+    valueNames ? indexOf(name, valueNames, value) : coerceValue(name, option, value),
+    option,
+  )
   if (writeOption(pointer, numberOf(option), name, encoded) === -1)
-    throw refused('zmq_setsockopt', name, option)
-  return option.type === 'frame' ? Buffer.from(encoded) : decoded(option, value, encoded)
+    throw optionError('zmq_setsockopt', name, option)
+  return option.type === 'frame' ? Buffer.from(encoded) : decodeValue(option, value, encoded)
 }
 
 const KEY_SIZE = 32
 
 /** Converts the other forms that zeromq.js accepts: bytes instead of a string, and a key as 32 bytes. */
-function coerced(name: string, { type }: SocketOption, value: unknown): unknown {
+function coerceValue(name: string, { type }: SocketOption, value: unknown): unknown {
   if (!types.isUint8Array(value) || (type !== 'text' && type !== 'key')) return value
   const bytes = Buffer.from(copyOf(value))
   if (type === 'key' && bytes.length === KEY_SIZE) return z85Of(bytes)
@@ -81,7 +89,7 @@ function z85Of(key: Uint8Array): string {
   return text.toString('latin1', 0, KEY_TEXT_SIZE - 1)
 }
 
-function decoded({ type }: SocketOption, value: unknown, encoded: Uint8Array): OptionValue {
+function decodeValue({ type }: SocketOption, value: unknown, encoded: Uint8Array): OptionValue {
   if (type === 'flag') return encoded[0] !== 0
   if (type === 'bytes' || type === 'text' || type === 'key') return Buffer.from(encoded).toString() || null
   return Number(value)
@@ -95,14 +103,15 @@ function indexOf(name: string, names: readonly (string | null)[], value: unknown
 }
 
 /** Unsets an option that has a value. */
-export function unset(pointer: Pointer, name: string, { option, canUnset }: Property): void {
+export function unset(pointer: Pointer, name: string, { option, canUnset }: OptionProperty): void {
   if (!canUnset) throw invalidValue(name, 'cannot be unset once it has a value')
-  if (writeOption(pointer, numberOf(option), name, null) === -1) throw refused('zmq_setsockopt', name, option)
+  if (writeOption(pointer, numberOf(option), name, null) === -1)
+    throw optionError('zmq_setsockopt', name, option)
 }
 
 /** Whether an option can be `null`. */
-export function isNullable({ option, names }: Property): boolean {
-  return !names && ['text', 'bytes', 'key', 'frame'].includes(option.type)
+export function isNullable({ option, valueNames }: OptionProperty): boolean {
+  return !valueNames && ['text', 'bytes', 'key', 'frame'].includes(option.type)
 }
 
 function numberOf({ number }: SocketOption): number {
@@ -110,7 +119,7 @@ function numberOf({ number }: SocketOption): number {
 }
 
 /** The error of the call that has just failed. */
-function refused(syscall: string, name: string, { optional }: SocketOption): CzmqError {
+function optionError(syscall: string, name: string, { optional }: SocketOption): CzmqError {
   const { code, message, errno = 0 } = failure(syscall)
   if (code !== 'EINVAL' || !optional) return new CzmqError(code, `${message} of ${name}`, { errno, syscall })
   return new CzmqError('ENOTSUP', `The loaded libzmq does not have the option ${name}`, { errno, syscall })

@@ -132,6 +132,16 @@ export interface TopicsCountOption {
 }
 
 /** The names in {@link ReadableOptions}. */
-export const receiving = ['receiveBufferSize', 'receiveHighWaterMark', 'receiveTimeout', 'spin'] as const
+export const readableOptionNames = [
+  'receiveBufferSize',
+  'receiveHighWaterMark',
+  'receiveTimeout',
+  'spin',
+] as const
 /** The names in {@link WritableOptions}. */
-export const sending = ['multicastHops', 'sendBufferSize', 'sendHighWaterMark', 'sendTimeout'] as const
+export const writableOptionNames = [
+  'multicastHops',
+  'sendBufferSize',
+  'sendHighWaterMark',
+  'sendTimeout',
+] as const

@@ -101,7 +101,7 @@ export interface GeneralOptions extends SecurityOptions, TransportOptions {
    * C: `ZMQ_METADATA`
    */
   get metadata(): string | null
-  /** Sets it, also from bytes. */
+  /** The setter also accepts bytes. */
   set metadata(value: string | Uint8Array | null)
   /**
    * The message that a new peer receives first, copied; `null` by default. Draft.

@@ -15,7 +15,7 @@ export interface SecurityOptions {
    * C: `ZMQ_PLAIN_USERNAME`
    */
   get plainUsername(): string | null
-  /** Sets it, also from bytes. */
+  /** The setter also accepts bytes. */
   set plainUsername(value: string | Uint8Array | null)
   /**
    * The password for PLAIN, at most 255 bytes; `null` (the default) disables PLAIN.
@@ -23,7 +23,7 @@ export interface SecurityOptions {
    * C: `ZMQ_PLAIN_PASSWORD`
    */
   get plainPassword(): string | null
-  /** Sets it, also from bytes. */
+  /** The setter also accepts bytes. */
   set plainPassword(value: string | Uint8Array | null)
   /**
    * Whether this socket is a CURVE server; `false` by default. `false` leaves another mechanism as it is.
@@ -37,7 +37,7 @@ export interface SecurityOptions {
    * C: `ZMQ_CURVE_PUBLICKEY`
    */
   get curvePublicKey(): string | null
-  /** Sets it, also from bytes. */
+  /** The setter also accepts bytes. */
   set curvePublicKey(value: string | Uint8Array | null)
   /**
    * This socket's secret key: 40 characters of Z85; `null` by default; it cannot be unset.
@@ -45,7 +45,7 @@ export interface SecurityOptions {
    * C: `ZMQ_CURVE_SECRETKEY`
    */
   get curveSecretKey(): string | null
-  /** Sets it, also from bytes. */
+  /** The setter also accepts bytes. */
   set curveSecretKey(value: string | Uint8Array | null)
   /**
    * The server's public key: 40 characters of Z85; `null` by default; it cannot be unset.
@@ -53,7 +53,7 @@ export interface SecurityOptions {
    * C: `ZMQ_CURVE_SERVERKEY`
    */
   get curveServerKey(): string | null
-  /** Sets it, also from bytes. */
+  /** The setter also accepts bytes. */
   set curveServerKey(value: string | Uint8Array | null)
   /**
    * Whether this socket is a GSSAPI server; `false` by default. `false` leaves another mechanism as it is.
@@ -67,7 +67,7 @@ export interface SecurityOptions {
    * C: `ZMQ_GSSAPI_PRINCIPAL`
    */
   get gssapiPrincipal(): string | null
-  /** Sets it, also from bytes. */
+  /** The setter also accepts bytes. */
   set gssapiPrincipal(value: string | Uint8Array | null)
   /**
    * The principal of the server, up to 255 bytes; `null` by default; it cannot be unset.
@@ -75,7 +75,7 @@ export interface SecurityOptions {
    * C: `ZMQ_GSSAPI_SERVICE_PRINCIPAL`
    */
   get gssapiServicePrincipal(): string | null
-  /** Sets it, also from bytes. */
+  /** The setter also accepts bytes. */
   set gssapiServicePrincipal(value: string | Uint8Array | null)
   /**
    * Whether GSSAPI only authenticates; with `false` (the default), it also encrypts.
@@ -101,7 +101,7 @@ export interface SecurityOptions {
    * C: `ZMQ_ZAP_DOMAIN`
    */
   get zapDomain(): string | null
-  /** Sets it, also from bytes. */
+  /** The setter also accepts bytes. */
   set zapDomain(value: string | Uint8Array | null)
   /**
    * Whether clients are rejected when no authenticator decides; `false` by default. It needs a {@link zapDomain}: `bind` and
@@ -116,7 +116,7 @@ export interface SecurityOptions {
    * C: `ZMQ_WSS_KEY_PEM`
    */
   get wssKeyPem(): string | null
-  /** Sets it, also from bytes. */
+  /** The setter also accepts bytes. */
   set wssKeyPem(value: string | Uint8Array | null)
   /**
    * This socket's certificate for WSS: PEM text; `null` by default. Draft.
@@ -124,7 +124,7 @@ export interface SecurityOptions {
    * C: `ZMQ_WSS_CERT_PEM`
    */
   get wssCertPem(): string | null
-  /** Sets it, also from bytes. */
+  /** The setter also accepts bytes. */
   set wssCertPem(value: string | Uint8Array | null)
   /**
    * Certificates that are trusted for WSS: PEM text; `null` by default. Draft.
@@ -132,7 +132,7 @@ export interface SecurityOptions {
    * C: `ZMQ_WSS_TRUST_PEM`
    */
   get wssTrustPem(): string | null
-  /** Sets it, also from bytes. */
+  /** The setter also accepts bytes. */
   set wssTrustPem(value: string | Uint8Array | null)
   /**
    * The name that the server's certificate must have for WSS, up to 255 bytes; `null` by default. Draft.
@@ -140,7 +140,7 @@ export interface SecurityOptions {
    * C: `ZMQ_WSS_HOSTNAME`
    */
   get wssHostname(): string | null
-  /** Sets it, also from bytes. */
+  /** The setter also accepts bytes. */
   set wssHostname(value: string | Uint8Array | null)
   /**
    * Whether WSS trusts the system's certificates; `false` by default. Draft.

@@ -2,16 +2,16 @@ import { PLAIN } from '../../raw/generated/constants.ts'
 import { socketOptions as c, type SocketOption } from '../../raw/io/socket-options.ts'
 
 /** A socket option as a property. */
-export interface Property {
+export interface OptionProperty {
   readonly option: SocketOption
   /** Whether a change applies at once, and not only from the next bind or connect. */
   readonly appliesImmediately?: true
   /** Whether libzmq accepts `null`. If not, the option cannot be unset once it has a value. */
   readonly canUnset?: true
   /** The names of the values, indexed by their numbers. */
-  readonly names?: readonly (string | null)[]
+  readonly valueNames?: readonly (string | null)[]
   /** Whether a flag that libzmq cannot read is true by default. */
-  readonly initial?: true
+  readonly defaultsToTrue?: true
   /**
    * The security mechanism that the option belongs to. With any other mechanism, the option reads as null.
    */
@@ -20,11 +20,11 @@ export interface Property {
   readonly binary?: true
 }
 
-const principals = ['hostBased', 'userName', 'krb5Principal']
+const principalNameTypes = ['hostBased', 'userName', 'krb5Principal']
 const mechanisms = [null, 'plain', 'curve', 'gssapi']
 
 /** Options of libzmq 4.3.5 that CZMQ 4.2 does not know. */
-const later = {
+const newerOptions = {
   busyPoll: { number: 113, type: 'int', access: 'rw', least: 0, optional: true },
   hiccupMessage: { number: 114, type: 'frame', access: 'w', optional: true },
   verboseUnsubscribe: { number: 115, type: 'flag', access: 'w', optional: true },
@@ -49,10 +49,10 @@ export const generalProperties = {
   metadata: { option: c.metadata },
   helloMessage: { option: c.hello_msg, canUnset: true },
   disconnectMessage: { option: c.disconnect_msg, canUnset: true },
-  hiccupMessage: { option: later.hiccupMessage, canUnset: true },
+  hiccupMessage: { option: newerOptions.hiccupMessage, canUnset: true },
   priority: { option: c.priority },
   lastEndpoint: { option: c.last_endpoint },
-  securityMechanism: { option: c.mechanism, names: mechanisms },
+  securityMechanism: { option: c.mechanism, valueNames: mechanisms },
   threadSafe: { option: { ...c.thread_safe, type: 'flag' } },
 
   ipv6: { option: c.ipv6 },
@@ -78,7 +78,7 @@ export const generalProperties = {
   vmciConnectTimeout: { option: c.vmci_connect_timeout },
   inBatchSize: { option: c.in_batch_size },
   outBatchSize: { option: c.out_batch_size },
-  busyPoll: { option: later.busyPoll },
+  busyPoll: { option: newerOptions.busyPoll },
 
   plainServer: { option: c.plain_server },
   plainUsername: { option: c.plain_username, canUnset: true, mechanism: PLAIN },
@@ -91,8 +91,11 @@ export const generalProperties = {
   gssapiPrincipal: { option: c.gssapi_principal },
   gssapiServicePrincipal: { option: c.gssapi_service_principal },
   gssapiPlainText: { option: c.gssapi_plaintext },
-  gssapiPrincipalNameType: { option: c.gssapi_principal_nametype, names: principals },
-  gssapiServicePrincipalNameType: { option: c.gssapi_service_principal_nametype, names: principals },
+  gssapiPrincipalNameType: { option: c.gssapi_principal_nametype, valueNames: principalNameTypes },
+  gssapiServicePrincipalNameType: {
+    option: c.gssapi_service_principal_nametype,
+    valueNames: principalNameTypes,
+  },
   zapDomain: { option: c.zap_domain },
   zapEnforceDomain: { option: c.zap_enforce_domain },
   wssKeyPem: { option: c.wss_key_pem },
@@ -100,7 +103,7 @@ export const generalProperties = {
   wssTrustPem: { option: c.wss_trust_pem },
   wssHostname: { option: c.wss_hostname },
   wssTrustSystem: { option: c.wss_trust_system },
-} as const satisfies Record<string, Property>
+} as const satisfies Record<string, OptionProperty>
 
 /** The options that only some socket classes have. */
 export const classProperties = {
@@ -120,15 +123,15 @@ export const classProperties = {
   mandatory: { option: c.router_mandatory, appliesImmediately: true },
   handover: { option: c.router_handover, appliesImmediately: true },
   routerNotify: { option: c.router_notify },
-  streamNotify: { option: c.stream_notify, initial: true },
+  streamNotify: { option: c.stream_notify, defaultsToTrue: true },
   noDrop: { option: c.xpub_nodrop, appliesImmediately: true },
   invertMatching: { option: c.invert_matching, appliesImmediately: true },
   manual: { option: c.xpub_manual, appliesImmediately: true },
   manualLastValue: { option: c.xpub_manual_last_value, appliesImmediately: true },
   welcomeMessage: { option: c.xpub_welcome_msg, canUnset: true },
   onlyFirstSubscribe: { option: c.only_first_subscribe, appliesImmediately: true },
-  verboseUnsubscribe: { option: later.verboseUnsubscribe, appliesImmediately: true },
-  topicsCount: { option: later.topicsCount },
+  verboseUnsubscribe: { option: newerOptions.verboseUnsubscribe, appliesImmediately: true },
+  topicsCount: { option: newerOptions.topicsCount },
   verbose: { option: c.xpub_verbose, appliesImmediately: true },
   verboser: { option: c.xpub_verboser, appliesImmediately: true },
-} as const satisfies Record<string, Property>
+} as const satisfies Record<string, OptionProperty>

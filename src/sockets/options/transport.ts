@@ -38,7 +38,7 @@ export interface TransportOptions {
    * C: `ZMQ_TCP_ACCEPT_FILTER`
    */
   get tcpAcceptFilter(): string | null
-  /** Sets it, also from bytes. */
+  /** The setter also accepts bytes. */
   set tcpAcceptFilter(value: string | Uint8Array | null)
   /**
    * How long TCP tries to send again, in milliseconds; 0 (the default) uses the system's setting.
@@ -58,7 +58,7 @@ export interface TransportOptions {
    * C: `ZMQ_SOCKS_PROXY`
    */
   get socksProxy(): string | null
-  /** Sets it, also from bytes. */
+  /** The setter also accepts bytes. */
   set socksProxy(value: string | Uint8Array | null)
   /**
    * The user at the SOCKS5 proxy; `null` (the default) does not authenticate. Draft.
@@ -66,7 +66,7 @@ export interface TransportOptions {
    * C: `ZMQ_SOCKS_USERNAME`
    */
   get socksUsername(): string | null
-  /** Sets it, also from bytes. */
+  /** The setter also accepts bytes. */
   set socksUsername(value: string | Uint8Array | null)
   /**
    * The password at the SOCKS5 proxy; `null` by default. Draft.
@@ -74,7 +74,7 @@ export interface TransportOptions {
    * C: `ZMQ_SOCKS_PASSWORD`
    */
   get socksPassword(): string | null
-  /** Sets it, also from bytes. */
+  /** The setter also accepts bytes. */
   set socksPassword(value: string | Uint8Array | null)
   /**
    * The network device that the socket is tied to, 1 to 16 bytes; `null` (the default) means any.
@@ -82,7 +82,7 @@ export interface TransportOptions {
    * C: `ZMQ_BINDTODEVICE`
    */
   get interface(): string | null
-  /** Sets it, also from bytes. */
+  /** The setter also accepts bytes. */
   set interface(value: string | Uint8Array | null)
   /**
    * Whether TCP on the same machine uses the loopback fast path: Windows only; `false` by default.

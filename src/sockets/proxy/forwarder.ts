@@ -49,7 +49,7 @@ function send(message: Message, to: Core, flags: number): boolean {
 /**
  * Takes the messages that the socket has read ahead, and limits it to reading one whole message at a time.
  */
-function takeAhead(receiver: Receiver): ReceivedMessage[] {
+function takePrefetched(receiver: Receiver): ReceivedMessage[] {
   const ahead: ReceivedMessage[] = []
   receiver.prefetchLimit = 1
   try {
@@ -71,31 +71,31 @@ export class Forwarder {
   readonly #to: Core
   readonly #capture: Core | null
   /** Messages that the socket took from libzmq before the proxy began. */
-  readonly #ahead: ReceivedMessage[]
+  readonly #prefetched: ReceivedMessage[]
   /** The frame being forwarded. */
   readonly #message = newMessage()
-  readonly #copy = newMessage()
+  readonly #captureCopy = newMessage()
   /** The size of the frame that was received but could not be sent yet; -1 if there is no such frame. */
-  #held = -1
+  #pendingSize = -1
 
   constructor(from: Internals, to: Internals, capture: Internals | null) {
     this.#from = from.core
     this.#to = to.core
     this.#capture = capture?.core ?? null
-    this.#ahead = takeAhead(from.receiver)
+    this.#prefetched = takePrefetched(from.receiver)
   }
 
   /** Frees its memory. */
-  end(): void {
-    for (const message of [this.#message, this.#copy]) {
+  destroy(): void {
+    for (const message of [this.#message, this.#captureCopy]) {
       C.zmq_msg_close(message)
       free(message)
     }
   }
 
   /** Whether messages were received from libzmq but not yet forwarded. */
-  get hasAhead(): boolean {
-    return this.#ahead.length > 0 || this.#held >= 0
+  get hasPending(): boolean {
+    return this.#prefetched.length > 0 || this.#pendingSize >= 0
   }
 
   /** Whether more messages may be forwarded in this event loop iteration. */
@@ -106,9 +106,9 @@ export class Forwarder {
   /**
    * Forwards messages until a socket would block or the budget is used up. Returns whether it forwarded any.
    */
-  move(): boolean {
+  forward(): boolean {
     let moved = false
-    while (this.hasBudget && this.#canCapture && this.#moveOne()) {
+    while (this.hasBudget && this.#canCapture && this.#forwardOne()) {
       this.#from.takeBudget()
       moved = true
     }
@@ -119,8 +119,8 @@ export class Forwarder {
     return !this.#capture || (this.#capture.events() & POLLOUT) !== 0
   }
 
-  #moveOne(): boolean {
-    const size = this.#ahead.length > 0 ? this.#sendAhead() : this.#moveFrames()
+  #forwardOne(): boolean {
+    const size = this.#prefetched.length > 0 ? this.#sendPrefetched() : this.#forwardFrames()
     if (size < 0) return false
     this.traffic.messages++
     this.traffic.bytes += size
@@ -131,19 +131,19 @@ export class Forwarder {
    * Forwards one message. If sending would block, its first frame is kept here; checking beforehand would
    * cost more than forwarding.
    */
-  #moveFrames(): number {
-    let size = this.#held >= 0 ? this.#held : receive(this.#message, this.#from)
-    this.#held = -1
+  #forwardFrames(): number {
+    let size = this.#pendingSize >= 0 ? this.#pendingSize : receive(this.#message, this.#from)
+    this.#pendingSize = -1
     if (size < 0) return size
     let more = C.zmq_msg_more(this.#message) !== 0
-    if (!this.#pass(more)) {
-      this.#held = size
+    if (!this.#sendAndCapture(more)) {
+      this.#pendingSize = size
       return -1
     }
     while (more) {
       size += receive(this.#message, this.#from)
       more = C.zmq_msg_more(this.#message) !== 0
-      this.#pass(more)
+      this.#sendAndCapture(more)
     }
     return size
   }
@@ -152,18 +152,18 @@ export class Forwarder {
    * Sends a frame, and a copy to the capture socket. Returns false if sending would block, which can happen
    * only for the first frame of a message.
    */
-  #pass(more: boolean): boolean {
+  #sendAndCapture(more: boolean): boolean {
     const flags = more ? DONTWAIT | SNDMORE : DONTWAIT
-    if (this.#capture) C.zmq_msg_copy(this.#copy, this.#message)
+    if (this.#capture) C.zmq_msg_copy(this.#captureCopy, this.#message)
     if (!send(this.#message, this.#to, flags)) return false
-    if (this.#capture) send(this.#copy, this.#capture, flags)
+    if (this.#capture) send(this.#captureCopy, this.#capture, flags)
     return true
   }
 
-  #sendAhead(): number {
-    const [frames] = this.#ahead
+  #sendPrefetched(): number {
+    const [frames] = this.#prefetched
     if (!frames || !(this.#to.events() & POLLOUT)) return -1
-    this.#ahead.shift()
+    this.#prefetched.shift()
     for (const to of this.#capture ? [this.#capture, this.#to] : [this.#to])
       frames.forEach((frame, index) => {
         const flags = index < frames.length - 1 ? DONTWAIT | SNDMORE : DONTWAIT

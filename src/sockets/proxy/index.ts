@@ -5,7 +5,7 @@ import { type Internals, internals, Socket } from '../base/socket.ts'
 import { checkNoMetadataFrames } from '../mixins/checks.ts'
 import { SocketType, typeNames } from '../socket-types.ts'
 import type { Traffic } from './forwarder.ts'
-import { type Ends, ProxyLoop } from './loop.ts'
+import { ProxyLoop, type ProxySockets } from './loop.ts'
 
 export type { Traffic } from './forwarder.ts'
 
@@ -34,7 +34,7 @@ export interface ProxyStatistics {
   backEnd: ProxyTraffic
 }
 
-const CAPTURES: readonly number[] = [
+const CAPTURE_SOCKET_TYPES: readonly number[] = [
   SocketType.Pair,
   SocketType.Publisher,
   SocketType.Dealer,
@@ -60,8 +60,8 @@ export class Proxy<F extends Socket = Socket, B extends Socket = Socket> {
   readonly #frontEnd: F
   readonly #backEnd: B
   readonly #capture: Socket | null
-  readonly #ends: Ends
-  #run: ProxyLoop | null = null
+  readonly #sockets: ProxySockets
+  #loop: ProxyLoop | null = null
 
   /**
    * A proxy that does nothing until {@link run}. Takes the front-end and the back-end: it closes them when it ends.
@@ -73,7 +73,7 @@ export class Proxy<F extends Socket = Socket, B extends Socket = Socket> {
     const front = internalsOf('frontEnd', frontEnd)
     const back = internalsOf('backEnd', backEnd)
     this.#capture = captureOf(options, frontEnd, backEnd)
-    this.#ends = { front, back, capture: this.#capture && internals(this.#capture) }
+    this.#sockets = { front, back, capture: this.#capture && internals(this.#capture) }
     this.#frontEnd = frontEnd
     this.#backEnd = backEnd
   }
@@ -96,7 +96,7 @@ export class Proxy<F extends Socket = Socket, B extends Socket = Socket> {
   /** The traffic counters. They keep changing, so copy them if you want to compare them later. */
   get statistics(): ProxyStatistics {
     const none = { messages: 0, bytes: 0 }
-    const { forth, back } = this.#run?.traffic ?? { forth: none, back: none }
+    const { forth, back } = this.#loop?.traffic ?? { forth: none, back: none }
     return {
       frontEnd: { received: { ...forth }, sent: { ...back } },
       backEnd: { received: { ...back }, sent: { ...forth } },
@@ -111,16 +111,16 @@ export class Proxy<F extends Socket = Socket, B extends Socket = Socket> {
    *   is already running, `ENOTSUP` when a socket conflates, `EHOSTUNREACH` when a router refuses a message, `ETERM`.
    */
   async run(): Promise<void> {
-    if (this.#run && !this.#run.ended)
+    if (this.#loop && !this.#loop.ended)
       throw new CzmqError('EBUSY', 'EBUSY: the proxy is already running', { errno: 16 })
-    const { front, back, capture } = this.#ends
+    const { front, back, capture } = this.#sockets
     requireEndpoint('front-end', front)
     requireEndpoint('back-end', back)
     if (capture) requireEndpoint('capture', capture)
     for (const each of [front, back, capture]) if (each) refuseParts(each.core.pointer)
-    this.#run = new ProxyLoop(this.#ends)
-    this.#run.serve()
-    await this.#run.done
+    this.#loop = new ProxyLoop(this.#sockets)
+    this.#loop.serve()
+    await this.#loop.done
   }
 
   /**
@@ -129,7 +129,7 @@ export class Proxy<F extends Socket = Socket, B extends Socket = Socket> {
    * @throws {@link CzmqError} `EBADF` if it is not running.
    */
   pause(): void {
-    this.#running().pause()
+    this.#requireRunning().pause()
   }
 
   /**
@@ -138,7 +138,7 @@ export class Proxy<F extends Socket = Socket, B extends Socket = Socket> {
    * @throws {@link CzmqError} `EBADF` if it is not running.
    */
   resume(): void {
-    this.#running().resume()
+    this.#requireRunning().resume()
   }
 
   /**
@@ -147,13 +147,13 @@ export class Proxy<F extends Socket = Socket, B extends Socket = Socket> {
    * @throws {@link CzmqError} `EBADF` if it is not running.
    */
   terminate(): void {
-    this.#running().end()
+    this.#requireRunning().end()
   }
 
-  #running(): ProxyLoop {
-    if (!this.#run || this.#run.ended)
+  #requireRunning(): ProxyLoop {
+    if (!this.#loop || this.#loop.ended)
       throw new CzmqError('EBADF', 'EBADF: the proxy is not running', { errno: 9 })
-    return this.#run
+    return this.#loop
   }
 }
 
@@ -172,7 +172,7 @@ function captureOf(options: unknown, ...ends: Socket[]): Socket | null {
   internalsOf('options.capture', capture)
   if (ends.includes(capture))
     throw invalidValue('options.capture', 'is already the front end or back end of the proxy')
-  if (CAPTURES.includes(capture.type)) return capture
+  if (CAPTURE_SOCKET_TYPES.includes(capture.type)) return capture
   throw invalidValue('options.capture', `must not be a ${typeNames[capture.type]}`)
 }
 

@@ -4,7 +4,7 @@ import type { WaitQueue } from '../io/core.ts'
 import { Forwarder, type Traffic } from './forwarder.ts'
 
 /** The sockets of a proxy. */
-export interface Ends {
+export interface ProxySockets {
   readonly front: Internals
   readonly back: Internals
   readonly capture: Internals | null
@@ -18,31 +18,31 @@ export interface Ends {
  */
 export class ProxyLoop implements WaitQueue {
   readonly done: Promise<void>
-  readonly #ends: Ends
-  readonly #sockets: Internals[]
-  readonly #forth: Forwarder
-  readonly #back: Forwarder | null
+  readonly #sockets: ProxySockets
+  readonly #socketList: Internals[]
+  readonly #toBackEnd: Forwarder
+  readonly #toFrontEnd: Forwarder | null
   #resolve: () => void = () => undefined
   #reject: (reason: unknown) => void = () => undefined
   #paused = false
   #ended = false
 
-  constructor(ends: Ends) {
+  constructor(ends: ProxySockets) {
     const { front, back, capture } = ends
-    this.#ends = ends
-    this.#sockets = [...new Set(capture ? [front, back, capture] : [front, back])]
-    this.#forth = new Forwarder(front, back, capture)
-    this.#back = front === back ? null : new Forwarder(back, front, capture)
+    this.#sockets = ends
+    this.#socketList = [...new Set(capture ? [front, back, capture] : [front, back])]
+    this.#toBackEnd = new Forwarder(front, back, capture)
+    this.#toFrontEnd = front === back ? null : new Forwarder(back, front, capture)
     this.done = new Promise((resolve, reject) => {
       this.#resolve = resolve
       this.#reject = reject
     })
-    for (const { core } of this.#sockets) core.add(this)
+    for (const { core } of this.#socketList) core.add(this)
   }
 
   /** The traffic from the front-end to the back-end, and in the opposite direction. */
   get traffic(): { forth: Traffic; back: Traffic } {
-    return { forth: this.#forth.traffic, back: (this.#back ?? this.#forth).traffic }
+    return { forth: this.#toBackEnd.traffic, back: (this.#toFrontEnd ?? this.#toBackEnd).traffic }
   }
 
   /** Whether it waits for messages. */
@@ -61,23 +61,23 @@ export class ProxyLoop implements WaitQueue {
   serve(): void {
     if (!this.waiting) return
     try {
-      this.#moveAll()
+      this.#forwardAll()
     } catch (error) {
       this.#finish(error)
       return
     }
-    for (const { core } of this.#sockets) core.wait()
+    for (const { core } of this.#socketList) core.wait()
   }
 
   /**
    * Forwards until no direction is ready, or two rounds in a row move nothing. One such round may be chance:
    * a socket can stop being ready.
    */
-  #moveAll(): void {
+  #forwardAll(): void {
     for (let idle = 0; idle < 2; ) {
-      const ready = this.#ready
+      const ready = this.#readyForwarders
       if (ready.length === 0) return
-      idle = ready.filter((lane) => lane.move()).length > 0 ? 0 : idle + 1
+      idle = ready.filter((lane) => lane.forward()).length > 0 ? 0 : idle + 1
     }
   }
 
@@ -85,20 +85,21 @@ export class ProxyLoop implements WaitQueue {
    * The directions that can forward now. Each socket's events are read once, after all other calls. Reading
    * them clears the descriptor, so a change that is ignored here would never be reported again.
    */
-  get #ready(): Forwarder[] {
-    const front = this.#ends.front.core.events()
-    const back = this.#ends.back.core.events()
-    const capture = this.#ends.capture?.core.events() ?? POLLOUT
+  get #readyForwarders(): Forwarder[] {
+    const front = this.#sockets.front.core.events()
+    const back = this.#sockets.back.core.events()
+    const capture = this.#sockets.capture?.core.events() ?? POLLOUT
     if (!(capture & POLLOUT)) return []
     const ready = []
-    if ((front & POLLIN || this.#forth.hasAhead) && back & POLLOUT) ready.push(this.#forth)
-    if (this.#back && (back & POLLIN || this.#back.hasAhead) && front & POLLOUT) ready.push(this.#back)
+    if ((front & POLLIN || this.#toBackEnd.hasPending) && back & POLLOUT) ready.push(this.#toBackEnd)
+    if (this.#toFrontEnd && (back & POLLIN || this.#toFrontEnd.hasPending) && front & POLLOUT)
+      ready.push(this.#toFrontEnd)
     return ready.filter((lane) => lane.hasBudget)
   }
 
   pause(): void {
     this.#paused = true
-    for (const { core } of this.#sockets) core.servePending()
+    for (const { core } of this.#socketList) core.servePending()
   }
 
   resume(): void {
@@ -114,9 +115,9 @@ export class ProxyLoop implements WaitQueue {
   #finish(error?: unknown): void {
     if (this.#ended) return
     this.#ended = true
-    this.#forth.end()
-    this.#back?.end()
-    for (const { core } of [this.#ends.front, this.#ends.back]) if (!core.closed) core.close()
+    this.#toBackEnd.destroy()
+    this.#toFrontEnd?.destroy()
+    for (const { core } of [this.#sockets.front, this.#sockets.back]) if (!core.closed) core.close()
     if (error === undefined) this.#resolve()
     else this.#reject(error)
   }

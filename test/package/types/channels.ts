@@ -1,10 +1,12 @@
 // The traces that sockets publish are those that `SocketChannels` describes. Nothing here runs: `tsc` is the test.
 
 import type { SocketChannels, SocketTrace } from '../../../src/index.ts'
-import type { ChannelName, Details, Identity } from '../../../src/sockets/io/diagnostics.ts'
+import type { ChannelName, SocketIdentity, TraceDetails } from '../../../src/sockets/io/diagnostics.ts'
 
 type Published = {
-  [Name in ChannelName as `czmq:socket:${Name}`]: Details<Name> & Identity & Pick<SocketTrace, 'socket'>
+  [Name in ChannelName as `czmq:socket:${Name}`]: TraceDetails<Name> &
+    SocketIdentity &
+    Pick<SocketTrace, 'socket'>
 }
 
 export const publishedIsDescribed = (traces: Published): SocketChannels => traces

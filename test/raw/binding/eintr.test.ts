@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { constants } from 'node:os'
-import { retryOnEintr, uninterrupted } from '../../../src/raw/binding/eintr.ts'
+import { retryOnEintr, withEintrRetry } from '../../../src/raw/binding/eintr.ts'
 import { DONTWAIT } from '../../../src/raw/generated/constants.ts'
 import { koffi } from '../../../src/raw/library/koffi.ts'
 
@@ -17,7 +17,7 @@ describe('a function of libzmq that does not wait', () => {
   /** What a function answers that a signal interrupts once, called with this last argument. */
   function answer(name: string, last?: number): number {
     const answers = [-1, 0]
-    const call = uninterrupted(name, () => {
+    const call = withEintrRetry(name, () => {
       koffi.errno(constants.errno.EINTR)
       return answers.shift()
     })

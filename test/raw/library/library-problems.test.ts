@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
-import { notFound } from '../../../src/raw/library/library-problems.ts'
+import { libraryNotFoundError } from '../../../src/raw/library/library-problems.ts'
 
 describe('a library that cannot be loaded for want of descriptors', () => {
   it('is reported as that, without advice to install it', () => {
     const reason = 'libczmq.so.4: cannot open shared object file: Too many open files'
-    const { code, message } = notFound([{ path: 'libczmq.so.4', reason }], undefined)
+    const { code, message } = libraryNotFoundError([{ path: 'libczmq.so.4', reason }], undefined)
     assert.deepEqual([code, /install/.test(message)], ['EMFILE', false])
   })
 })

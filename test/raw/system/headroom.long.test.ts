@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { C } from '../../../src/raw/checked.ts'
 import { lastErrno } from '../../../src/raw/library/errno.ts'
-import { hasRoomFor } from '../../../src/raw/system/headroom.ts'
+import { hasRoomForContext } from '../../../src/raw/system/headroom.ts'
 import { runChild } from '../../helpers/child.ts'
 
 const EMFILE = 24
@@ -28,9 +28,9 @@ describe('a process without free descriptors or threads', () => {
   })
 
   it('is told so before libzmq is asked', () => {
-    assert.equal(hasRoomFor(2 ** 31 - 1), false)
+    assert.equal(hasRoomForContext(2 ** 31 - 1), false)
     assert.equal(lastErrno(), EMFILE)
-    assert.equal(hasRoomFor(1), true)
+    assert.equal(hasRoomForContext(1), true)
   })
 
   it('does not make the socket of a context with too many I/O threads', () => {

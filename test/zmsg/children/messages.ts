@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads'
 import { C } from '../../../src/raw/index.ts'
-import { SLICE } from '../../../src/raw/io/interruptible.ts'
+import { TIME_SLICE_MS } from '../../../src/raw/io/interruptible.ts'
 import * as zctx from '../../../src/zctx/index.ts'
 import * as zframe from '../../../src/zframe/index.ts'
 import * as zmsg from '../../../src/zmsg/index.ts'
@@ -68,7 +68,7 @@ async function run(timeout: number): Promise<unknown> {
     const worker = new Worker(new URL(import.meta.url), { workerData: { name, timeout } })
     await once(worker, 'message')
     // While it waits, that is, and not on the way there: koffi may crash when a worker is terminated in the middle of a call
-    if (timeout < 0) await sleep(3 * SLICE)
+    if (timeout < 0) await sleep(3 * TIME_SLICE_MS)
     found[name] = timeout < 0 ? await worker.terminate() : (await once(worker, 'message'))[0]
   }
   return found

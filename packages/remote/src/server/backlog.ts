@@ -9,8 +9,10 @@ import { ConnectionQueues } from './connection-queues.ts'
 const SLICE = 10
 /** The number of messages in the first slice. Methods may work after an `await`, so only a whole slice shows what they cost. */
 const FIRST_QUOTA = 16
-/** The number of one-way calls between two readings of the clock, which would slow down the quickest of them. */
-const STRIDE = 16
+/** How often the clock is read while messages are handled at once, and after how many milliseconds the rest waits. */
+const PACE_OF_CALLS = { stride: 1, slice: SLICE }
+/** One-way calls have no deadline. The clock and the queues would slow down the quickest of them. */
+const PACE_OF_OTHERS = { stride: 16, slice: 5 * SLICE }
 /** Milliseconds for which calls wait while more is read, among which may be their CANCEL. */
 const LOOK_AHEAD = 1000
 /** Beyond these limits, nothing more is read until some messages are handled. */
@@ -53,7 +55,7 @@ export class Backlog {
     if (hasCalls) this.cancellations.note(messages)
     else this.#catchUp(2 * messages.length)
     const mustWait = hasCalls ? this.#isBehind || looksAhead : this.#queues.length > 0
-    const handled = mustWait ? 0 : this.#handleAtOnce(messages, hasCalls ? 1 : STRIDE)
+    const handled = mustWait ? 0 : this.#handleAtOnce(messages, hasCalls ? PACE_OF_CALLS : PACE_OF_OTHERS)
     this.#hasMore ||= looksAhead
     if (looksAhead) this.#fallBehind(now)
     if (!this.#isBehind || !hasCalls) this.cancellations.clear()
@@ -76,11 +78,11 @@ export class Backlog {
   }
 
   /** Reads the clock after every `stride` messages. Returns how many it has handled. */
-  #handleAtOnce(messages: readonly Incoming[], stride: number): number {
+  #handleAtOnce(messages: readonly Incoming[], { stride, slice }: typeof PACE_OF_CALLS): number {
     const start = performance.now()
     for (let count = 0; count < messages.length; ) {
       this.#handle(messages[count++] as Incoming, undefined)
-      if (count % stride > 0 || performance.now() - start <= SLICE) continue
+      if (count % stride > 0 || performance.now() - start <= slice) continue
       this.#fallBehind(performance.now())
       return count
     }

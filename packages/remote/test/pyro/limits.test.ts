@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { mock } from 'node:test'
@@ -74,6 +75,19 @@ describeWithPyro('the limits of a PyroGateway', () => {
     sockets[0]?.destroy()
     await until(async () => (await python().run("desk.size('x' * 90_000)")) === '90000')
     await expect("[desk.size('x' * 90_000) for _ in range(20)][-1]", '90000')
+  })
+
+  it('end a connection whose large call has stalled', async () => {
+    const gateway = await start()
+    const accepted: Socket[] = []
+    const note = (message: unknown): void => void accepted.push((message as { socket: Socket }).socket)
+    subscribe('net.server.socket', note)
+    also({ close: () => unsubscribe('net.server.socket', note) })
+    const begun = message(TYPE.CALL, ' '.repeat(100_000)).subarray(0, 100)
+    const socket = await sent(gateway, handshake('desk'), begun)
+    await until(() => accepted.some(({ timeout }) => timeout === 30_000))
+    for (const each of accepted) if (each.timeout) each.setTimeout(1)
+    await until(() => socket.destroyed)
   })
 
   it('count the values of a call that runs, and what is decompressed', async () => {

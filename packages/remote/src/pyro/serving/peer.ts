@@ -28,6 +28,8 @@ export interface PeerOptions extends Pick<DispatcherOptions, 'streams' | 'timeou
 }
 
 export const HANDSHAKE_TIME = 5000
+/** Milliseconds for which a large call or its reply may make no progress, because it keeps its share of the budget. */
+const STALL_TIME = 30_000
 
 /** A connection of a Pyro client. Its messages are handled one at a time, and wait as bytes. */
 export class Peer {
@@ -42,6 +44,7 @@ export class Peer {
   #dispatcher: Dispatcher | undefined
   #isDraining = false
   #isDiscarding = false
+  #isCalling = false
   #wake: (() => void) | undefined
 
   constructor(socket: Socket, options: PeerOptions) {
@@ -50,6 +53,7 @@ export class Peer {
     this.#timer = setTimeout(() => socket.destroy(), HANDSHAKE_TIME)
     socket.on('data', (chunk: Buffer) => this.#receive(chunk))
     socket.on('drain', () => this.#wake?.())
+    socket.on('timeout', () => this.#isCalling || this.#end())
     for (const event of ['error', 'end', 'close']) socket.on(event, () => this.#end())
     this.finished = this.#serve()
   }
@@ -74,6 +78,7 @@ export class Peer {
 
   /** Callers without the key get no share of the budget, so they cannot use it up. */
   #reserve(bytes: number): Error | undefined {
+    if (bytes > SMALL) this.#socket.setTimeout(STALL_TIME)
     return this.#access?.isAnonymous ? sizeRefusal(bytes, SMALL) : this.#options.budget.take(this, bytes)
   }
 
@@ -115,6 +120,7 @@ export class Peer {
 
   async #answer(message: Message): Promise<void> {
     const socket = this.#socket
+    this.#isCalling = true
     try {
       const isSkipped = !socket.writable && (message.flags & FLAG.ONEWAY) === 0
       const reply = isSkipped ? null : await this.#handle(message)
@@ -122,7 +128,9 @@ export class Peer {
     } catch {
       this.destroy()
     }
+    this.#isCalling = false
     while (socket.writableNeedDrain) await this.#changed()
+    if (socket.timeout) socket.setTimeout(0)
     this.#options.budget.free(this)
   }
 

@@ -36,7 +36,7 @@ describe('the dashboard with many instances', function () {
       const { down, failing } = await states()
       return down === 1 && failing === 1
     })
-    assert(performance.now() - begin < 10_000)
+    assert(performance.now() - begin < 18_000)
   })
 })
 

@@ -87,4 +87,11 @@ describe("a client's request for rare heartbeats", () => {
       await until(() => pings(usual, form) > 8)
       assert.ok(pings(slow, form) < 5)
     })
+
+  for (const { name, options } of TRANSPORTS)
+    it(`does not keep the session of a client that has fallen silent (${name})`, async () => {
+      const service = await daemon({ ...options, heartbeat: { interval: 50, timeout: 500 }, linger: 0 })
+      const peer = await client(service.address, { heartbeat: 200 })
+      await until(() => peer.bytes.includes('session_id') && service.statistics.sessions === 0)
+    })
 })

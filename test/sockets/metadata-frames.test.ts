@@ -12,13 +12,20 @@ describe('the option metadataFrames', () => {
     const router = open(new Router({ context, metadataFrames: ['User-Id', 'Peer-Address', 'Missing'] }))
     curveServer(router, { certificate, allow: '*' })
     const address = await router.bind('tcp://127.0.0.1:*')
+    const clients = new Map<Dealer, string>()
     for (const own of [Certificate.generate(), Certificate.generate()]) {
       const dealer = open(new Dealer())
       curveClient(dealer, { serverKey: certificate.publicKey, certificate: own })
       dealer.connect(address)
-      await dealer.send(['one', 'two'])
-      const [, ...frames] = await router.receive()
-      assert.deepEqual(frames.map(String), ['one', 'two', own.publicKey, '127.0.0.1', ''])
+      await dealer.send(own.publicKey)
+      await router.receive()
+      clients.set(dealer, own.publicKey)
+    }
+    // Both are connected, so their messages are mixed in each read
+    for (const _ of upTo(200)) for (const [dealer, key] of clients) await dealer.send(key)
+    for (const _ of upTo(400)) {
+      const [, key, ...metadata] = (await router.receive()).map(String)
+      assert.deepEqual(metadata, [key, '127.0.0.1', ''])
     }
   })
 
@@ -65,7 +72,9 @@ describe('the option metadataFrames', () => {
   it('is refused where only some messages would get the frames', async () => {
     const router = open(new Router({ metadataFrames: ['User-Id'] }))
     const refusal = { code: 'ERR_INVALID_ARG_VALUE', message: /metadataFrames/ }
-    assert.throws(() => new ZmqProxy(router, open(new Dealer())), refusal)
+    const dealer = open(new Dealer())
+    await join(router, dealer)
+    await assert.rejects(async () => new ZmqProxy(router, dealer).run(), refusal)
     await assert.rejects(types.Message.recv(router), refusal)
   })
 

@@ -1,6 +1,7 @@
 import { invalidType, invalidValue } from '../../common/errors.ts'
 import type { Socket } from '../base/socket.ts'
 import { internals, isSocket } from '../base/socket.ts'
+import type { Receiver } from '../io/receiver.ts'
 import type { Readable } from './readable.ts'
 import type { MessageLike } from './writable.ts'
 
@@ -21,9 +22,8 @@ export function checkPlain(name: string, socket: Socket): void {
 }
 
 /** Checks that a socket appends no metadata, for code that also receives past its inbox. */
-export function checkNoMetadataFrames(name: string, socket: Socket): void {
-  if (internals(socket).receiver.metadataFrames.length > 0)
-    throw invalidValue(name, 'must not have the option metadataFrames')
+export function checkNoMetadataFrames(name: string, receiver: Receiver): void {
+  if (receiver.metadataFrames.length > 0) throw invalidValue(name, 'must not have the option metadataFrames')
 }
 
 /** Checks that a value is a socket that can receive. */

@@ -66,7 +66,7 @@ export class Message {
    */
   static async recv(socket: ReadableSocket, options?: WaitOptions): Promise<Message> {
     checkReadable('socket', socket)
-    checkNoMetadataFrames('socket', socket)
+    checkNoMetadataFrames('socket', internals(socket).receiver)
     checkPlain('socket', socket)
     const parts = internals(socket)
     if (parts.core.closed) throw closedError()

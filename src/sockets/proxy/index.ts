@@ -161,7 +161,6 @@ function internalsOf(name: string, value: unknown): Internals {
   if (!(value instanceof Socket)) throw invalidType(name, 'a socket', value)
   const parts = internals(value)
   if (parts.core.label !== null) throw invalidType(name, 'a socket whose messages are only frames', value)
-  checkNoMetadataFrames(name, value)
   return parts
 }
 
@@ -176,7 +175,8 @@ function captureOf(options: unknown, ...ends: Socket[]): Socket | null {
   throw invalidValue('options.capture', `must not be a ${typeNames[capture.type]}`)
 }
 
-function requireEndpoint(name: string, { core }: Internals): void {
+function requireEndpoint(name: string, { core, receiver }: Internals): void {
+  checkNoMetadataFrames(name, receiver)
   if (!core.closed && C.zsock_last_endpoint(core.pointer)) return
   throw new CzmqError('EINVAL', `EINVAL: the ${name} socket must be bound or connected`, { errno: 22 })
 }

@@ -92,21 +92,23 @@ const overloaded = (title: string, unit: string, figure: (outcome: Outcome) => n
   },
 })
 
+const sequential: Measurement = {
+  title: 'one call after the other, median',
+  unit: 'calls/s',
+  count: 10_000,
+  transport: 'tcp',
+  async run(contestant, address, count) {
+    const client = await contestant.connect(address)
+    const time = await typicalSeconds((index) => client.add(index, 1), count)
+    await client.close()
+    return time
+  },
+}
+
 /** By name. */
 export const measurements: Record<string, Measurement> = {
-  sequential: {
-    title: 'one call after the other, median',
-    unit: 'calls/s',
-    count: 10_000,
-    transport: 'tcp',
-    sleeps: true,
-    async run(contestant, address, count) {
-      const client = await contestant.connect(address)
-      const time = await typicalSeconds((index) => client.add(index, 1), count)
-      await client.close()
-      return time
-    },
-  },
+  sequential: { ...sequential, sleeps: true },
+  'sequential-idle': { ...sequential, title: `${sequential.title}, idle cores` },
   'in-flight': {
     title: `${IN_FLIGHT} calls in flight`,
     unit: 'calls/s',

@@ -2,12 +2,12 @@ import { monotonicTime, setImmediate } from '../common/timers.ts'
 
 /** The largest value of an option `spin`, in microseconds. */
 export const MAX_SPIN_MICROSECONDS = 10_000
-/** A wait that ends in time earns 1, and one that does not costs 2. Without credit, spinning pauses. */
-const MAX_CREDIT = 8
-/** A pause lasts this many times as long as the last wait has spun. The factor doubles until the credit is full again. */
-const [FIRST_FACTOR, MAX_FACTOR] = [32, 1024]
-/** In milliseconds. */
-const MAX_PAUSE_MS = 1000
+/** The credit at first and after a pause, in limits. Several attempts are needed, because the peer may be pausing, too. */
+const ATTEMPTS = 3
+/** Milliseconds of credit that can be saved in addition, so that losing a time slice now and then causes no pause. */
+const MAX_SAVED_MS = 10
+/** A pause lasts this many times as long as the wait that began it, and at most so many milliseconds. */
+const [PAUSE_FACTOR, MAX_PAUSE_MS] = [32, 1000]
 /** If yielding takes this many milliseconds, another thread has got a whole time slice, and sleeping is quicker. */
 const SLOW_YIELD_MS = 0.5
 
@@ -21,7 +21,7 @@ export interface SpinTarget {
 
 /** A wait for one message; times are in milliseconds. */
 interface Wait {
-  readonly deadline: number
+  readonly start: number
   spun: number
 }
 
@@ -31,52 +31,55 @@ interface Wait {
  *
  * It spins in an immediate. So the program's own code has run before, and the event loop iterates between two
  * waits. Without yielding, it would take the core from the thread that delivers the message.
+ *
+ * A wait that ends in time earns a third of the limit as credit. Any other costs the limit, or the time that it has
+ * lost if that is more. Without credit, spinning pauses.
  */
 export class Spinner {
-  /** In microseconds. */
-  readonly limit: number
+  /** In milliseconds. */
+  readonly #limit: number
   readonly #target: SpinTarget
   #wait: Wait | null = null
-  #credit = MAX_CREDIT
-  #factor = FIRST_FACTOR
-  #pausedUntil = 0
+  #credit: number
+  /** `since` is the start of the wait that began the pause. */
+  #pause = { since: 0, until: 0 }
   #isScheduled = false
 
-  constructor(limit: number, target: SpinTarget) {
-    this.limit = limit
+  constructor(microseconds: number, target: SpinTarget) {
+    this.#limit = microseconds / 1000
     this.#target = target
+    this.#credit = ATTEMPTS * this.#limit
   }
 
   /** Begins a wait, unless one is under way or spinning is paused. */
   begin(): void {
     if (this.#wait) return
-    const now = monotonicTime()
-    if (now < this.#pausedUntil) return
-    this.#wait = { deadline: now + this.limit / 1000, spun: 0 }
+    const start = monotonicTime()
+    if (start < this.#pause.until) return
+    this.#wait = { start, spun: 0 }
     this.#schedule()
   }
 
   /** Ends the wait, because a message has arrived. */
   onMessage(): void {
-    const wait = this.#wait
-    if (!wait) return
-    if (monotonicTime() < wait.deadline) this.#hit()
-    else this.#miss(wait, 2)
+    const [wait, now] = [this.#wait, monotonicTime()]
+    if (wait && now < wait.start + this.#limit) this.#recordHit()
+    else if (wait) this.#recordMiss(wait)
+    const pause = this.#pause
+    pause.until = Math.min(pause.until, now + PAUSE_FACTOR * (now - pause.since))
   }
 
-  #hit(): void {
+  #recordHit(): void {
     this.#wait = null
-    this.#credit = Math.min(this.#credit + 1, MAX_CREDIT)
-    if (this.#credit === MAX_CREDIT) this.#factor = FIRST_FACTOR
+    this.#credit = Math.min(this.#credit + this.#limit / 3, ATTEMPTS * this.#limit + MAX_SAVED_MS)
   }
 
-  #miss({ spun }: Wait, cost: number): void {
+  #recordMiss({ start, spun }: Wait): void {
     this.#wait = null
-    if (spun === 0) return
-    this.#credit = Math.max(this.#credit - cost, 0)
-    if (this.#credit > 0) return
-    this.#pausedUntil = monotonicTime() + Math.min(spun * this.#factor, MAX_PAUSE_MS)
-    this.#factor = Math.min(2 * this.#factor, MAX_FACTOR)
+    if (spun > 0) this.#credit -= Math.max(spun, this.#limit)
+    if (this.#credit >= this.#limit / 2) return
+    this.#credit = ATTEMPTS * this.#limit
+    this.#pause = { since: start, until: monotonicTime() + MAX_PAUSE_MS }
   }
 
   #schedule(): void {
@@ -94,17 +97,17 @@ export class Spinner {
   #spin(wait: Wait): void {
     // First, so that the wait continues if `poll` throws
     this.#schedule()
-    for (let before = monotonicTime(); before < wait.deadline; ) {
+    for (let before = monotonicTime(); before < wait.start + this.#limit; ) {
       const isWaiting = this.#target.poll()
       if (this.#wait !== wait) return
       if (!isWaiting) break
       const hasYielded = this.#target.yieldCore()
       const now = monotonicTime()
       wait.spun += now - before
-      if (now - before > SLOW_YIELD_MS) this.#miss(wait, MAX_CREDIT)
+      if (now - before > SLOW_YIELD_MS) this.#recordMiss(wait)
       if (!hasYielded || this.#wait !== wait) return
       before = now
     }
-    this.#miss(wait, 2)
+    this.#recordMiss(wait)
   }
 }

@@ -64,15 +64,24 @@ describe('a spinner', () => {
     spinner.onMessage()
   })
 
-  it('pauses after four slow messages, and longer each time', async () => {
-    const spun = (await waits(50, 1000)).flatMap((time, index) => (time > 0 ? [index] : []))
-    assert.deepEqual(spun, [0, 1, 2, 3, 7, 14, 28])
+  it('pauses after three slow messages, for 32 times as long as they take', async () => {
+    const spun = (await waits(45, 1000)).flatMap((time, index) => (time > 0 ? [index] : []))
+    assert.deepEqual(spun.slice(0, 3), [0, 1, 2])
+    assert.ok(spun.length === 6 && Number(spun[3]) >= 35, String(spun))
+  })
+
+  it('does not pause for a lost time slice after many quick messages', async () => {
+    await waits(150, 21)
+    yieldTime = 3000
+    await wait(21)
+    yieldTime = 7
+    assert.equal(await wait(21), 21)
   })
 
   it('resumes after the pause, if messages are quick again', async () => {
     await waits(4, 1000)
     assert.deepEqual(await waits(2, 21), [0, 0])
-    now += 5000
+    now += 40_000
     assert.deepEqual(await waits(2, 21), [21, 21])
   })
 
@@ -90,10 +99,10 @@ describe('a spinner', () => {
     assert.equal(yields, before)
   })
 
-  it('pauses at once if yielding loses a time slice, even within its limit', async () => {
+  it('pauses if yielding loses time slices, even within its limit', async () => {
     spinner = new Spinner(10_000, { poll, yieldCore })
     yieldTime = 3000
-    assert.deepEqual(await waits(3, 21), [3000, 0, 0])
+    assert.deepEqual(await waits(5, 21), [3000, 3000, 3000, 0, 0])
   })
 
   it('makes way for events of the loop, and then continues', async () => {

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { mock } from 'node:test'
+import { ioBackend } from '../../src/event-loop/index.ts'
 import { internals } from '../../src/sockets/base/socket.ts'
 import * as classes from '../../src/sockets/classes/index.ts'
 import { runCode } from '../helpers/child.ts'
@@ -41,16 +43,21 @@ describe('the option spin', () => {
       await serving
     })
 
-  it('looks for the message again and again', async () => {
-    const socket = open(new Pull({ spin: 10_000 }))
-    const { core } = internals(socket)
-    // A busy machine may take the whole time away from one wait
-    for (let uses = 0; uses < 20; ) {
-      socket.spin = 10_000
-      const before = core.useCount
-      assert.equal(await codeOf(socket.receive({ timeout: 10 })), 'EAGAIN')
-      uses = core.useCount - before
-    }
+  it('looks for the message until the time is over', async () => {
+    // Only yielding advances the clock, so that a busy machine changes nothing
+    let now = process.uptime()
+    mock.method(process, 'uptime', () => now)
+    const yieldCore = mock.method(ioBackend(), 'yieldCore', () => {
+      now += 30e-6
+      return true
+    })
+    const socket = open(new Pull({ spin: 200 }))
+    const receiving = codeOf(socket.receive())
+    await turn()
+    mock.restoreAll()
+    assert.equal(yieldCore.mock.callCount(), 7)
+    socket.close()
+    await receiving
   })
 
   it('ends when the call is aborted, or the socket is closed', async () => {

@@ -28,6 +28,7 @@ export class Receiver extends Inbox {
   /** The default timeout in milliseconds; -1 means no limit. */
   timeout = -1
   #isDelivering = false
+  #spin = 0
   #spinner: Spinner | null = null
 
   constructor(core: Core) {
@@ -42,7 +43,7 @@ export class Receiver extends Inbox {
 
   /** How many microseconds a waiting call spins before the thread may sleep. */
   get spin(): number {
-    return this.#spinner?.limit ?? 0
+    return this.#spin
   }
 
   set spin(limit: number) {
@@ -50,6 +51,7 @@ export class Receiver extends Inbox {
       if (this.waiting) this.#core.onReady()
       return this.waiting
     }
+    this.#spin = limit
     this.#spinner = limit > 0 ? new Spinner(limit, { poll, yieldCore: this.#core.backend.yieldCore }) : null
   }
 

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { AsyncLocalStorage } from 'node:async_hooks'
+import { mock } from 'node:test'
 import { Certificate } from 'czmq'
 import { opened } from '../helpers/opened.ts'
 import { TRANSPORTS } from '../helpers/transports.ts'
@@ -11,6 +12,7 @@ interface Service {
 
 describe('the option spin', () => {
   const { context, daemon } = opened()
+  afterEach(() => mock.restoreAll())
   const certificate = Certificate.generate()
   const cases = [
     ...TRANSPORTS.map((each) => ({ ...each, key: '' })),
@@ -31,6 +33,22 @@ describe('the option spin', () => {
         assert.equal(await tenants.run('caller', () => proxy.tenant()), null)
       }
     })
+
+  for (const { name, options } of TRANSPORTS)
+    for (const end of ['daemon', 'context'] as const)
+      it(`reaches the sockets of a ${end} (${name})`, async () => {
+        const spinners: unknown[] = []
+        const { uptime } = process
+        mock.method(process, 'uptime', () => {
+          if (new Error().stack?.includes('Spinner')) spinners.push(end)
+          return uptime()
+        })
+        const service = await daemon({ ...options, spin: end === 'daemon' ? 200 : 0 })
+        service.provide('test.spin', { add: (a: number, b: number) => a + b })
+        const client = context({ ...options, spin: end === 'context' ? 200 : 0 })
+        await client.connect<Service>(service.address, 'test.spin').add(1, 2)
+        assert.notEqual(spinners.length, 0)
+      })
 
   it('is a whole number up to 10000', async () => {
     const message = /'spin' must be a whole number of microseconds from 0 to 10000/

@@ -23,7 +23,7 @@ const classes = [
 
 /** The rows of the page: an option, the classes that have it if not all do, its name in C. */
 const rows = [
-  ...pageText('options.md').matchAll(/^\| `(\w+)` \| (?:(`(?!ZMQ_)[^|]*`) \| )?`(ZMQ_\w+)`/gm),
+  ...pageText('options.md').matchAll(/^\| `(\w+)` \| (?:(`(?!ZMQ_)[^|]*`) \| )?(?:`ZMQ_\w+`|none \|)/gm),
 ].map(([, name = '', on]) => ({ name, on: on?.match(/\w+/g) ?? null }))
 
 function propertiesOf({ prototype }: { prototype: object }): Map<string, PropertyDescriptor> {

@@ -63,6 +63,7 @@ export class NumberedTable<Item extends Numbered> {
 
   /** All items as they are now. */
   items(): Item[] {
+    if (this.#size === 0) return []
     const items = this.#places.filter((each) => each !== undefined)
     return this.#others.size > 0 ? [...items, ...this.#others.values()] : items
   }

@@ -88,7 +88,8 @@ export async function startPasswordServer(options: PasswordOptions = {}): Promis
       for (const socket of sockets) socket.destroy()
     },
     left: async () => {
-      await Promise.all([...sockets].map((socket) => once(socket, 'close')))
+      // Not `once`, which rejects if the shell writes to a client that has left
+      await Promise.all([...sockets].map((socket) => new Promise((resolve) => socket.once('close', resolve))))
     },
     stop: async () => {
       for (const socket of sockets) socket.destroy()

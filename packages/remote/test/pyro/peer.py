@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import ast
-import collections
+import collections  # noqa: F401 - for the expressions that tests send
 import datetime
 import decimal
 import json
@@ -21,7 +21,15 @@ import Pyro5.errors as errors
 import Pyro5.nameserver
 import serpent
 
-events: collections.defaultdict[str, threading.Event] = collections.defaultdict(threading.Event)
+
+class Events(dict[str, threading.Event]):
+    """Creates events on first use. With a defaultdict, two threads could each get their own."""
+
+    def __missing__(self, name: str) -> threading.Event:
+        return self.setdefault(name, threading.Event())
+
+
+events = Events()
 notes: list[Any] = []
 
 

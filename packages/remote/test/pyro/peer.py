@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import ast
-import collections  # noqa: F401 - for the expressions that tests send
+import collections
 import datetime
 import decimal
 import json
@@ -152,7 +152,10 @@ def run(code: str, own: dict[str, Any] | None = None) -> Any:
 
 names = {
     **globals(),
-    **{each.__name__: each for each in (datetime, decimal, errors, math, os, random, serpent, uuid)},
+    **{
+        each.__name__: each
+        for each in (collections, datetime, decimal, errors, math, os, random, serpent, uuid)
+    },
 }
 for line in sys.stdin:
     try:

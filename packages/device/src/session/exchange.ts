@@ -92,15 +92,23 @@ export class Exchange {
   }
 
   #find(line: string): Finding<End> | null {
-    const { shell, prompts, newPrompt, dialogue } = this.#parts
+    const { shell, prompts, newPrompt } = this.#parts
     const state = shell.read(line)
-    if (state !== null) return { value: { shell: state }, quiet: dialogue.isAnswered ? RENEWED : 0 }
+    if (state !== null) return { value: { shell: state }, quiet: this.#quietAfterShellPrompt() }
     if (line.trim() === '') return null
     if (this.#isRetyped(line)) return { value: 'retyped', quiet: UNSURE }
     if (newPrompt === 'soon') return { value: 'new', quiet: endsLikePrompt(line) ? RENEWED : UNLIKELY }
     const found = prompts.find(line, this.#typed, LEAVING.test(this.#typed))
     if (found !== null) return { value: found, quiet: found.quiet }
     return newPrompt === 'late' && endsLikePrompt(line) ? { value: 'new', quiet: UNSURE } : null
+  }
+
+  /** After a syntax error, fish shows its prompt with the previous exit status, and only then the refused line. */
+  #quietAfterShellPrompt(): number {
+    const { terminal, dialogue, echoing } = this.#parts
+    const isFish = echoing === 'first line'
+    if (isFish && terminal.screen.last(10).some((line) => line.startsWith('fish: '))) return UNSURE
+    return dialogue.isAnswered ? RENEWED : 0
   }
 
   #isRetyped(line: string): boolean {

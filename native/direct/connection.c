@@ -104,10 +104,8 @@ connection_write (direct_t *self, struct iovec *parts, size_t count)
         s_write_now (self, parts, count);
         return false;
     }
-    //  The first message of a connection is a greeting of the program, which a request or a reply usually follows at once
-    bool is_first = self->sent + self->output.size <= self->settings.opening_size;
     s_enqueue (self, parts, count, 0);
-    if (self->output.size < BURST_SIZE && (is_first || uv_hrtime () - self->flushed_at < BURST_TIME)) {
+    if (self->output.size < BURST_SIZE && uv_hrtime () - self->flushed_at < BURST_TIME) {
         wakeup_flush_soon ();
         return true;
     }

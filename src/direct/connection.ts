@@ -80,6 +80,8 @@ export class Connection {
   #waited = 0
   #willFlush = false
   #willReceive = false
+  /** Messages that the listeners send are flushed when they have returned, which costs less than a tick. */
+  #isReceiving = false
   #closed = false
 
   /** Takes the socket. Call {@link start} in the same event loop iteration. */
@@ -130,6 +132,17 @@ export class Connection {
   /** Reads what has arrived, and calls the listeners. */
   receive(): void {
     if (this.#closed || this.#willReceive) return
+    const wasReceiving = this.#isReceiving
+    this.#isReceiving = true
+    try {
+      this.#receive()
+    } finally {
+      this.#isReceiving = wasReceiving
+      this.#flush()
+    }
+  }
+
+  #receive(): void {
     const before = this.#bytes
     try {
       if (this.#readBatch()) this.#receiveSoon()
@@ -229,12 +242,13 @@ export class Connection {
   }
 
   #flushSoon(): void {
-    if (this.#willFlush) return
+    if (!this.#willFlush && !this.#isReceiving) process.nextTick(() => this.#flush())
     this.#willFlush = true
-    process.nextTick(() => {
-      this.#willFlush = false
-      if (!this.#closed) this.#native.flush(this.#socket)
-    })
+  }
+
+  #flush(): void {
+    if (this.#willFlush && !this.#closed) this.#native.flush(this.#socket)
+    this.#willFlush = false
   }
 
   /** A marker behind everything that was sent so far; it is passed when the system has taken that. The connection must be open. */

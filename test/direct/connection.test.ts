@@ -5,7 +5,7 @@ import { constants } from 'node:os'
 import { isOfOnePeer } from '../../src/direct/listener.ts'
 import { encodeParts } from '../../src/direct/zmtp/encoder.ts'
 import { DEALER } from '../../src/direct/zmtp/handshake.ts'
-import { type DirectOptions, isAvailable, listen } from '../../src/direct.ts'
+import { type Connection, type DirectOptions, isAvailable, listen } from '../../src/direct.ts'
 import { bytesOf } from '../helpers/zmtp.ts'
 
 const OPTIONS: DirectOptions = {
@@ -30,7 +30,7 @@ suite('a direct connection', () => {
   /** A listener, and a function that connects to it with `node:net`. */
   function serve(
     options: Partial<DirectOptions>,
-    received: (text: string, waited: number) => void = () => undefined,
+    received: (text: string, waited: number, connection: Connection) => void = () => undefined,
   ) {
     const listener = listen({ kind: 'ipv4', host: '127.0.0.1', port: 0 }, { ...OPTIONS, ...options })
     closables.push(listener)
@@ -39,7 +39,7 @@ suite('a direct connection', () => {
       connection.start({
         ready: () => undefined,
         received: (messages, waited) => {
-          for (const each of messages) received(String(each), waited)
+          for (const each of messages) received(String(each), waited, connection)
         },
         ended: () => undefined,
       })
@@ -56,6 +56,20 @@ suite('a direct connection', () => {
       return peer
     }
   }
+
+  it('has sent all replies of its listener when the read is over', async () => {
+    const isSent = await new Promise<boolean>((resolve, reject) => {
+      const connect = serve({}, (_text, _waited, connection) => {
+        let marker = connection.mark()
+        // Before any tick that sending could schedule
+        process.nextTick(() => resolve(marker.isPassed))
+        for (const each of ['one', 'two', 'three']) connection.send([each])
+        marker = connection.mark()
+      })
+      connect(Buffer.concat([DEALER.opening, ...encodeParts(['request'], 3)])).catch(reject)
+    })
+    assert.equal(isSent, true)
+  })
 
   it('ends unless the peer finishes its handshake in time, or sends a valid message of ZMTP 1.0', async () => {
     const connect = serve({ handshakeTimeout: 200 })

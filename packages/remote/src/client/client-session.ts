@@ -35,13 +35,13 @@ const newSessionId = (): string => randomUUID().replaceAll('-', '')
 
 /** A client's session with one daemon. It restores its connection when that breaks. Once it has ended, it is not used again. */
 export class ClientSession {
-  readonly link: Link
   /** Whether anything was sent. */
   hasBegun = false
   readonly #options: ChannelOptions
   readonly #owner: SessionOwner
   readonly #connector: Connector
   readonly #wait: ConnectionWait
+  #link: Link | undefined
   /** Made here, so that a session can be resumed even when the daemon's welcome was lost. */
   #id = newSessionId()
   #boot: string | null = null
@@ -55,8 +55,6 @@ export class ClientSession {
   constructor(options: ChannelOptions, owner: SessionOwner) {
     this.#options = options
     this.#owner = owner
-    this.link = clientLink(options, (frames) => this.#isUsable && this.#connector.send(frames))
-    this.link.calls.reason = () => this.#connector.reason
     this.#connector = new Connector(options, {
       ready: (isProven) => this.#hello(isProven),
       received: (frames) => this.#receive(frames),
@@ -65,12 +63,20 @@ export class ClientSession {
       refused: (error) => this.#refuse(error as RemoteError),
     })
     this.#wait = new ConnectionWait({
-      calls: this.link.calls,
+      calls: () => this.link.calls,
       connectTimeout: options.connectTimeout,
       error: () => this.#unreachable(),
       failing: () => owner.failing(),
       idle: () => this.#boot === null && this.end(),
     })
+  }
+
+  /** Made when it is first needed, which is while the daemon accepts the connection. */
+  get link(): Link {
+    if (this.#link) return this.#link
+    this.#link = clientLink(this.#options, (frames) => this.#isUsable && this.#connector.send(frames))
+    this.#link.calls.reason = () => this.#connector.reason
+    return this.#link
   }
 
   /** Whether calls are sent at once. */
@@ -90,13 +96,14 @@ export class ClientSession {
 
   /** A call needs a connection. Throws if no socket can be opened. */
   connect(): void {
-    this.#wait.begin()
     try {
       if (!this.#connector.isActive) this.#connector.start()
     } catch (error) {
       this.end()
       throw error
     }
+    // Inside the process, a connection is usable at once
+    if (!this.#isUsable) this.#wait.begin()
   }
 
   /** A daemon has probably started at the address: connects now, and not after the pause. */

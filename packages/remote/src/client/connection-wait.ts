@@ -9,7 +9,7 @@ const SOON = 1000
 
 /** What a {@link ConnectionWait} needs of its session. */
 interface WaitOptions {
-  calls: PendingCalls
+  calls(): PendingCalls
   connectTimeout: number
   /** The error for a call that has waited in vain. */
   error(): RemoteError
@@ -49,11 +49,12 @@ export class ConnectionWait {
   failed(): void {
     this.#hasFailed = true
     this.#options.failing()
-    this.#options.calls.giveUpHurried(this.#options.error)
+    this.#options.calls().giveUpHurried(this.#options.error)
   }
 
   #check(): void {
-    const { calls, connectTimeout, error, idle } = this.#options
+    const { connectTimeout, error, idle } = this.#options
+    const calls = this.#options.calls()
     const now = performance.now()
     const since = this.#since ?? now
     this.#timer = this.#schedule()

@@ -128,12 +128,13 @@ export function unpack(body: Buffer[]): Packet {
   const attachments = body.length > 2 ? body.slice(2) : []
   if (attachments.length > MOST_ATTACHMENTS)
     throw new TooLarge(`More than ${MOST_ATTACHMENTS} attachments in one message`)
-  return { command, header: parseHeader(body[1]), attachments }
+  // HELLO is too rare for V8 to optimise our reader, and its session id would displace a known string
+  return { command, header: parseHeader(body[1], command === 'HELLO' ? 0 : SMALL), attachments }
 }
 
 /** @throws {@link BadRequest} for what is no JSON object in UTF-8. */
-export function parseHeader(json: Buffer | undefined): Header {
-  const header = parseJson(json, 'header')
+export function parseHeader(json: Buffer | undefined, small: number = SMALL): Header {
+  const header = parseJson(json, 'header', small)
   if (typeof header !== 'object' || header === null || Array.isArray(header))
     throw new BadRequest('The header is not a JSON object')
   return header as Header
@@ -148,12 +149,15 @@ export function headerOrEmpty(json: Buffer | undefined): Header {
   }
 }
 
-/** @throws {@link BadRequest} for what is no JSON in UTF-8, {@link TooLarge}; `what` is its name in the message. */
-export function parseJson(json: Buffer | undefined, what: string): unknown {
+/**
+ * @param small - Up to this many bytes are read by {@link readSmallJson}.
+ * @throws {@link BadRequest} for what is no JSON in UTF-8, {@link TooLarge}; `what` is its name in the message.
+ */
+export function parseJson(json: Buffer | undefined, what: string, small: number = SMALL): unknown {
   if (json === undefined) throw new BadRequest(`A ${what} is missing`)
   if (json.length > LARGEST_HEADER) throw new TooLarge(`The ${what} has more than ${LARGEST_HEADER} bytes`)
-  const small = json.length <= SMALL ? readSmallJson(json) : undefined
-  if (small !== undefined) return small
+  const value = json.length <= small ? readSmallJson(json) : undefined
+  if (value !== undefined) return value
   try {
     return JSON.parse(textOf(json))
   } catch (cause) {

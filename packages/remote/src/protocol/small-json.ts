@@ -4,8 +4,8 @@
  * Tests compare its results with those of `JSON.parse`.
  */
 
-/** Longer JSON is for `JSON.parse`. */
-export const SMALL = 256
+/** With more bytes than this, `JSON.parse` is faster. */
+export const SMALL = 128
 
 const MINUS = 0x2d
 const ZERO = 0x30

@@ -30,7 +30,7 @@ export function connect(
   greeting: 'eager' | 'stepwise',
 ): Connection {
   const reactor = requireReactor()
-  const settings = { ...options, awaited: greeting === 'eager' ? 0 : VERSION_SIZE + 1 }
+  const settings = settingsOf(options, greeting === 'eager' ? 0 : VERSION_SIZE + 1)
   const socket = reactor.native.connect(
     reactor.notifier,
     endpoint.host,
@@ -48,7 +48,7 @@ export function connect(
  */
 export function listen(endpoint: Endpoint, options: DirectOptions): Listener {
   const reactor = requireReactor()
-  const settings = { ...options, awaited: VERSION_SIZE }
+  const settings = settingsOf(options, VERSION_SIZE)
   const opened = reactor.native.listen(
     reactor.notifier,
     endpoint.host,
@@ -59,6 +59,11 @@ export function listen(endpoint: Endpoint, options: DirectOptions): Listener {
   const socket = checked(opened, 'bind', endpoint)
   const address = formatEndpoint({ ...endpoint, port: reactor.native.port(socket) })
   return new Listener(reactor, socket, address, options)
+}
+
+function settingsOf(options: DirectOptions, awaited: number): Settings {
+  const { heartbeatInterval, heartbeatTimeout, heartbeatTimeToLive, linger } = options
+  return { heartbeatInterval, heartbeatTimeout, heartbeatTimeToLive, linger, awaited }
 }
 
 function requireReactor(): Reactor {

@@ -124,12 +124,12 @@ let found: Reactor | null = null
 
 /** Null without the addon, on other systems than Linux, and while the system refuses the thread or its descriptors. */
 export function findReactor(): Reactor | null {
-  if (process.platform !== 'linux' || process.env.CZMQ_EVENT_LOOP === 'poll') return null
   found ??= openReactor()
   return found
 }
 
 function openReactor(): Reactor | null {
+  if (process.platform !== 'linux' || process.env.CZMQ_EVENT_LOOP === 'poll') return null
   const path = library.addon?.path
   if (path === undefined) return null
   // Bundlers and test runners replace an imported createRequire

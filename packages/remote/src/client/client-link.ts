@@ -9,7 +9,7 @@ import type { ChannelOptions } from './channel-options.ts'
 import { stubFor } from './stubs.ts'
 
 /** A client answers only calls of what it has sent by reference. */
-const HOST: Omit<Host, 'stacks'> = {
+const HOST: Host = {
   invoke: () => {
     throw new AccessDenied('A client provides no interfaces')
   },
@@ -18,15 +18,17 @@ const HOST: Omit<Host, 'stacks'> = {
   traits: () => ({ oneway: false, idempotent: false }),
   maxInFlight: 16_384,
   draining: new Draining(),
+  stacks: true,
 }
+/** As at a daemon, other machines see no paths and no code. */
+const HOST_WITHOUT_STACKS: Host = { ...HOST, stacks: false }
 
 /** A client's end of a session. */
 export function clientLink({ key, token, introductions, endpoint }: ChannelOptions, send: Send): Link {
   const where = scopeOf([endpoint])
   return new Link({
     send,
-    // As at a daemon, other machines see no paths and no code
-    host: { ...HOST, stacks: where !== 'anywhere' },
+    host: where === 'anywhere' ? HOST_WITHOUT_STACKS : HOST,
     caller: { key: key ?? null, token: null, address: null },
     stub: stubFor,
     token,

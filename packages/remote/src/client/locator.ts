@@ -31,7 +31,7 @@ function inOrder(records: readonly NameRecord[], key: string): NameRecord[] {
 /** Finds services by their names, at certain nameservers. */
 export class Locator {
   readonly nameservers: Nameservers
-  readonly #seed = randomUUID()
+  #seed: string | undefined
   readonly #channelOf: (record: NameRecord) => Promise<Channel | undefined>
 
   constructor(nameservers: Nameservers, channelOf: (record: NameRecord) => Promise<Channel | undefined>) {
@@ -65,6 +65,7 @@ export class Locator {
    * and the same as long as they are there. Calls with the same key go to the same service, whoever makes them.
    */
   async #someOf(records: readonly NameRecord[], balance: Balance | undefined): Promise<Channel[]> {
+    this.#seed ??= randomUUID()
     const key = typeof balance === 'object' ? balance.sticky : this.#seed
     const left = records.length > MOST_CALLED ? inOrder(records, key) : [...records]
     // Several services can have the same address

@@ -26,9 +26,21 @@ const INSPECT = Symbol.for('nodejs.util.inspect.custom')
 
 const textOf = (route: Route): string => `Remote { ${route.label} }`
 
-/** The target of a proxy. Node inspects the target, and does not ask the proxy. */
+const routesOfTargets = new WeakMap<object, Route>()
+
+/** Node finds this method at the target, without asking the proxy. `this` is the proxy, or with `showProxy` the target. */
+const TARGET_PROTOTYPE = {
+  __proto__: null,
+  [INSPECT](this: { toString(): string }): string {
+    const route = routesOfTargets.get(this)
+    return route ? textOf(route) : String(this)
+  },
+}
+
 function targetFor(route: Route): object {
-  return Object.create({ __proto__: null, [INSPECT]: () => textOf(route) }) as object
+  const target = Object.create(TARGET_PROTOTYPE) as object
+  routesOfTargets.set(target, route)
+  return target
 }
 
 /** The members by which JavaScript converts any value. They make no call. */

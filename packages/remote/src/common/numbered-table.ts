@@ -4,7 +4,7 @@ export interface Numbered {
 }
 
 /** Places at first: a power of two. */
-const ROOM = 64
+const ROOM = 4
 /** More are given back when nothing is there any more. */
 const MUCH_ROOM = 4096
 

@@ -20,7 +20,7 @@ import {
 } from '../protocol/messages.ts'
 import type { Host } from '../session/incoming-call.ts'
 import { requestedInterval } from '../transport/heartbeat.ts'
-import { scopeOf } from '../transport/network-scope.ts'
+import { type NetworkScope, scopeOf } from '../transport/network-scope.ts'
 import type { Incoming, Received, ServerSocket } from '../transport/server-socket.ts'
 import { Admission } from './admission.ts'
 import { Backlog } from './backlog.ts'
@@ -58,6 +58,8 @@ export class Reception {
   readonly #options: ReceptionOptions
   readonly #socket: ServerSocket
   readonly #provider: Provider
+  /** Where clients may be. */
+  readonly #where: NetworkScope
   readonly #sessions: SessionTable
   readonly #sessions10 = new SessionTable10()
   readonly #calls10: ZeroJson10Calls
@@ -73,6 +75,7 @@ export class Reception {
     this.#options = options
     this.#socket = options.socket
     this.#provider = options.provider
+    this.#where = scopeOf(options.socket.places)
     const { handshake, stacks, maxInFlight } = options
     this.#admission = handshake ? new Admission(handshake, stacks !== false, maxInFlight) : null
     this.#sessions = new SessionTable(options.linger, (session) => this.#probe(session))
@@ -222,13 +225,16 @@ export class Reception {
       return
     }
     const session = resumed ?? this.#newSession(header.session_id, address, key)
-    const about = { code: 0, session_id: session.id, boot, service, resumed: resumed !== undefined }
     const { draining } = this.shutdown
     const answer = {
-      ...about,
+      code: 0,
+      session_id: session.id,
+      boot,
+      service,
+      resumed: resumed !== undefined,
       meta: this.#provider.meta(),
       smallParts: true,
-      ...(draining.begun && { draining: true }),
+      draining: draining.begun ? true : undefined,
     }
     session.moves = header.moves === true
     session.pings.interval = requestedInterval(header.heartbeat)
@@ -255,7 +261,7 @@ export class Reception {
       host: this.#hostFor(made),
       caller: { key, token: null, address: this.#socket.peerOf(address) },
       stub: listenerFor,
-      where: scopeOf(this.#socket.places),
+      where: this.#where,
       reach: this.#socket.whereIs(address),
       introductions: this.#options.introductions,
       largest: this.#options.maxMessageSize,

@@ -1,5 +1,5 @@
 import { type Frame, sizeOf } from '../protocol/messages.ts'
-import type { FlushMarker } from '../transport/server-socket.ts'
+import { type FlushMarker, keyOf } from '../transport/server-socket.ts'
 
 /** What one connection has a daemon do. Who sends can make up what return addresses are behind it, but not its own. */
 export class Load {
@@ -116,11 +116,11 @@ export class SessionlessOutput {
 
 /** The loads of all connections of a daemon. */
 export class Loads {
-  readonly #byId = new Map<string, Load>()
+  readonly #byId = new Map<string | number, Load>()
 
   /** That of the connection by which somebody with this return address is reached. */
   of([first]: readonly Buffer[]): Load {
-    const id = first?.toString('latin1') ?? ''
+    const id = first ? keyOf(first) : ''
     const known = this.#byId.get(id)
     if (known) return known
     const made = new Load()

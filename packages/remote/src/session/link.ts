@@ -86,16 +86,12 @@ export class Link implements ReferencePort {
   readonly calls: PendingCalls
   /** Attachments of a message that is to come. */
   readonly parts: FragmentReceiver
+  readonly #options: LinkOptions
   readonly #send: Send
   readonly #dispatcher: Dispatcher
   readonly #outgoing: FragmentSender
   readonly #window: SendWindow
-  readonly #host: Host
-  readonly #stub: LinkOptions['stub']
   readonly #writer: CallWriter
-  readonly #where: NetworkScope
-  readonly #reach: NetworkScope
-  readonly #introductions: ProxyFactory
   readonly #releases: Releases
   /** The number of our last DROP. */
   #lastDrop = 0
@@ -105,7 +101,8 @@ export class Link implements ReferencePort {
   #lastCast = 0
   #ended = false
 
-  constructor({ host, caller, stub, token, where, reach, introductions, ...options }: LinkOptions) {
+  constructor(options: LinkOptions) {
+    const { host, caller, token } = options
     this.#outgoing = new FragmentSender(
       options.send,
       (id) => this.calls.notDone(id),
@@ -117,13 +114,9 @@ export class Link implements ReferencePort {
       if (sent) this.#window.add(frames)
       return sent
     }
+    this.#options = options
     this.#send = send
     this.parts = new FragmentReceiver(options.largest, options.mostValues)
-    this.#host = host
-    this.#stub = stub
-    this.#where = where
-    this.#reach = reach
-    this.#introductions = introductions
     this.table = new ReferenceTable(this)
     this.calls = new PendingCalls(send, (id) => this.emit('CANCEL', { id }))
     this.#writer = new CallWriter({ table: this.table, calls: this.calls, store: this.store, token })
@@ -283,7 +276,7 @@ export class Link implements ReferencePort {
   }
 
   packFailure(header: Header, error: unknown): Frame[] {
-    return packFailure('END', header, error, { stacks: this.#host.stacks, references: this.table })
+    return packFailure('END', header, error, { stacks: this.#options.host.stacks, references: this.table })
   }
 
   drop(id: number, count: number): void {
@@ -291,15 +284,15 @@ export class Link implements ReferencePort {
   }
 
   stub(id: number, kind: 'function' | 'object'): object {
-    return this.#stub(this, id, kind)
+    return this.#options.stub(this, id, kind)
   }
 
   introduce(proxy: object): object | null {
-    return introductionOf(proxy, this.#where)
+    return introductionOf(proxy, this.#options.where)
   }
 
   introduced(introduction: Readonly<Record<string, unknown>>): object {
-    return this.#introductions.proxyFor(introduction, this.#reach)
+    return this.#options.introductions.proxyFor(introduction, this.#options.reach)
   }
 
   streamContext(): CallContext {
@@ -362,6 +355,7 @@ export class Link implements ReferencePort {
     this.running.end()
     this.table.end()
     this.#releases.clear()
+    if (this.store.resources.size === 0) return
     const resources = [...this.store.resources]
     this.store.resources.clear()
     void release(resources)

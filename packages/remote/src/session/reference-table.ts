@@ -65,9 +65,6 @@ export function keepScope(result: unknown, scope: Scope | undefined): void {
   if (scope && Object(result) === result) resultScopes.set(result as object, scope)
 }
 
-/** Ids are never those of another connection: who has an old one is told so. */
-const firstId = (): number => randomInt(2 ** 47)
-
 /** What one end of a connection has sent by reference, and what it has received. */
 export class ReferenceTable implements References {
   readonly outflows: Map<number, Outflow> = new Map()
@@ -87,11 +84,17 @@ export class ReferenceTable implements References {
   #lent: number[] | null = null
   #isCollecting = false
   #sent: SentReferences | undefined
-  #nextId = firstId()
+  #lastId: number | undefined
   #ended = false
 
   constructor(port: ReferencePort) {
     this.#port = port
+  }
+
+  /** Ids begin at a random number, so that an id of an earlier connection is refused. */
+  #newId(): number {
+    this.#lastId = (this.#lastId ?? randomInt(2 ** 47)) + 1
+    return this.#lastId
   }
 
   /** How many functions and objects the other side has references to. */
@@ -176,7 +179,7 @@ export class ReferenceTable implements References {
       entry.scope = this.#noteSent(known)
       return known
     }
-    const id = this.#nextId++
+    const id = this.#newId()
     this.#ids.set(value, id)
     this.#exported.set(id, { value, count: 1, scope: this.#noteSent(id) })
     this.#lent?.push(id)
@@ -204,7 +207,7 @@ export class ReferenceTable implements References {
   }
 
   #stream(iterator: AnyIterator): number {
-    const id = this.#nextId++
+    const id = this.#newId()
     const context = this.#port.streamContext()
     const scope = this.#noteSent(id)
     const all: OutflowEvents = {

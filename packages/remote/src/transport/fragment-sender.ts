@@ -146,9 +146,11 @@ export class FragmentSender {
 
   /** The connection is another one, or gone: what was not sent is lost with it. */
   reset(): false {
+    this.line.reset()
+    // No message was split since the last time that all parts were confirmed
+    if (this.#last.length === 0) return false
     const lost = [this.#message, ...this.#waiting.splice(0)]
     this.#large = null
-    this.line.reset()
     this.#forget()
     for (const each of lost) if (nameOf(each)?.startsWith('call')) this.#unsent(Number(idIn(each)))
     this.#settle()

@@ -57,6 +57,11 @@ export function commonScope(addresses: readonly string[]): NetworkScope | null {
   return others.length > 0 || where === 'anywhere' ? null : where
 }
 
+/** A routing id as the key of a map. Generated ids, which are a zero and four bytes, are faster as numbers. */
+export function keyOf(id: Buffer): string | number {
+  return id.length === 5 && id[0] === 0 ? id.readUInt32BE(1) : id.toString('latin1')
+}
+
 /** The socket of a daemon. */
 export abstract class ServerSocket {
   /** Where it listens, wherever clients are meant to come: with real ports. */

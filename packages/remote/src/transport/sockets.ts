@@ -46,7 +46,7 @@ export function createClientSocket(
 ): ClientSocket {
   const endpoint = directEndpoint(attempt.target, options)
   return endpoint
-    ? new DirectClientSocket({ ...attempt, endpoint }, options, events)
+    ? new DirectClientSocket({ target: attempt.target, isRetry: attempt.isRetry, endpoint }, options, events)
     : new LibzmqClientSocket(attempt, options, events)
 }
 

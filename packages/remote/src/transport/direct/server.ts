@@ -6,6 +6,7 @@ import { addressed, commandOf, type Frame } from '../../protocol/messages.ts'
 import { type Heartbeat, heartbeatOptions } from '../heartbeat.ts'
 import {
   type FlushMarker,
+  keyOf,
   LINGER,
   largestFrame,
   type Received,
@@ -226,8 +227,4 @@ function withSender(id: Buffer, frames: Buffer[]): Buffer[] {
   }
   frames.push(moved)
   return frames
-}
-
-function keyOf(id: Buffer): string | number {
-  return id.length === 5 && id[0] === 0 ? id.readUInt32BE(1) : id.toString('latin1')
 }

@@ -6,7 +6,7 @@ import { AUTHENTICATOR, type AuthenticatorApi } from '../services/authenticator.
 import type { NameChange, NameFilter, NameRecord, NameserverApi } from '../services/nameserver-api.ts'
 import { NAMESERVER } from '../services/nameserver-api.ts'
 import type { Route } from '../session/route.ts'
-import { checkNameservers, splitKey } from '../transport/curve.ts'
+import { splitKey } from '../transport/curve.ts'
 import { heartbeatOf } from '../transport/heartbeat.ts'
 import type { Transport } from '../transport/server-socket.ts'
 import { transportTo } from '../transport/sockets.ts'
@@ -25,9 +25,9 @@ import { InstanceGroup } from './instance-group.ts'
 import type { ClientHook, Instances } from './instances.ts'
 import { CONNECT_TIMEOUT, Introductions } from './introductions.ts'
 import { LazyRoute } from './lazy-route.ts'
-import { Locator } from './locator.ts'
+import type { Locator } from './locator.ts'
+import { LocatorTable } from './locator-table.ts'
 import { NameWatch } from './name-watch.ts'
-import { answers, Nameservers } from './nameservers.ts'
 import { Outbox } from './outbox.ts'
 import { makeProxy } from './proxy.ts'
 import type { Remote } from './remote-types.ts'
@@ -52,11 +52,7 @@ export class Context {
   readonly #legacy = new Set<ZeroJson10Route>()
   readonly #watches = new Set<NameWatch>()
   #hooks: ClientHook[] = []
-  #locator: Locator
-  /** Whether the nameservers belong to the context whose sibling this one is. */
-  #isSibling = false
-  /** Of other nameservers than the client's own. */
-  readonly #locators = new Map<string, Locator>()
+  readonly #locators: LocatorTable
   #closed = false
   #closing: Promise<void> | null = null
   readonly #outbox = new Outbox()
@@ -68,9 +64,8 @@ export class Context {
     const options = checkOptions('A context', given, CONTEXT_OPTIONS)
     this.#options = options
     this.#token = new ClientToken(options.delegate === true)
-    const { nameserver = [], certificate } = options
     this.#introductions = new Introductions(
-      certificate !== undefined,
+      options.certificate !== undefined,
       (reach) => new Context({ ...withoutNames(options), reach }),
     )
     this.#channels = new ChannelTable(options, {
@@ -78,7 +73,11 @@ export class Context {
       introductions: this.#introductions,
       checkOpen: () => this.#checkOpen(),
     })
-    this.#locator = this.#newLocator(typeof nameserver === 'string' ? [nameserver] : nameserver)
+    this.#locators = new LocatorTable(options, {
+      client: this,
+      channels: this.#channels,
+      newClient: (other) => new Context(other),
+    })
   }
 
   /**
@@ -89,35 +88,9 @@ export class Context {
     this.#checkOpen()
     const { nameserver: _, ...options } = this.#options
     const made = new Context({ ...options, ...changes })
-    made.#locator = new Locator(this.#locator.nameservers, (record) => made.#channels.ofRecord(record))
-    made.#isSibling = true
+    made.#locators.borrow(this.#locators.own.nameservers)
     made.#hooks = this.#hooks
     made.token = this.token
-    return made
-  }
-
-  #newLocator(addresses: readonly string[]): Locator {
-    const { timeout = 5000, discovery = {}, certificate } = this.#options
-    checkNameservers(addresses, certificate)
-    const nameservers = new Nameservers({
-      addresses,
-      connect: (address, elsewhere) => this.connect<NameserverApi>(address, NAMESERVER, { elsewhere }),
-      timeout,
-      isLost: (address) => this.#channels.isFailing(address),
-      discovery,
-      prove: (address, signal) => this.#prove(address, signal),
-    })
-    return new Locator(nameservers, (record) => this.#channels.ofRecord(record))
-  }
-
-  #locatorAt(addresses: readonly string[]): Locator {
-    if (addresses.length === 0) return this.#locator
-    const id = addresses.join()
-    const known = this.#locators.get(id)
-    if (known) return known
-    const made = this.#newLocator(addresses)
-    if (this.#locators.size >= MOST_LOCATORS) this.#locators.clear()
-    this.#locators.set(id, made)
     return made
   }
 
@@ -183,7 +156,7 @@ export class Context {
     const place = parseUri(uri)
     if ('address' in place) return this.connect<T>(place.address, place.interface)
     if (place.interface !== undefined) interfaceName(place.interface)
-    const locator = this.#locatorAt(place.nameservers)
+    const locator = this.#locators.at(place.nameservers)
     const route = new LazyRoute({ uri, outbox: this.#outbox }, async () => {
       const { name, of } = await locator.meaning(place)
       return this.#locate(locator, name, of)
@@ -206,7 +179,7 @@ export class Context {
     this.#checkOpen()
     const options = checkKnownOptions('locate()', given, LOCATE_OPTIONS)
     interfaceName(name)
-    const route = await this.#locate(this.#locator, name, options)
+    const route = await this.#locate(this.#locators.own, name, options)
     const { timeout = 5000 } = this.#options
     return makeProxy(route, { timeout, wants: options.wants }) as Remote<T>
   }
@@ -270,17 +243,17 @@ export class Context {
 
   /** The records of all services that provide an interface. */
   async lookup(name: string): Promise<NameRecord[]> {
-    return this.#locator.lookup(name)
+    return this.#locators.own.lookup(name)
   }
 
   /** The records of all services that match the filter, or of all services. */
   async list(filter?: NameFilter): Promise<NameRecord[]> {
-    return this.#locator.nameservers.ask((nameserver) => nameserver.list(filter))
+    return this.#locators.own.nameservers.ask((nameserver) => nameserver.list(filter))
   }
 
   /** The records of all services with all, or any, of these tags. */
   async yplookup(tags: { all?: readonly string[]; any?: readonly string[] }): Promise<NameRecord[]> {
-    return this.#locator.nameservers.ask((nameserver) => nameserver.yplookup(tags))
+    return this.#locators.own.nameservers.ask((nameserver) => nameserver.yplookup(tags))
   }
 
   /**
@@ -290,7 +263,7 @@ export class Context {
   watch(filter?: NameFilter, options: { signal?: AbortSignal } = {}): AsyncIterableIterator<NameChange> {
     const connect = (address: string): Remote<NameserverApi> => this.connect(address, NAMESERVER)
     const watch: NameWatch = new NameWatch({
-      nameservers: this.#locator.nameservers,
+      nameservers: this.#locators.own.nameservers,
       connect,
       filter,
       signal: options.signal,
@@ -305,25 +278,7 @@ export class Context {
     question: (nameserver: Remote<NameserverApi>, isLost: boolean) => PromiseLike<Result>,
     onlyHeard: boolean = false,
   ): Promise<PromiseSettledResult<Result>[]> {
-    return this.#locator.nameservers.all(question, onlyHeard)
-  }
-
-  /** Connects to who announces itself as a nameserver, with a connection that nobody else uses. */
-  async #prove(address: string, signal: AbortSignal): Promise<void> {
-    const { certificate, context } = this.#options
-    const own = new Context({
-      connectTimeout: 1000,
-      ...(certificate !== undefined && { certificate }),
-      ...(context && { context }),
-    })
-    const stop = (): void => void own.close()
-    signal.addEventListener('abort', stop, { once: true })
-    try {
-      await answers(() => own.connect<NameserverApi>(address, NAMESERVER))
-    } finally {
-      signal.removeEventListener('abort', stop)
-      await own.close()
-    }
+    return this.#locators.own.nameservers.all(question, onlyHeard)
   }
 
   /** The transport that connections to an address use. It depends on the address, the options and the platform. */
@@ -335,12 +290,12 @@ export class Context {
 
   /** The addresses of the nameservers, including discovered ones, in the order in which they are asked. */
   get nameservers(): readonly string[] {
-    return this.#locator.nameservers.places
+    return this.#locators.own.nameservers.places
   }
 
   /** The nameserver that is asked first. A discovered nameserver is available only after the first lookup. */
   nameserver(): Remote<NameserverApi> {
-    return this.connect<NameserverApi>(this.#locator.nameservers.first, NAMESERVER)
+    return this.connect<NameserverApi>(this.#locators.own.nameservers.first, NAMESERVER)
   }
 
   /**
@@ -359,8 +314,7 @@ export class Context {
     confirm()
     if (!this.#outbox.isEmpty) await this.#outbox.drain(this.#options.timeout ?? 5000, confirm)
     this.#closed = true
-    if (!this.#isSibling) this.#locator.nameservers.close()
-    for (const each of this.#locators.values()) each.nameservers.close()
+    this.#locators.close()
     for (const each of this.#watches) void each.return()
     this.#channels.close()
     for (const each of this.#legacy) each.close()
@@ -382,5 +336,3 @@ function withoutNames(options: ContextOptions): ContextOptions {
 
 /** So many milliseconds {@link Context.locate} waits for somebody to answer. */
 const PATIENCE = 5000
-/** The number of locators of other nameservers that are remembered. */
-const MOST_LOCATORS = 1000

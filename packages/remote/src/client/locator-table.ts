@@ -1,0 +1,105 @@
+import { NAMESERVER, type NameserverApi } from '../services/nameserver-api.ts'
+import { checkNameservers } from '../transport/curve.ts'
+import type { ChannelTable } from './channel-table.ts'
+import type { ConnectOptions, ContextOptions } from './context-options.ts'
+import { Locator } from './locator.ts'
+import { answers, Nameservers } from './nameservers.ts'
+import type { Remote } from './remote-types.ts'
+
+/** The number of locators of other nameservers that are remembered. */
+const MOST_OTHERS = 1000
+
+interface Client {
+  connect<T extends object>(address: string, name: string, options?: ConnectOptions): Remote<T>
+  close(): Promise<void>
+}
+
+/** What a {@link LocatorTable} needs of its context. */
+interface Owner {
+  client: Client
+  channels: ChannelTable
+  /** Makes another context. */
+  newClient(options: ContextOptions): Client
+}
+
+/** The locators of a context: one for its own nameservers, and one for each other list of them that a URI names. */
+export class LocatorTable {
+  #own: Locator
+  #isBorrowed = false
+  readonly #others = new Map<string, Locator>()
+  readonly #options: ContextOptions
+  readonly #owner: Owner
+
+  constructor(options: ContextOptions, owner: Owner) {
+    this.#options = options
+    this.#owner = owner
+    const { nameserver = [] } = options
+    this.#own = this.#create(typeof nameserver === 'string' ? [nameserver] : nameserver)
+  }
+
+  /** The locator for the context's own nameservers. */
+  get own(): Locator {
+    return this.#own
+  }
+
+  /** Looks up names over the connections of another context, which also closes them. */
+  borrow(nameservers: Nameservers): void {
+    this.#own = this.#locatorFor(nameservers)
+    this.#isBorrowed = true
+  }
+
+  /** The locator for these nameservers; the context's own for an empty list. */
+  at(addresses: readonly string[]): Locator {
+    if (addresses.length === 0) return this.#own
+    const id = addresses.join()
+    const known = this.#others.get(id)
+    if (known) return known
+    const made = this.#create(addresses)
+    if (this.#others.size >= MOST_OTHERS) this.#others.clear()
+    this.#others.set(id, made)
+    return made
+  }
+
+  /** Stops the discovery of nameservers. */
+  close(): void {
+    if (!this.#isBorrowed) this.#own.nameservers.close()
+    for (const each of this.#others.values()) each.nameservers.close()
+  }
+
+  #create(addresses: readonly string[]): Locator {
+    const { timeout = 5000, discovery = {}, certificate } = this.#options
+    const { client, channels } = this.#owner
+    checkNameservers(addresses, certificate)
+    const nameservers = new Nameservers({
+      addresses,
+      connect: (address, elsewhere) => client.connect<NameserverApi>(address, NAMESERVER, { elsewhere }),
+      timeout,
+      isLost: (address) => channels.isFailing(address),
+      discovery,
+      prove: (address, signal) => this.#prove(address, signal),
+    })
+    return this.#locatorFor(nameservers)
+  }
+
+  #locatorFor(nameservers: Nameservers): Locator {
+    return new Locator(nameservers, (record) => this.#owner.channels.ofRecord(record))
+  }
+
+  /** Checks that a nameserver that has announced itself replies, over a connection that nothing else uses. */
+  async #prove(address: string, signal: AbortSignal): Promise<void> {
+    const { certificate, context } = this.#options
+    const client = this.#owner.newClient({
+      connectTimeout: 1000,
+      ...(certificate !== undefined && { certificate }),
+      ...(context && { context }),
+    })
+    const stop = (): void => void client.close()
+    signal.addEventListener('abort', stop, { once: true })
+    try {
+      await answers(() => client.connect<NameserverApi>(address, NAMESERVER))
+    } finally {
+      signal.removeEventListener('abort', stop)
+      await client.close()
+    }
+  }
+}

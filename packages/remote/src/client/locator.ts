@@ -46,7 +46,7 @@ export class Locator {
 
   /** Ways to those who provide an interface: to all, or to some of many. Throws {@link ServiceNotFound}. */
   async find(name: string, options: LocateOptions): Promise<Found> {
-    const end = Date.now() + (options.lookupDelay ?? 0)
+    const end = performance.now() + (options.lookupDelay ?? 0)
     for (;;) {
       const providing = await this.lookup(name)
       const found = providing.filter((each) => matches(each, options))
@@ -55,8 +55,8 @@ export class Locator {
         const endpoints = new Set(records.flatMap((each) => each.address))
         return { channels: await this.#someOf(records, options.balance), endpoints }
       }
-      if (Date.now() >= end) throw await this.#notFound(name, providing.length > 0)
-      await new Promise((resolve) => setTimeout(resolve, Math.min(PAUSE, end - Date.now())))
+      if (performance.now() >= end) throw await this.#notFound(name, providing.length > 0)
+      await new Promise((resolve) => setTimeout(resolve, Math.min(PAUSE, end - performance.now())))
     }
   }
 

@@ -39,8 +39,6 @@ export interface ConnectorEvents extends Pick<ClientSocketEvents, 'ready' | 'rec
 
 /** Connects to an endpoint with either transport. In each round it looks up the name and tries each address; the first that is ready wins. */
 export class Connector {
-  /** Why the last attempt failed. */
-  reason: Error | undefined
   readonly #options: ClientSocketOptions
   readonly #events: ConnectorEvents
   /** With the times at which they began. */
@@ -52,6 +50,7 @@ export class Connector {
   #lookup: Promise<unknown> | null = null
   #timer: NodeJS.Timeout | undefined
   #failures = 0
+  #reason: Error | undefined
   #hasRoundReason = false
   /** The header of the connection's first message, until a message has arrived. */
   #greeting: Frame | null | undefined
@@ -60,6 +59,17 @@ export class Connector {
   constructor(options: ClientSocketOptions, events: ConnectorEvents) {
     this.#options = options
     this.#events = events
+  }
+
+  /** Why there is no connection: the failure of the last attempt, or a lookup that is still running. */
+  get reason(): Error | undefined {
+    return (
+      this.#reason ?? (this.#lookup ? new Error('the lookup of its host name has not finished') : undefined)
+    )
+  }
+
+  set reason(reason: Error | undefined) {
+    this.#reason = reason
   }
 
   /** Whether it is connected, or trying to connect. */
@@ -84,7 +94,7 @@ export class Connector {
   retry(reason: Error | undefined): void {
     this.stop()
     this.#isActive = true
-    this.reason = reason
+    this.#reason = reason
     this.#later(pauseAfter(++this.#failures), () => this.#beginRound())
   }
 
@@ -111,6 +121,7 @@ export class Connector {
     else this.#lookUp()
   }
 
+  /** A lookup cannot be cancelled, and takes a thread of Node's pool. So a slow one is awaited, and not repeated. */
   #lookUp(): void {
     const lookup: Promise<unknown> = resolve(this.#options.endpoint, this.#options.reach).then(
       (targets) => lookup === this.#lookup && this.#guarded(() => this.#try(targets)),
@@ -124,6 +135,7 @@ export class Connector {
   }
 
   #try([target = '', ...others]: readonly string[]): void {
+    this.#lookup = null
     this.#targets = others
     if (others.length > 0) this.#later(HEAD_START, () => this.#try(others))
     // In two steps: if this thread was busy, the result is read first
@@ -151,7 +163,7 @@ export class Connector {
   }
 
   #silent(target: string): void {
-    if (!this.#hasRoundReason) this.reason = systemFailure('ETIMEDOUT', target)
+    if (!this.#hasRoundReason) this.#reason = systemFailure('ETIMEDOUT', target)
     this.#events.failed()
     if (this.#isActive) this.#beginRound()
   }
@@ -161,7 +173,7 @@ export class Connector {
     this.#stopTrying()
     this.#connection = socket
     this.#greeting = undefined
-    this.reason = undefined
+    this.#reason = undefined
     this.#events.ready(isProven)
   }
 
@@ -175,7 +187,7 @@ export class Connector {
 
   #lose(reason: Error, wasEcho: boolean): void {
     this.stop()
-    this.reason = reason
+    this.#reason = reason
     this.#events.lost(wasEcho)
   }
 
@@ -186,15 +198,15 @@ export class Connector {
     }
     this.#drop(socket)
     // Later addresses of a name, such as those of IPv6, often fail for a reason that helps less
-    if (!this.#hasRoundReason) this.reason = reason
+    if (!this.#hasRoundReason) this.#reason = reason
     this.#hasRoundReason = true
     if (socket !== this.#latest) return
     if (this.#targets.length > 0) this.#guarded(() => this.#try(this.#targets))
-    else this.#roundFailed(this.reason)
+    else this.#roundFailed(this.#reason)
   }
 
   #roundFailed(reason: Error | undefined): void {
-    this.reason = reason
+    this.#reason = reason
     this.#latest = null
     this.#later(pauseAfter(++this.#failures), () => this.#beginRound())
     this.#events.failed()

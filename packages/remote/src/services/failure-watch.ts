@@ -2,9 +2,15 @@
 
 import { detached } from '../common/async-scope.ts'
 import type { CallContext } from '../interface/call-context.ts'
+import { textOf } from '../protocol/error-codec.ts'
 
 /** From this share of failed calls on, an instance counts as failing. */
 export const FAILING = 0.05
+
+/** The least number of milliseconds between two warnings: peers must not fill the log. */
+const WARNING_INTERVAL = 60_000
+/** The most characters of a peer's error in a warning. */
+const LONGEST_REASON = 200
 
 /** A listener, with the counts at the time of its reading. */
 interface Waiting {
@@ -13,22 +19,33 @@ interface Waiting {
   readonly failed: number
 }
 
+/** A session that has passed a listener. It is disposed of when the session ends. */
+interface Reader extends Disposable {
+  /** Its latest listener, also after it was called; null after the session has ended. A listener that is collected costs a message. */
+  latest: Waiting | null
+}
+
 /** Keeps one listener for each session, until it has been called, is replaced, or the session ends. */
 export class FailureWatch {
-  readonly #waiting = new Map<Disposable, Waiting>()
-  /** Each session's key in `#waiting`, and its latest listener. A listener that is collected costs a message. */
-  readonly #sessions = new WeakMap<object, { readonly key: Disposable; readonly listener: unknown }>()
+  readonly #waiting = new Map<Reader, Waiting>()
+  readonly #sessions = new WeakMap<object, Reader>()
+  #warnedAt = Number.NEGATIVE_INFINITY
   #calls = 0
   #failed = 0
 
   /** Calls the listener once, as soon as {@link FAILING} of the calls from now on have failed. */
   add(call: CallContext, listener: () => unknown): void {
-    const key: Disposable = this.#sessions.get(call.session)?.key ?? {
-      [Symbol.dispose]: () => void this.#waiting.delete(key),
+    const reader: Reader = this.#sessions.get(call.session) ?? {
+      latest: null,
+      [Symbol.dispose]: () => {
+        reader.latest = null
+        this.#waiting.delete(reader)
+      },
     }
-    this.#sessions.set(call.session, { key, listener })
-    this.#waiting.set(key, { listener, calls: this.#calls, failed: this.#failed })
-    call.track(key)
+    reader.latest = { listener, calls: this.#calls, failed: this.#failed }
+    this.#sessions.set(call.session, reader)
+    this.#waiting.set(reader, reader.latest)
+    call.track(reader)
   }
 
   countSuccess(): void {
@@ -38,11 +55,24 @@ export class FailureWatch {
   countFailure(): void {
     this.#calls++
     this.#failed++
-    for (const [key, { listener, calls, failed }] of this.#waiting) {
-      if (this.#failed - failed < FAILING * (this.#calls - calls)) continue
-      this.#waiting.delete(key)
-      // It must not inherit the deadline, token or trace of the failed call. A reader that misses it still polls
-      detached(async () => listener()).catch(() => undefined)
+    for (const [reader, waiting] of this.#waiting) {
+      if (this.#failed - waiting.failed < FAILING * (this.#calls - waiting.calls)) continue
+      this.#waiting.delete(reader)
+      // It must not inherit the deadline, token or trace of the failed call
+      detached(async () => waiting.listener()).catch((error: unknown) => {
+        // A reader that has left, or has read the metrics again, has missed nothing
+        if (reader.latest === waiting) this.#warn(error)
+      })
     }
+  }
+
+  #warn(error: unknown): void {
+    if (performance.now() < this.#warnedAt + WARNING_INTERVAL) return
+    this.#warnedAt = performance.now()
+    const quoted = JSON.stringify(textOf(error).slice(0, LONGEST_REASON))
+    process.emitWarning(
+      `A reader of the metrics could not be notified that calls fail, and will see it when it reads them again: ${quoted}`,
+      { type: 'DeliveryWarning' },
+    )
   }
 }

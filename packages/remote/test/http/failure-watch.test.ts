@@ -1,14 +1,20 @@
 import assert from 'node:assert/strict'
-import { BadRequest, METRICS, type Remote } from '../../src/index.ts'
-import { opened } from '../helpers/opened.ts'
+import { BadRequest, current, type Daemon, METRICS, type Remote } from '../../src/index.ts'
+import { deferred, opened } from '../helpers/opened.ts'
 
 describe('the listener of org.czmq.metrics.read', () => {
   const { context, daemon } = opened()
   let metrics: Remote<{ read(onFailures?: unknown): unknown }>
   let service: Remote<{ pass(): void; fail(): void }>
   let notified: string[]
+  let made: Daemon
+  let warnings: string[]
+  const note = ({ name, message }: Error): void => void warnings.push(`${name}: ${message}`)
+  afterEach(() => void process.off('warning', note))
   beforeEach(async () => {
-    const made = await daemon({ metrics: true, grace: 0 })
+    warnings = []
+    process.on('warning', note)
+    made = await daemon({ metrics: true, grace: 0 })
     made.provide('com.foo.a', { pass: () => 1, fail: () => Promise.reject(new Error('no')) })
     const client = context()
     metrics = client.connect(made.address, METRICS)
@@ -39,6 +45,48 @@ describe('the listener of org.czmq.metrics.read', () => {
     await listen('second')
     await fail()
     assert.deepEqual(notified, ['second'])
+  })
+
+  it('causes a warning if it fails, but only one a minute', async () => {
+    for (const name of ['first', 'second']) {
+      await metrics.read(() => {
+        notified.push(name)
+        throw new Error(`${name}\nline`)
+      })
+      await fail()
+      await metrics.read()
+    }
+    assert.deepEqual(notified, ['first', 'second'])
+    assert.equal(warnings.length, 1)
+    assert.match(warnings[0] ?? '', /^DeliveryWarning: .* could not be notified .*first\\nline"$/)
+  })
+
+  it('causes no warning if its reader has read the metrics again', async () => {
+    const { promise, resolve } = deferred()
+    await metrics.read(() => promise.then(() => Promise.reject(new Error('late'))))
+    await fail()
+    await listen('second')
+    resolve()
+    await metrics.read()
+    await metrics.read()
+    assert.deepEqual(warnings, [])
+  })
+
+  it('causes no warning if its reader leaves', async () => {
+    const other = context()
+    const [called, left] = [deferred(), deferred()]
+    made.provide('com.foo.b', { track: () => current().track({ close: left.resolve }) })
+    await other.connect<{ read(listener: unknown): unknown }>(made.address, METRICS).read(() => {
+      called.resolve()
+      return left.promise
+    })
+    await other.connect<{ track(): void }>(made.address, 'com.foo.b').track()
+    await fail()
+    await called.promise
+    await other.close()
+    await left.promise
+    await metrics.read()
+    assert.deepEqual(warnings, [])
   })
 
   it('must be a function, and is not called for failed calls of the metrics', async () => {

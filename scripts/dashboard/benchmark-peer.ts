@@ -1,6 +1,6 @@
 // The programs of the dashboard's benchmark: `nameserver`, `services NAMESERVER FIRST LAST HEARTBEAT` and
 // `gateway NAMESERVER`. `nameserver curve` makes all of them use CURVE. Each prints an address, and ends with its input. Each
-// line of the input is a command, or empty; the reply is the program's CPU time in milliseconds.
+// line of the input is a command, or empty; the reply is the program's CPU time in milliseconds, and its number of daemons.
 
 import { createInterface } from 'node:readline'
 import { Context, Daemon, Nameserver, type Remote } from '@czmq/remote'
@@ -31,7 +31,7 @@ function workerOf(index: number): Worker {
 }
 
 /** Daemons with a port each, whose methods have all been called. */
-async function services(): Promise<string> {
+async function startDaemons(): Promise<void> {
   const client = new Context({ timeout: 60_000, connectTimeout: 60_000, heartbeat: { interval: 0 } })
   const heartbeat = { interval: Number(interval) }
   for (let index = Number(first); index <= Number(last); index++) {
@@ -42,7 +42,6 @@ async function services(): Promise<string> {
     await Promise.all([daemon.registered, ...METHODS.map(async (each) => proxy[each]?.())])
     proxies.push(proxy)
   }
-  return nameserver
 }
 
 function withKey(address: string): string {
@@ -61,14 +60,15 @@ function callAll(): void {
 
 // As `czmq-remote http` does
 context.maxSockets = 10_000
-if (role === 'services') console.log(await services())
+if (role === 'services') console.log(nameserver)
 else if (role === 'gateway')
   console.log((await HttpGateway.start({ context: new Context({ nameserver, ...curve }) })).url)
 else console.log(withKey((await Nameserver.start({ address: ADDRESS, ...curve })).address))
 for await (const command of createInterface({ input: process.stdin })) {
+  if (command === 'start') void startDaemons()
   if (command === 'call') callAll()
   if (command === 'fail') isFailing = true
   const { user, system } = process.cpuUsage()
-  console.log((user + system) / 1000)
+  console.log(JSON.stringify({ cpu: (user + system) / 1000, daemons: proxies.length }))
 }
 process.exit()

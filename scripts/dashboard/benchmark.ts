@@ -1,13 +1,12 @@
 // Measures the dashboard in Chromium with many instances: `npm run benchmark:dashboard -- [INSTANCES] [--curve] [--heartbeat MS]`.
 
-import { spawn } from 'node:child_process'
 import { loadavg } from 'node:os'
-import { join } from 'node:path'
-import { createInterface } from 'node:readline'
 import { setTimeout } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { table, whole } from '../../benchmark/measure.ts'
 import { launchBrowser, openPage } from '../../test/helpers/browser.ts'
+import { type Program, sendAll, start } from './benchmark-programs.ts'
+import { step } from './benchmark-steps.ts'
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -20,52 +19,61 @@ if (!Number.isInteger(count) || count < 2)
 const [SETTLING, PERIOD] = [10_000, 20_000]
 /** Milliseconds within which the gateway closes its connections after the last viewer. */
 const LEAVING = 6000
+/** Milliseconds for which the page is watched after the killed instances are marked. */
+const AFTERMATH = 4000
 const PER_PROCESS = Math.min(125, Math.floor(count / 2))
 /** As in `benchmark-peer.ts`. */
 const FAILING = 50
 
-interface Peer extends Disposable {
-  readonly address: string
-  /** Its share of a CPU core in the next milliseconds, with all of its threads. */
-  load(period: number): Promise<string>
-  /** Resolves to its CPU time in milliseconds. */
-  send(command: string): Promise<number>
-  kill(): void
+/** Milliseconds that the start may take for each daemon, in addition to a minute. */
+const START_LIMIT = 200
+
+const names = await step('Start the nameserver', () => start('nameserver', values.curve ? 'curve' : ''))
+const [gateway, ...services] = await step('Start the gateway and the processes of the daemons', () =>
+  Promise.all([
+    start('gateway', names.address),
+    ...Array.from({ length: Math.ceil(count / PER_PROCESS) }, (_, index) => {
+      const [first, last] = [index * PER_PROCESS + 1, Math.min(count, (index + 1) * PER_PROCESS)]
+      return start('services', names.address, String(first), String(last), values.heartbeat)
+    }),
+  ]),
+)
+
+/** The programs' share of a CPU core in the next milliseconds. */
+async function load(programs: readonly Program[], period: number): Promise<string> {
+  const [before, begin] = [await sendAll(programs), performance.now()]
+  await setTimeout(period)
+  const after = await sendAll(programs)
+  return `${((100 * (after.cpu - before.cpu)) / (performance.now() - begin)).toFixed(1)}% of a core`
 }
 
-async function start(...args: string[]): Promise<Peer> {
-  const command = ['--import', 'tsx', join(import.meta.dirname, 'benchmark-peer.ts'), ...args]
-  const child = spawn(process.execPath, command, { stdio: ['pipe', 'pipe', 'inherit'] })
-  const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]()
-  const line = async (): Promise<string> => {
-    const { value, done } = await lines.next()
-    if (done) throw new Error(`The program ${args[0]} has ended`)
-    return value
-  }
-  const send = async (command: string): Promise<number> => {
-    child.stdin.write(`${command}\n`)
-    return Number(await line())
-  }
-  const load = async (period: number): Promise<string> => {
-    const before = await send('')
-    await setTimeout(period)
-    return `${((100 * ((await send('')) - before)) / period).toFixed(1)}% of a core`
-  }
-  const kill = (): void => void child.kill('SIGKILL')
-  return { address: await line(), load, send, kill, [Symbol.dispose]: kill }
+async function loads(): Promise<string> {
+  const all = await Promise.all([[gateway], [names], [...services]].map((each) => load(each, 1000)))
+  return `gateway ${all[0]}, nameserver ${all[1]}, daemons ${all[2]}`
 }
 
-console.error(`Starting ${whole(count)} daemons; the measurements take about 80 s`)
-using names = await start('nameserver', values.curve ? 'curve' : '')
-const starting = Array.from({ length: Math.ceil(count / PER_PROCESS) }, (_, index) => {
-  const [first, last] = [index * PER_PROCESS + 1, Math.min(count, (index + 1) * PER_PROCESS)]
-  return start('services', names.address, String(first), String(last), values.heartbeat)
-})
-const services = await Promise.all(starting)
-console.error(`All are registered after ${whole(performance.now() / 1000)} s`)
-using gateway = await start('gateway', names.address)
-const browser = await launchBrowser()
+await step(
+  `Register ${whole(count)} daemons`,
+  async () => {
+    await sendAll(services, 'start')
+    while ((await sendAll(services)).daemons < count) await setTimeout(500)
+  },
+  {
+    limit: 60_000 + count * START_LIMIT,
+    progress: async () => `${whole((await sendAll(services)).daemons)} registered; ${await loads()}`,
+  },
+)
+const browser = await step('Start Chromium', launchBrowser)
 const { page } = await openPage(browser)
+// The steps have the limits
+page.setDefaultTimeout(0)
+
+/** A step during which the page is open. */
+function viewing<Result>(name: string, run: () => Promise<Result>): Promise<Result> {
+  const tile = `document.querySelector('.tile')?.innerText.replace(/\\s+/g, ' ') ?? 'No table'`
+  return step(name, run, { progress: async () => `${await page.evaluate(tile)}; ${await loads()}` })
+}
+
 /** The page's clock when a condition has become true. */
 const when = async (condition: string): Promise<number> =>
   Number(
@@ -79,53 +87,72 @@ const HEALTHY = `document.querySelector('.tile .value').textContent === '${whole
 /** The gateway's load. It would be low, too, if the page did not ask or the instances did not reply. */
 async function viewed(): Promise<string> {
   await page.evaluate('performance.clearResourceTimings()')
-  const load = await gateway.load(PERIOD)
+  const share = await load([gateway], PERIOD)
   const requests = Number(await page.evaluate(`performance.getEntriesByType('resource').length`))
   if (requests < (0.9 * PERIOD) / 1000) throw new Error(`The page has made only ${requests} requests`)
   if (!(await page.evaluate(HEALTHY))) throw new Error('Not all instances are healthy')
-  return load
+  return share
 }
 
-/** The time from the start of an action until the first tile has a text. */
-async function marked(text: string, action: () => unknown): Promise<string> {
+/** The time from the start of an action until the first tile counts so many instances in a state. */
+async function marked(least: number, state: string, action: () => unknown): Promise<string> {
   const begin = await when('true')
   await action()
-  return `${whole((await when(`document.querySelector('.tile').textContent.includes('${text}')`)) - begin)} ms`
+  return `${whole((await when(`countOf('${state}') >= ${least}`)) - begin)} ms`
 }
 
-await page.goto(gateway.address)
-const first = await when(`document.querySelector('tbody tr')`)
-const all = await when(HEALTHY)
+await page.evaluateOnNewDocument(`
+  window.countOf = (state) => {
+    const text = document.querySelector('.tile')?.innerText ?? ''
+    return Number(text.replaceAll(',', '').match(new RegExp('([0-9]+)\u00a0' + state))?.[1] ?? 0)
+  }
+  window.mostDown = 0
+  setInterval(() => (mostDown = Math.max(mostDown, countOf('down'))), 250)`)
+const first = await viewing('Open the page', async () => {
+  await page.goto(gateway.address)
+  return when(`document.querySelector('tbody tr')`)
+})
+const all = await viewing('Wait until all instances have replied', () => when(HEALTHY))
 await page.evaluate(`
   window.longest = 0
   new PerformanceObserver((tasks) => (longest = Math.max(longest, ...tasks.getEntries().map((each) => each.duration))))
     .observe({ type: 'longtask' })`)
-await setTimeout(SETTLING)
-const idle = await viewed()
-await Promise.all(services.map((each) => each.send('call')))
-const busy = await viewed()
-const failing = await marked(`${whole(Math.ceil(count / FAILING))}\u00a0failing`, () =>
-  Promise.all(services.map((each) => each.send('fail'))),
+const idle = await viewing('Measure with idle instances', () => setTimeout(SETTLING).then(viewed))
+const busy = await viewing('Measure with calls', () => sendAll(services, 'call').then(viewed))
+const failing = await viewing('Let instances fail', () =>
+  marked(Math.ceil(count / FAILING), 'failing', () => sendAll(services, 'fail')),
 )
-const killed = await marked(`${whole(PER_PROCESS)}\u00a0down`, () => services[0]?.kill())
-await page.focus('.filter')
-const typed = await when('true')
-await page.keyboard.sendCharacter(`/worker/${count}`)
-const filtered = await when(`document.querySelectorAll('tbody tr').length === 1`)
+const downBefore = Number(await page.evaluate('mostDown'))
+await page.evaluate('mostDown = 0')
+const killed = await viewing('Kill instances', () =>
+  marked(PER_PROCESS, 'down', () => services.shift()?.kill()),
+)
+await setTimeout(AFTERMATH)
+const downAfter = Number(await page.evaluate('mostDown')) - PER_PROCESS
+const filtering = await step('Type a filter', async () => {
+  await page.focus('.filter')
+  const typed = await when('true')
+  await page.keyboard.sendCharacter(`/worker/${count}`)
+  return (await when(`document.querySelectorAll('tbody tr').length === 1`)) - typed
+})
 const longest = Number(await page.evaluate('longest'))
-await browser.close()
-await setTimeout(LEAVING)
+const unviewed = await step('Measure without viewers', async () => {
+  await browser.close()
+  await setTimeout(LEAVING)
+  return load([gateway], PERIOD / 4)
+})
 const rows = [
   ['from opening the page to the first table', `${whole(first)} ms`],
   ['until all instances have replied', `${whole(all)} ms`],
-  ['from typing a filter to its result', `${whole(filtered - typed)} ms`],
+  ['from typing a filter to its result', `${whole(filtering)} ms`],
   ["the page's longest task afterwards", longest === 0 ? 'below 50 ms' : `${whole(longest)} ms`],
   ['the gateway with one viewer, idle instances', idle],
   ['the same while each instance is called once a second', busy],
   [`until ${whole(Math.ceil(count / FAILING))} instances that begin to fail are all marked`, failing],
   [`until ${whole(PER_PROCESS)} killed instances are all marked`, killed],
-  ['the gateway without viewers', await gateway.load(PERIOD / 4)],
+  ['running instances that were shown as Down, at most', whole(Math.max(downBefore, downAfter))],
+  ['the gateway without viewers', unviewed],
 ]
-for (const each of services) each[Symbol.dispose]()
+for (const each of [names, gateway, ...services]) each.kill()
 console.log(table([`${whole(count)} instances${values.curve ? ' with CURVE' : ''}`, 'Result'], rows))
 console.log(`\nLoad average: ${loadavg()[0]?.toFixed(1)}`)

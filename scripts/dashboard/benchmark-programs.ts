@@ -1,0 +1,47 @@
+// Starts the programs of `benchmark-peer.ts`, and sends them commands.
+
+import { spawn } from 'node:child_process'
+import { join } from 'node:path'
+import { createInterface } from 'node:readline'
+
+/** A program's reply to each command. */
+export interface Status {
+  /** Milliseconds of CPU time, with all of its threads. */
+  readonly cpu: number
+  /** How many of its daemons are registered. */
+  readonly daemons: number
+}
+
+export interface Program {
+  readonly address: string
+  send(command?: string): Promise<Status>
+  kill(): void
+}
+
+/** Resolves when the program has printed its address. It is killed when this process exits. */
+export async function start(...args: string[]): Promise<Program> {
+  const command = ['--import', 'tsx', join(import.meta.dirname, 'benchmark-peer.ts'), ...args]
+  const child = spawn(process.execPath, command, { stdio: ['pipe', 'pipe', 'inherit'] })
+  const kill = (): void => void child.kill('SIGKILL')
+  process.setMaxListeners(process.getMaxListeners() + 1).once('exit', kill)
+  // EPIPE: `line` reports that it has exited
+  child.stdin.on('error', () => undefined)
+  const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]()
+  const line = async (): Promise<string> => {
+    const { value, done } = await lines.next()
+    if (done) throw new Error(`The program "${args[0]}" has exited`)
+    return value
+  }
+  const send = async (command = ''): Promise<Status> => {
+    child.stdin.write(`${command}\n`)
+    return JSON.parse(await line())
+  }
+  return { address: await line(), send, kill }
+}
+
+/** The sum of the statuses of several programs. */
+export async function sendAll(programs: readonly Program[], command?: string): Promise<Status> {
+  const all = await Promise.all(programs.map((each) => each.send(command)))
+  const sum = (field: keyof Status): number => all.reduce((total, each) => total + each[field], 0)
+  return { cpu: sum('cpu'), daemons: sum('daemons') }
+}

@@ -41,7 +41,10 @@ export function App(): VNode {
       <main ref={main} tabIndex={-1}>
         {error && !needsKey && (
           <Notice>
-            The gateway does not respond, so this page is out of date. <Text>{error.message}</Text>
+            {error instanceof ApiError
+              ? 'This page cannot be updated.'
+              : 'The gateway does not respond, so this page is out of date.'}{' '}
+            <Text>{error.message}</Text>
           </Notice>
         )}
         {!error && summary?.hasNameserver === false && (

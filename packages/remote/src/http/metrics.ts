@@ -1,38 +1,56 @@
 import type { Context } from '../client/context.ts'
 import type { Exposure } from '../gateway/exposure.ts'
 import { METRICS } from '../services/metrics.ts'
+import type { NameRecord } from '../services/nameserver-api.ts'
 import { prometheusText, type ServiceMetrics } from '../services/prometheus.ts'
-import { Prober } from './probe.ts'
+import { HandshakeQueue } from './handshake-queue.ts'
+import { type Probed, Prober } from './probe.ts'
 
-/**
- * The text of `/metrics`.
- *
- * @param answers - How many requests the gateway has answered with each status.
- */
-export async function metricsText(
-  context: Context,
-  exposure: Exposure,
-  answers: ReadonlyMap<number, number>,
-): Promise<string> {
-  return [
-    prometheusText(await scrape(context, exposure)),
-    '# HELP czmq_gateway_answers_total Requests that were answered, by status.\n',
-    '# TYPE czmq_gateway_answers_total counter\n',
-    ...[...answers].map(([status, count]) => `czmq_gateway_answers_total{status="${status}"} ${count}\n`),
-  ].join('')
+/** Gathers `/metrics` from all services. */
+export class Scraper {
+  readonly #context: Context
+  readonly #exposure: Exposure
+  /** The instances of the latest complete scrape. They need no handshake, so silent ones among them delay no others. */
+  #asked: ReadonlySet<string> = new Set()
+
+  constructor(context: Context, exposure: Exposure) {
+    this.#context = context
+    this.#exposure = exposure
+  }
+
+  /** @param answers - How many requests the gateway has answered with each status. */
+  async text(answers: ReadonlyMap<number, number>): Promise<string> {
+    return [
+      prometheusText(await this.#scrape()),
+      '# HELP czmq_gateway_answers_total Requests that were answered, by status.\n',
+      '# TYPE czmq_gateway_answers_total counter\n',
+      ...[...answers].map(([status, count]) => `czmq_gateway_answers_total{status="${status}"} ${count}\n`),
+    ].join('')
+  }
+
+  async #scrape(): Promise<ServiceMetrics[]> {
+    const exposure = this.#exposure
+    // If the interface of the metrics is exposed, its callers can read all of them anyway
+    const hasAll = exposure.has(METRICS)
+    const records = (await this.#context.list()).filter(
+      (each) => exposure.hasInstance(each) || (hasAll && each.interfaces.includes(METRICS)),
+    )
+    const handshakes = new HandshakeQueue()
+    const all = await Promise.all(
+      records.map(async (record) => {
+        const probe = (): Promise<Probed> => new Prober(this.#context, record).probe()
+        const { up, methods } = await (this.#asked.has(idOf(record))
+          ? probe()
+          : handshakes.run(record, probe))
+        const shown = hasAll ? (methods ?? []) : exposure.metricsOf(record, methods ?? [])
+        return { service: record.service, methods: shown, ...(up !== null && { up }) }
+      }),
+    )
+    this.#asked = new Set(records.map(idOf))
+    return all
+  }
 }
 
-async function scrape(context: Context, exposure: Exposure): Promise<ServiceMetrics[]> {
-  // If the interface of the metrics is exposed, its callers can read all of them anyway
-  const hasAll = exposure.has(METRICS)
-  const records = (await context.list()).filter(
-    (each) => exposure.hasInstance(each) || (hasAll && each.interfaces.includes(METRICS)),
-  )
-  return Promise.all(
-    records.map(async (record) => {
-      const { up, methods } = await new Prober(context, record).probe()
-      const shown = hasAll ? (methods ?? []) : exposure.metricsOf(record, methods ?? [])
-      return { service: record.service, methods: shown, ...(up !== null && { up }) }
-    }),
-  )
+function idOf({ boot, service }: NameRecord): string {
+  return `${boot} ${service}`
 }

@@ -1,5 +1,6 @@
 // Asks one instance whether it is alive, and for its metrics. Replies come from other programs, so they are checked.
 
+import { performance } from 'node:perf_hooks'
 import type { Context } from '../client/context.ts'
 import { call, ping } from '../client/proxy.ts'
 import type { Remote } from '../client/remote-types.ts'
@@ -21,6 +22,8 @@ export interface Probed {
 /** Milliseconds after which an instance counts as silent. */
 export const PROBE_TIMEOUT = 2000
 const MOST_METHODS = 10_000
+/** The message with which older daemons refuse a listener. */
+const TAKES_NO_LISTENER = `Method 'read' takes at most 0 arguments, got 1`
 
 /** A proxy of an interface of this very instance. Its calls are made once, and do not wait for a lost connection. */
 export async function proxyAt<T extends object>(
@@ -54,6 +57,15 @@ export class Prober {
 
   /** Never rejects. */
   async probe(): Promise<Probed> {
+    const before = performance.eventLoopUtilization()
+    const probed = await this.#ask()
+    // If this thread was busy, the reply may only be unread: for example, while it replaced many broken connections
+    const isDoubtful =
+      probed.up === false && performance.eventLoopUtilization(before).active > PROBE_TIMEOUT / 2
+    return isDoubtful ? this.#ask() : probed
+  }
+
+  async #ask(): Promise<Probed> {
     const hasMetrics = this.#record.interfaces.includes(METRICS)
     if (!hasMetrics && this.#record.boot === '')
       return { up: null, methods: null, reason: 'No daemon has registered it, so its protocol is unknown' }
@@ -73,8 +85,7 @@ export class Prober {
     try {
       return await proxy.read(this.#onFailures)
     } catch (error) {
-      if (!(error instanceof BadRequest)) throw error
-      // Older daemons take no argument
+      if (!(error instanceof BadRequest) || error.message !== TAKES_NO_LISTENER) throw error
       this.#onFailures = undefined
       return proxy.read()
     }

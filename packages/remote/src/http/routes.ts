@@ -7,7 +7,7 @@ import type { Dashboard } from './dashboard/index.ts'
 import { HttpFailure } from './failure.ts'
 import type { Guard } from './guard.ts'
 import type { Health } from './health.ts'
-import { metricsText } from './metrics.ts'
+import { Scraper } from './metrics.ts'
 import { openApiOf } from './openapi.ts'
 import { PAGE, PAGE_HEADERS, PAGE_TYPE } from './page.ts'
 import { argumentsIn, type Given } from './request.ts'
@@ -42,10 +42,12 @@ const ALLOWED_HEADERS =
 export class Routes {
   readonly #options: RoutesOptions
   readonly #bodies: Bodies
+  readonly #scraper: Scraper
 
   constructor(options: RoutesOptions) {
     this.#options = options
     this.#bodies = new Bodies(options.bodies)
+    this.#scraper = new Scraper(options.context, options.services.exposure)
   }
 
   /**
@@ -114,10 +116,9 @@ export class Routes {
 
   /** The routes that describe all services. */
   async #describe(request: IncomingMessage, response: ServerResponse, path: string): Promise<void> {
-    const { context, services, guard, answers } = this.#options
+    const { services, guard, answers } = this.#options
     if (path === 'services') sendJson(response, await services.list())
-    else if (path === 'metrics')
-      sendWhole(response, PROMETHEUS_TYPE, await metricsText(context, services.exposure, answers))
+    else if (path === 'metrics') sendWhole(response, PROMETHEUS_TYPE, await this.#scraper.text(answers))
     else if (path === 'openapi.json') {
       const { token } = choiceOf(request.headers)
       sendJson(response, await openApiOf(services, { token, hasKey: guard.hasKey }))

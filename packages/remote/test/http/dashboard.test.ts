@@ -15,7 +15,7 @@ import {
 } from '../../src/index.ts'
 import { LATENCY_BUCKETS } from '../../src/services/metrics.ts'
 import { TestBed } from '../../src/testing.ts'
-import { until } from '../helpers/opened.ts'
+import { deferred, until } from '../helpers/opened.ts'
 
 describe('the data of the dashboard', () => {
   let bed: TestBed
@@ -123,6 +123,30 @@ describe('the data of the dashboard', () => {
     await open()
     await until(async () => (await rows())[0]?.figures?.rate === 0)
     assert.deepEqual([(await rows())[0]?.figures?.calls, refused], [7, 1])
+  })
+
+  it('does not take another BadRequest for an older daemon', async () => {
+    const given: number[] = []
+    const read = (...args: unknown[]): unknown => {
+      if (given.push(args.length) === 1) throw new BadRequest('Not now')
+      return []
+    }
+    await start('/a', { 'com.foo.a': { run: () => 1 }, [METRICS]: { read } }, { metrics: false })
+    await open()
+    await until(async () => (await get('summary')) && given.length >= 2)
+    assert.deepEqual(given.slice(0, 2), [1, 1])
+  })
+
+  it('does not show an empty list while the records of the nameserver are late', async () => {
+    await start('/a', { 'com.foo.a': { run: () => 1 } })
+    const late = deferred()
+    bed.context.use((each, next) => (each.method === 'follow' ? late.promise.then(next) : next()))
+    await open()
+    const response = await fetch(`${gateway.url}dashboard/instances`)
+    assert.equal(response.status, 503)
+    assert.match(await response.text(), /The list of instances has not arrived yet/)
+    late.resolve()
+    await until(async () => (await get('instances')).view?.total === 1)
   })
 
   it('follows an instance to its new address', async () => {

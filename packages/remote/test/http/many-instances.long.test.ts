@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict'
-import { once } from 'node:events'
-import { type AddressInfo, createServer } from 'node:net'
+
 import { join } from 'node:path'
+import { setTimeout } from 'node:timers/promises'
 import { Certificate } from 'czmq'
 import type { Reply } from '../../src/http/dashboard/views.ts'
+import { PROBE_TIMEOUT, Prober } from '../../src/http/probe.ts'
 import { HttpGateway } from '../../src/http.ts'
 import { Nameserver } from '../../src/index.ts'
 import { opened, until } from '../helpers/opened.ts'
@@ -38,29 +39,51 @@ describe('the dashboard with many instances', function () {
     })
     assert(performance.now() - begin < 18_000)
   })
+
+  it('takes no instance for silent because the gateway itself was busy', async () => {
+    const nameserver = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 0 })).address
+    const client = context({ nameserver })
+    const made = await daemon({ nameserver, service: '/a', metrics: true, grace: 0 })
+    made.provide('com.foo.a', { run: () => 1 })
+    await made.registered
+    let isFirst = true
+    made.use(async (_, next) => {
+      if (!isFirst) return next()
+      isFirst = false
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, PROBE_TIMEOUT + 100)
+      // No reply can overtake the timeout
+      await setTimeout(0)
+      return next()
+    })
+    const [record] = await client.list()
+    assert(record)
+    assert.equal((await new Prober(client, record).probe()).up, true)
+  })
 })
 
 describe('the command czmq-remote http', function () {
   this.timeout(120_000)
-  const { also, context } = opened()
+  const { also, context, daemon } = opened()
 
-  it('has sockets for more instances with CURVE than the default of libzmq allows', async () => {
-    const silent = createServer((socket) => socket.on('error', () => {}).resume()).listen(0, '127.0.0.1')
-    also({ close: () => void silent.close() })
-    await once(silent, 'listening')
-    const address = `tcp://127.0.0.1:${(silent.address() as AddressInfo).port}`
+  it('reaches more instances with CURVE than the default sockets of libzmq allow, and takes none for silent', async () => {
+    // Each address takes a connection, and each connection three sockets
+    const count = 360
+    const certificate = Certificate.generate()
+    const { addresses } = await daemon({
+      address: new Array(count).fill('tcp://127.0.0.1:*'),
+      certificate,
+      grace: 0,
+    })
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 0 }))
     const nameserver = context({ nameserver: names.address }).nameserver()
-    // Each key takes a connection, and each connection three sockets
-    const count = 360
-    for (let index = 0; index < count; index++) {
-      const about = { boot: String(index), key: Certificate.generate().publicKey, lease: 600_000 }
+    for (const [index, address] of addresses.entries()) {
+      const about = { boot: String(index), key: certificate.publicKey, lease: 600_000 }
       await nameserver.register(address, ['com.foo.a'], `/a/${index}`, about)
     }
     const main = join(import.meta.dirname, '../../src/cli/main.ts')
     const gateway = also(typescript(main, ['http', '-n', names.address]))
     const [url] = /http:\S+/.exec(await gateway.says()) ?? []
     const metrics = await (await fetch(`${url}metrics`)).text()
-    assert.equal(metrics.match(/^czmq_remote_up\{.*\} 0$/gm)?.length, count)
+    assert.equal(metrics.match(/^czmq_remote_up\{.*\} 1$/gm)?.length, count)
   })
 })

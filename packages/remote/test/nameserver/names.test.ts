@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import { Certificate } from 'czmq'
 import { Exposure } from '../../src/gateway/exposure.ts'
-import { metricsText } from '../../src/http/metrics.ts'
+import { Scraper } from '../../src/http/metrics.ts'
 import {
   AccessDenied,
   BadRequest,
@@ -491,7 +491,7 @@ describe('a nameserver', () => {
       })
       const com2 = context({ nameserver: names.address, cache: 0 })
       assert.equal(await (await com2.locate<Who>('com.foo.who')).who(), '/com/foo/who/1', dead)
-      const metrics = await metricsText(com2, new Exposure(undefined), new Map())
+      const metrics = await new Scraper(com2, new Exposure(undefined)).text(new Map())
       assert(metrics.includes('czmq_remote_calls_total{service="/com/foo/who/1"'), dead)
       await daemon.close()
     }

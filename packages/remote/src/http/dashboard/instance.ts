@@ -4,6 +4,7 @@ import { FAILING } from '../../services/failure-watch.ts'
 import { METRICS, type MethodMetrics } from '../../services/metrics.ts'
 import type { NameRecord } from '../../services/nameserver-api.ts'
 import { TABLES, type TablesApi } from '../../services/tables.ts'
+import type { HandshakeQueue } from '../handshake-queue.ts'
 import { messageOf, type Probed, Prober, proxyAt } from '../probe.ts'
 import { sumOf } from './counts.ts'
 import { type OfferedTable, offeredTables, shortened } from './offered-tables.ts'
@@ -92,9 +93,16 @@ export class Instance {
   }
 
   /** Asks for its metrics, and for its tables if they are due. Never rejects. */
-  async ask(context: Context): Promise<void> {
-    const [epoch, begin] = [this.#epoch, performance.now()]
+  ask(context: Context, handshakes: HandshakeQueue): Promise<void> {
+    const epoch = this.#epoch
     this.askedAt = Number.POSITIVE_INFINITY
+    const request = (): Promise<void> => this.#request(context, epoch)
+    return this.#prober ? request() : handshakes.run(this.#record, request)
+  }
+
+  async #request(context: Context, epoch: number): Promise<void> {
+    if (epoch !== this.#epoch) return
+    const begin = performance.now()
     if (begin >= this.#tablesDue) void this.#askForTables(context)
     this.wantedAt = Number.POSITIVE_INFINITY
     this.#prober ??= new Prober(context, this.#record, () => {

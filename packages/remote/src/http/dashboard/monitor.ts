@@ -2,7 +2,10 @@ import { setImmediate, setTimeout as sleep } from 'node:timers/promises'
 import type { Context } from '../../client/context.ts'
 import type { Exposure } from '../../gateway/exposure.ts'
 import type { NameChange } from '../../services/nameserver-api.ts'
+import { HttpFailure } from '../failure.ts'
+import { HandshakeQueue } from '../handshake-queue.ts'
 import type { Health } from '../health.ts'
+import { messageOf } from '../probe.ts'
 import { Instance } from './instance.ts'
 import { dueOf, SHORTEST_ROUND, TICK } from './schedule.ts'
 import { HISTORY } from './series.ts'
@@ -28,6 +31,8 @@ interface Run {
   readonly stopped: AbortController
   readonly timer: NodeJS.Timeout
   readonly ready: Promise<unknown>
+  /** Whether the records have arrived, or it is certain that there are none. */
+  isListed: boolean
 }
 
 /** Follows the nameserver and polls all instances: once for all viewers, and only while there are some. */
@@ -40,6 +45,7 @@ export class Monitor {
   readonly #byName = new Map<string, Instance>()
   /** Null after a change of `#byName`. */
   #sorted: readonly Instance[] | null = null
+  readonly #handshakes = new HandshakeQueue()
   /** The endpoints whose connections have broken since the last tick. */
   readonly #lost = new Set<string>()
   /** The instances of the run before, whose charts continue if they are still registered. */
@@ -67,11 +73,28 @@ export class Monitor {
     return this.#byName.get(name)
   }
 
-  /** Notes that there is a viewer. Resolves when the instances are known. */
+  /**
+   * Notes that there is a viewer. Resolves when the instances are known, or no nameserver replies.
+   *
+   * @throws {@link HttpFailure} (rejects with) 503 while a nameserver replies, but has not sent its records.
+   */
   async view(): Promise<void> {
     this.#viewedAt = performance.now()
     if (!this.#isClosed) this.#run ??= this.#start()
-    await this.#run?.ready
+    const run = this.#run
+    await run?.ready
+    if (run && !run.isListed && this.hasNameserver) await this.#checkEmpty(run)
+  }
+
+  /** The records may only be late, and then an empty list would be false. */
+  async #checkEmpty(run: Run): Promise<void> {
+    const problem = await this.#context.list().then(
+      (records) => (records.length > 0 ? 'The list of instances has not arrived yet' : null),
+      (error: unknown) => `The list of instances cannot be read: ${messageOf(error)}`,
+    )
+    await setImmediate()
+    if (problem !== null && !run.isListed) throw new HttpFailure(503, problem)
+    run.isListed = true
   }
 
   #start(): Run {
@@ -86,7 +109,15 @@ export class Monitor {
     const ready = Promise.race([first.then(() => setImmediate()), this.#withoutRecords(first)])
     // The first viewer gets its reply before the connections are opened
     void ready.then(() => setImmediate()).then(() => stopped.signal.aborted || this.#tick(client))
-    return { client, stopped, ready, timer: setInterval(() => this.#tick(client), TICK) }
+    const run = {
+      client,
+      stopped,
+      ready,
+      isListed: false,
+      timer: setInterval(() => this.#tick(client), TICK),
+    }
+    void first.then(() => (run.isListed = true))
+    return run
   }
 
   /** An empty list must not be shown before it is known whether a nameserver replies. */
@@ -142,7 +173,7 @@ export class Monitor {
     const registered = this.instances.filter(({ goneAt }) => goneAt === null)
     for (const each of new Set([...this.#takeLost(registered), ...dueOf(registered, now)])) {
       if (registered.length <= FEW) each.detailedUntil = now + HISTORY
-      void each.ask(client)
+      void each.ask(client, this.#handshakes)
     }
   }
 

@@ -1,0 +1,56 @@
+import assert from 'node:assert/strict'
+import { once } from 'node:events'
+import { type AddressInfo, createServer } from 'node:net'
+import { Certificate } from 'czmq'
+import { HandshakeQueue, LONGEST_TURN, MOST_HANDSHAKES } from '../../src/http/handshake-queue.ts'
+import { HttpGateway } from '../../src/http.ts'
+import { Nameserver } from '../../src/index.ts'
+import { deferred, opened, until } from '../helpers/opened.ts'
+
+describe("the gateway's CURVE handshakes", () => {
+  const { also, context } = opened()
+
+  it('take turns, and delay no instance without a key', async () => {
+    const queue = new HandshakeQueue()
+    const replies = Array.from({ length: MOST_HANDSHAKES + 2 }, () => deferred<number>())
+    let begun = 0
+    const results = replies.map(({ promise }) =>
+      queue.run({ key: 'a key' }, () => {
+        begun++
+        return promise
+      }),
+    )
+    assert.equal(await queue.run({ key: null }, async () => begun), MOST_HANDSHAKES)
+    replies[0]?.resolve(0)
+    await results[0]
+    assert.equal(begun, MOST_HANDSHAKES + 1)
+    for (const [index, each] of replies.entries()) each.resolve(index)
+    assert.deepEqual(await Promise.all(results), [...replies.keys()])
+  })
+
+  it('are paced for the dashboard and for /metrics, and go on if instances are silent', async () => {
+    const nameserver = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 0 })).address
+    const client = context({ nameserver })
+    const times: number[] = []
+    const silent = createServer((socket) => {
+      times.push(performance.now())
+      socket.on('error', () => {}).resume()
+    }).listen(0, '127.0.0.1')
+    also({ close: () => void silent.close() })
+    await once(silent, 'listening')
+    const address = `tcp://127.0.0.1:${(silent.address() as AddressInfo).port}`
+    for (let index = 0; index <= MOST_HANDSHAKES; index++) {
+      const about = { boot: String(index), key: Certificate.generate().publicKey, lease: 600_000 }
+      await client.nameserver().register(address, ['com.foo.a'], `/a/${index}`, about)
+    }
+    const { url } = also(await HttpGateway.start({ context: client, grace: 0 }))
+    const begin = performance.now()
+    const scraped = fetch(`${url}metrics`).then((response) => response.text())
+    await until(async () => {
+      await (await fetch(`${url}dashboard/summary`)).text()
+      return times.length >= 2 * (MOST_HANDSHAKES + 1)
+    })
+    assert(times.filter((each) => each < begin + 0.9 * LONGEST_TURN).length <= 2 * MOST_HANDSHAKES)
+    assert.equal((await scraped).match(/^czmq_remote_up\{.*\} 0$/gm)?.length, MOST_HANDSHAKES + 1)
+  })
+})

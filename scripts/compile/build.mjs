@@ -123,7 +123,7 @@ function buildTarget(machine, target) {
  */
 function compile(machine, target, folder) {
   rmSync(folder, { recursive: true, force: true })
-  const compiler = join(machine.project, 'node_modules/typescript/bin/tsc')
+  const compiler = join(machine.project, 'node_modules/typescript-7/bin/tsc')
   const types = target.manifest ? ['--declarationDir', join(folder, 'types')] : []
   // Types are checked by `npm test`; checking them here would double the time of a build
   const steps = [[compiler, '-p', target.config, '--noCheck', '--outDir', folder, ...types]]

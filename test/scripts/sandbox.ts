@@ -67,7 +67,7 @@ function writeProject({ write }: Sandbox): void {
 /** Everything that `npm ci` would bring: a compiler that copies, logs, and refuses the word BROKEN. */
 export function installPackages({ write }: Sandbox): void {
   write('node_modules/typescript/package.json', '{}')
-  write('node_modules/typescript/bin/tsc', compiler)
+  write('node_modules/typescript-7/bin/tsc', compiler)
   // The real bundler needs the real sources
   for (const name of ['bundle/main', 'engine-runtime', 'page']) write(`scripts/compile/${name}.mjs`, '')
   write('node_modules/.package-lock.json', lockFile({ 'node_modules/typescript': lockEntry }))

@@ -25,14 +25,14 @@ export interface Source {
 }
 
 export function readSource(path: string, text: string): Source {
-  const file = ts.createSourceFile(path, text, ts.ScriptTarget.Latest, true)
+  const file = ts.createSourceFile(path, text, ts.ScriptTarget.Latest)
   const source: Source = { path, text, imports: [], defaultExports: [], starExports: [] }
+  const lineOf = (node: ts.Node): number => file.getLineAndCharacterOfPosition(node.getStart(file)).line + 1
   const visit = (node: ts.Node): void => {
-    const line = file.getLineAndCharacterOfPosition(node.getStart(file)).line + 1
     const specifier = specifierOf(node)
-    if (specifier !== null) source.imports.push({ specifier, line })
-    if (isDefaultExport(node)) source.defaultExports.push(line)
-    if (isStarExport(node)) source.starExports.push(line)
+    if (specifier !== null) source.imports.push({ specifier, line: lineOf(node) })
+    if (isDefaultExport(node)) source.defaultExports.push(lineOf(node))
+    if (isStarExport(node)) source.starExports.push(lineOf(node))
     ts.forEachChild(node, visit)
   }
   visit(file)

@@ -379,7 +379,7 @@ describe('layer check', () => {
   })
 
   function run(): { status: number | null; stderr: string } {
-    const command = ['--import', 'tsx', 'scripts/layers/main.ts', root]
+    const command = ['scripts/test/program.mjs', 'scripts/layers/main.ts', root]
     const { status, stderr } = spawnSync(process.execPath, command, { encoding: 'utf8' })
     return { status, stderr }
   }

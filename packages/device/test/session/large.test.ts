@@ -4,6 +4,7 @@ import { promisify } from 'node:util'
 import { type Device, device } from '../../src/index.ts'
 import { type Box, startBox } from '../bed/box.ts'
 
+const LOADER = new URL('../../../../scripts/test/loader.mjs', import.meta.url).href
 const LINE = `${'0123456789'.repeat(8)}\r\n`
 
 describe('an output of many megabytes', () => {
@@ -57,7 +58,7 @@ describe('an output of many megabytes', () => {
       const { name } = await host('lines 1000').catch((error) => error)
       console.log(name, process.resourceUsage().maxRSS - before)
       process.exit()`
-    const options = ['--import', 'tsx', '--input-type=module', '--eval', program]
+    const options = ['--import', LOADER, '--input-type=module', '--eval', program]
     const { stdout } = await promisify(execFile)(process.execPath, options)
     const [name, growth] = stdout.split(' ')
     equal(name, 'OutputTooLarge')

@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { testFolder } from '../bed/folder.ts'
 import { startPasswordServer } from '../bed/passwords.ts'
 
+const LOADER = new URL('../../../../scripts/test/loader.mjs', import.meta.url).href
 const PROGRAM = `import { device } from ${JSON.stringify(join(import.meta.dirname, '../../src/index.ts'))}
 const [url, knownHosts] = process.argv.slice(-2)
 await device({ url, knownHosts, identity: knownHosts }).open()
@@ -17,7 +18,7 @@ describe('a program that is killed', () => {
     it(`leaves no session and no file behind: ${signal}`, async () => {
       const { path, remove } = testFolder()
       const server = await startPasswordServer()
-      const args = ['--import', 'tsx', '--input-type=module', '--eval', PROGRAM, '--']
+      const args = ['--import', LOADER, '--input-type=module', '--eval', PROGRAM, '--']
       const url = `ssh://ada:lovelace@127.0.0.1:${server.port}`
       const program = spawn(process.execPath, [...args, url, join(path, 'known_hosts')], {
         env: { ...process.env, XDG_RUNTIME_DIR: path },

@@ -5,6 +5,8 @@ import { compiledPath, compiledText } from './compiled.ts'
 /** Processes and sockets take several times as long to start in Wine. */
 const SLOWNESS = process.platform === 'win32' ? 5 : 1
 
+const IMPORTED = /\$((?:src|test)\/[\w./-]+\.ts)/g
+
 /** How a child process ended, and what it wrote. */
 export interface Outcome {
   code: number | null
@@ -50,10 +52,9 @@ export async function runCode(code: string, options: RunOptions = {}): Promise<O
 
 /** JavaScript of a TypeScript module given as text, for `node --input-type=module --eval`. */
 export function program(code: string): string {
-  return compiledText(code).replaceAll(
-    /\$((?:src|test)\/[\w./-]+\.ts)/g,
-    (_, file: string) => pathToFileURL(compiledPath(file)).href,
-  )
+  const text = compiledText(code)
+  const files = [...text.matchAll(IMPORTED)].map(([, file = '']) => file)
+  return text.replaceAll(IMPORTED, (_, file: string) => pathToFileURL(compiledPath(file, files)).href)
 }
 
 async function run(

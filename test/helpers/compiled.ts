@@ -12,6 +12,7 @@ import {
 import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
 import { type BuildOptions, buildSync, transformSync, version } from 'esbuild'
+import { sourcesNamedBy } from './imports.ts'
 
 /**
  * The sources and the programs of tests as JavaScript, which plain Node runs: tsx does not work in Worker threads, and
@@ -46,15 +47,27 @@ const OWN_PROGRAMS = {
   'src/agent-program': 'src/raw/agent/agent-program.ts',
 }
 
-let output: string | undefined
+/**
+ * Most programs import no other sources than these. They get a bundle of their own, which has a few files instead of
+ * sixty, and loads in half the time.
+ */
+const MAIN_SOURCES = { 'src/index': 'src/index.ts', 'src/raw/index': 'src/raw/index.ts' }
+
+const outputs: { main?: string; all?: string } = {}
 
 /**
  * The path of a compiled file, for example of `src/index.ts`; compiles everything unless it has been. Where tests run that were compiled
- * themselves, `CZMQ_TEST_COMPILED` names the folder.
+ * themselves, `CZMQ_TEST_COMPILED` names the folder. `together` are all files that one program loads: they must share their modules.
  */
-export function compiledPath(file: string): string {
-  output ??= process.env.CZMQ_TEST_COMPILED ?? compileAll([])
-  return join(output, file.replace(/\.ts$/, '.js'))
+export function compiledPath(file: string, together: readonly string[] = [file]): string {
+  return join(process.env.CZMQ_TEST_COMPILED ?? folderFor(together), file.replace(/\.ts$/, '.js'))
+}
+
+function folderFor(files: readonly string[]): string {
+  const isMain = sourcesNamedBy(files).every((each) => Object.values(MAIN_SOURCES).includes(each))
+  const bundle = isMain ? 'main' : 'all'
+  outputs[bundle] ??= compileAll([], isMain ? MAIN_SOURCES : undefined)
+  return outputs[bundle]
 }
 
 /** Compiles some tests, too, for a system that has no tsx; returns the folder. */
@@ -89,11 +102,11 @@ function withNewNames(code: string): string {
 }
 
 /** One folder for all processes of tests, named by what it was made of. */
-function compileAll(tests: readonly string[]): string {
+function compileAll(tests: readonly string[], only?: Record<string, string>): string {
   const files = FOLDERS.flatMap(filesIn)
   const isCompiled = (file: File) => isNoTest(file) || tests.includes(file[0])
   const compiled = files.filter(isCompiled)
-  const entryPoints = { ...OWN_PROGRAMS, ...importedSources(files, isCompiled) }
+  const entryPoints = { ...OWN_PROGRAMS, ...(only ?? importedSources(files, isCompiled)) }
   const folder = join(COMPILED, digest([version, programs, sources, entryPoints, compiled]))
   if (existsSync(folder)) return folder
   removeOld()

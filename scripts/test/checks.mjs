@@ -1,11 +1,15 @@
-// What must hold before the tests are worth running.
+// The static checks: types, format, lint, layers and generated code.
 
 import { spawn } from 'node:child_process'
+import { lowerPriority } from './processes.mjs'
 
 /** @typedef {{ name: string, command: string[] }} Check */
 
+/** The checks run beside the tests. With this nice value, they use the CPU mostly while tests wait. */
+const NICE = 10
+
 const TYPES = 'build/types.tsbuildinfo'
-/** The native compiler checks all sources in a tenth of the time. Builds, typedoc and ESLint use TypeScript 6. */
+/** The native compiler checks all sources in a tenth of the time. Typedoc and ESLint use TypeScript 6. */
 const TSC = 'node_modules/typescript-7/bin/tsc'
 const PAGE_TYPES = 'build/page.tsbuildinfo'
 
@@ -38,16 +42,16 @@ const long = [
  * Runs the checks side by side and prints what the failing ones have to say.
  *
  * @param {'quick' | 'long'} extent
- * @returns {Promise<string[]>} names of the checks that failed
+ * @returns {Promise<string[]>} name and output of each check that failed
  */
 export async function runChecks(extent) {
   const failed = await Promise.all((extent === 'long' ? long : quick).map(runCheck))
-  return failed.filter((name) => name !== null)
+  return failed.filter((failure) => failure !== null)
 }
 
 /**
  * @param {Check} check
- * @returns {Promise<string | null>} its name if it failed
+ * @returns {Promise<string | null>} its name and output if it failed
  */
 async function runCheck({ name, command }) {
   const start = performance.now()
@@ -56,7 +60,7 @@ async function runCheck({ name, command }) {
   console.log(`${status === 0 ? '✔' : '✖'} ${name} (${seconds} s)`)
   if (status === 0) return null
   console.log(output.trimEnd())
-  return name
+  return `${name}\n${output.trimEnd()}`
 }
 
 /**
@@ -66,6 +70,7 @@ async function runCheck({ name, command }) {
 function execute(command) {
   return new Promise((resolve, reject) => {
     const child = spawn(process.execPath, command, { stdio: ['ignore', 'pipe', 'pipe'] })
+    lowerPriority(child, NICE)
     let output = ''
     for (const stream of [child.stdout, child.stderr]) {
       stream.setEncoding('utf8').on('data', (chunk) => {

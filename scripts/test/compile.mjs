@@ -26,6 +26,8 @@ export async function compile(options) {
     platform: 'node',
     plugins: [{ name: 'places', setup: (steps) => steps.onLoad({ filter: /\.[cm]?[jt]s$/ }, withPlaces) }],
     sourcemap: 'inline',
+    // Node would parse them at each start, and finds them on the disk
+    sourcesContent: false,
     target: 'node20',
     ...options,
     metafile: true,

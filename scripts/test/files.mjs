@@ -1,9 +1,10 @@
 // Which test files there are, and which of them share a process.
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 
 /** @typedef {'quick' | 'long' | 'all'} Extent */
+/** @typedef {{ files: string[], nice?: number }} Job the files of one process */
 
 /**
  * What takes long by nature: ends of processes, many processes, hostile input for many seconds. `npm run test:long` runs these files; `npm test`
@@ -11,8 +12,14 @@ import { dirname, join } from 'node:path'
  */
 const LONG = '.long.test.ts'
 
-/** So many files go into one process. */
-const groupSize = 12
+/** The most files in one process. A process needs seconds to start, but near the end of a run it may be the only one. */
+const GROUP_SIZES = { quick: 12, long: 4 }
+
+/** Tests of how processes end start hundreds of them, many at once. They must pass however little of the CPU they get. */
+const EXITS = 'exit.long.test.ts'
+
+/** Their nice value, so that tests of timeouts beside them are not starved. */
+const EXITS_NICE = 5
 
 /** The options of mocha, and where tests are. */
 export function configuration() {
@@ -41,15 +48,30 @@ function filesOf(folder) {
 }
 
 /**
+ * The processes of a run, in the order in which they start: what takes longest is first.
+ *
+ * @param {string[]} files
+ * @returns {Job[]}
+ */
+export function jobsOf(files) {
+  const exits = files.filter((file) => basename(file) === EXITS)
+  const long = files.filter((file) => file.endsWith(LONG) && !exits.includes(file))
+  const quick = files.filter((file) => !file.endsWith(LONG))
+  const others = [...groupsOf(long, GROUP_SIZES.long), ...groupsOf(quick)].map((group) => ({ files: group }))
+  return exits.length > 0 ? [{ files: exits, nice: EXITS_NICE }, ...others] : others
+}
+
+/**
  * Files of one folder stay together, and small folders share a process.
  *
  * @param {string[]} files
+ * @param {number} [groupSize]
  * @returns {string[][]}
  */
-export function groupsOf(files) {
+export function groupsOf(files, groupSize = GROUP_SIZES.quick) {
   /** @type {string[][]} */
   const groups = []
-  for (const part of partsOf(files)) {
+  for (const part of partsOf(files, groupSize)) {
     const group = groups.at(-1)
     if (group && group.length + part.length <= groupSize) group.push(...part)
     else groups.push(part)
@@ -61,9 +83,10 @@ export function groupsOf(files) {
  * Each of one folder.
  *
  * @param {string[]} files
+ * @param {number} groupSize
  * @returns {string[][]}
  */
-function partsOf(files) {
+function partsOf(files, groupSize) {
   /** @type {string[][]} */
   const parts = []
   for (const file of files) {

@@ -6,19 +6,21 @@ import { availableParallelism } from 'node:os'
 import { join, relative, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { compile, ROOT } from './compile.mjs'
-import { configuration, groupsOf, testFiles } from './files.mjs'
+import { configuration, jobsOf, testFiles } from './files.mjs'
 import { judge, SILENCE } from './judge.mjs'
+import { lowerPriority } from './processes.mjs'
 
 /** @typedef {import('./reporter.cjs').Report} Report */
 /** @typedef {import('./judge.mjs').Result} Result */
 /** @typedef {import('./judge.mjs').Ending} Ending */
+/** @typedef {import('./files.mjs').Job} Job */
 
 /** Compiled tests: in the repository, so that packages are found from there. */
 const FOLDER = join(ROOT, 'build/tests')
 const LOADER = pathToFileURL(join(import.meta.dirname, 'loader.mjs')).href
 const HOOKS = join(ROOT, 'test/helpers/hooks.ts')
-/** More would make tests of timeouts wait for each other. Quick tests wait for a third of their time, which a third process uses. */
-const PROCESSES = { quick: 3, long: 2, all: 2 }
+/** More would make tests of timeouts wait for each other. Tests wait for a third of their time, which a third process uses. */
+const PROCESSES = 3
 const slowestShown = 10
 /** @type {Result} */
 const nothing = { passed: 0, failed: 0, skipped: 0, failures: [], problems: [], times: {} }
@@ -37,8 +39,8 @@ export async function runMocha(args, extent = 'all') {
   const given = args.filter(isTestFile)
   const options = args.filter((arg) => !isTestFile(arg))
   return given.length > 0
-    ? runGroup(given, options, 'inherit')
-    : runInGroups(testFiles(extent), options, PROCESSES[extent])
+    ? runGroup({ files: given }, options, 'inherit')
+    : runInGroups(testFiles(extent), options)
 }
 
 /**
@@ -46,14 +48,13 @@ export async function runMocha(args, extent = 'all') {
  *
  * @param {string[]} all
  * @param {string[]} options for mocha
- * @param {number} processes
  * @returns {Promise<Result>}
  */
-export async function runInGroups(all, options, processes = PROCESSES.all) {
-  const groups = groupsOf(all)
-  if (groups.length === 0) return { ...nothing, failed: 1, problems: ['mocha: there are no tests'] }
-  const results = await inTurn(groups, Math.min(processes, availableParallelism() + 1), (files) =>
-    runGroup(files, options, 'pipe'),
+export async function runInGroups(all, options) {
+  const jobs = jobsOf(all)
+  if (jobs.length === 0) return { ...nothing, failed: 1, problems: ['mocha: there are no tests'] }
+  const results = await inTurn(jobs, Math.min(PROCESSES, availableParallelism() + 1), (job) =>
+    runGroup(job, options, 'pipe'),
   )
   const result = results.reduce(sum, nothing)
   console.log(slowest(result.times))
@@ -116,18 +117,18 @@ function sum(one, other) {
 }
 
 /**
- * @param {string[]} files
+ * @param {Job} job
  * @param {string[]} options
  * @param {'inherit' | 'pipe'} output what is piped is shown when the group is done, so that groups do not mix
  * @returns {Promise<Result>}
  */
-async function runGroup(files, options, output) {
+async function runGroup({ files, nice }, options, output) {
   mkdirSync(FOLDER, { recursive: true })
   const folder = mkdtempSync(join(FOLDER, 'run-'))
   try {
     const tests = await loadable(files, folder)
-    const reportFile = join(folder, 'report.json')
-    const ending = await runToEnd(commandLine(tests, options), reportFile, output)
+    const reportFile = join(folder, 'report.jsonl')
+    const ending = await runToEnd(commandLine(tests, options), reportFile, { output, nice })
     const result = judge(ending, readReport(reportFile))
     return { ...result, times: withSources(result.times, tests.sources) }
   } catch (error) {
@@ -210,13 +211,14 @@ function commandLine({ hooks, files, loader }, given) {
 /**
  * @param {string[]} command
  * @param {string} reportFile
- * @param {'inherit' | 'pipe'} output
+ * @param {{ output: 'inherit' | 'pipe', nice: number | undefined }} options
  * @returns {Promise<Ending>}
  */
-function runToEnd(command, reportFile, output) {
+function runToEnd(command, reportFile, { output, nice }) {
   return new Promise((resolve, reject) => {
     const env = { ...process.env, CZMQ_TEST_REPORT: reportFile }
     const child = spawn(process.execPath, command, { stdio: ['inherit', output, output], env })
+    lowerPriority(child, nice)
     /** @type {Buffer[]} */
     const written = []
     for (const stream of [child.stdout, child.stderr]) stream?.on('data', (chunk) => written.push(chunk))
@@ -245,5 +247,7 @@ function isSilent(reportFile) {
  */
 export function readReport(reportFile) {
   const empty = { passed: 0, failed: 0, skipped: 0, running: null, ended: false, failures: [], times: {} }
-  return existsSync(reportFile) ? JSON.parse(readFileSync(reportFile, 'utf8')) : empty
+  // A last line without its end is incomplete
+  const lines = existsSync(reportFile) ? readFileSync(reportFile, 'utf8').split('\n').slice(0, -1) : []
+  return lines.reduce((report, line) => Object.assign(report, JSON.parse(line)), empty)
 }

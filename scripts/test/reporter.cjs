@@ -1,6 +1,6 @@
-// Mocha's "spec" reporter, which also keeps a file up to date with the counts and the test that is running.
+// Mocha's "spec" reporter, which also writes each change of the counts and of the test that is running to a file.
 
-const { renameSync, writeFileSync } = require('node:fs')
+const { appendFileSync } = require('node:fs')
 const Mocha = require('mocha')
 
 /**
@@ -33,7 +33,10 @@ class Reporter extends Mocha.reporters.Spec {
     /** @type {Report} */
     const report = { passed: 0, failed: 0, skipped: 0, running: null, ended: false, failures: [], times: {} }
     /** @param {Partial<Report>} change */
-    const update = (change) => save(Object.assign(report, change))
+    const update = (change) => {
+      Object.assign(report, change)
+      save(change)
+    }
     runner.on(constants.EVENT_TEST_BEGIN, (test) => update({ running: test.fullTitle() }))
     runner.on(constants.EVENT_HOOK_BEGIN, (hook) => update({ running: hook.fullTitle() }))
     runner.on(constants.EVENT_HOOK_END, () => update({ running: null }))
@@ -46,7 +49,7 @@ class Reporter extends Mocha.reporters.Spec {
     let last = performance.now()
     runner.on(constants.EVENT_TEST_END, ({ file = '' }) => {
       const now = performance.now()
-      report.times[file] = (report.times[file] ?? 0) + now - last
+      update({ times: { ...report.times, [file]: (report.times[file] ?? 0) + now - last } })
       last = now
     })
     runner.on(constants.EVENT_RUN_END, () => {
@@ -66,15 +69,14 @@ function describe(test, error) {
 }
 
 /**
- * The process may be killed at any moment: there is a whole report, or the one before.
+ * One line for each change, because the process may be killed at any moment. Replacing the file would wait for the disk, several
+ * times for each test.
  *
- * @param {Report} report
+ * @param {Partial<Report>} change
  */
-function save(report) {
+function save(change) {
   const file = process.env.CZMQ_TEST_REPORT
-  if (!file) return
-  writeFileSync(`${file}.new`, JSON.stringify(report))
-  renameSync(`${file}.new`, file)
+  if (file) appendFileSync(file, `${JSON.stringify(change)}\n`)
 }
 
 /**

@@ -2,9 +2,10 @@ import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { groupsOf, testFiles } from '../../scripts/test/files.mjs'
+import { dirname, join } from 'node:path'
+import { groupsOf, jobsOf, testFiles } from '../../scripts/test/files.mjs'
 import { judge } from '../../scripts/test/judge.mjs'
+import { compiledPath } from '../helpers/compiled.ts'
 
 /** `npm test` without its checks, on a test file of its own. */
 describe('node scripts/test.mjs --mocha-only', () => {
@@ -50,6 +51,14 @@ describe('node scripts/test.mjs --mocha-only', () => {
 
   it('gives tests the garbage collector', () => {
     assert.equal(run("it('has gc', () => { (globalThis as { gc(): void }).gc() })").status, 0)
+  })
+
+  it('starts tests without extra certificates', () => {
+    const source = "it('has none', () => { if (process.env.NODE_EXTRA_CA_CERTS) throw new Error('set') })"
+    const file = join(folder, 'sample.test.ts')
+    writeFileSync(file, source)
+    const env = { ...process.env, NODE_EXTRA_CA_CERTS: '/dev/null' }
+    assert.equal(spawnSync(process.execPath, ['scripts/test.mjs', '--mocha-only', file], { env }).status, 0)
   })
 
   it('counts a failing hook', () => {
@@ -118,6 +127,31 @@ describe('groups of test files', () => {
       groups.map((each) => each.length),
       [12, 11, 2],
     )
+  })
+})
+
+describe('the processes of a run', () => {
+  it('have each file once', () => {
+    const files = testFiles('all')
+    const run = jobsOf(files).flatMap((job) => job.files)
+    assert.deepEqual(run.sort(), files.sort())
+  })
+
+  it('begin with the tests of exits, at a lower priority, and have few other long files each', () => {
+    const [exits, ...others] = jobsOf(testFiles('long'))
+    assert.ok(exits?.nice && exits.files.includes('test/sockets/exit.long.test.ts'))
+    assert.ok(others.every(({ files, nice }) => files.length <= 4 && nice === undefined))
+  })
+})
+
+describe('a program of a test', () => {
+  const folderOf = (...files: string[]): string => dirname(compiledPath('src/index.ts', files))
+
+  it('gets the small bundle of the sources, unless one of its files needs more', () => {
+    const [small, large] = [folderOf('src/index.ts'), folderOf('src/index.ts', 'src/zmsg/index.ts')]
+    assert.notEqual(small, large)
+    assert.equal(folderOf('test/helpers/children/exit.ts'), small)
+    assert.equal(folderOf('test/helpers/children/exit.ts', 'test/zmsg/attack.ts'), large)
   })
 })
 

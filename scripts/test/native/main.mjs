@@ -10,6 +10,7 @@ import { targetOf } from '../../prebuild/targets.mjs'
 import { thisMachine } from '../../setup/machine.mjs'
 import { testFiles } from '../files.mjs'
 import { runInGroups, showFailures, summaryLine } from '../mocha.mjs'
+import { omitExtraCertificates } from '../processes.mjs'
 import { nativeSuite, withoutExceptions } from './suite.mjs'
 
 const result = await main().catch((error) => {
@@ -22,6 +23,7 @@ process.exitCode = result.failed === 0 ? 0 : 1
 async function main() {
   const { values } = parseArgs({ options: { brief: { type: 'boolean' }, built: { type: 'string' } } })
   useNativePackage(values.built)
+  omitExtraCertificates()
   const files = testFiles(values.brief ? 'quick' : 'all').filter(
     (file) =>
       nativeSuite.test(file) ||

@@ -48,7 +48,7 @@ export function runGroup(task, { title, files }) {
  */
 export async function runMocha({ wine, node, only, deadline = deadlines.brief }, args, env) {
   const folder = mkdtempSync(join(tmpdir(), 'czmq-windows-'))
-  const reportFile = join(folder, 'report.json')
+  const reportFile = join(folder, 'report.jsonl')
   // A file, because the pattern is too long for a command line
   const config = join(folder, 'mocha.json')
   // As in test/helpers/child.ts

@@ -1,0 +1,21 @@
+// How the processes of a run use less of the CPU.
+
+import { getPriority, setPriority } from 'node:os'
+
+/**
+ * For each process that starts from now on. With NODE_EXTRA_CA_CERTS, Node 20 parses all root certificates before it runs anything,
+ * which takes twice as long as the rest of its start. Tests start thousands of processes, and connect to no other machine.
+ */
+export function omitExtraCertificates() {
+  delete process.env.NODE_EXTRA_CA_CERTS
+}
+
+/**
+ * The threads and processes that the child starts from now on inherit its priority.
+ *
+ * @param {import('node:child_process').ChildProcess} child that has just been started
+ * @param {number | undefined} nice
+ */
+export function lowerPriority({ pid }, nice) {
+  if (pid !== undefined && nice !== undefined && nice > getPriority()) setPriority(pid, nice)
+}

@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs'
+import { pause } from '../common/waiting.ts'
 import type { Channel } from './channel.ts'
 
 /** After so many milliseconds without an answer the next address is tried, too. */
@@ -46,15 +47,5 @@ export async function firstToAnswer(channels: readonly Channel[]): Promise<Chann
 function failed(promise: Promise<unknown>): Promise<void> {
   return new Promise((resolve) => {
     promise.catch(() => resolve())
-  })
-}
-
-function pause(time: number, signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    const timer = setTimeout(resolve, time)
-    signal.addEventListener('abort', () => {
-      clearTimeout(timer)
-      resolve()
-    })
   })
 }

@@ -1,5 +1,4 @@
-import { Cancelled, ServiceNotAvailable } from '../common/errors.ts'
-import { after } from '../common/timer.ts'
+import { limited } from '../common/waiting.ts'
 import { outsideCalls } from '../interface/call-context.ts'
 import type { Introspection } from '../interface/introspection.ts'
 import type { Arguments } from '../interface/invoke.ts'
@@ -7,6 +6,7 @@ import type { CallOptions, Route, Sent } from '../session/route.ts'
 import type { Outbox } from './outbox.ts'
 
 const TIMEOUT = 5000
+const UNLIMITED: CallOptions = { timeout: Number.POSITIVE_INFINITY }
 
 /** A way that is looked for by the first call, and by the next one when that has found none. */
 export class LazyRoute implements Route {
@@ -69,7 +69,8 @@ export class LazyRoute implements Route {
 
   cast(method: string, args: Arguments, options: CallOptions): void {
     if (this.#found) this.#found.cast(method, args, options)
-    else this.#outbox.add(this.#route().then((route) => route.cast(method, args, options)))
+    // It waits as other calls do, so that they keep their order
+    else this.#outbox.add(this.#inTime(UNLIMITED, async (route) => route.cast(method, args, options)))
   }
 
   ping(options: CallOptions): Promise<number> {
@@ -82,29 +83,5 @@ export class LazyRoute implements Route {
 
   release(proxy: object): void {
     this.#found?.release(proxy)
-  }
-}
-
-/** What a promise resolves with, unless time is over or a signal comes before. */
-export async function limited<Value>(
-  promise: Promise<Value>,
-  timeout: number,
-  signal: AbortSignal | undefined,
-): Promise<Value> {
-  let timer: NodeJS.Timeout | undefined
-  let stop = (): void => undefined
-  const over = new Promise<never>((_, reject) => {
-    stop = () => reject(new Cancelled('The call was cancelled', { cause: signal?.reason }))
-    const late = (): void =>
-      reject(new ServiceNotAvailable(`The service could not be reached within ${Math.round(timeout)} ms`))
-    timer = after(timeout, late)
-    if (signal?.aborted) stop()
-    else signal?.addEventListener('abort', stop, { once: true })
-  })
-  try {
-    return await Promise.race([promise, over])
-  } finally {
-    clearTimeout(timer)
-    signal?.removeEventListener('abort', stop)
   }
 }

@@ -1,4 +1,5 @@
 import { anySignal } from '../common/abort-signals.ts'
+import { scoped } from '../common/async-scope.ts'
 import { currentOrNone } from '../interface/call-context.ts'
 import type { Introspection } from '../interface/introspection.ts'
 import type { Arguments } from '../interface/invoke.ts'
@@ -12,6 +13,7 @@ const TIMEOUT = 5000
 export function callOf(target: Target, method: string, args: Arguments, options: BatchOptions): Call {
   const { timeout, signal, idempotent = false, annotations, token, wants } = options
   const { trace, correlationId, annotated, ahead, oneway } = options
+  const outer = currentOrNone()
   const call: Call = {
     target,
     method,
@@ -29,11 +31,11 @@ export function callOf(target: Target, method: string, args: Arguments, options:
     inSession: undefined,
     recover: undefined,
     references: undefined,
-    annotated,
+    annotated: annotated && scoped(annotated),
     ahead,
     oneway,
+    outer,
   }
-  const outer = currentOrNone()
   if (!outer || outer.isOver) return call
   // A callback takes as long as who has given it waits, unless somebody says otherwise
   const own = timeout ?? (outer.isAwaited ? Number.POSITIVE_INFINITY : TIMEOUT)

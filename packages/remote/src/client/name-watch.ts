@@ -1,3 +1,4 @@
+import { onAbort } from '../common/abort-signals.ts'
 import { after } from '../common/timer.ts'
 import { outsideCalls } from '../interface/call-context.ts'
 import type {
@@ -41,11 +42,12 @@ export class NameWatch implements AsyncIterableIterator<NameChange> {
   #news: AsyncIterator<NameNews> | null = null
   #ended = false
   #begun = false
+  readonly #forgetSignal: (() => void) | undefined
   #wake: () => void = () => undefined
 
   constructor(options: WatchOptions) {
     this.#options = options
-    options.signal?.addEventListener('abort', () => void this.return(), { once: true })
+    this.#forgetSignal = options.signal && onAbort(options.signal, () => void this.return())
     if (options.signal?.aborted) this.#ended = true
   }
 
@@ -133,6 +135,7 @@ export class NameWatch implements AsyncIterableIterator<NameChange> {
 
   async return(): Promise<IteratorResult<NameChange>> {
     this.#ended = true
+    this.#forgetSignal?.()
     this.#options.ended()
     this.#ready.length = 0
     this.#wake()

@@ -1,6 +1,6 @@
-import { setTimeout } from 'node:timers/promises'
 import { Busy, ConnectionLost, ServiceNotAvailable, SessionExpired } from '../common/errors.ts'
-import { LONGEST_TIMER } from '../common/timer.ts'
+import { limited, pause } from '../common/waiting.ts'
+import { resumeAs } from '../interface/call-context.ts'
 import type { Introspection } from '../interface/introspection.ts'
 import type { Arguments } from '../interface/invoke.ts'
 import { isCallingTraced, traceCall } from '../interface/tracing.ts'
@@ -10,9 +10,9 @@ import type { Link } from '../session/link.ts'
 import type { Batch, Call } from '../session/outgoing-call.ts'
 import { sessionExpired } from '../session/pending-calls.ts'
 import type { BatchOptions, CallOptions, Route, Sent } from '../session/route.ts'
+import type { SentReferences } from '../session/sent-references.ts'
 import type { Channel } from './channel.ts'
 import type { Instances, OutgoingCall } from './instances.ts'
-import { limited } from './lazy-route.ts'
 import { callOf, LinkRoute } from './link-route.ts'
 
 const RETRIES = 2
@@ -30,8 +30,34 @@ interface Request {
   readonly batch?: Batch
 }
 
+/** An attempt that has failed. */
+interface Attempt {
+  readonly channel: Channel
+  readonly request: Request
+  /** Undefined in the first attempt. */
+  readonly retries: Retries | undefined
+}
+
+/** What the attempts of a call have used. */
+interface Retries {
+  readonly tried: Set<Channel>
+  left: number
+}
+
 function requestOf(method: string, args: Arguments, options: CallOptions): Request {
   return { method, args, options, deadline: performance.now() + (options.timeout ?? TIMEOUT) }
+}
+
+function withTimeLeft(request: Request): Request {
+  return { ...request, options: { ...request.options, timeout: request.deadline - performance.now() } }
+}
+
+/** Later attempts use the function `annotated` that is bound to the stores of the caller. */
+function annotatedAs({ annotated }: Call, attempt: Attempt): Attempt {
+  const { request } = attempt
+  return annotated
+    ? { ...attempt, request: { ...request, options: { ...request.options, annotated } } }
+    : attempt
 }
 
 /** Waits for as long as who is busy has said; false when nobody has, or the call would be over by then. */
@@ -39,9 +65,7 @@ async function roomIn(error: unknown, { options, deadline }: Request): Promise<b
   const retry = error instanceof Busy ? error.retry : undefined
   if (retry === undefined || performance.now() + retry >= deadline) return false
   // Who has cancelled the call is told so when it is tried again
-  await setTimeout(Math.min(retry, LONGEST_TIMER), undefined, { signal: options.signal }).catch(
-    () => undefined,
-  )
+  await pause(retry, options.signal)
   return true
 }
 
@@ -72,27 +96,40 @@ export class ServiceRoute implements Route {
     const request = requestOf(method, args, options)
     if (this.#instances.hooks.length > 0 || isCallingTraced())
       return { result: this.#hooked(request), pipe: null }
-    const first = this.#instances.pick(NONE)
-    if (first instanceof Promise || first === null)
-      return { result: this.#attempts(request, first), pipe: null }
-    return this.#first(first, request)
+    return this.#begin(request)
   }
 
-  /** The first attempt is made at once, so that calls go out in their order. */
-  #first(channel: Channel, request: Request): Sent {
+  /** If an instance is known, the first attempt is made at once, so that calls go out in their order. */
+  #begin(request: Request): Sent {
+    const channel = this.#instances.pick(NONE)
+    if (channel instanceof Promise) return { result: this.#whenPicked(channel, request), pipe: null }
+    return channel ? this.#attempt(channel, request) : { result: asCalled(this.#nobody()), pipe: null }
+  }
+
+  async #whenPicked(picked: Promise<Channel | null>, request: Request): Promise<unknown> {
+    const { timeout = TIMEOUT, signal } = request.options
+    const channel = await limited(picked, timeout, signal)
+    if (!channel) throw this.#nobody()
+    return await this.#attempt(channel, withTimeLeft(request)).result
+  }
+
+  #attempt(channel: Channel, request: Request, retries?: Retries): Sent {
     let link: Link
     let made: Call
     try {
       link = channel.link
       made = this.#callOf(channel, request)
     } catch (error) {
-      const isElsewhere = error instanceof ServiceNotAvailable
-      const result = isElsewhere ? this.#again(error, channel, request) : Promise.reject(error as Error)
-      return { result, pipe: null }
+      return { result: this.#again(error, { channel, request, retries }, undefined), pipe: null }
     }
-    made.recover = (error) => this.#again(error, channel, request)
-    const { id, result } = link.call(made)
+    made.recover = (error) => this.#recover(error, made, { channel, request, retries })
+    const { id, result } = link.call(made, request.batch)
     return { result, pipe: new LinkRoute(link, { on: id }) }
+  }
+
+  /** A failure is reported by a socket or a timer. The next attempt must inherit what the first one did: token, deadline, signal and trace. */
+  #recover(error: unknown, call: Call, attempt: Attempt): Promise<unknown> {
+    return resumeAs(call.outer, () => this.#again(error, annotatedAs(call, attempt), call.references))
   }
 
   #callOf(channel: Channel, { method, args, options }: Request): Call {
@@ -138,7 +175,7 @@ export class ServiceRoute implements Route {
   #withHooks(request: Request): Promise<unknown> {
     const { method, args, options } = request
     const outgoing: OutgoingCall = { interface: this.#interface, method, args, options }
-    const make = (): Promise<unknown> => this.#attempts(request, this.#instances.pick(NONE))
+    const make = (): Promise<unknown> => this.#begin(request).result
     const all = this.#instances.hooks.reduceRight<() => Promise<unknown>>(
       (inner, hook) => async () => hook(outgoing, inner),
       make,
@@ -146,51 +183,29 @@ export class ServiceRoute implements Route {
     return all()
   }
 
-  async #attempts(request: Request, picked: Channel | null | Promise<Channel | null>): Promise<unknown> {
-    const { options, deadline } = request
-    const channel = await (picked instanceof Promise
-      ? limited(picked, options.timeout ?? TIMEOUT, options.signal)
-      : picked)
-    if (!channel) throw this.#nobody()
-    const left = { ...request, options: { ...options, timeout: deadline - performance.now() } }
-    try {
-      return await this.#send(channel, picked instanceof Promise ? left : request)
-    } catch (error) {
-      return this.#again(error, channel, request)
-    }
-  }
-
-  #send(channel: Channel, request: Request): Promise<unknown> {
-    const { link } = channel
-    return link.call(this.#callOf(channel, request), request.batch).result
-  }
-
   /** Tries again when nothing was done, or when it may be done twice: at other instances first, then at a successor. */
-  async #again(error: unknown, first: Channel, request: Request): Promise<unknown> {
-    if (error instanceof SessionExpired) this.#isCalledIn(first)
-    const { options, deadline } = request
-    const tried = new Set([first])
-    let [last, channel] = [error, first]
-    for (let left = options.retries ?? RETRIES; left > 0 && this.#mayRetry(last, channel, request); ) {
-      const isMoved = isInterrupted(last) && !this.#instances.isImpatient
-      // A call that was not made because its daemon went away has not used an attempt
-      if (!isMoved || last instanceof ConnectionLost) left--
-      let next = await this.#instances.pick(tried)
-      if ((!next || tried.has(next)) && (isMoved || (await roomIn(last, request)))) {
-        tried.clear()
-        next = await this.#instances.pick(tried)
-      }
-      const timeout = deadline - performance.now()
-      if (!next || tried.has(next) || timeout <= 0) break
-      tried.add(next)
-      channel = next
-      try {
-        return await this.#send(next, { ...request, options: { ...options, timeout } })
-      } catch (problem) {
-        last = problem
-      }
-    }
-    return asCalled(last)
+  async #again(error: unknown, attempt: Attempt, sent: SentReferences | undefined): Promise<unknown> {
+    const { channel, request } = attempt
+    if (error instanceof SessionExpired) this.#isCalledIn(channel)
+    const { retries = { tried: new Set(), left: request.options.retries ?? RETRIES } } = attempt
+    if (retries.left <= 0 || !this.#mayRetry(error, channel, request)) return asCalled(error)
+    retries.tried.add(channel)
+    const next = await this.#next(error, request, retries)
+    if (!next || performance.now() >= request.deadline || sent?.isIntact === false) return asCalled(error)
+    return this.#attempt(next, withTimeLeft(request), retries).result
+  }
+
+  /** The channel for the attempt after an error; null if there is none. */
+  async #next(error: unknown, request: Request, retries: Retries): Promise<Channel | null> {
+    const { tried } = retries
+    const isMoved = isInterrupted(error) && !this.#instances.isImpatient
+    // A call that was not made because its daemon went away has not used an attempt
+    if (!isMoved || error instanceof ConnectionLost) retries.left--
+    const other = await this.#instances.pick(tried)
+    if (other && !tried.has(other)) return other
+    if (!isMoved && !(await roomIn(error, request))) return null
+    tried.clear()
+    return await this.#instances.pick(tried)
   }
 
   #mayRetry(error: unknown, channel: Channel, { method, options }: Request): boolean {
@@ -211,13 +226,18 @@ export class ServiceRoute implements Route {
 
   batch(calls: Batch['calls'], options: CallOptions, stop: boolean): Promise<unknown> {
     const request = { ...requestOf('', [], options), batch: { calls, stop } }
-    return this.#attempts(request, this.#instances.pick(NONE))
+    return this.#begin(request).result
   }
 
   cast(method: string, args: Arguments, options: CallOptions): void {
     const picked = this.#instances.pick(NONE)
+    // It waits as other calls do, so that they keep their order
     if (picked instanceof Promise)
-      this.#instances.outbox.add(picked.then((each) => this.#cast(each, method, args, options)))
+      this.#instances.outbox.add(
+        limited(picked, Number.POSITIVE_INFINITY, undefined).then((each) =>
+          this.#cast(each, method, args, options),
+        ),
+      )
     else this.#cast(picked, method, args, options)
   }
 
@@ -235,7 +255,7 @@ export class ServiceRoute implements Route {
     const request = { ...requestOf('', [], once), batch: { calls: [{ method, args }], stop: false } }
     const call = callOf(this.#target, '', [], once)
     call.hurried = () => this.#isHurried(channel, options)
-    call.recover = (error) => this.#again(error, channel, request)
+    call.recover = (error) => this.#recover(error, call, { channel, request, retries: undefined })
     outbox.add(link.start(call, request.batch).result)
   }
 

@@ -1,6 +1,7 @@
 import { types } from 'node:util'
 import { Dealer, type Identity, type Context as SocketContext } from 'czmq'
 import { Cancelled, ServiceNotAvailable } from '../common/errors.ts'
+import { limited } from '../common/waiting.ts'
 import { AUTH } from '../interface/call-extensions.ts'
 import type { Introspection } from '../interface/introspection.ts'
 import type { Arguments } from '../interface/invoke.ts'
@@ -9,7 +10,6 @@ import { errorFromJson } from '../protocol/error-codec.ts'
 import { type Header, parseHeader, splitAddress } from '../protocol/messages.ts'
 import type { CallOptions, Route, Sent } from '../session/route.ts'
 import { isIpv6, secureClient } from '../transport/curve.ts'
-import { limited } from './lazy-route.ts'
 
 /** How a service of ZeroJSON 1.0 is reached. */
 export interface ZeroJson10Options {

@@ -8,6 +8,12 @@ export function captureScope(): Scope {
   return new AsyncResource('czmq:remote')
 }
 
+/** Returns a function that runs `body` with the stores of the code that runs now. `AsyncResource.bind` takes much longer. */
+export function scoped<Value>(body: (value: Value) => void): (value: Value) => void {
+  const scope = captureScope()
+  return (value) => scope.runInAsyncScope(body, undefined, value)
+}
+
 /** Node has no way to leave all stores, but none is set yet while a program loads its modules. */
 const EMPTY = captureScope()
 

@@ -317,6 +317,12 @@ export function runAs<Result>(context: CallContext, body: () => Result): Result 
   return storage.run(context, body)
 }
 
+/** Runs a function as part of a call, or of none, whichever call runs now. */
+export function resumeAs<Result>(context: CallContext | undefined, body: () => Result): Result {
+  if (context === storage.getStore()) return body()
+  return context ? runAs(context, body) : outsideCalls(body)
+}
+
 /** Releases what was tracked. What goes wrong with one does not keep the others. */
 export async function release(resources: Iterable<Resource>): Promise<void> {
   for (const each of resources) {

@@ -4,7 +4,10 @@ import { Items } from './stream-items.ts'
 import { type StreamPort, WIDEST, WINDOW_BYTES } from './stream-port.ts'
 
 /** An iterator of either kind. */
-export type AnyIterator = Iterator<unknown> | AsyncIterator<unknown>
+export interface AnyIterator {
+  next(): IteratorResult<unknown> | Promise<IteratorResult<unknown>>
+  return?(): unknown
+}
 
 /** What is told of a stream that is sent. */
 export interface OutflowEvents {

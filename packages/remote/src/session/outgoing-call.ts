@@ -1,3 +1,4 @@
+import type { CallContext } from '../interface/call-context.ts'
 import type { Along } from '../interface/call-extensions.ts'
 import type { Arguments } from '../interface/invoke.ts'
 import type { CallLimits } from './pending-calls.ts'
@@ -10,6 +11,8 @@ export interface Call extends Along, CallLimits {
   target: Target
   method: string
   args: Arguments
+  /** The incoming call during which it is made. */
+  outer?: CallContext | undefined
   /** Whether it is a batch whose results nobody wants to know. */
   oneway?: boolean | undefined
 }

@@ -11,12 +11,16 @@ import { NumberedTable } from '../common/numbered-table.ts'
 import { after, isForEver } from '../common/timer.ts'
 import { asCalled, copyOf } from '../protocol/error-codec.ts'
 import type { Frame, Send } from '../protocol/messages.ts'
+import { withTimeLeft } from './call-header.ts'
 import { markInterrupted } from './interruption.ts'
-import type { SentReferences } from './reference-table.ts'
 import { Reply } from './reply.ts'
+import type { SentReferences } from './sent-references.ts'
 
 /** So many calls that wait are named when the other side is told which ones are settled. */
 const MOST_EXCEPT = 64
+
+/** Milliseconds of waiting for a connection that are not worth a new header. */
+const SHORT_WAIT = 10
 
 /** Receives the named values that were sent with a reply. */
 export type Annotated = (annotations: Readonly<Record<string, unknown>>) => void
@@ -106,6 +110,11 @@ export class PendingCalls {
     return references?.ids.has(reference as number) ? references.scope : undefined
   }
 
+  /** What the calls have sent by reference. */
+  get references(): SentReferences[] {
+    return this.#calls.items().flatMap((each) => each.references ?? [])
+  }
+
   /** The id that the next call will have. */
   get nextId(): number {
     return this.#nextId
@@ -156,10 +165,10 @@ export class PendingCalls {
         since,
         deadline: isForEver(timeout) ? Number.POSITIVE_INFINITY : since + timeout,
         timeout,
-        resolve,
+        resolve: references && recover ? holding(references, resolve) : resolve,
         reject: (error) => {
           if (this.isRetired) markInterrupted(error)
-          resolve(recover ? recovered(error, recover, references) : asCalled(error))
+          resolve(recover ? (references?.recover(() => recover(error)) ?? recover(error)) : asCalled(error))
         },
         annotated,
         ahead,
@@ -184,7 +193,7 @@ export class PendingCalls {
   /** Sends a call whose turn has come, if it still waits and was not sent with a new connection. */
   sendHeld(id: number): void {
     const pending = this.#calls.get(id)
-    if (pending && !pending.sent) pending.sent = this.#send(pending.frames)
+    if (pending && !pending.sent) pending.sent = this.#send(framesNow(pending))
   }
 
   /** Fails a call that will not be sent. */
@@ -244,7 +253,8 @@ export class PendingCalls {
   /** There is a connection: sends what was not sent, and again what may have been lost. */
   resend(again: (frames: Frame[]) => Frame[]): void {
     for (const each of this.#calls.inOrder()) {
-      const sent = this.#send(each.sent ? again(each.frames) : each.frames)
+      const frames = framesNow(each)
+      const sent = this.#send(each.sent ? again(frames) : frames)
       each.sent ||= sent
     }
   }
@@ -288,8 +298,9 @@ export class PendingCalls {
   /** The other side has forgotten everything: what may not be done twice is lost. */
   restart(): void {
     for (const each of this.#calls.inOrder()) {
-      if (each.inSession && (each.idempotent || !each.sent)) this.#fail(each, sessionExpired())
-      else if (each.idempotent || !each.sent) each.sent = false
+      const isRepeatable = !each.sent || (each.idempotent && each.references?.isIntact !== false)
+      if (isRepeatable && each.inSession) this.#fail(each, sessionExpired())
+      else if (isRepeatable) each.sent = false
       else this.#fail(each, new ConnectionLost('The service was restarted while the call was in flight'))
     }
   }
@@ -305,13 +316,19 @@ export class PendingCalls {
   }
 }
 
-/** A call that is made again sends its references again, and they keep the stores of its caller. */
-function recovered(
-  error: unknown,
-  recover: (error: unknown) => Promise<unknown>,
-  references: SentReferences | undefined,
-): Promise<unknown> {
-  return references ? references.scope.runInAsyncScope(recover, undefined, error) : recover(error)
+/** Holds the streams of a call that may be made again. Returns a `resolve` that releases them. */
+function holding(references: SentReferences, resolve: Pending['resolve']): Pending['resolve'] {
+  references.hold()
+  return (value) => {
+    references.release()
+    resolve(value)
+  }
+}
+
+/** The message of a call that has waited, so that the daemon's deadline is still the caller's. */
+function framesNow({ frames, deadline, timeout }: Pending): Frame[] {
+  const left = deadline - performance.now()
+  return timeout - left > SHORT_WAIT ? withTimeLeft(frames, left) : frames
 }
 
 /** The error for a call that was not made, with the reason why there is no connection. */

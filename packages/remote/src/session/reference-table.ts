@@ -7,11 +7,15 @@ import { Encoder } from '../protocol/encoder.ts'
 import { DEEPEST, type References } from '../protocol/type-codecs.ts'
 import { Inflow } from './inflow.ts'
 import { type AnyIterator, Outflow, type OutflowEvents } from './outflow.ts'
+import { SentReferences } from './sent-references.ts'
 import type { StreamPort } from './stream-port.ts'
 import { isStream, iteratorOf } from './stream-sources.ts'
+import { Upload } from './upload.ts'
 
 /** What the table of references needs of its connection. */
 export interface ReferencePort extends StreamPort {
+  /** What the calls that wait have sent by reference. */
+  readonly calls: { readonly references: readonly SentReferences[] }
   /** Says that references are not used any more. */
   drop(id: number, count: number): void
   /** A function, or an object with remote methods, for what the other side has under `id`. */
@@ -22,12 +26,6 @@ export interface ReferencePort extends StreamPort {
   introduced(introduction: Readonly<Record<string, unknown>>): object
   /** The call that a stream belongs to: its signal is aborted with the stream, and it limits nothing after that. */
   streamContext(): CallContext
-}
-
-/** The functions and objects that one message has sent by reference, and the stores of the code that sent it. */
-export interface SentReferences {
-  readonly ids: Set<number>
-  readonly scope: Scope
 }
 
 interface Exported {
@@ -164,7 +162,7 @@ export class ReferenceTable implements References {
     // Calls of what the other side cannot reach itself are passed on
     if (origin)
       return (origin.table === null && this.#port.introduce(value)) || { object: this.export(value) }
-    const iterator = iteratorOf(value)
+    const iterator = this.#isCollecting ? Upload.of(value) : iteratorOf(value)
     if (iterator) return { stream: this.#stream(iterator) }
     return membersOf(value) ? { object: this.export(value) } : undefined
   }
@@ -188,8 +186,8 @@ export class ReferenceTable implements References {
 
   #noteSent(id: number): Scope {
     if (!this.#isCollecting) return captureScope()
-    this.#sent ??= { ids: new Set(), scope: captureScope() }
-    this.#sent.ids.add(id)
+    this.#sent ??= new SentReferences()
+    this.#sent.add(id)
     return this.#sent.scope
   }
 
@@ -210,6 +208,7 @@ export class ReferenceTable implements References {
     const id = this.#newId()
     const context = this.#port.streamContext()
     const scope = this.#noteSent(id)
+    if (iterator instanceof Upload) this.#sent?.uploads.push(iterator)
     const all: OutflowEvents = {
       correlationId: context.correlationId,
       run: (body) => scope.runInAsyncScope(() => runAs(context, body)),
@@ -323,14 +322,14 @@ export class ReferenceTable implements References {
     }
   }
 
-  /** The connection has ended for good. */
+  /** The other side has forgotten everything. Only the arguments of calls that still wait are kept, because these calls are sent again. */
   clear(): void {
-    const objects = [...this.#exported.keys()]
-    this.#exported.clear()
-    this.#ids.clear()
+    const kept = new Map<number, number>()
+    for (const { ids } of this.#port.calls.references)
+      for (const [id, count] of ids) kept.set(id, (kept.get(id) ?? 0) + count)
     this.#imported.clear()
-    for (const id of objects) this.#returned(id)
-    for (const each of [...this.outflows.values()]) each.cancel()
+    this.dropped([...this.#exported].map(([id, { count }]) => [id, count - (kept.get(id) ?? 0)]))
+    for (const each of [...this.outflows.values()]) if (!kept.has(each.id)) each.cancel()
     for (const each of [...this.inflows.values()]) each.fail()
   }
 

@@ -1,7 +1,7 @@
 import { LARGE } from './fragmentation.ts'
 
 /** The size of frames until the line has shown that it is faster. With the default heartbeats, that needs 44 kbit/s. */
-const SMALLEST = 16_384
+export const SMALLEST = 16_384
 const LARGEST_PART = LARGE / 4
 /** Milliseconds that a frame should take at most. */
 const FRAME_TIME = 500

@@ -1,0 +1,69 @@
+import { Gone } from '../common/errors.ts'
+import type { AnyIterator } from './outflow.ts'
+import { iteratorOf } from './stream-sources.ts'
+
+/** The uploads of calls that have failed, by their streams. */
+const offered = new WeakMap<object, Upload>()
+
+/**
+ * A stream that is an argument of a call. A daemon that refuses the call cancels the stream, but the call may be made again elsewhere. So a stream
+ * that was not read stays open until its call has ended for good, and the next attempt takes over its iterator.
+ */
+export class Upload implements AnyIterator {
+  /** Whether an item was requested. Then the stream cannot be sent again. */
+  isRead = false
+  readonly #source: object
+  /** Null after a later attempt has taken it over. */
+  #iterator: AnyIterator | null
+  #held: Promise<void> | null = null
+  #release: (() => void) | undefined
+
+  private constructor(source: object, iterator: AnyIterator) {
+    this.#source = source
+    this.#iterator = iterator
+  }
+
+  /** Null if the value is not a stream. */
+  static of(source: object): Upload | null {
+    const earlier = offered.get(source)
+    const iterator = (earlier ? earlier.#handOver() : null) ?? iteratorOf(source)
+    return iterator && new Upload(source, iterator)
+  }
+
+  #handOver(): AnyIterator | null {
+    offered.delete(this.#source)
+    if (this.isRead) return null
+    const iterator = this.#iterator
+    this.#iterator = null
+    return iterator
+  }
+
+  /** Keeps the stream open until {@link release}, unless it is read. */
+  hold(): void {
+    this.#held = new Promise((resolve) => {
+      this.#release = resolve
+    })
+  }
+
+  /** Its call has failed, and may be made again. */
+  offer(): void {
+    offered.set(this.#source, this)
+  }
+
+  /** Its call has ended for good. */
+  release(): void {
+    if (offered.get(this.#source) === this) offered.delete(this.#source)
+    this.#release?.()
+  }
+
+  next(): ReturnType<AnyIterator['next']> {
+    if (!this.#iterator) throw new Gone('The stream was sent to another service')
+    this.isRead = true
+    return this.#iterator.next()
+  }
+
+  async return(): Promise<void> {
+    if (this.#held && !this.isRead) await this.#held
+    await this.#iterator?.return?.()
+  }
+}

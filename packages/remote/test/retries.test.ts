@@ -1,0 +1,188 @@
+import assert from 'node:assert/strict'
+import { AsyncLocalStorage } from 'node:async_hooks'
+import { getEventListeners } from 'node:events'
+import { Readable } from 'node:stream'
+import { batch, type Context, call, current, Nameserver, oneway, ping } from '../src/index.ts'
+import { Forwarder } from './helpers/forwarder.ts'
+import { deferred, opened, until } from './helpers/opened.ts'
+
+const traceparent = '00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01'
+
+const serviceNamed = (name: string) => ({
+  async upload(items: AsyncIterable<number> | Iterable<number>) {
+    const all: number[] = []
+    for await (const each of items) all.push(each)
+    return [name, all]
+  },
+  ask: async (callback: () => unknown) => [name, await callback()],
+  caller() {
+    const { caller, correlationId, trace, remaining, reply } = current()
+    reply.annotations.by = name
+    return { name, token: caller.token, correlationId, trace, remaining }
+  },
+})
+type Service = ReturnType<typeof serviceNamed>
+
+function* numbers(): Generator<number> {
+  yield* [1, 2]
+}
+
+const STREAMS: Record<string, () => AsyncIterable<number> | Iterable<number>> = {
+  'a generator': numbers,
+  'a Readable': () => Readable.from(numbers()),
+  'a web stream': () => Readable.toWeb(Readable.from(numbers())) as AsyncIterable<number>,
+}
+
+describe('a call that is made again', () => {
+  const { also, context, daemon } = opened()
+
+  /** The proxy is connected to the old daemon, and its next connection leads to the new one. */
+  async function start(com: Context = context({ patience: 60_000 })) {
+    const [old, next] = [await daemon(), await daemon()]
+    old.provide('test.retry', serviceNamed('old'))
+    next.provide('test.retry', serviceNamed('new'))
+    const forwarder = also(new Forwarder())
+    forwarder.backends = [old.address]
+    const proxy = com.connect<Service>(await forwarder.start(), 'test.retry')
+    await ping(proxy)
+    forwarder.backends = [next.address]
+    /** Ends the connection without a word, as a crash does. Resolves to a function that lets the client reach the new daemon. */
+    const crash = async (): Promise<() => void> => {
+      forwarder.backends = []
+      forwarder.cut()
+      await until(() => forwarder.connections > 1)
+      return () => {
+        forwarder.backends = [next.address]
+      }
+    }
+    return { old, forwarder, proxy, crash }
+  }
+
+  for (const [what, make] of Object.entries(STREAMS))
+    it(`sends all of ${what} that a daemon has refused`, async () => {
+      const { old, proxy } = await start()
+      const result = proxy.upload(make())
+      void old.close()
+      assert.deepEqual(await result, ['new', [1, 2]])
+    })
+
+  it('keeps its stream however often it is refused, and ends it after the last attempt', async () => {
+    const [service, gate] = [await daemon({ maxInFlight: 1 }), deferred()]
+    service.provide('test.retry', { ...serviceNamed('one'), wait: () => gate.promise })
+    const proxy = context().connect<Service & { wait(): void }>(service.address, 'test.retry')
+    const waiting = proxy.wait()
+    const [first, second] = [Readable.from(numbers()), numbers()]
+    const patient = call(proxy, { retries: 1000 }).upload(second)
+    await assert.rejects(async () => call(proxy, { retries: 2 }).upload(first), { name: 'Busy' })
+    await until(() => first.destroyed)
+    gate.resolve()
+    await waiting
+    assert.deepEqual(await patient, ['one', [1, 2]])
+  })
+
+  it('is not repeated after a part of its stream was read, although it is idempotent', async () => {
+    const { forwarder, proxy } = await start()
+    async function* cutting(): AsyncGenerator<number> {
+      yield 1
+      forwarder.cut()
+      yield 2
+    }
+    await assert.rejects(async () => call(proxy, { idempotent: true }).upload(cutting()), {
+      name: 'ConnectionLost',
+    })
+  })
+
+  it('keeps its callbacks and streams while a service crashes and is replaced', async () => {
+    const { proxy, crash } = await start()
+    const replace = await crash()
+    const results = Promise.all([proxy.ask(() => 7), proxy.upload(numbers())])
+    replace()
+    assert.deepEqual(await results, [
+      ['new', 7],
+      ['new', [1, 2]],
+    ])
+  })
+
+  it('has only the time left that it has not waited for a connection', async () => {
+    const { forwarder, proxy, crash } = await start()
+    const replace = await crash()
+    const result = call(proxy, { timeout: 60_000 }).caller()
+    const [since, attempts] = [performance.now(), forwarder.connections]
+    await until(() => forwarder.connections > attempts && performance.now() - since > 30)
+    const waited = performance.now() - since
+    replace()
+    assert.ok((await result).remaining <= 60_001 - waited)
+  })
+
+  it('inherits the token, deadline and trace of the call that makes it', async () => {
+    const com = context({ delegate: true })
+    com.token = 'of the service'
+    const { old, proxy } = await start(com)
+    const front = await daemon()
+    front.provide('test.front', {
+      caller() {
+        const result = proxy.caller()
+        void old.close()
+        return result
+      },
+    })
+    const along = { token: 'of the user', correlationId: 'first', trace: { traceparent } }
+    const outer = context().connect<Service>(front.address, 'test.front')
+    const { remaining, ...seen } = await call(outer, { ...along, timeout: 30_000 }).caller()
+    assert.deepEqual(seen, { name: 'new', ...along })
+    assert.ok(remaining <= 30_000)
+  })
+
+  it('runs the function annotated with the stores of its caller', async () => {
+    const { old, proxy } = await start()
+    const storage = new AsyncLocalStorage<string>()
+    const seen: unknown[] = []
+    const annotating = call(proxy, { annotated: ({ by }) => void seen.push([by, storage.getStore()]) })
+    await storage.run('first', () => annotating.caller())
+    const second = storage.run('second', () => annotating.caller())
+    void old.close()
+    await second
+    storage.disable()
+    assert.deepEqual(seen, [
+      ['old', 'first'],
+      ['new', 'second'],
+    ])
+  })
+})
+
+describe('calls that wait for a lookup', () => {
+  const { also, context, daemon } = opened()
+
+  async function start() {
+    const { address: nameserver } = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
+    const notes: number[] = []
+    const service = await daemon({ nameserver })
+    service.provide('test.notes', { note: (value: number) => void notes.push(value) })
+    await service.registered
+    const com = context({ nameserver })
+    return { com, notes, proxy: com.proxy<{ note(value: number): void }>('name:test.notes') }
+  }
+
+  it('keep their order among batches and one-way calls, as later calls do', async () => {
+    const { notes, proxy } = await start()
+    for (const _ of ['waiting', 'connected']) {
+      const calls = [
+        proxy.note(1),
+        oneway(proxy).note(2),
+        batch(proxy, (each) => [each.note(3)]),
+        proxy.note(4),
+      ]
+      await Promise.all(calls)
+      assert.deepEqual(notes.splice(0), [1, 2, 3, 4])
+    }
+  })
+
+  it('share one listener of their signal, as watches do', async () => {
+    const { com, proxy } = await start()
+    const { signal } = new AbortController()
+    const calls = [1, 2, 3].map((each) => call(proxy, { signal }).note(each))
+    await com.watch({}, { signal }).return?.()
+    assert.equal(getEventListeners(signal, 'abort').length, 1)
+    await Promise.all(calls)
+  })
+})

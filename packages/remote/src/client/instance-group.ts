@@ -48,7 +48,7 @@ export class InstanceGroup implements Instances {
   readonly #balance: Balance
   readonly #cache: number
   readonly #uri: () => string
-  #located: Located = { channels: [], endpoints: new Set(), at: 0 }
+  #located: Located = { channels: [], endpoints: new Set(), at: Number.NEGATIVE_INFINITY }
   #refreshing: Promise<void> | null = null
 
   constructor({ find, balance = 'leastPending', hooks, outbox, cache = 5000, uri }: InstanceGroupOptions) {
@@ -74,7 +74,7 @@ export class InstanceGroup implements Instances {
   async #refresh(): Promise<void> {
     const { channels, endpoints } = await this.#find()
     if (this.#balance === 'latency') void measure(channels)
-    this.#located = { channels, endpoints, at: Date.now() }
+    this.#located = { channels, endpoints, at: performance.now() }
   }
 
   hasOthers(channel: Channel): boolean {
@@ -94,8 +94,8 @@ export class InstanceGroup implements Instances {
   }
 
   #refreshAfter(age: number): void {
-    if (Date.now() - this.#located.at <= age) return
-    this.#located.at = Date.now()
+    if (performance.now() - this.#located.at <= age) return
+    this.#located.at = performance.now()
     this.refresh().catch(() => undefined)
   }
 

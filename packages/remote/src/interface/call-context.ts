@@ -1,5 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { randomUUID } from 'node:crypto'
+// Not the global one, whose getter takes as long as reading the clock
+import { performance } from 'node:perf_hooks'
 import type { Scope } from '../common/async-scope.ts'
 import { Cancelled, Timeout } from '../common/errors.ts'
 import { after } from '../common/timer.ts'
@@ -48,6 +50,11 @@ export function newStore(): Store {
 
 const NOTHING: Readonly<Record<string, unknown>> = Object.freeze({})
 
+/** The error for a call that is not made because its time is over. */
+export function timedOutEarly(): Timeout {
+  return new Timeout('The call timed out before it started')
+}
+
 /** Information about the running call. {@link current} returns it. */
 export class CallContext {
   readonly caller: Caller
@@ -60,7 +67,9 @@ export class CallContext {
   readonly #id: number | undefined
   readonly #store: Store
   readonly #draining: Draining | undefined
-  #deadline: number
+  /** When the caller stops waiting, as `performance.now()` counts: the system's clock may be set meanwhile. */
+  #due: number
+  #deadline: number | undefined
   #isAwaited = true
   #isOver = false
   #correlationId: string | undefined
@@ -78,7 +87,8 @@ export class CallContext {
   constructor(options: {
     id?: number | undefined
     caller: Caller
-    deadline: number
+    /** Milliseconds for which the caller waits from now. Default: no limit. */
+    timeLeft?: number | undefined
     store: Store
     draining?: Draining | undefined
     correlationId?: string | undefined
@@ -86,7 +96,7 @@ export class CallContext {
     trace?: TraceContext | undefined
   }) {
     this.caller = options.caller
-    this.#deadline = options.deadline
+    this.#due = options.timeLeft === undefined ? Number.POSITIVE_INFINITY : performance.now() + options.timeLeft
     this.#correlationId = options.correlationId
     this.annotations = options.annotations ?? NOTHING
     this.trace = options.trace
@@ -100,6 +110,8 @@ export class CallContext {
    * reply was sent.
    */
   get deadline(): number {
+    if (this.#due === Number.POSITIVE_INFINITY) return this.#due
+    this.#deadline ??= Date.now() + Math.ceil(this.#due - performance.now())
     return this.#deadline
   }
 
@@ -171,7 +183,7 @@ export class CallContext {
     if (this.#controller) return this.#controller.signal
     this.#controller = new AbortController()
     if (this.#reason !== undefined) this.#controller.abort(this.#reason)
-    else if (this.#deadline !== Number.POSITIVE_INFINITY) this.#limit()
+    else if (this.#due !== Number.POSITIVE_INFINITY) this.#limit()
     return this.#controller.signal
   }
 
@@ -190,7 +202,7 @@ export class CallContext {
 
   #limit(): void {
     const late = (): void => this.abort(new Timeout('The call timed out'))
-    this.#timer = after(Math.max(0, this.#deadline - Date.now()), late).unref()
+    this.#timer = after(this.remaining, late).unref()
   }
 
   /** The reason of {@link signal}, if the deadline has aborted it. @internal */
@@ -200,8 +212,15 @@ export class CallContext {
 
   /** Milliseconds until the deadline: at least 0. */
   get remaining(): number {
-    const deadline = this.#deadline
-    return deadline === Number.POSITIVE_INFINITY ? deadline : Math.max(0, deadline - Date.now())
+    const due = this.#due
+    return due === Number.POSITIVE_INFINITY ? due : Math.max(0, Math.ceil(due - performance.now()))
+  }
+
+  /** Throws if the caller has given up. It is called before a method starts that had to wait for something. @internal */
+  checkWanted(): void {
+    if (!this.#isAwaited) return
+    if (this.#reason !== undefined) throw this.#reason as Error
+    if (this.remaining === 0) throw timedOutEarly()
   }
 
   /** Releases a resource when the session ends, unless {@link untrack} is called before. */
@@ -229,7 +248,6 @@ export class CallContext {
   derived(): CallContext {
     const made = new CallContext({
       caller: this.caller,
-      deadline: Number.POSITIVE_INFINITY,
       store: this.#store,
       draining: this.#draining,
       correlationId: this.correlationId,
@@ -270,7 +288,7 @@ export class CallContext {
   /** The caller has its answer, or wants none: the rest may take as long as it likes. @internal */
   answered(): void {
     this.#isAwaited = false
-    this.#deadline = Number.POSITIVE_INFINITY
+    this.#due = Number.POSITIVE_INFINITY
     clearTimeout(this.#timer)
   }
 

@@ -1,5 +1,6 @@
 import { BadRequest, MethodNotFound } from '../common/errors.ts'
 import { nearest } from '../common/suggestions.ts'
+import { currentOrNone } from './call-context.ts'
 import type { Member, Members } from './members.ts'
 import { checkArguments, checkResult } from './schema.ts'
 
@@ -50,7 +51,9 @@ async function checked(
   const { name, schema, onError } = member
   try {
     if (!schema) return await call(values)
-    return await checkResult(name, schema, await call(await checkArguments(member, schema, values)))
+    const valid = await checkArguments(member, schema, values)
+    currentOrNone()?.checkWanted()
+    return await checkResult(name, schema, await call(valid))
   } catch (error) {
     onError?.(error)
     throw error

@@ -98,7 +98,7 @@ export class Callbacks {
 async function withContext(run: () => unknown, options: BatchOptions, store: Store): Promise<unknown> {
   const { annotations, correlationId, signal, annotated } = options
   const caller = { key: null, token: null, address: null }
-  const context = new CallContext({ caller, store, annotations, correlationId, deadline: Infinity })
+  const context = new CallContext({ caller, store, annotations, correlationId })
   const unlisten = signal && onAbort(signal, () => context.abort())
   try {
     return await runAs(context, run)

@@ -4,20 +4,36 @@ import { packFailure } from '../protocol/error-message.ts'
 import { NONE, packed, type ServerHandshake, valueIn } from '../protocol/handshake.ts'
 import type { Frame, Header, Packet } from '../protocol/messages.ts'
 import type { Load } from '../session/connection-load.ts'
+import type { Incoming } from '../transport/server-socket.ts'
 import { addressKey, type Session } from './client-sessions.ts'
 
-/** Handles a message that arrived before its sender was accepted. */
-type HeldMessage = () => void
+/** A message that arrived before its sender was accepted. */
+export interface HeldMessage {
+  readonly message: Incoming
+  /** As `performance.now()` counts. */
+  readonly arrived: number
+}
+
+/** What an {@link Admission} needs of the daemon. */
+interface AdmissionOptions {
+  handshake: ServerHandshake
+  stacks: boolean
+  /** The maximum number of messages of one connection that wait, and calls that run. */
+  most: number
+  /** Handles the messages of a client that was accepted. */
+  release: (held: readonly HeldMessage[]) => void
+}
 
 /** Accepts or rejects clients by the daemon's handshake. What a client sends before that waits. */
 export class Admission {
   readonly #handshake: ServerHandshake
   readonly #stacks: boolean
   readonly #most: number
+  readonly #release: AdmissionOptions['release']
   readonly #waiting = new Map<string | number, HeldMessage[]>()
 
-  /** @param most - The maximum number of messages of one connection that wait, and calls that run. */
-  constructor(handshake: ServerHandshake, stacks: boolean, most: number) {
+  constructor({ handshake, stacks, most, release }: AdmissionOptions) {
+    this.#release = release
     this.#handshake = handshake
     this.#stacks = stacks
     this.#most = most
@@ -28,17 +44,21 @@ export class Admission {
    *
    * @throws {@link Busy} when too many messages wait.
    */
-  holds(address: readonly Buffer[], load: () => Load, message: HeldMessage): boolean {
+  holds(address: readonly Buffer[], load: () => Load, message: Incoming): boolean {
     const waiting = this.#waiting.size > 0 ? this.#waiting.get(addressKey(address)) : undefined
     if (waiting === undefined) return false
     const held = load()
     if (held.running >= this.#most) throw new Busy(`More than ${this.#most} messages wait for the handshake`)
     held.running++
-    waiting.push(message)
+    waiting.push({ message, arrived: performance.now() })
     return true
   }
 
-  /** Runs the handshake of a client. `answer` gets the message for the client, and whether it was accepted. Never rejects. */
+  /**
+   * Runs the handshake of a client. Never rejects.
+   *
+   * @param answer - Gets the message for the client, and whether it was accepted.
+   */
   async admit(
     { link, caller, load }: Session,
     address: readonly Buffer[],
@@ -49,7 +69,7 @@ export class Admission {
     const held: HeldMessage[] = []
     const id = addressKey(address)
     this.#waiting.set(id, held)
-    const context = new CallContext({ caller, store: link.store, deadline: Number.POSITIVE_INFINITY })
+    const context = new CallContext({ caller, store: link.store })
     let isAccepted = false
     try {
       const value = await runAs(context, async () => this.#handshake(valueIn(packet)))
@@ -63,6 +83,6 @@ export class Admission {
     context.end()
     this.#waiting.delete(id)
     load.running -= held.length
-    if (isAccepted) for (const each of held) each()
+    if (isAccepted && held.length > 0) this.#release(held)
   }
 }

@@ -22,7 +22,7 @@ export class Session {
   heard = true
   /** The milliseconds between two PINGs that the client has asked for, and when it got the last one. */
   readonly pings = { interval: 0, sentAt: 0 }
-  /** When its connection was lost, as `Date.now()` counts. */
+  /** When its connection was lost, as `performance.now()` counts. */
   lostAt = 0
 
   constructor(id: string, address: Buffer[], key: string | null, link: (session: Session) => LinkOptions) {
@@ -54,7 +54,7 @@ export class Session {
     if (this.address === null) return
     this.address = null
     this.load.sessions--
-    this.lostAt = Date.now()
+    this.lostAt = performance.now()
     this.link.lost()
   }
 
@@ -157,7 +157,7 @@ export class SessionTable {
     this.loads.sweep()
     for (const session of [...this.#byId.values()]) {
       if (session.address && !session.heard && !this.#probe(session)) this.park(session)
-      if (!session.address && Date.now() - session.lostAt >= this.#linger) this.end(session)
+      if (!session.address && performance.now() - session.lostAt >= this.#linger) this.end(session)
       session.heard = false
     }
   }
@@ -199,7 +199,7 @@ export class SessionTable10 {
     const session = this.#sessions.get(id)
     if (!session || session.caller.key !== caller.key || this.#isOver(session))
       throw new SessionExpired('Session expired')
-    session.usedAt = Date.now()
+    session.usedAt = performance.now()
     this.#sessions.delete(id)
     this.#sessions.set(id, session)
     return session
@@ -208,7 +208,7 @@ export class SessionTable10 {
   create(caller: Caller): Session10 {
     const id = randomBytes(16).toString('hex')
     const store = newStore()
-    const session = { id, store, instances: store.instances, caller, usedAt: Date.now() }
+    const session = { id, store, instances: store.instances, caller, usedAt: performance.now() }
     this.#sessions.set(id, session)
     const [oldest] = this.#sessions.values()
     if (oldest && this.#sessions.size > this.#most) this.#end(oldest)
@@ -216,7 +216,7 @@ export class SessionTable10 {
   }
 
   #isOver({ usedAt }: Session10): boolean {
-    return Date.now() - usedAt > this.#idle
+    return performance.now() - usedAt > this.#idle
   }
 
   sweep(): void {

@@ -144,7 +144,11 @@ export class Provider {
       return invokeMember(instance, member, method, invocation.args)
     }
     const instance = instanceOf(provided, instances, invocation.context)
-    return instance instanceof Promise ? instance.then(call) : call(instance)
+    if (!(instance instanceof Promise)) return call(instance)
+    return instance.then((made: object) => {
+      invocation.context.checkWanted()
+      return call(made)
+    })
   }
 
   /** What callers are told beforehand: which methods may be called again, and which interfaces have sessions. */
@@ -195,6 +199,7 @@ async function oneCall(
   const instance = await make()
   let isNeeded = false
   try {
+    context.checkWanted()
     const result = await call(instance)
     isNeeded = goesByReference(result)
     return result

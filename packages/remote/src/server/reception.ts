@@ -22,7 +22,7 @@ import type { Host } from '../session/incoming-call.ts'
 import { requestedInterval } from '../transport/heartbeat.ts'
 import { type NetworkScope, scopeOf } from '../transport/network-scope.ts'
 import type { Incoming, Received, ServerSocket } from '../transport/server-socket.ts'
-import { Admission } from './admission.ts'
+import { Admission, type HeldMessage } from './admission.ts'
 import { Backlog } from './backlog.ts'
 import { Session, SessionTable, SessionTable10 } from './client-sessions.ts'
 import type { Instances, Provider } from './provider.ts'
@@ -77,7 +77,8 @@ export class Reception {
     this.#provider = options.provider
     this.#where = scopeOf(options.socket.places)
     const { handshake, stacks, maxInFlight } = options
-    this.#admission = handshake ? new Admission(handshake, stacks !== false, maxInFlight) : null
+    const release = (held: readonly HeldMessage[]): void => this.#receiveHeld(held)
+    this.#admission = handshake ? new Admission({ handshake, stacks: stacks !== false, most: maxInFlight, release }) : null
     this.#sessions = new SessionTable(options.linger, (session) => this.#probe(session))
     this.#traffic = new SessionlessTraffic(options.socket, this.#sessions.loads, options.maxUnread)
     const others = (): Activity[] =>
@@ -126,7 +127,7 @@ export class Reception {
       return
     }
     try {
-      if (this.#isHeld(parts.address, () => this.#receive(message, undefined))) return
+      if (this.#isHeld(parts.address, message)) return
       this.#dispatch(parts.address, parts.body, key, delay)
     } catch (error) {
       this.#malformed++
@@ -134,8 +135,18 @@ export class Reception {
     }
   }
 
-  #isHeld(address: Buffer[], message: () => void): boolean {
+  #isHeld(address: Buffer[], message: Incoming): boolean {
     return this.#admission?.holds(address, () => this.#sessions.loads.of(address), message) === true
+  }
+
+  /** Calls may have timed out or been cancelled while the handshake ran. */
+  #receiveHeld(held: readonly HeldMessage[]): void {
+    const { cancellations } = this.#backlog
+    cancellations.note(held.map((each) => each.message))
+    for (const { message, arrived } of held) {
+      this.#receive(message, { waited: performance.now() - arrived, backlog: 0, isSkipped: false })
+      cancellations.forget(message)
+    }
   }
 
   #dispatch(address: Buffer[], body: Buffer[], key: string | null, delay: Delay | undefined): void {

@@ -62,7 +62,6 @@ export class ZeroJson10Calls {
       caller,
       store,
       draining: this.#draining,
-      deadline: Number.POSITIVE_INFINITY,
       correlationId,
     })
     const value = await this.#invoke(request, member, context, store)

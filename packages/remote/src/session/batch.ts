@@ -60,10 +60,6 @@ function makeEntry(
   const { on = header.on, method, args } = (each ?? {}) as Header
   const { within, extensions } = header
   const own = { interface: name, object, on, method, args, within, extensions }
-  if (maker.host.traits(String(name), String(method)).oneway) {
-    maker.cast({ ...own, ttl: header.ttl }, attachments)
-    return { value: undefined }
-  }
   const task: Task = { header: own, attachments, context, isRead: false }
   const failed = (error: unknown): Entry => {
     maker.notMade(task)
@@ -75,6 +71,11 @@ function makeEntry(
     return { value }
   }
   try {
+    context.checkWanted()
+    if (maker.host.traits(String(name), String(method)).oneway) {
+      maker.cast(own, attachments)
+      return { value: undefined }
+    }
     const result = maker.make(task)
     return isThenable(result) ? Promise.resolve(result).then(succeeded, failed) : succeeded(result)
   } catch (error) {

@@ -1,4 +1,5 @@
-import { Busy, type RemoteError, Timeout } from '../common/errors.ts'
+import { Busy, type RemoteError, type Timeout } from '../common/errors.ts'
+import { timedOutEarly } from '../interface/call-context.ts'
 import type { Delay } from '../protocol/messages.ts'
 
 /** Made once: an overloaded daemon refuses most calls, and a stack for each would take much of its time. */
@@ -18,7 +19,7 @@ export function refusalAfter(delay: Delay, ttl: unknown): RemoteError | undefine
   if (typeof ttl !== 'number' || waited < ttl / 2 || (waited < ttl && backlog <= ttl)) return undefined
   delay.isSkipped = true
   errors ??= {
-    late: new Timeout('The call timed out before it started'),
+    late: timedOutEarly(),
     overloaded: new Busy('The service is overloaded: more calls wait than it can make in time'),
   }
   return waited < ttl ? errors.overloaded : errors.late

@@ -1,9 +1,9 @@
 import { captureScope, type Scope } from '../common/async-scope.ts'
 import type { Activity } from '../common/closers.ts'
-import { BadRequest, Busy, Moved, Timeout } from '../common/errors.ts'
+import { BadRequest, Busy, Moved } from '../common/errors.ts'
 import { NumberedTable } from '../common/numbered-table.ts'
 import { isThenable } from '../common/thenable.ts'
-import { CallContext, type Caller, runAs, type Store } from '../interface/call-context.ts'
+import { CallContext, type Caller, runAs, type Store, timedOutEarly } from '../interface/call-context.ts'
 import { AUTH } from '../interface/call-extensions.ts'
 import { traceIn } from '../interface/trace-context.ts'
 import { isServingTraced, traceServing } from '../interface/tracing.ts'
@@ -164,10 +164,9 @@ export class RunningCalls {
 
   #context({ id: given, ttl, extensions }: Header, attachments: Buffer[], waited: number = 0): CallContext {
     const id = isId(given) ? given : undefined
-    const deadline =
-      typeof ttl === 'number' ? Date.now() + ttl - Math.floor(waited) : Number.POSITIVE_INFINITY
+    const timeLeft = typeof ttl === 'number' ? ttl - waited : undefined
     const [caller, store, { draining }] = [this.#caller, this.#store, this.#host]
-    if (extensions === undefined) return new CallContext({ id, caller, store, draining, deadline })
+    if (extensions === undefined) return new CallContext({ id, caller, store, draining, timeLeft })
     const along = (extensions ?? {}) as Header
     const { annotations, trace, [AUTH]: token } = along
     const decoder = new Decoder(attachments, this.#table)
@@ -176,7 +175,7 @@ export class RunningCalls {
       caller: typeof token === 'string' ? { ...caller, token } : caller,
       store,
       draining,
-      deadline,
+      timeLeft,
       correlationId: typeof trace === 'string' ? trace : undefined,
       annotations:
         annotations === undefined ? undefined : (decoder.decode(annotations) as Record<string, unknown>),
@@ -261,10 +260,11 @@ export class RunningCalls {
   #whenRead(task: Task, isBatch: boolean): Promise<unknown> {
     const { context } = task
     return new Promise((resolve, reject) => {
-      const begin = (): void => {
-        if (context.signal.aborted) reject(context.signal.reason as Error)
-        else resolve(runAs(context, async () => this.#make(task, isBatch)))
+      const make = async (): Promise<unknown> => {
+        context.checkWanted()
+        return this.#make(task, isBatch)
       }
+      const begin = (): void => resolve(runAs(context, make))
       if (!this.#window.wait(begin))
         reject(new Busy('Too much data is waiting for the caller to read it', { retry: RETRY }))
     })
@@ -298,8 +298,8 @@ export class RunningCalls {
   /** The result, or a promise of it. Runs as part of the call. */
   #run(task: Task): unknown {
     const { header, context } = task
-    if (context.remaining === 0) throw new Timeout('The call timed out before it started')
-    if (header.on !== undefined) return this.#result(header.on).then((target) => this.#invoke(task, target))
+    if (typeof header.ttl === 'number' && header.ttl <= 0 && context.isAwaited) throw timedOutEarly()
+    if (header.on !== undefined) return this.#invokeOnResult(task)
     if (header.object === undefined) return this.#invoke(task, null)
     const target = this.#table.object(header.object)
     const invoke = (): unknown => runAs(context, () => this.#invoke(task, target))
@@ -307,16 +307,26 @@ export class RunningCalls {
     return scope ? scope.runInAsyncScope(invoke) : invoke()
   }
 
+  async #invokeOnResult(task: Task): Promise<unknown> {
+    const target = await this.#result(task.header.on)
+    task.context.checkWanted()
+    return this.#invoke(task, target)
+  }
+
   #invoke(task: Task, target: object | null): unknown {
     const invocation = new IncomingCall(task, target, this.#table)
+    let isDeferred = false
     const carryOut = (): unknown => {
+      if (isDeferred) task.context.checkWanted()
       const result = target === null ? this.#host.invoke(invocation) : invokeObject(target, invocation)
       // The result is encoded outside the stores that were set around the method
       const isWrapped = target !== null || this.#host.hasHooks() || isServingTraced()
       if (isWrapped && Object(result) === result) task.context.scope = captureScope()
       return result
     }
-    return traceServing(invocation, () => this.#host.around(invocation, carryOut))
+    const outcome = traceServing(invocation, () => this.#host.around(invocation, carryOut))
+    isDeferred = true
+    return outcome
   }
 
   /** What another call has answered, or will answer. */

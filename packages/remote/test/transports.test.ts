@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { type AddressInfo, createServer, type Socket } from 'node:net'
 import { Certificate } from 'czmq'
-import { call, current, Nameserver, oneway, ping, type RemoteError } from '../src/index.ts'
+import { batch, call, current, expose, Nameserver, oneway, ping, type RemoteError } from '../src/index.ts'
 import { pauseAfter } from '../src/transport/connector.ts'
 import { probe } from '../src/transport/probe.ts'
 import { freshFolder } from './helpers/folder.ts'
@@ -153,6 +153,15 @@ for (const { name, options } of TRANSPORTS)
       assert.deepEqual([notes.slice(0, 4), (notes[4] as Buffer).length], [[1, 2, 1, 2], 3_000_000])
     })
 
+    it('delivers a one-way batch before a context closes', async () => {
+      const { service, notes } = await serve('one')
+      const com = context(options)
+      const sent = batch(oneway(com.connect<Who>(service.address, 'test.who')), (each) => [each.note(1)])
+      await com.close()
+      await sent
+      assert.deepEqual(notes, [1])
+    })
+
     withPaths('warns if a context closes with one-way calls that cannot be delivered', async () => {
       const com = context({ ...options, connectTimeout: 20 })
       const warned = once(process, 'warning')
@@ -164,6 +173,7 @@ for (const { name, options } of TRANSPORTS)
 
 describe('a client', () => {
   const { also, context, daemon } = opened()
+  const folder = freshFolder()
 
   it('without a certificate keeps its key and its session when the connection is restored', async () => {
     const certificate = Certificate.generate()
@@ -181,6 +191,30 @@ describe('a client', () => {
     const address = `${await forwarder.start()}#${certificate.publicKey}`
     const proxy = context({ patience: 60_000 }).connect<{ key(): Promise<string> }>(address, 'test.key')
     assert.equal(await proxy.key(), await proxy.key())
+  })
+
+  it('keeps a one-way call of an object by reference until the connection is restored', async () => {
+    const [service, forwarder] = [await daemon(), also(new Forwarder())]
+    const notes: unknown[] = []
+    service.provide('test.notes', { open: () => expose({ note: (value: unknown) => void notes.push(value) }) })
+    forwarder.backends = [service.address]
+    const book = await context().connect<{ open(): Who }>(await forwarder.start(), 'test.notes').open()
+    forwarder.backends = []
+    forwarder.cut()
+    await until(() => forwarder.connections > 1)
+    oneway(book).note(1)
+    forwarder.backends = [service.address]
+    await book.note(2)
+    assert.deepEqual(notes, [1, 2])
+  })
+
+  withPaths('of ZeroJSON 1.0 names the reason why it cannot connect', async () => {
+    const proxy = context().connect<Who>(`ipc://${folder()}/missing`, 'test.who', { version: '1.0' })
+    let message = ''
+    // A busy machine may need longer for the probe than the call waits
+    for (let timeout = 20; !message.includes(':') && timeout < 30_000; timeout *= 2)
+      message = await call(proxy, { timeout }).who().then(assert.fail, (error: Error) => error.message)
+    assert.match(message, /no reply within .*ENOENT/)
   })
 
   it('waits longer after each failed attempt, up to about a second', () => {

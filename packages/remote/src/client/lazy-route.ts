@@ -2,7 +2,7 @@ import { limited } from '../common/waiting.ts'
 import { outsideCalls } from '../interface/call-context.ts'
 import type { Introspection } from '../interface/introspection.ts'
 import type { Arguments } from '../interface/invoke.ts'
-import type { CallOptions, Route, Sent } from '../session/route.ts'
+import type { BatchOptions, CallOptions, Route, Sent } from '../session/route.ts'
 import type { Outbox } from './outbox.ts'
 
 const TIMEOUT = 5000
@@ -61,10 +61,13 @@ export class LazyRoute implements Route {
 
   batch(
     calls: readonly { method: string; args: Arguments }[],
-    options: CallOptions,
+    options: BatchOptions,
     stop: boolean,
   ): Promise<unknown> {
-    return this.#inTime(options, (route, left) => route.batch(calls, left, stop))
+    if (this.#found) return this.#found.batch(calls, options, stop)
+    const result = this.#inTime(options, (route, left) => route.batch(calls, left, stop))
+    if (options.oneway) this.#outbox.add(result)
+    return result
   }
 
   cast(method: string, args: Arguments, options: CallOptions): void {

@@ -80,7 +80,13 @@ export class LinkRoute implements Route {
   }
 
   cast(method: string, args: Arguments, options: CallOptions): void {
-    this.#link.cast(callOf(this.#target, method, args, options))
+    if (!this.#link.cast(callOf(this.#target, method, args, options))) this.castLater(method, args, options)
+  }
+
+  /** Without a connection, a one-way call waits as a one-way batch. Its caller gets no error if that fails. */
+  protected castLater(method: string, args: Arguments, options: CallOptions): void {
+    const once: BatchOptions = { ...options, oneway: true, idempotent: false }
+    this.batch([{ method, args }], once, false).catch(() => undefined)
   }
 
   ping({ timeout = TIMEOUT }: CallOptions): Promise<number> {

@@ -224,9 +224,11 @@ export class ServiceRoute implements Route {
     return channel
   }
 
-  batch(calls: Batch['calls'], options: CallOptions, stop: boolean): Promise<unknown> {
+  batch(calls: Batch['calls'], options: BatchOptions, stop: boolean): Promise<unknown> {
     const request = { ...requestOf('', [], options), batch: { calls, stop } }
-    return this.#begin(request).result
+    const { result } = this.#begin(request)
+    if (options.oneway) this.#instances.outbox.add(result)
+    return result
   }
 
   cast(method: string, args: Arguments, options: CallOptions): void {

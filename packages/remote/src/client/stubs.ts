@@ -28,4 +28,8 @@ class ListenerRoute extends LinkRoute {
     const { result, pipe } = super.call(method, args, options)
     return { result: Reply.optional(result), pipe }
   }
+
+  protected override castLater(): void {
+    // A client that has disconnected may never return, and the service must not keep its notifications
+  }
 }

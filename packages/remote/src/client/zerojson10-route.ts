@@ -1,6 +1,7 @@
 import { types } from 'node:util'
 import { Dealer, type Identity, type Context as SocketContext } from 'czmq'
 import { Cancelled, ServiceNotAvailable } from '../common/errors.ts'
+import { after } from '../common/timer.ts'
 import { limited } from '../common/waiting.ts'
 import { AUTH } from '../interface/call-extensions.ts'
 import type { Introspection } from '../interface/introspection.ts'
@@ -8,8 +9,14 @@ import type { Arguments } from '../interface/invoke.ts'
 import { checkedJson } from '../protocol/decoder.ts'
 import { errorFromJson } from '../protocol/error-codec.ts'
 import { type Header, parseHeader, splitAddress } from '../protocol/messages.ts'
+import { unavailable } from '../session/pending-calls.ts'
 import type { CallOptions, Route, Sent } from '../session/route.ts'
 import { isIpv6, secureClient } from '../transport/curve.ts'
+import { ListenerSearch } from '../transport/listener-search.ts'
+import { isResolved } from '../transport/network-scope.ts'
+
+/** Milliseconds without a first reply until the address is probed, so that an error can name the reason. */
+const PROBE_AFTER = 100
 
 /** How a service of ZeroJSON 1.0 is reached. */
 export interface ZeroJson10Options {
@@ -44,6 +51,9 @@ const left = ({ end }: Timed): number => Math.max(0, Math.ceil(end - performance
 export class ZeroJson10Route implements Route {
   readonly #options: ZeroJson10Options
   #dealer: Dealer | null = null
+  /** Runs for a socket that has had no reply yet. */
+  #search: ListenerSearch | null = null
+  #probing: NodeJS.Timeout | undefined
   #last: Promise<unknown> = Promise.resolve()
   #session: string | undefined
   #names: Promise<Record<string, string[]>> | null = null
@@ -114,7 +124,7 @@ export class ZeroJson10Route implements Route {
   ): Promise<unknown> {
     const { timeout, signal, token = this.#options.token() } = options
     const wait = (): object => ({ timeout: Number.isFinite(timeout) ? left(options) : -1, signal })
-    const dealer = this.#connected()
+    const dealer = this.#dealer ?? (await this.#connect(options))
     try {
       await dealer.send(
         ['', 'CALL', JSON.stringify(this.#request(method, args, token)), ...(attachment ? [attachment] : [])],
@@ -124,10 +134,19 @@ export class ZeroJson10Route implements Route {
     } catch (error) {
       // Answers only come with an error of czmq when they do not come at all
       if ((error as { code?: unknown }).code !== 'EAGAIN' && !signal?.aborted) throw error
-      this.#disconnect()
-      if (signal?.aborted) throw new Cancelled('The call was cancelled', { cause: signal.reason })
-      throw new ServiceNotAvailable(`There was no reply within ${timeout} ms`, { cause: error })
+      throw this.#givenUp(error, options)
+    } finally {
+      this.#stopSearching()
     }
+  }
+
+  /** Disconnects, and returns the error for a call that has timed out or was cancelled. */
+  #givenUp(cause: unknown, { timeout, signal }: Timed): Error {
+    const reason = this.#search?.reason
+    this.#disconnect()
+    if (signal?.aborted) return new Cancelled('The call was cancelled', { cause: signal.reason })
+    const text = `There was no reply within ${timeout} ms`
+    return reason ? unavailable(text, reason) : new ServiceNotAvailable(text, { cause })
   }
 
   #request(method: string, args: unknown, token: string | undefined): Header {
@@ -148,10 +167,34 @@ export class ZeroJson10Route implements Route {
     return result === null ? attachment : { result, attachment }
   }
 
-  #connected(): Dealer {
+  async #connect(options: Timed): Promise<Dealer> {
+    const { endpoint } = this.#options
+    if (isResolved(endpoint, 'process') || this.#closed) {
+      const dealer = this.#open(endpoint)
+      this.#probing = after(Math.min(PROBE_AFTER, left(options) / 2), () => void this.#find())
+      return dealer
+    }
+    const target = await limited(this.#find(), left(options), options.signal).catch((error: unknown) => {
+      throw this.#givenUp(error, options)
+    })
+    this.#stopSearching()
+    return this.#open(target ?? endpoint)
+  }
+
+  #find(): Promise<string | null> {
+    this.#search = new ListenerSearch(this.#options.endpoint)
+    return this.#search.find()
+  }
+
+  #stopSearching(): void {
+    clearTimeout(this.#probing)
+    this.#search?.stop()
+    this.#search = null
+  }
+
+  #open(endpoint: string): Dealer {
     if (this.#closed) throw new ServiceNotAvailable('The connection was closed')
-    if (this.#dealer) return this.#dealer
-    const { endpoint, key, certificate, context, spin } = this.#options
+    const { key, certificate, context, spin } = this.#options
     const dealer = new Dealer({ context, spin, linger: 0, ...(isIpv6(endpoint) && { ipv6: true }) })
     secureClient(dealer, key, certificate)
     dealer.connect(endpoint)
@@ -160,6 +203,7 @@ export class ZeroJson10Route implements Route {
   }
 
   #disconnect(): void {
+    this.#stopSearching()
     this.#dealer?.close()
     this.#dealer = null
   }

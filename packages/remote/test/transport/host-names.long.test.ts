@@ -13,7 +13,7 @@ const SETUP = `ip link set lo up && echo 40000 40015 > /proc/sys/net/ipv4/ip_loc
 const START = `const { Context, Daemon, call } = require('@czmq/remote')
   const { writeFileSync } = require('node:fs')
   const options = process.argv[1] === 'libzmq' ? { context: require('czmq').context } : {}
-  const connect = (address) => new Context({ timeout: 60000, connectTimeout: 60000, ...options }).connect(address, 'test.where')
+  const connect = (address, how) => new Context({ timeout: 60000, connectTimeout: 60000, ...options }).connect(address, 'test.where', how)
   const serve = async (address) => (await Daemon.start({ address, ...options })).provide('test.where', { where: () => address })
   const end = (text) => process.stdout.write(text, () => process.exit())`
 
@@ -31,6 +31,11 @@ for (const { name } of TRANSPORTS)
 
     it('tries each address of a name', async () => {
       const body = `await serve('tcp://127.0.0.6:2013'); return connect('tcp://many.test:2013').where()`
+      assert.equal(await run('127.0.0.5 many.test\n127.0.0.6 many.test\n', body), 'tcp://127.0.0.6:2013')
+    })
+
+    it('tries each address of a name with ZeroJSON 1.0, too', async () => {
+      const body = `await serve('tcp://127.0.0.6:2013'); return connect('tcp://many.test:2013', { version: '1.0' }).where()`
       assert.equal(await run('127.0.0.5 many.test\n127.0.0.6 many.test\n', body), 'tcp://127.0.0.6:2013')
     })
 

@@ -1,0 +1,63 @@
+import type { Socket } from 'node:net'
+import { pause } from '../common/waiting.ts'
+import { pauseAfter } from './connector.ts'
+import { isIpv6 } from './curve.ts'
+import { resolve } from './network-scope.ts'
+import { probe } from './probe.ts'
+
+/** Milliseconds after which a name is looked up again while its addresses are silent. */
+const ROUND = 2000
+
+/**
+ * Finds out at which address of an endpoint something listens, or why nothing does. It is for peers of ZeroJSON 1.0: they have no HELLO, so the
+ * connector cannot tell when they are ready, and libzmq tries only one address of a name.
+ */
+export class ListenerSearch {
+  /** Why nothing was found so far. */
+  reason: Error | undefined
+  readonly #endpoint: string
+  readonly #probes = new Set<Socket>()
+  readonly #stopped = new AbortController()
+
+  constructor(endpoint: string) {
+    this.#endpoint = endpoint
+  }
+
+  /** Resolves to the endpoint for libzmq as soon as an address accepts a connection, or to null after {@link stop}. */
+  async find(): Promise<string | null> {
+    const { signal } = this.#stopped
+    for (let failures = 1; !signal.aborted; failures++) {
+      const found = await Promise.race([this.#round(), pause(ROUND, signal)])
+      if (found) return found
+      await pause(pauseAfter(failures), signal)
+    }
+    return null
+  }
+
+  async #round(): Promise<string | null> {
+    try {
+      const targets = await resolve(this.#endpoint, 'process')
+      if (this.#stopped.signal.aborted) return null
+      const found = await Promise.any(targets.map((each) => this.#probe(each)))
+      this.reason = undefined
+      // libzmq picks the first IPv4 address itself, and looks the name up again when it reconnects
+      return found === targets[0] && !isIpv6(found) ? this.#endpoint : found
+    } catch (error) {
+      this.reason = (error instanceof AggregateError ? error.errors[0] : error) as Error
+      return null
+    }
+  }
+
+  #probe(target: string): Promise<string> {
+    return new Promise((found, failed) => {
+      const socket = probe(target, (reason) => (reason ? failed(reason) : found(target)))
+      if (socket) this.#probes.add(socket.once('close', () => this.#probes.delete(socket)))
+      else found(target)
+    })
+  }
+
+  stop(): void {
+    this.#stopped.abort()
+    for (const each of this.#probes) each.destroy()
+  }
+}

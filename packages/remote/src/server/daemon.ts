@@ -14,7 +14,7 @@ import { checkForms, checkNameservers, checkReachable, isLocal, publicKeyOf } fr
 import { LARGEST_FRAME, MOST_VALUES } from '../transport/fragmentation.ts'
 import { HEARTBEAT, heartbeatOf } from '../transport/heartbeat.ts'
 import type { NetworkScope } from '../transport/network-scope.ts'
-import type { ServerSocket, Transport } from '../transport/server-socket.ts'
+import { allAddresses, type ServerSocket, type Transport } from '../transport/server-socket.ts'
 import { bindServerSocket } from '../transport/sockets.ts'
 import { uriAt } from '../transport/uri.ts'
 import { CertificateUsers, listed } from './certificate-users.ts'
@@ -126,7 +126,7 @@ export class Daemon {
     checkForms('address', addresses)
     checkForms('legacyAddress', legacyAddress === undefined ? [] : [legacyAddress])
     checkForms('advertise', [advertise, legacyAdvertise ?? []].flat())
-    checkAdvertised(legacyAddress === undefined ? addresses : [...addresses, legacyAddress], options)
+    checkAdvertised(allAddresses({ addresses, legacyAddress }), options)
     const { nameserver = [], certificate } = options
     const nameservers = typeof nameserver === 'string' ? [nameserver] : nameserver
     checkNameservers(nameservers, certificate)

@@ -46,6 +46,11 @@ export interface FlushMarker {
   readonly isPassed: boolean
 }
 
+/** All addresses at which a daemon listens. */
+export function allAddresses({ addresses, legacyAddress }: Pick<ServerSocketOptions, 'addresses' | 'legacyAddress'>): readonly string[] {
+  return legacyAddress === undefined ? addresses : [...addresses, legacyAddress]
+}
+
 /** The size of a frame beyond which its connection is closed; -1 means no limit. The daemon itself refuses smaller ones, with an error. */
 export function largestFrame({ maxMessageSize }: ServerSocketOptions): number {
   return maxMessageSize < 0 ? -1 : Math.max(maxMessageSize, LARGEST_FRAME)

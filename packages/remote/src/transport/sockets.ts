@@ -10,7 +10,7 @@ import { DirectServerSocket } from './direct/server.ts'
 import { withFreePaths } from './ipc-path.ts'
 import { LibzmqClientSocket } from './libzmq/client.ts'
 import { LibzmqServerSocket } from './libzmq/server.ts'
-import type { ServerSocket, ServerSocketOptions, Transport } from './server-socket.ts'
+import { allAddresses, type ServerSocket, type ServerSocketOptions, type Transport } from './server-socket.ts'
 
 const LARGEST_INT = 2 ** 31 - 1
 /** Pauses in milliseconds while a port is in use: libzmq closes a listener a moment after its socket. */
@@ -53,7 +53,7 @@ export function createClientSocket(
 /** Binds a daemon's socket. The options alone decide on the transport. */
 export async function bindServerSocket(options: ServerSocketOptions): Promise<ServerSocket> {
   const { addresses, certificate, legacyAddress } = options
-  const all = legacyAddress === undefined ? addresses : [...addresses, legacyAddress]
+  const all = allAddresses(options)
   if (certificate === undefined) checkUnsecured(all, options)
   const isPlain = certificate === undefined && legacyAddress === undefined
   const endpoints = isPlain && allowsDirect(options) ? localEndpoints(addresses) : null

@@ -4,6 +4,7 @@ import { isIpv6, secureServer } from '../curve.ts'
 import { heartbeatOptions } from '../heartbeat.ts'
 import {
   AT_ONCE,
+  allAddresses,
   commonScope,
   type FlushMarker,
   type Incoming,
@@ -47,7 +48,7 @@ export class LibzmqServerSocket extends ServerSocket {
     const router = routerOf(options, own ?? options.context)
     try {
       const { addresses, legacyAddress, certificate } = options
-      secureServer(router, legacyAddress === undefined ? addresses : [...addresses, legacyAddress], options)
+      secureServer(router, allAddresses(options), options)
       const places: string[] = []
       for (const each of addresses) places.push(plainly(await router.bind(each)))
       const legacy = legacyAddress === undefined ? null : await bindPatiently(router, legacyAddress)
@@ -153,8 +154,8 @@ function plainly(address: string): string {
 }
 
 function routerOf(options: ServerSocketOptions, context: Context | undefined): Router {
-  const { addresses, legacyAddress, certificate, heartbeat, spin } = options
-  const all = legacyAddress === undefined ? addresses : [...addresses, legacyAddress]
+  const { certificate, heartbeat, spin } = options
+  const all = allAddresses(options)
   return new Router({
     context,
     ...(all.some(isIpv6) && { ipv6: true }),

@@ -66,7 +66,7 @@ export class LibzmqServerSocket extends ServerSocket {
     return Promise.resolve()
   }
 
-  /** Hands out messages until it is closed. */
+  /** Hands out messages until it is closed. If the socket fails, it is closed, so that clients go elsewhere, and the process emits a warning. */
   async serve(received: Received): Promise<void> {
     const hasMetadata = this.#router.metadataFrames.length > 0
     try {
@@ -76,7 +76,9 @@ export class LibzmqServerSocket extends ServerSocket {
           : messages.map((frames) => ({ frames, key: null }))
         received(incoming, messages.length >= AT_ONCE, 0)
       })
-    } catch {
+    } catch (cause) {
+      const text = `The daemon at ${this.places.join(', ')} has stopped receiving, and has closed its socket: ${String(cause)}`
+      process.emitWarning(Object.assign(new Error(text, { cause }), { name: 'DaemonWarning' }))
       if (!this.#router.closed) this.close()
     }
   }

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict'
+import { mock } from 'node:test'
 import { Backlog } from '../src/server/backlog.ts'
 import type { Incoming } from '../src/transport/server-socket.ts'
+import { until } from './helpers/opened.ts'
 
 const message = (command: string, header: object): Incoming => ({
   frames: ['client', '', command, JSON.stringify(header)].map((each) => Buffer.from(each)),
@@ -18,6 +20,29 @@ describe('the backlog of a daemon', () => {
     const casts = [1, 2, 3].map((index) => message('CAST', { args: [index] }))
     for (const each of casts) backlog.add([each], true, 100)
     assert.deepEqual(handled, casts)
+  })
+
+  /** How many messages of one read are handled before the event loop continues, if each takes a millisecond. */
+  async function firstSlice(command: string): Promise<number> {
+    const messages = Array.from({ length: 100 }, (_, id) => message(command, { id }))
+    const handled: Incoming[] = []
+    const backlog = new Backlog((each) => handled.push(each))
+    const start = performance.now()
+    const clock = mock.method(performance, 'now', () => Math.floor(start) + handled.length)
+    backlog.add(messages, false, 0)
+    clock.mock.restore()
+    const count = handled.length
+    await until(() => handled.length === messages.length)
+    assert.deepEqual(handled, messages)
+    return count
+  }
+
+  it('handles one-way calls for 50 ms at once, in steps of 16, and the rest in later iterations', async () => {
+    assert.equal(await firstSlice('CAST'), 64)
+  })
+
+  it('handles calls for 10 ms at once, and the rest in later iterations', async () => {
+    assert.equal(await firstSlice('CALL'), 11)
   })
 
   it('holds back a call while more is read, and keeps the order of what follows it', () => {

@@ -38,7 +38,11 @@ describe('a call that waits in a daemon before it starts', () => {
   }
   const plainly = (each: Daemon): void => each.provide('test.late', service)
   const creating = (instance: 'single' | 'percall') => (each: Daemon) =>
-    each.provide('test.late', Saver, { instance, methods: { save: {} }, create: () => wait().then(() => new Saver()) })
+    each.provide('test.late', Saver, {
+      instance,
+      methods: { save: {} },
+      create: () => wait().then(() => new Saver()),
+    })
   class Saver {
     save(): void {
       save()
@@ -61,7 +65,10 @@ describe('a call that waits in a daemon before it starts', () => {
     'its instance': [() => serving(creating('single'))],
     'an instance of its own': [() => serving(creating('percall'))],
     'its schema': [
-      () => serving((each) => each.provide('test.late', service, { methods: { save: { schema: { args: [slowSchema] } } } })),
+      () =>
+        serving((each) =>
+          each.provide('test.late', service, { methods: { save: { schema: { args: [slowSchema] } } } }),
+        ),
     ],
     'an earlier call of its batch': [
       () => serving(plainly),
@@ -98,7 +105,10 @@ describe('a call that waits in a daemon before it starts', () => {
   /** During the handshake, the daemon replies to no PING. Then the round trip of another client shows that it has read its sockets. */
   async function allRead({ address }: Daemon, proxy: object, isHeld: boolean): Promise<void> {
     if (!isHeld) await ping(proxy)
-    else await assert.rejects(async () => context().connect<Service>(address, 'test.late', { version: '1.0' }).save())
+    else
+      await assert.rejects(async () =>
+        context().connect<Service>(address, 'test.late', { version: '1.0' }).save(),
+      )
   }
 })
 

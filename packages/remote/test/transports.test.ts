@@ -196,9 +196,13 @@ describe('a client', () => {
   it('keeps a one-way call of an object by reference until the connection is restored', async () => {
     const [service, forwarder] = [await daemon(), also(new Forwarder())]
     const notes: unknown[] = []
-    service.provide('test.notes', { open: () => expose({ note: (value: unknown) => void notes.push(value) }) })
+    service.provide('test.notes', {
+      open: () => expose({ note: (value: unknown) => void notes.push(value) }),
+    })
     forwarder.backends = [service.address]
-    const book = await context().connect<{ open(): Who }>(await forwarder.start(), 'test.notes').open()
+    const book = await context()
+      .connect<{ open(): Who }>(await forwarder.start(), 'test.notes')
+      .open()
     forwarder.backends = []
     forwarder.cut()
     await until(() => forwarder.connections > 1)
@@ -213,7 +217,9 @@ describe('a client', () => {
     let message = ''
     // A busy machine may need longer for the probe than the call waits
     for (let timeout = 20; !message.includes(':') && timeout < 30_000; timeout *= 2)
-      message = await call(proxy, { timeout }).who().then(assert.fail, (error: Error) => error.message)
+      message = await call(proxy, { timeout })
+        .who()
+        .then(assert.fail, (error: Error) => error.message)
     assert.match(message, /no reply within .*ENOENT/)
   })
 

@@ -96,7 +96,8 @@ export class CallContext {
     trace?: TraceContext | undefined
   }) {
     this.caller = options.caller
-    this.#due = options.timeLeft === undefined ? Number.POSITIVE_INFINITY : performance.now() + options.timeLeft
+    this.#due =
+      options.timeLeft === undefined ? Number.POSITIVE_INFINITY : performance.now() + options.timeLeft
     this.#correlationId = options.correlationId
     this.annotations = options.annotations ?? NOTHING
     this.trace = options.trace

@@ -78,7 +78,9 @@ export class Reception {
     this.#where = scopeOf(options.socket.places)
     const { handshake, stacks, maxInFlight } = options
     const release = (held: readonly HeldMessage[]): void => this.#receiveHeld(held)
-    this.#admission = handshake ? new Admission({ handshake, stacks: stacks !== false, most: maxInFlight, release }) : null
+    this.#admission = handshake
+      ? new Admission({ handshake, stacks: stacks !== false, most: maxInFlight, release })
+      : null
     this.#sessions = new SessionTable(options.linger, (session) => this.#probe(session))
     this.#traffic = new SessionlessTraffic(options.socket, this.#sessions.loads, options.maxUnread)
     const others = (): Activity[] =>

@@ -47,7 +47,10 @@ export interface FlushMarker {
 }
 
 /** All addresses at which a daemon listens. */
-export function allAddresses({ addresses, legacyAddress }: Pick<ServerSocketOptions, 'addresses' | 'legacyAddress'>): readonly string[] {
+export function allAddresses({
+  addresses,
+  legacyAddress,
+}: Pick<ServerSocketOptions, 'addresses' | 'legacyAddress'>): readonly string[] {
   return legacyAddress === undefined ? addresses : [...addresses, legacyAddress]
 }
 

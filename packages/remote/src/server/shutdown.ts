@@ -28,6 +28,14 @@ async function isLate(promise: Promise<unknown>, time: number): Promise<boolean>
   return Promise.race([promise.then(settled, settled), late]).finally(() => clearTimeout(timer))
 }
 
+/** Resolves when a client has replied to a PING, or is silent. The reply may wait behind large one-way calls, so the time starts again while parts arrive. */
+async function confirmation({ link }: Session): Promise<void> {
+  const reply = link.allRead()
+  let parts: number
+  do parts = link.parts.received
+  while ((await isLate(reply, CONFIRMATION)) && link.parts.received > parts)
+}
+
 /**
  * Drains a daemon, as GOAWAY of HTTP/2 does. Each client is told, and confirms that with the reply to a PING. Only then is the socket closed: a call
  * that was still on its way would reset the connection, and its caller could not know that it was not made.
@@ -61,7 +69,7 @@ export class Shutdown {
   tell(session: Session): void {
     if (!session.moves) return
     session.link.emit('HELLO', { draining: true })
-    if (session.address) this.#awaited.push(isLate(session.link.allRead(), CONFIRMATION))
+    if (session.address) this.#awaited.push(confirmation(session))
   }
 
   /** Resolves when the running calls are finished and their streams read, or the time of `grace` is over. */

@@ -56,6 +56,8 @@ export class RunningCalls {
   #lastCast = 0
   /** The last call that has come, whatever became of it. */
   #latest = 0
+  /** The first call that has arrived since the daemon began to drain. */
+  #firstLate = Number.POSITIVE_INFINITY
   readonly #responses: Responses
   readonly #maker: Maker
   readonly #scopeOf: RunningOptions['scopeOf']
@@ -127,7 +129,7 @@ export class RunningCalls {
     const isRunning = this.#running.get(id) !== undefined
     if (header.again === true ? this.#responses.again(id, isRunning) : isRunning) return
     const late = delay && refusalAfter(delay, header.ttl)
-    const refusal = late ?? this.#refusal()
+    const refusal = late ?? this.#refusal(id, header)
     if (refusal) {
       // Callers of a daemon that shuts down go to others, so nothing has failed
       if (!(refusal instanceof Moved)) this.#host.refused?.(header, refusal, delay?.waited ?? 0)
@@ -150,10 +152,21 @@ export class RunningCalls {
     if (!isRead) this.#table.decline(header.args)
   }
 
-  #refusal(): Error | null {
-    if (this.#host.draining.begun) return new Moved('The daemon is shutting down')
+  #refusal(id: number, header: Header): Error | null {
+    if (this.#host.draining.begun && !this.#isFollowUp(id, header))
+      return new Moved('The daemon is shutting down')
     if (this.#load.running < this.#host.maxInFlight) return null
     return new Busy(`More than ${this.#host.maxInFlight} calls are in flight`, { retry: RETRY })
+  }
+
+  /**
+   * Whether a call is made although the daemon drains, because it may be a part of an earlier call, and no successor has its target. That is a call on a
+   * result that the caller has not received, or a call of an object while a call from before the shutdown runs.
+   */
+  #isFollowUp(id: number, { on, object }: Header): boolean {
+    this.#firstLate = Math.min(this.#firstLate, id)
+    if (on !== undefined) return true
+    return object !== undefined && this.#running.items().some((each) => each.id < this.#firstLate)
   }
 
   /** Who reads nothing is not told for ever that it calls too much. */

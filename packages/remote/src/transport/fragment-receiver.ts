@@ -4,6 +4,8 @@ import { checkSize, checkValues, LARGEST_FRAME } from './fragmentation.ts'
 
 /** Frames that come in parts: those of the next message. */
 export class FragmentReceiver {
+  /** How many parts have arrived in all. */
+  received = 0
   readonly #largest: number
   readonly #mostValues: number
   #whole: Buffer[] = []
@@ -20,6 +22,7 @@ export class FragmentReceiver {
 
   /** A part has come. What is wrong with it is told when its message comes. */
   add({ header, attachments: [part] }: Packet): void {
+    this.received++
     if (header.first === true) this.clear()
     if (this.#problem || !part) return
     try {

@@ -166,13 +166,9 @@ describe('calls that wait for a lookup', () => {
   it('keep their order among batches and one-way calls, as later calls do', async () => {
     const { notes, proxy } = await start()
     for (const _ of ['waiting', 'connected']) {
-      const calls = [
-        proxy.note(1),
-        oneway(proxy).note(2),
-        batch(proxy, (each) => [each.note(3)]),
-        proxy.note(4),
-      ]
-      await Promise.all(calls)
+      const first = proxy.note(1)
+      oneway(proxy).note(2)
+      await Promise.all([first, batch(proxy, (each) => [each.note(3)]), proxy.note(4)])
       assert.deepEqual(notes.splice(0), [1, 2, 3, 4])
     }
   })

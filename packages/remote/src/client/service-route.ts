@@ -110,7 +110,7 @@ export class ServiceRoute implements Route {
     const { timeout = TIMEOUT, signal } = request.options
     const channel = await limited(picked, timeout, signal)
     if (!channel) throw this.#nobody()
-    return await this.#attempt(channel, withTimeLeft(request)).result
+    return this.#attempt(channel, withTimeLeft(request)).result
   }
 
   #attempt(channel: Channel, request: Request, retries?: Retries): Sent {
@@ -205,7 +205,7 @@ export class ServiceRoute implements Route {
     if (other && !tried.has(other)) return other
     if (!isMoved && !(await roomIn(error, request))) return null
     tried.clear()
-    return await this.#instances.pick(tried)
+    return this.#instances.pick(tried)
   }
 
   #mayRetry(error: unknown, channel: Channel, { method, options }: Request): boolean {

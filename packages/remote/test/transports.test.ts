@@ -162,6 +162,30 @@ for (const { name, options } of TRANSPORTS)
       assert.deepEqual(notes, [1])
     })
 
+    it('delivers one-way calls of ZeroJSON 1.0 before a context closes', async () => {
+      const { service, notes } = await serve('one')
+      const com = context(options)
+      const proxy = com.connect<Who>(service.address, 'test.who', { version: '1.0' })
+      for (const each of [1, 2]) oneway(proxy).note(each)
+      await com.close()
+      assert.deepEqual(notes, [1, 2])
+    })
+
+    it('warns if a context closes after the connection of a one-way call has broken', async () => {
+      const [{ service }, forwarder] = [await serve('one'), also(new Forwarder())]
+      forwarder.backends = [service.address]
+      const com = context(options)
+      const proxy = com.connect<Who>(await forwarder.start(), 'test.who')
+      await ping(proxy)
+      forwarder.backends = []
+      forwarder.cut()
+      oneway(proxy).note(1)
+      await until(() => forwarder.connections > 1)
+      const warned = once(process, 'warning')
+      await com.close()
+      assert.equal(((await warned)[0] as Error).name, 'DeliveryWarning')
+    })
+
     withPaths('warns if a context closes with one-way calls that cannot be delivered', async () => {
       const com = context({ ...options, connectTimeout: 20 })
       const warned = once(process, 'warning')

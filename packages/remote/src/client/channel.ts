@@ -1,5 +1,5 @@
 import { detached } from '../common/async-scope.ts'
-import { ServiceNotAvailable } from '../common/errors.ts'
+import { ConnectionLost, ServiceNotAvailable } from '../common/errors.ts'
 import type { Link } from '../session/link.ts'
 import { FULL } from '../transport/client-socket.ts'
 import type { ChannelOptions } from './channel-options.ts'
@@ -171,10 +171,11 @@ export class Channel {
   confirmCasts(outbox: Outbox): void {
     // A daemon that drains has read everything before it ends the session
     const { link, isUsable } = this.#current ?? {}
-    if (isUsable && link?.hasUnconfirmedCasts)
-      outbox.add(
-        link.allRead().catch((error: unknown) => link.calls.isRetired || Promise.reject(error as Error)),
-      )
+    if (!link?.hasUnconfirmedCasts) return
+    const reply = isUsable
+      ? link.allRead()
+      : Promise.reject(new ConnectionLost(`The connection to ${this.endpoint} was lost`))
+    outbox.add(reply.catch((error: unknown) => link.calls.isRetired || Promise.reject(error as Error)))
   }
 
   /** Ends the connections; calls in flight are lost. Again, it does nothing. */

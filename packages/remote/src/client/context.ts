@@ -134,7 +134,16 @@ export class Context {
     const { context, spin } = this.#options
     const certificate = this.#channels.certificateFor(key)
     const token = (): string | undefined => this.#token.for({ interface: name })
-    const route = new ZeroJson10Route({ endpoint, interface: name, key, certificate, context, spin, token })
+    const route = new ZeroJson10Route({
+      endpoint,
+      interface: name,
+      key,
+      certificate,
+      context,
+      spin,
+      token,
+      outbox: this.#outbox,
+    })
     this.#legacy.add(route)
     return route
   }

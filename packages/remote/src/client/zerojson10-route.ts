@@ -14,6 +14,7 @@ import type { CallOptions, Route, Sent } from '../session/route.ts'
 import { isIpv6, secureClient } from '../transport/curve.ts'
 import { ListenerSearch } from '../transport/listener-search.ts'
 import { isResolved } from '../transport/network-scope.ts'
+import type { Outbox } from './outbox.ts'
 
 /** Milliseconds without a first reply until the address is probed, so that an error can name the reason. */
 const PROBE_AFTER = 100
@@ -26,6 +27,7 @@ export interface ZeroJson10Options {
   certificate: Identity | undefined
   context: SocketContext | undefined
   spin: number | undefined
+  outbox: Outbox
   /** Who we are, for calls that do not say so themselves. */
   token: () => string | undefined
 }
@@ -213,7 +215,11 @@ export class ZeroJson10Route implements Route {
   }
 
   cast(method: string, args: Arguments, options: CallOptions): void {
-    this.call(method, args, options).result.catch(() => undefined)
+    // Any other error is a reply, so the call has arrived
+    const delivery = this.call(method, args, options).result.catch((error: unknown) => {
+      if (error instanceof ServiceNotAvailable) throw error
+    })
+    this.#options.outbox.add(delivery)
   }
 
   async ping(options: CallOptions): Promise<number> {

@@ -328,13 +328,18 @@ export class RunningCalls {
 
   #invoke(task: Task, target: object | null): unknown {
     const invocation = new IncomingCall(task, target, this.#table)
+    const isWrapped = target !== null || this.#host.hasHooks() || isServingTraced()
+    return isWrapped ? this.#invokeWrapped(invocation, target) : this.#host.invoke(invocation)
+  }
+
+  #invokeWrapped(invocation: IncomingCall, target: object | null): unknown {
+    const { context } = invocation
     let isDeferred = false
     const carryOut = (): unknown => {
-      if (isDeferred) task.context.checkWanted()
+      if (isDeferred) context.checkWanted()
       const result = target === null ? this.#host.invoke(invocation) : invokeObject(target, invocation)
       // The result is encoded outside the stores that were set around the method
-      const isWrapped = target !== null || this.#host.hasHooks() || isServingTraced()
-      if (isWrapped && Object(result) === result) task.context.scope = captureScope()
+      if (Object(result) === result) context.scope = captureScope()
       return result
     }
     const outcome = traceServing(invocation, () => this.#host.around(invocation, carryOut))

@@ -221,7 +221,7 @@ export class CallContext {
   checkWanted(): void {
     if (!this.#isAwaited) return
     if (this.#reason !== undefined) throw this.#reason as Error
-    if (this.remaining === 0) throw timedOutEarly()
+    if (performance.now() >= this.#due) throw timedOutEarly()
   }
 
   /** Releases a resource when the session ends, unless {@link untrack} is called before. */

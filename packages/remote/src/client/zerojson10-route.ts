@@ -1,7 +1,6 @@
 import { types } from 'node:util'
-import { Dealer, type Identity, type Context as SocketContext } from 'czmq'
+import { Dealer, type Identity, type Observer, type Context as SocketContext } from 'czmq'
 import { Cancelled, ServiceNotAvailable } from '../common/errors.ts'
-import { after } from '../common/timer.ts'
 import { limited } from '../common/waiting.ts'
 import { AUTH } from '../interface/call-extensions.ts'
 import type { Introspection } from '../interface/introspection.ts'
@@ -15,9 +14,6 @@ import { isIpv6, secureClient } from '../transport/curve.ts'
 import { ListenerSearch } from '../transport/listener-search.ts'
 import { isResolved } from '../transport/network-scope.ts'
 import type { Outbox } from './outbox.ts'
-
-/** Milliseconds without a first reply until the address is probed, so that an error can name the reason. */
-const PROBE_AFTER = 100
 
 /** How a service of ZeroJSON 1.0 is reached. */
 export interface ZeroJson10Options {
@@ -53,9 +49,9 @@ const left = ({ end }: Timed): number => Math.max(0, Math.ceil(end - performance
 export class ZeroJson10Route implements Route {
   readonly #options: ZeroJson10Options
   #dealer: Dealer | null = null
-  /** Runs for a socket that has had no reply yet. */
+  /** For a socket that has had no reply yet. */
   #search: ListenerSearch | null = null
-  #probing: NodeJS.Timeout | undefined
+  #observer: Observer | null = null
   #last: Promise<unknown> = Promise.resolve()
   #session: string | undefined
   #names: Promise<Record<string, string[]>> | null = null
@@ -171,11 +167,7 @@ export class ZeroJson10Route implements Route {
 
   async #connect(options: Timed): Promise<Dealer> {
     const { endpoint } = this.#options
-    if (isResolved(endpoint, 'process') || this.#closed) {
-      const dealer = this.#open(endpoint)
-      this.#probing = after(Math.min(PROBE_AFTER, left(options) / 2), () => void this.#find())
-      return dealer
-    }
+    if (isResolved(endpoint, 'process') || this.#closed) return this.#open(endpoint)
     const target = await limited(this.#find(), left(options), options.signal).catch((error: unknown) => {
       throw this.#givenUp(error, options)
     })
@@ -189,7 +181,8 @@ export class ZeroJson10Route implements Route {
   }
 
   #stopSearching(): void {
-    clearTimeout(this.#probing)
+    this.#observer?.close()
+    this.#observer = null
     this.#search?.stop()
     this.#search = null
   }
@@ -199,9 +192,18 @@ export class ZeroJson10Route implements Route {
     const { key, certificate, context, spin } = this.#options
     const dealer = new Dealer({ context, spin, linger: 0, ...(isIpv6(endpoint) && { ipv6: true }) })
     secureClient(dealer, key, certificate)
+    if (!endpoint.startsWith('inproc:')) this.#explainFailures(dealer.events)
     dealer.connect(endpoint)
     this.#dealer = dealer
     return dealer
+  }
+
+  /** libzmq does not report why it cannot connect. */
+  #explainFailures(observer: Observer): void {
+    this.#observer = observer
+    observer.on('connect:retry', () => {
+      if (!this.#search && this.#observer === observer) void this.#find()
+    })
   }
 
   #disconnect(): void {

@@ -120,6 +120,13 @@ for (const { name, options } of TRANSPORTS)
       await closing
     })
 
+    it('reaches the healthy one of two backends that a balancer uses in turn', async () => {
+      const { service } = await serve('healthy')
+      const forwarder = also(new Forwarder())
+      forwarder.backends = [await plainServer((socket) => socket.destroy()), service.address]
+      assert.equal(await connect(await forwarder.start()).who(), 'healthy')
+    })
+
     it('finds the successor of its only service while a call waits', async () => {
       const { address: nameserver } = also(
         await Nameserver.start({ address: 'tcp://127.0.0.1:*', ...options }),

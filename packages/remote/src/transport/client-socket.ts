@@ -24,6 +24,8 @@ export interface Attempt {
   target: string
   /** Whether an earlier attempt has failed. Then a socket takes more time, to find out why. */
   isRetry: boolean
+  /** Why the last attempt failed, or its connection ended. */
+  reason?: Error | undefined
 }
 
 /** What a socket reports; nothing after `close`, `ended` or `refused`. */

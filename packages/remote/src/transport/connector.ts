@@ -140,12 +140,16 @@ export class Connector {
     if (others.length > 0) this.#later(HEAD_START, () => this.#try(others))
     // In two steps: if this thread was busy, the result is read first
     else this.#later(ROUND - HEAD_START, () => this.#later(HEAD_START, () => this.#silent(target)))
-    const socket: ClientSocket = createClientSocket({ target, isRetry: this.#failures > 0 }, this.#options, {
-      ready: (isProven) => this.#won(socket, isProven),
-      received: (frames) => this.#received(frames),
-      ended: (reason) => this.#ended(socket, reason),
-      refused: (error) => this.#refuse(error),
-    })
+    const socket: ClientSocket = createClientSocket(
+      { target, isRetry: this.#failures > 0, reason: this.reason },
+      this.#options,
+      {
+        ready: (isProven) => this.#won(socket, isProven),
+        received: (frames) => this.#received(frames),
+        ended: (reason) => this.#ended(socket, reason),
+        refused: (error) => this.#refuse(error),
+      },
+    )
     this.#attempts.set(socket, performance.now())
     this.#latest = socket
     try {

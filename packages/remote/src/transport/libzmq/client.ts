@@ -25,7 +25,8 @@ const LOOPBACK = /^tcp:\/\/(127\.0\.0\.1|\[::1\]):\d+$/
  * valid. The socket must not be `immediate`: libzmq 4.3.4 then drops unread messages when the connection ends, and one of six BYE messages of daemons
  * was lost. So nothing is sent before the event `handshake`, and the socket is not used again when the connection breaks.
  *
- * libzmq does not report why it cannot connect. So a {@link probe} follows a failure, and precedes each further attempt.
+ * libzmq does not report why it cannot connect. So a {@link probe} follows a failure, and precedes each further attempt while nothing listens. Not
+ * if the last connection was accepted: a balancer with two backends would send each probe to the healthy one, and each connection to the other.
  */
 export class LibzmqClientSocket implements ClientSocket {
   readonly #attempt: Attempt
@@ -44,8 +45,9 @@ export class LibzmqClientSocket implements ClientSocket {
   }
 
   begin(): void {
-    const { target, isRetry } = this.#attempt
-    if (isRetry) this.#probe = probe(target, (reason) => (reason ? this.#end(reason) : this.#connectProbed()))
+    const { target, isRetry, reason: last } = this.#attempt
+    if (isRetry && wasUnreachable(last))
+      this.#probe = probe(target, (reason) => (reason ? this.#end(reason) : this.#connectProbed()))
     if (!this.#probe) this.#connect(withSource(target))
   }
 
@@ -155,6 +157,11 @@ export class LibzmqClientSocket implements ClientSocket {
     this.#observer?.close()
     this.#dealer?.close()
   }
+}
+
+/** Whether an attempt has failed before a peer accepted its connection. */
+function wasUnreachable(reason: NodeJS.ErrnoException | undefined): boolean {
+  return reason?.code !== undefined && reason.code !== 'EPROTO'
 }
 
 /**

@@ -75,7 +75,9 @@ export class ClientSession {
   get link(): Link {
     if (this.#link) return this.#link
     this.#link = clientLink(this.#options, (frames) => this.#isUsable && this.#connector.send(frames))
-    this.#link.calls.reason = () => this.#connector.reason
+    // Assigned directly, the function would keep the session until a full garbage collection
+    const reason = (): Error | undefined => this.#connector.reason
+    this.#link.calls.reason = reason
     return this.#link
   }
 

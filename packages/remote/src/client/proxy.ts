@@ -29,11 +29,12 @@ const textOf = (route: Route): string => `Remote { ${route.label} }`
 const routesOfTargets = new WeakMap<object, Route>()
 
 /** Node finds this method at the target, without asking the proxy. `this` is the proxy, or with `showProxy` the target. */
-const TARGET_PROTOTYPE = {
+const TARGET_PROTOTYPE: object = {
   __proto__: null,
   [INSPECT](this: { toString(): string }): string {
     const route = routesOfTargets.get(this)
-    return route ? textOf(route) : String(this)
+    if (route) return textOf(route)
+    return this === TARGET_PROTOTYPE ? 'Remote {}' : String(this)
   },
 }
 

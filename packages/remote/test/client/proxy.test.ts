@@ -20,6 +20,7 @@ describe('a proxy', () => {
       for (const text of [...texts, each.toString(), [each].toLocaleString(), `${each.valueOf()}`])
         assert.ok(text.includes(`Remote { test.echo at ${service.address} }`), text)
     }
+    assert.equal(inspect(Object.getPrototypeOf(proxy)), 'Remote {}')
     await introspect(proxy)
     const counted = service.metrics().map((each) => [each.interface, each.method, each.calls])
     assert.deepEqual(counted, [['test.echo', 'introspect', 1]])

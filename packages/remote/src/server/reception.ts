@@ -1,9 +1,6 @@
 import { randomUUID } from 'node:crypto'
-import type { Introductions } from '../client/introductions.ts'
-import { listenerFor } from '../client/stubs.ts'
 import type { Activity } from '../common/closers.ts'
-import { AccessDenied, BadRequest, Busy, Moved, SessionExpired } from '../common/errors.ts'
-import type { Stacks } from '../protocol/error-codec.ts'
+import { AccessDenied, Busy, Moved, SessionExpired } from '../common/errors.ts'
 import type { ServerHandshake } from '../protocol/handshake.ts'
 import {
   addressed,
@@ -16,39 +13,21 @@ import {
   sizeOf,
   splitAddress,
   unpack,
-  VERSION,
 } from '../protocol/messages.ts'
-import type { Host } from '../session/incoming-call.ts'
-import { requestedInterval } from '../transport/heartbeat.ts'
-import { type NetworkScope, scopeOf } from '../transport/network-scope.ts'
 import type { Incoming, Received, ServerSocket } from '../transport/server-socket.ts'
 import { Admission, type HeldMessage } from './admission.ts'
 import { Backlog } from './backlog.ts'
-import { Session, SessionTable, SessionTable10 } from './client-sessions.ts'
+import { type Session, SessionTable, SessionTable10 } from './client-sessions.ts'
+import { Greeter, type SessionOptions } from './greeter.ts'
 import type { Instances, Provider } from './provider.ts'
 import { SessionlessTraffic } from './sessionless.ts'
 import { Shutdown } from './shutdown.ts'
 import { ZeroJson10Calls } from './zerojson10-calls.ts'
 
 /** What a {@link Reception} needs to know of its daemon. */
-export interface ReceptionOptions {
-  socket: ServerSocket
-  provider: Provider
-  refused: Host['refused']
-  boot: string
-  service: string
-  stacks: Stacks
-  maxInFlight: number
-  /** So many bytes an attachment may have; -1 is no limit. */
-  maxMessageSize: number
-  /** So many bytes of JSON the values of a call may have; -1 is no limit. */
-  mostValues: number
-  /** So many bytes a client may leave unread. */
-  maxUnread: number
+export interface ReceptionOptions extends SessionOptions {
   /** Accepts clients, or rejects them by an error. */
   handshake: ServerHandshake | undefined
-  /** Connects to the services whose proxies clients pass. */
-  introductions: Introductions
   /** Milliseconds within which a client whose connection broke can reconnect. */
   linger: number
 }
@@ -58,14 +37,13 @@ export class Reception {
   readonly #options: ReceptionOptions
   readonly #socket: ServerSocket
   readonly #provider: Provider
-  /** Where clients may be. */
-  readonly #where: NetworkScope
   readonly #sessions: SessionTable
   readonly #sessions10 = new SessionTable10()
   readonly #calls10: ZeroJson10Calls
   readonly #admission: Admission | null
   /** Calls of 1.0, with their correlation ids. */
   readonly #running10 = new Map<Promise<void>, string>()
+  readonly #greeter: Greeter
   readonly #traffic: SessionlessTraffic
   readonly #backlog = new Backlog((message, delay) => this.#receive(message, delay))
   readonly shutdown: Shutdown
@@ -75,7 +53,6 @@ export class Reception {
     this.#options = options
     this.#socket = options.socket
     this.#provider = options.provider
-    this.#where = scopeOf(options.socket.places)
     const { handshake, stacks, maxInFlight } = options
     const release = (held: readonly HeldMessage[]): void => this.#receiveHeld(held)
     this.#admission = handshake
@@ -86,6 +63,13 @@ export class Reception {
     const others = (): Activity[] =>
       [...this.#running10].map(([over, correlationId]) => ({ correlationId, over }))
     this.shutdown = new Shutdown({ socket: options.socket, sessions: this.#sessions, others })
+    this.#greeter = new Greeter(options, {
+      sessions: this.#sessions,
+      traffic: this.#traffic,
+      admission: this.#admission,
+      shutdown: this.shutdown,
+      send: (session, frames) => this.#send(session, frames),
+    })
     const limits = {
       draining: this.shutdown.draining,
       largest: options.maxMessageSize,
@@ -156,13 +140,13 @@ export class Reception {
     if (!session) {
       const isHello = commandIn(body[0]) === 'HELLO'
       if (isHello ? this.#traffic.isIgnored(address) : this.#traffic.floods(address)) this.#malformed++
-      else if (isHello) this.#hello(address, unpack(body), key)
+      else if (isHello) this.#greeter.hello(address, unpack(body), key)
       else this.#withoutSession(address, body, key)
       return
     }
     const packet = unpack(body)
     if (packet.command === 'HELLO' && this.#traffic.isIgnored(address)) this.#malformed++
-    else if (packet.command === 'HELLO') this.#hello(address, packet, key)
+    else if (packet.command === 'HELLO') this.#greeter.hello(address, packet, key)
     else if (packet.command === 'BYE') this.#sessions.end(session)
     else if (this.#backlog.cancellations.has(address, packet)) this.#passOver(session, packet, delay)
     else session.link.receive(packet, delay)
@@ -224,78 +208,6 @@ export class Reception {
 
   #expired(address: Buffer[], body: Buffer[]): void {
     this.#traffic.refuse(address, body, new SessionExpired('The session has expired'))
-  }
-
-  #hello(address: Buffer[], packet: Packet, key: string | null): void {
-    const { header } = packet
-    if (header.version !== VERSION) throw new BadRequest(`HELLO requires version ${VERSION}`)
-    const known = this.#sessions.at(address, key)
-    const resumed = known ?? this.#sessions.resume(header.session_id, key, address)
-    const { boot, service, maxInFlight } = this.#options
-    if (!resumed && this.#sessions.loads.of(address).sessions >= maxInFlight) {
-      const { code, message } = new Busy(`More than ${maxInFlight} clients have the same connection`)
-      this.#traffic.tell(address, pack('FAIL', { code, error: message, refused: true }))
-      return
-    }
-    const session = resumed ?? this.#newSession(header.session_id, address, key)
-    const { draining } = this.shutdown
-    const answer = {
-      code: 0,
-      session_id: session.id,
-      boot,
-      service,
-      resumed: resumed !== undefined,
-      meta: this.#provider.meta(),
-      smallParts: true,
-      draining: draining.begun ? true : undefined,
-    }
-    session.moves = header.moves === true
-    session.pings.interval = requestedInterval(header.heartbeat)
-    this.#socket.slowHeartbeat(address, session.pings.interval)
-    session.link.greeted(header)
-    if (!resumed && this.#admission) {
-      void this.#admission.admit(session, address, packet, answer, (frames, isAccepted) => {
-        if (isAccepted) this.#sessions.add(session)
-        this.#traffic.tell(address, frames)
-        if (!isAccepted) session.end()
-        else if (draining.begun) this.shutdown.tell(session)
-      })
-      return
-    }
-    if (!resumed) this.#sessions.add(session)
-    if (!this.#traffic.tell(address, pack('OK', answer))) this.#sessions.park(session)
-    if (resumed) session.link.resume()
-    if (draining.begun) this.shutdown.tell(session)
-  }
-
-  #newSession(id: unknown, address: Buffer[], key: string | null): Session {
-    return new Session(this.#sessions.idFor(id), address, key, (made) => ({
-      send: (frames) => this.#send(made, frames),
-      host: this.#hostFor(made),
-      caller: { key, token: null, address: this.#socket.peerOf(address) },
-      stub: listenerFor,
-      where: this.#where,
-      reach: this.#socket.whereIs(address),
-      introductions: this.#options.introductions,
-      largest: this.#options.maxMessageSize,
-      mostValues: this.#options.mostValues,
-      mostUnread: this.#options.maxUnread,
-      load: this.#sessions.loads.of(address),
-    }))
-  }
-
-  #hostFor(session: Session): Host {
-    const provider = this.#provider
-    return {
-      invoke: (invocation) => provider.invoke(invocation, session.instances),
-      around: (invocation, next) => provider.around(invocation, next),
-      hasHooks: () => provider.hasHooks,
-      refused: this.#options.refused,
-      traits: (name, method) => provider.traits(name, method),
-      stacks: this.#options.stacks,
-      maxInFlight: this.#options.maxInFlight,
-      draining: this.shutdown.draining,
-    }
   }
 
   /** A client that cannot be reached has lost its connection. */

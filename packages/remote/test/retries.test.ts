@@ -2,18 +2,21 @@ import assert from 'node:assert/strict'
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { getEventListeners } from 'node:events'
 import { Readable } from 'node:stream'
-import { batch, type Context, call, current, Nameserver, oneway, ping } from '../src/index.ts'
+import { batch, type Context, call, current, expose, Nameserver, oneway, ping } from '../src/index.ts'
 import { Forwarder } from './helpers/forwarder.ts'
 import { deferred, opened, until } from './helpers/opened.ts'
 
 const traceparent = '00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01'
 
+const uploadTo = (name: string) => async (items: AsyncIterable<number> | Iterable<number>) => {
+  const all: number[] = []
+  for await (const each of items) all.push(each)
+  return [name, all]
+}
+
 const serviceNamed = (name: string) => ({
-  async upload(items: AsyncIterable<number> | Iterable<number>) {
-    const all: number[] = []
-    for await (const each of items) all.push(each)
-    return [name, all]
-  },
+  upload: uploadTo(name),
+  open: () => expose({ upload: uploadTo(name) }),
   ask: async (callback: () => unknown) => [name, await callback()],
   caller() {
     const { caller, correlationId, trace, remaining, reply } = current()
@@ -62,6 +65,14 @@ describe('a call that is made again', () => {
     it(`sends all of ${what} that a daemon has refused`, async () => {
       const { old, proxy } = await start()
       const result = proxy.upload(make())
+      void old.close()
+      assert.deepEqual(await result, ['new', [1, 2]])
+    })
+
+  for (const [what, make] of Object.entries(STREAMS))
+    it(`sends all of ${what} in a call on the result of a refused call`, async () => {
+      const { old, proxy } = await start()
+      const result = proxy.open().upload(make())
       void old.close()
       assert.deepEqual(await result, ['new', [1, 2]])
     })
@@ -147,6 +158,54 @@ describe('a call that is made again', () => {
       ['old', 'first'],
       ['new', 'second'],
     ])
+  })
+})
+
+describe('a one-way call that waits for a connection', () => {
+  const { also, context, daemon } = opened()
+
+  async function start() {
+    const [service, noted] = [await daemon(), deferred<unknown>()]
+    const notes = {
+      items: async (items: AsyncIterable<number>) => noted.resolve(await uploadTo('notes')(items)),
+      bytes: (bytes: Buffer) => noted.resolve(bytes),
+    }
+    service.provide('test.notes', { open: () => expose({ ...notes }) })
+    const forwarder = also(new Forwarder())
+    forwarder.backends = [service.address]
+    const address = await forwarder.start()
+    const object = await context({ patience: 60_000 })
+      .connect<{ open(): typeof notes }>(address, 'test.notes')
+      .open()
+    forwarder.backends = []
+    forwarder.cut()
+    await until(() => forwarder.connections > 1)
+    const reconnect = (): Promise<unknown> => {
+      forwarder.backends = [service.address]
+      return noted.promise
+    }
+    return { notes: oneway(object), reconnect }
+  }
+
+  it('sends a stream that can be read only once', async () => {
+    const { notes, reconnect } = await start()
+    notes.items(Readable.toWeb(Readable.from(numbers())) as AsyncIterable<number>)
+    assert.deepEqual(await reconnect(), ['notes', [1, 2]])
+  })
+
+  it('sends the bytes that its Buffer had when it was made', async () => {
+    const { notes, reconnect } = await start()
+    const bytes = Buffer.alloc(4000, 1)
+    notes.bytes(bytes)
+    bytes.fill(9)
+    assert.deepEqual(await reconnect(), Buffer.alloc(4000, 1))
+  })
+
+  it('throws at once for arguments that cannot be sent', async () => {
+    const { notes, reconnect } = await start()
+    assert.throws(() => notes.bytes(Symbol() as never), TypeError)
+    notes.bytes(Buffer.alloc(1))
+    await reconnect()
   })
 })
 

@@ -3,8 +3,10 @@ import { scoped } from '../common/async-scope.ts'
 import { currentOrNone } from '../interface/call-context.ts'
 import type { Introspection } from '../interface/introspection.ts'
 import type { Arguments } from '../interface/invoke.ts'
+import { asCalled, isRefusal } from '../protocol/error-codec.ts'
 import type { Link } from '../session/link.ts'
-import type { Call, Target } from '../session/outgoing-call.ts'
+import type { Call, Made, Target } from '../session/outgoing-call.ts'
+import { retryOf } from '../session/reply.ts'
 import type { BatchOptions, CallOptions, Route, Sent } from '../session/route.ts'
 
 const TIMEOUT = 5000
@@ -67,8 +69,21 @@ export class LinkRoute implements Route {
   }
 
   call(method: string, args: Arguments, options: CallOptions): Sent {
-    const { id, result } = this.#link.call(callOf(this.#target, method, args, options))
+    const call = callOf(this.#target, method, args, options)
+    const { id, result } = 'on' in this.#target ? this.#callOnResult(call) : this.#link.call(call)
     return { result, pipe: new LinkRoute(this.#link, { on: id }) }
+  }
+
+  /** A daemon that refuses a call also refuses the calls on its result. They follow it to its next attempt, with their streams. */
+  #callOnResult(call: Call): Made {
+    let made: Made | undefined
+    call.recover = (error) => {
+      const isRepeatable = isRefusal(error) && call.references?.isIntact !== false
+      const retry = isRepeatable && made ? retryOf(made.result) : undefined
+      return retry ? retry() : asCalled(error)
+    }
+    made = this.#link.call(call)
+    return made
   }
 
   batch(
@@ -85,8 +100,9 @@ export class LinkRoute implements Route {
 
   /** Without a connection, a one-way call waits as a one-way batch. Its caller gets no error if that fails. */
   protected castLater(method: string, args: Arguments, options: CallOptions): void {
-    const once: BatchOptions = { ...options, oneway: true, idempotent: false }
-    this.batch([{ method, args }], once, false).catch(() => undefined)
+    if (this.#link.ended) return
+    const call = callOf(this.#target, '', [], { ...options, oneway: true, idempotent: false })
+    this.#link.start(call, { calls: [{ method, args }], stop: false }).result.catch(() => undefined)
   }
 
   ping({ timeout = TIMEOUT }: CallOptions): Promise<number> {

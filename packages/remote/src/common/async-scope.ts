@@ -9,7 +9,7 @@ export function captureScope(): Scope {
 }
 
 /** Returns a function that runs `body` with the stores of the code that runs now. `AsyncResource.bind` takes much longer. */
-export function scoped<Value>(body: (value: Value) => void): (value: Value) => void {
+export function scoped<Value, Result>(body: (value: Value) => Result): (value: Value) => Result {
   const scope = captureScope()
   return (value) => scope.runInAsyncScope(body, undefined, value)
 }

@@ -45,7 +45,9 @@ export class CallWriter {
     const encoded = calls.map(({ method, args }) => ({ method, args: encoder.encode(args) }))
     const along = { ttl: ttlOf(call), extensions: this.#along(call, encoder), ack: this.#ackWith(id) }
     const header = { id, ...call.target, ...along, within: this.#within(call), stop, oneway: call.oneway }
-    return pack('BATCH', { ...header, calls: encoded }, encoder.frames)
+    // It may wait for a connection, and the caller of a one-way call does not learn when it was sent
+    const attachments = call.oneway ? encoder.frames.map((each) => Buffer.from(each)) : encoder.frames
+    return pack('BATCH', { ...header, calls: encoded }, attachments)
   }
 
   #along(call: Call, encoder: Encoder): Header | undefined {

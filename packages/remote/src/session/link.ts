@@ -99,6 +99,8 @@ export class Link implements ReferencePort {
   #telling: NodeJS.Timeout | undefined
   /** The id of the first call after the last one-way call; 0 once a response has shown that the peer has read that. */
   #lastCast = 0
+  /** Whether the connection was lost, and has not been restored. */
+  #isLost = false
   #ended = false
 
   constructor(options: LinkOptions) {
@@ -231,10 +233,12 @@ export class Link implements ReferencePort {
     return answer.then(() => this.#releases.answered(id))
   }
 
-  /** Calls without an answer. */
+  /** Makes a one-way call; false if there is no connection. */
   cast(call: Call): boolean {
-    const frames = this.#writer.call(call, undefined)
+    // Encoding would export the callbacks among the arguments, and take their streams
+    const frames = this.#isLost ? null : this.#writer.call(call, undefined)
     this.#lastCast = this.calls.nextId
+    if (!frames) return false
     if (!this.#window.isAwaited) return this.#send(frames)
     // Nobody is told when too much waits, nor when the other end is not there
     this.#window.wait(() => this.#send(frames), sizeOf(frames))
@@ -312,6 +316,7 @@ export class Link implements ReferencePort {
 
   /** There is no connection: what waits behind a large message was not sent. */
   lost(): void {
+    this.#isLost = true
     this.#outgoing.reset()
     this.#window.clear()
     this.table.stopWaiting()
@@ -319,6 +324,7 @@ export class Link implements ReferencePort {
 
   /** Sends what waits for a connection. */
   flush(): void {
+    this.#isLost = false
     this.#outgoing.reset()
     this.calls.resend(markAgain)
   }

@@ -1,4 +1,4 @@
-import { isRefusal } from '../protocol/error-codec.ts'
+import { scoped } from '../common/async-scope.ts'
 
 /** Calls a method of a result that has not arrived; null when it has. */
 export type Pipe = (method: string, args: readonly unknown[]) => Promise<unknown> | null
@@ -60,10 +60,8 @@ const fallback = new Proxy(Promise.prototype, {
       const later = (): Promise<unknown> => callMember(reply, name, args)
       // Why there is no result is told by this call; nobody need ask the first one
       reply.catch(() => undefined)
-      // Who has not made the first call does not make this one either: another service may
-      const result = pipe(name, args)?.catch((error: unknown) =>
-        isRefusal(error) ? later() : throwing(error),
-      )
+      const result = pipe(name, args)
+      if (result) retries.set(result, scoped<void, Promise<unknown>>(later))
       return Reply.after(reply, result ?? later())
     }
   },
@@ -74,8 +72,11 @@ Reflect.defineProperty(Reply.prototype, 'constructor', { value: Promise })
 
 const nothing: Pipe = () => null
 
-function throwing(error: unknown): never {
-  throw error
+const retries = new WeakMap<Promise<unknown>, () => Promise<unknown>>()
+
+/** Returns the function that makes a call of a {@link Pipe} again, once the result that it was called on has arrived. */
+export function retryOf(piped: Promise<unknown>): (() => Promise<unknown>) | undefined {
+  return retries.get(piped)
 }
 
 /** Calls a method of a result, when that is there. */

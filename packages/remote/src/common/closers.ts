@@ -11,12 +11,14 @@ export interface Activity {
  * and not for the calls that have made them, which have the same correlation id.
  */
 export class Closers {
-  readonly #ids = new Set<string>()
+  readonly #ids: Set<string>
   readonly #activities: () => readonly Activity[]
   #waiting: (() => void)[] = []
   #isLate = false
 
-  constructor(activities: () => readonly Activity[]) {
+  /** @param ids - Receives the correlation ids of these calls. */
+  constructor(activities: () => readonly Activity[], ids: Set<string>) {
+    this.#ids = ids
     this.#activities = activities
   }
 

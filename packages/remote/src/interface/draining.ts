@@ -2,6 +2,8 @@ import { Moved } from '../common/errors.ts'
 
 /** Whether a daemon is about to end, and who is told when it is. */
 export class Draining {
+  /** The correlation ids of the calls that have closed the daemon. */
+  readonly closing: Set<string> = new Set()
   #begun = false
   readonly #told = new Set<AbortController>()
 

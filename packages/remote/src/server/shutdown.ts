@@ -43,7 +43,7 @@ async function confirmation({ link }: Session): Promise<void> {
 export class Shutdown {
   readonly draining: Draining = new Draining()
   /** Calls that wait until the daemon has ended. */
-  readonly closers: Closers = new Closers(() => this.#activities)
+  readonly closers: Closers = new Closers(() => this.#activities, this.draining.closing)
   readonly #options: ShutdownOptions
   /** What has to happen before the daemon has all messages that clients will send. */
   readonly #awaited: Promise<unknown>[] = []
@@ -67,6 +67,7 @@ export class Shutdown {
 
   /** Tells a client to make its calls elsewhere. Clients of earlier versions learn that from refusals. */
   tell(session: Session): void {
+    session.link.running.drain()
     if (!session.moves) return
     session.link.emit('HELLO', { draining: true })
     if (session.address) this.#awaited.push(confirmation(session))

@@ -64,6 +64,10 @@ export class Outflow {
     this.#events = events
   }
 
+  get correlationId(): string {
+    return this.#events.correlationId
+  }
+
   /** As part of what it runs, and until when: until its reader has left. */
   get activity(): Activity {
     const over = new Promise<void>((resolve) => this.#leaving.push(resolve))

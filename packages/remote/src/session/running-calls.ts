@@ -11,6 +11,7 @@ import { Decoder } from '../protocol/decoder.ts'
 import type { Delay, Header, Packet, Send } from '../protocol/messages.ts'
 import { type Maker, makeBatch } from './batch.ts'
 import type { Load } from './connection-load.ts'
+import { EarlierWork } from './earlier-work.ts'
 import { type Host, IncomingCall, invokeObject, type Task, type Traits } from './incoming-call.ts'
 import { refusalAfter } from './overload.ts'
 import type { ReferenceTable } from './reference-table.ts'
@@ -56,8 +57,8 @@ export class RunningCalls {
   #lastCast = 0
   /** The last call that has come, whatever became of it. */
   #latest = 0
-  /** The first call that has arrived since the daemon began to drain. */
-  #firstLate = Number.POSITIVE_INFINITY
+  /** Undefined until the daemon drains. */
+  #earlier: EarlierWork | undefined
   readonly #responses: Responses
   readonly #maker: Maker
   readonly #scopeOf: RunningOptions['scopeOf']
@@ -103,6 +104,17 @@ export class RunningCalls {
     this.#load = load
   }
 
+  /** The daemon begins to drain. */
+  drain(): void {
+    this.#earlier ??= new EarlierWork({
+      running: () => this.#running.items(),
+      streams: this.#table.outflows,
+      lastCall: this.#latest,
+      lastCast: this.#lastCast,
+      closing: this.#host.draining.closing,
+    })
+  }
+
   /** Resolves when no call runs, and what they stream was read if `isRead`. */
   async settled(isRead: () => boolean): Promise<void> {
     do {
@@ -129,7 +141,7 @@ export class RunningCalls {
     const isRunning = this.#running.get(id) !== undefined
     if (header.again === true ? this.#responses.again(id, isRunning) : isRunning) return
     const late = delay && refusalAfter(delay, header.ttl)
-    const refusal = late ?? this.#refusal(id, header)
+    const refusal = late ?? this.#refusal(header)
     if (refusal) {
       // Callers of a daemon that shuts down go to others, so nothing has failed
       if (!(refusal instanceof Moved)) this.#host.refused?.(header, refusal, delay?.waited ?? 0)
@@ -152,8 +164,8 @@ export class RunningCalls {
     if (!isRead) this.#table.decline(header.args)
   }
 
-  #refusal(id: number, header: Header): Error | null {
-    if (this.#host.draining.begun && !this.#isFollowUp(id, header))
+  #refusal(header: Header): Error | null {
+    if (this.#host.draining.begun && !this.#isFollowUp(header))
       return new Moved('The daemon is shutting down')
     if (this.#load.running < this.#host.maxInFlight) return null
     return new Busy(`More than ${this.#host.maxInFlight} calls are in flight`, { retry: RETRY })
@@ -161,12 +173,12 @@ export class RunningCalls {
 
   /**
    * Whether a call is made although the daemon drains, because it may be a part of an earlier call, and no successor has its target. That is a call on a
-   * result that the caller has not received, or a call of an object while a call from before the shutdown runs.
+   * result that the caller has not received, or a call of an object while a call or stream from before the shutdown runs.
    */
-  #isFollowUp(id: number, { on, object }: Header): boolean {
-    this.#firstLate = Math.min(this.#firstLate, id)
+  #isFollowUp({ on, object, extensions }: Header): boolean {
     if (on !== undefined) return true
-    return object !== undefined && this.#running.items().some((each) => each.id < this.#firstLate)
+    const { trace } = (extensions ?? {}) as Header
+    return object !== undefined && this.#earlier?.mayInclude(trace) === true
   }
 
   /** Who reads nothing is not told for ever that it calls too much. */
@@ -365,7 +377,7 @@ export class RunningCalls {
     this.#running.get(id as number)?.context.abort()
   }
 
-  /** The connection has ended for good. */
+  /** The connection has ended, and will not be restored. */
   end(): void {
     for (const { context } of this.#running.items()) context.abort()
   }

@@ -1,11 +1,14 @@
 import assert from 'node:assert/strict'
-import { expose } from '../../src/index.ts'
-import { opened } from '../helpers/opened.ts'
+import { current, expose, oneway } from '../../src/index.ts'
+import { deferred, opened } from '../helpers/opened.ts'
 
 interface Order {
   total(): number
 }
 interface Shop {
+  orders(): AsyncIterable<Order>
+  stop(): void
+  wait(): void
   order(): Order
   closeAndOrder(): Order
   edit(editor: (order: Order) => unknown): unknown
@@ -17,7 +20,17 @@ describe('a daemon that drains', () => {
   async function start() {
     const service = await daemon({ grace: 60_000 })
     const order = () => expose({ total: () => 42 })
+    const [draining, gate] = [deferred(), deferred()]
     service.provide('test.shop', {
+      async *orders() {
+        yield* [order(), order()]
+        await gate.promise
+      },
+      async stop() {
+        current().ending.addEventListener('abort', () => draining.resolve())
+        await service.close()
+      },
+      wait: () => gate.promise,
       order,
       closeAndOrder() {
         void service.close()
@@ -25,7 +38,12 @@ describe('a daemon that drains', () => {
       },
       edit: (editor: (order: Order) => unknown) => editor(order()),
     })
-    return { service, shop: context().connect<Shop>(service.address, 'test.shop') }
+    return {
+      service,
+      gate,
+      draining: draining.promise,
+      shop: context().connect<Shop>(service.address, 'test.shop'),
+    }
   }
 
   it('makes a call that was sent on the result of an earlier one', async () => {
@@ -40,6 +58,30 @@ describe('a daemon that drains', () => {
       return order.total()
     })
     assert.equal(total, 42)
+  })
+
+  it('makes calls of the objects that a running stream yields', async () => {
+    const { service, gate, shop } = await start()
+    const totals: number[] = []
+    for await (const order of shop.orders()) {
+      void service.close()
+      if (totals.push(await order.total()) === 2) gate.resolve()
+    }
+    assert.deepEqual(totals, [42, 42])
+  })
+
+  it('refuses calls of objects if only a call that closes it and later one-way calls run', async () => {
+    const { gate, draining, shop } = await start()
+    const order = await shop.order()
+    const stopped = shop.stop()
+    oneway(shop).wait()
+    await draining
+    try {
+      await assert.rejects(async () => order.total(), { name: 'Moved' })
+    } finally {
+      gate.resolve()
+    }
+    await stopped
   })
 
   it('refuses calls of objects if no earlier call of their session runs', async () => {

@@ -1,0 +1,45 @@
+import type { ReferenceTable } from './reference-table.ts'
+
+/** A call that runs. One-way calls count down from -1. */
+interface Running {
+  readonly id: number
+  readonly context: { readonly correlationId: string }
+}
+
+/** What {@link EarlierWork} needs of a session, at the start of the shutdown. */
+interface EarlierOptions {
+  running: () => readonly Running[]
+  streams: ReferenceTable['outflows']
+  /** The ids of the last call and of the last one-way call. */
+  lastCall: number
+  lastCast: number
+  /** The correlation ids of the calls that close the daemon, now or later. */
+  closing: ReadonlySet<string>
+}
+
+/** The calls of a session from before the shutdown, and their streams. The daemon waits for them, and they may need further calls of their objects. */
+export class EarlierWork {
+  readonly #options: EarlierOptions
+  /** Their correlation ids, which also identify the streams that they return later. */
+  readonly #ids: ReadonlySet<string>
+
+  constructor(options: EarlierOptions) {
+    this.#options = options
+    const all = [...options.running().map((each) => each.context), ...options.streams.values()]
+    this.#ids = new Set(all.map((each) => each.correlationId))
+  }
+
+  /**
+   * Whether a call with this correlation id may be a part of them. A call that closes the daemon waits for all unrelated calls, so it must not
+   * admit more of those.
+   */
+  mayInclude(correlationId: unknown): boolean {
+    const { running, streams, lastCall, lastCast, closing } = this.#options
+    const admits = (id: string, isEarlier: boolean): boolean =>
+      closing.has(id) ? id === correlationId : isEarlier
+    return (
+      running().some(({ id, context }) => admits(context.correlationId, id >= lastCast && id <= lastCall)) ||
+      [...streams.values()].some(({ correlationId: id }) => admits(id, this.#ids.has(id)))
+    )
+  }
+}

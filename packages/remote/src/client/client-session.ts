@@ -49,6 +49,7 @@ export class ClientSession {
   #isIntroduced = false
   #isUsable = false
   #isWelcome = false
+  #refusal: RemoteError | undefined
   /** For `patience` and `linger`, while a connection is being restored. */
   #timers: NodeJS.Timeout[] = []
 
@@ -96,7 +97,7 @@ export class ClientSession {
     return this.#connector.isActive
   }
 
-  /** A call needs a connection. Throws if no socket can be opened. */
+  /** A call needs a connection. Throws if no socket can be opened, or if the session is refused at once. */
   connect(): void {
     try {
       if (!this.#connector.isActive) this.#connector.start()
@@ -104,8 +105,9 @@ export class ClientSession {
       this.end()
       throw error
     }
-    // Inside the process, a connection is usable at once
-    if (!this.#isUsable) this.#wait.begin()
+    // Inside the process, a connection is usable or refused at once
+    if (this.#refusal) throw this.#refusal
+    if (!this.#isUsable && this.#connector.isActive) this.#wait.begin()
   }
 
   /** A daemon has probably started at the address: connects now, and not after the pause. */
@@ -284,6 +286,7 @@ export class ClientSession {
   }
 
   #refuse(unsent: RemoteError, sent?: RemoteError): void {
+    this.#refusal = unsent
     this.#owner.failing()
     this.end(unsent, sent)
   }

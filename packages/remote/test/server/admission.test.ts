@@ -76,6 +76,20 @@ describe('a handshake', () => {
     await assert.rejects(async () => old.count(), { code: 5, message: /requires a handshake/ })
   })
 
+  it('fails a call inside the process with the error of its data, and leaves no timer', async () => {
+    const daemon = await start({ address: 'inproc://admission' })
+    const data = (): never => {
+      throw new Error('no credentials')
+    }
+    const timers = (): number => process.getActiveResourcesInfo().filter((each) => each === 'Timeout').length
+    const proxy = connect(daemon, context({ handshake: { data } }))
+    const before = timers()
+    const result = proxy.count()
+    const added = timers() - before
+    await assert.rejects(async () => result, { message: 'no credentials' })
+    assert.equal(added, 0)
+  })
+
   it('has calls wait until it is done, in their order', async () => {
     const { promise, resolve } = deferred()
     const daemon = await room(() => promise)

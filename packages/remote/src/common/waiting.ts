@@ -34,7 +34,7 @@ export async function limited<Value>(
   }
 }
 
-/** Resolves after so many milliseconds, or as soon as the signal is aborted. */
+/** Resolves after `time` milliseconds, or as soon as the signal is aborted. */
 export async function pause(time: number, signal: AbortSignal | undefined): Promise<void> {
   let stop: (() => void) | undefined
   await new Promise<void>((resolve) => {

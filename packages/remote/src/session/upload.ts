@@ -7,7 +7,7 @@ const offered = new WeakMap<object, Upload>()
 
 /**
  * A stream that is an argument of a call. A daemon that refuses the call cancels the stream, but the call may be made again elsewhere. So a stream
- * that was not read stays open until its call has ended for good, and the next attempt takes over its iterator.
+ * that was not read stays open until the last attempt of its call has ended, and the next attempt takes over its iterator.
  */
 export class Upload implements AnyIterator {
   /** Whether an item was requested. Then the stream cannot be sent again. */
@@ -50,7 +50,7 @@ export class Upload implements AnyIterator {
     offered.set(this.#source, this)
   }
 
-  /** Its call has ended for good. */
+  /** The last attempt of its call has ended. */
   release(): void {
     if (offered.get(this.#source) === this) offered.delete(this.#source)
     this.#release?.()

@@ -66,7 +66,7 @@ export class LibzmqServerSocket extends ServerSocket {
     return Promise.resolve()
   }
 
-  /** Hands out messages until it is closed. If the socket fails, it is closed, so that clients go elsewhere, and the process emits a warning. */
+  /** Passes messages to `received` until the socket is closed. If the socket fails, it is closed, so that clients use other instances, and the process emits a warning. */
   async serve(received: Received): Promise<void> {
     const hasMetadata = this.#router.metadataFrames.length > 0
     try {

@@ -77,11 +77,12 @@ export class LinkRoute implements Route {
   /** A daemon that refuses a call also refuses the calls on its result. They follow it to its next attempt, with their streams. */
   #callOnResult(call: Call): Made {
     let made: Made | undefined
-    call.recover = (error) => {
+    const recover = (error: unknown): Promise<unknown> => {
       const isRepeatable = isRefusal(error) && call.references?.isIntact !== false
       const retry = isRepeatable && made ? retryOf(made.result) : undefined
       return retry ? retry() : asCalled(error)
     }
+    call.recover = recover
     made = this.#link.call(call)
     return made
   }

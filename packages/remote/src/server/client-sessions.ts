@@ -4,6 +4,7 @@ import { type Caller, newStore, release, type Store } from '../interface/call-co
 import { disposeOf } from '../interface/dispose.ts'
 import { type Load, Loads } from '../session/connection-load.ts'
 import { Link, type LinkOptions } from '../session/link.ts'
+import { keyOf } from '../transport/server-socket.ts'
 import type { Instances } from './provider.ts'
 
 /** A client of 2.0: it outlives its connection. */
@@ -71,10 +72,11 @@ export class Session {
 /** What a session is known by while it is connected: a number for the ids that libzmq makes, which begin with 0. */
 export function addressKey(address: readonly Buffer[]): string | number {
   const [first] = address
-  if (first?.length === 5 && first[0] === 0 && address.length === 2) return first.readUInt32BE(1)
+  if (!first || address.length !== 2)
+    return address.map((each) => `${each.length}:${each.toString('latin1')}`).join()
+  const key = keyOf(first)
   // Clients choose their ids: none may look like the address of another behind a proxy
-  if (first && address.length === 2) return `#${first.toString('latin1')}`
-  return address.map((each) => `${each.length}:${each.toString('latin1')}`).join()
+  return typeof key === 'number' ? key : `#${key}`
 }
 
 /**

@@ -15,7 +15,7 @@ import { createClientSocket } from './sockets.ts'
 /** Milliseconds that an address has before the next address of the same name is tried, too. */
 const HEAD_START = 250
 /** Milliseconds without a result until the name is looked up again. The attempts continue, because the line may be slow. */
-const ROUND = 2000
+export const ROUND = 2000
 /** Milliseconds after which an attempt is given up. */
 const ATTEMPT = 10_000
 const [FIRST_PAUSE, LONGEST_PAUSE] = [100, 1000]

@@ -1,12 +1,9 @@
 import type { Socket } from 'node:net'
 import { pause } from '../common/waiting.ts'
-import { pauseAfter } from './connector.ts'
+import { pauseAfter, ROUND } from './connector.ts'
 import { isIpv6 } from './curve.ts'
 import { resolve } from './network-scope.ts'
 import { probe } from './probe.ts'
-
-/** Milliseconds after which a name is looked up again while its addresses are silent. */
-const ROUND = 2000
 
 /**
  * Finds out at which address of an endpoint something listens, or why nothing does. It is for peers of ZeroJSON 1.0: they have no HELLO, so the

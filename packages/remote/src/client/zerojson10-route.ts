@@ -217,7 +217,7 @@ export class ZeroJson10Route implements Route {
   }
 
   cast(method: string, args: Arguments, options: CallOptions): void {
-    // Any other error is a reply, so the call has arrived
+    // Only a missing reply is reported. As with any one-way call, other errors reach nobody
     const delivery = this.call(method, args, options).result.catch((error: unknown) => {
       if (error instanceof ServiceNotAvailable) throw error
     })

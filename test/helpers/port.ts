@@ -6,8 +6,8 @@ import { createServer } from 'node:net'
 const RANGE = { first: 10_000, last: 32_767 }
 
 /**
- * A port on this machine for a program that must be told one before it listens. Tests in other processes get others as
- * long as this process lives: it keeps the port of the same number of the protocol that is not asked for.
+ * A port on this machine for a program that must be told one before it listens. Nobody gets it again as long as this
+ * process lives: it keeps the port of the same number of the protocol that is not asked for.
  */
 export async function freePort(protocol: 'tcp' | 'udp'): Promise<number> {
   for (;;) {

@@ -5,8 +5,8 @@ import { connect } from 'node:net'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
+import { freePort } from '../../../../test/helpers/port.ts'
 import { testFolder } from './folder.ts'
-import { freePort } from './sshd.ts'
 
 const PROGRAMS = '/usr/lib/frr'
 /** FRRouting's own comparison of configurations; another place can be named by FRR_RELOAD. */
@@ -33,7 +33,7 @@ export async function startRouter(daemon: 'staticd' | 'bgpd' = 'staticd'): Promi
   const at = (name: string) => join(path, name)
   chmodSync(path, 0o777)
   writeFileSync(at('conf'), 'hostname sw1\npassword zebra\nenable password zebrapw\n', { mode: 0o644 })
-  const port = await freePort()
+  const port = await freePort('tcp')
   const files = ['-f', at('conf'), '-i', at('pid'), '--vty_socket', path, '-z', at('zserv.api')]
   const args = ['-u', 'frr', '-g', 'frr', '-A', '127.0.0.1', '-P', String(port), ...files]
   const own = daemon === 'bgpd' ? ['-Z', '-p', '0'] : []

@@ -3,6 +3,7 @@ import { generateKeyPairSync } from 'node:crypto'
 import { type EventEmitter, once } from 'node:events'
 import { connect, createServer, type Socket } from 'node:net'
 import ssh2, { type Attempt, type Channel } from 'ssh2'
+import { freePort } from '../../../../test/helpers/port.ts'
 
 export interface PasswordOptions {
   user?: string
@@ -77,11 +78,11 @@ export async function startPasswordServer(options: PasswordOptions = {}): Promis
     ssh.injectSocket(socket)
     socket.once('close', () => sockets.delete(socket))
   })
-  server.listen(0, '127.0.0.1')
-  await once(server, 'listening')
-  const address = server.address()
+  // The system may choose the port of an earlier server, for which known_hosts has another key
+  const port = await freePort('tcp')
+  await once(server.listen(port, '127.0.0.1'), 'listening')
   return {
-    port: typeof address === 'object' && address !== null ? address.port : 0,
+    port,
     attempts,
     forwarded,
     drop: () => {

@@ -2,8 +2,8 @@ import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { once } from 'node:events'
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { createServer } from 'node:net'
 import { join } from 'node:path'
+import { freePort } from '../../../../test/helpers/port.ts'
 import type { Place } from '../../src/index.ts'
 import { testFolder } from './folder.ts'
 
@@ -34,7 +34,7 @@ export async function startSshd(
   makeKey(at('host'))
   makeKey(at('id'))
   writeFileSync(at('authorized_keys'), readFileSync(at('id.pub')))
-  const port = await freePort()
+  const port = await freePort('tcp')
   const config = [
     ...[
       `Port ${port}`,
@@ -105,14 +105,4 @@ async function end(server: ChildProcess): Promise<void> {
   if (server.exitCode !== null || server.signalCode !== null) return
   server.kill()
   await once(server, 'exit')
-}
-
-/** A port where nobody listens. */
-export async function freePort(): Promise<number> {
-  const server = createServer().listen(0, '127.0.0.1')
-  await once(server, 'listening')
-  const address = server.address()
-  server.close()
-  await once(server, 'close')
-  return typeof address === 'object' && address !== null ? address.port : 0
 }

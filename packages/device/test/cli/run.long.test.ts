@@ -1,11 +1,11 @@
 import { deepEqual, doesNotMatch, equal, match } from 'node:assert/strict'
 import { existsSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
+import { freePort } from '../../../../test/helpers/port.ts'
 import { type Box, startBox } from '../bed/box.ts'
 import { czmqDevice } from '../bed/command.ts'
 import { testFolder } from '../bed/folder.ts'
 import { type PasswordServer, startPasswordServer } from '../bed/passwords.ts'
-import { freePort } from '../bed/sshd.ts'
 
 describe('czmq-device run', () => {
   const folder = testFolder()
@@ -21,7 +21,7 @@ describe('czmq-device run', () => {
       'name,protocol,port,username,site',
       `r1,telnet,${box.port},,rome`,
       `r2,telnet,${box.port},,rome`,
-      `away,telnet,${await freePort()},,oslo`,
+      `away,telnet,${await freePort('tcp')},,oslo`,
       `gate,ssh,${server.port},ada,lima`,
     ]
     writeFileSync(hosts, lines.map((line, index) => `${line},${index ? '127.0.0.1' : 'host'}\n`).join(''))

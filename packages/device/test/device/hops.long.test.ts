@@ -1,8 +1,9 @@
 import { deepEqual, doesNotMatch, equal, match, rejects } from 'node:assert/strict'
-import { existsSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { inspect } from 'node:util'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
+import { freePort } from '../../../../test/helpers/port.ts'
 import {
   type Device,
   type DeviceOptions,
@@ -16,7 +17,7 @@ import { testFolder } from '../bed/folder.ts'
 import { HAS_FRR, startRouter } from '../bed/frr.ts'
 import { type PasswordOptions, type PasswordServer, startPasswordServer } from '../bed/passwords.ts'
 import { processes } from '../bed/processes.ts'
-import { freePort, HAS_SSHD, type Sshd, startSshd } from '../bed/sshd.ts'
+import { HAS_SSHD, type Sshd, startSshd } from '../bed/sshd.ts'
 
 describeWith('sshd', HAS_SSHD, 'a device behind other hosts', () => {
   const { path, remove } = testFolder()
@@ -25,8 +26,6 @@ describeWith('sshd', HAS_SSHD, 'a device behind other hosts', () => {
   afterEach(async () => {
     await Promise.all(opened.splice(0).map((each) => each.close()))
     await Promise.all(started.splice(0).map((each) => each.stop()))
-    // The next server may get the same port, and has another key
-    rmSync(join(path, 'known_hosts'), { force: true })
   })
   after(remove)
 
@@ -88,7 +87,7 @@ describeWith('sshd', HAS_SSHD, 'a device behind other hosts', () => {
   })
 
   it('may be away, while all hops are there', async () => {
-    const [first, second, port] = [await passwords(), await sshd(), await freePort()]
+    const [first, second, port] = [await passwords(), await sshd(), await freePort('tcp')]
     const host = through([`ada:lovelace@127.0.0.1:${first.port}`, second.place, `127.0.0.1:${port}`])
     await rejects(host('id'), {
       name: 'ConnectionRefused',
@@ -213,7 +212,7 @@ describeWith('sshd', HAS_SSHD, 'a device behind other hosts', () => {
     ])
     match(await host('show version'), /^FRRouting/)
     deepEqual(first.forwarded, [`127.0.0.1:${second.port}`])
-    const port = await freePort()
+    const port = await freePort('tcp')
     await rejects(through([second.place, `telnet://127.0.0.1:${port}`])('id'), {
       name: 'ConnectionRefused',
       message: /behind 127\.0\.0\.1/,

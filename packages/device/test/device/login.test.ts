@@ -5,11 +5,12 @@ import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { inspect } from 'node:util'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
+import { freePort } from '../../../../test/helpers/port.ts'
 import { type Device, type DeviceOptions, device, type Place, secret } from '../../src/index.ts'
 import { testFolder } from '../bed/folder.ts'
 import { type PasswordOptions, type PasswordServer, startPasswordServer } from '../bed/passwords.ts'
 import { processes } from '../bed/processes.ts'
-import { freePort, HAS_SSHD, startSshd } from '../bed/sshd.ts'
+import { HAS_SSHD, startSshd } from '../bed/sshd.ts'
 
 for (const transport of ['openssh', 'ssh2'] as const)
   describeWith('sshd', HAS_SSHD, `a login by ssh with ${transport}`, () => {
@@ -87,7 +88,7 @@ for (const transport of ['openssh', 'ssh2'] as const)
     })
 
     it('tells a refused connection from a silent host', async () => {
-      await rejects(at(`127.0.0.1:${await freePort()}`)('id'), { name: 'ConnectionRefused' })
+      await rejects(at(`127.0.0.1:${await freePort('tcp')}`)('id'), { name: 'ConnectionRefused' })
       const silent = createServer((socket) => socket.on('error', () => {}).resume()).listen(0, '127.0.0.1')
       await once(silent, 'listening')
       const address = silent.address()

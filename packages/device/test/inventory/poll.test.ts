@@ -1,10 +1,10 @@
 import { deepEqual, equal, ok, throws } from 'node:assert/strict'
 import { join } from 'node:path'
+import { freePort } from '../../../../test/helpers/port.ts'
 import { ConnectionRefused, Inventory, secret } from '../../src/index.ts'
 import { type Box, startBox } from '../bed/box.ts'
 import { testFolder } from '../bed/folder.ts'
 import { type PasswordServer, startPasswordServer } from '../bed/passwords.ts'
-import { freePort } from '../bed/sshd.ts'
 
 describe('Inventory.poll', () => {
   const folder = testFolder()
@@ -45,7 +45,7 @@ describe('Inventory.poll', () => {
   })
 
   it('tries devices that fail again, and goes on with the others', async () => {
-    const away = `telnet://127.0.0.1:${await freePort()}`
+    const away = `telnet://127.0.0.1:${await freePort('tcp')}`
     const inventory = Inventory.of([`telnet://127.0.0.1:${box.port}`, { url: away, name: 'away' }])
     let [failed, worked] = [0, 0]
     for await (const { device, value, error } of inventory.poll('version', { every: 1 })) {

@@ -2,10 +2,11 @@ import { deepEqual, equal, match, ok, throws } from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
+import { freePort } from '../../../../test/helpers/port.ts'
 import { ConnectionRefused, Inventory } from '../../src/index.ts'
 import { type Box, startBox } from '../bed/box.ts'
 import { testFolder } from '../bed/folder.ts'
-import { freePort, HAS_SSHD, startSshd } from '../bed/sshd.ts'
+import { HAS_SSHD, startSshd } from '../bed/sshd.ts'
 
 describe('Inventory.run', () => {
   let box: Box
@@ -16,7 +17,10 @@ describe('Inventory.run', () => {
       url: `telnet://127.0.0.1:${box.port}`,
       name: `sw${index}`,
     }))
-    inventory = Inventory.of([...places, { url: `telnet://127.0.0.1:${await freePort()}`, name: 'away' }])
+    inventory = Inventory.of([
+      ...places,
+      { url: `telnet://127.0.0.1:${await freePort('tcp')}`, name: 'away' },
+    ])
   })
   after(() => box.stop())
 

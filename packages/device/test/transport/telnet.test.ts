@@ -1,8 +1,8 @@
 import { deepEqual, equal, rejects } from 'node:assert/strict'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
+import { freePort } from '../../../../test/helpers/port.ts'
 import { device } from '../../src/index.ts'
 import { TelnetDecoder } from '../../src/transport/telnet-options.ts'
-import { freePort } from '../bed/sshd.ts'
 import { HAS_BUSYBOX, startTelnetd } from '../bed/telnetd.ts'
 
 /** What is received, the text in it, and what is replied. */
@@ -86,6 +86,6 @@ describeWith('busybox', HAS_BUSYBOX, 'telnet', () => {
   })
 
   it('tells that nobody listens', async () => {
-    await rejects(device(`telnet://127.0.0.1:${await freePort()}`)('id'), { name: 'ConnectionRefused' })
+    await rejects(device(`telnet://127.0.0.1:${await freePort('tcp')}`)('id'), { name: 'ConnectionRefused' })
   })
 })

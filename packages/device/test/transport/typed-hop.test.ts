@@ -3,11 +3,12 @@ import { execFileSync } from 'node:child_process'
 import { readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
+import { freePort } from '../../../../test/helpers/port.ts'
 import { type Device, device, type Place, type Target } from '../../src/index.ts'
 import { type BoxOptions, startBox } from '../bed/box.ts'
 import { testFolder } from '../bed/folder.ts'
 import { startPasswordServer } from '../bed/passwords.ts'
-import { freePort, startSshd } from '../bed/sshd.ts'
+import { startSshd } from '../bed/sshd.ts'
 import { HAS_BUSYBOX, startTelnetd } from '../bed/telnetd.ts'
 import { startTerminalServer } from '../bed/terminal-server.ts'
 
@@ -65,7 +66,7 @@ describeWith('busybox', HAS_BUSYBOX, 'a device that is reached from the shell of
     const box = await run(startBox({ prompt: 'sw1#', login }))
     const host = through(`telnet://127.0.0.1:${hop.port}`, `telnet://ada:lovelace@127.0.0.1:${box.port}`)
     match(await host('version'), /^Version 1/)
-    const port = await freePort()
+    const port = await freePort('tcp')
     await rejects(through(`telnet://127.0.0.1:${hop.port}`, `telnet://127.0.0.1:${port}`)('version'), {
       name: 'ConnectionRefused',
       hop: `127.0.0.1:${port}`,

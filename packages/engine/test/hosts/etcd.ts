@@ -1,16 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { createServer } from 'node:net'
-
-/** A port of this machine that is free. */
-async function freePort(): Promise<number> {
-  const server = createServer()
-  await once(server.listen(0, '127.0.0.1'), 'listening')
-  const address = server.address()
-  server.close()
-  await once(server, 'close')
-  return typeof address === 'object' && address !== null ? address.port : 0
-}
+import { freePort } from '../../../../test/helpers/port.ts'
 
 /** A real etcd of this machine. */
 export class Etcd {
@@ -27,7 +17,7 @@ export class Etcd {
   }
 
   static async start(folder: string): Promise<Etcd> {
-    return new Etcd(folder, await freePort(), await freePort())
+    return new Etcd(folder, await freePort('tcp'), await freePort('tcp'))
   }
 
   async isHealthy(): Promise<boolean> {

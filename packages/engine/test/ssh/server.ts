@@ -1,11 +1,10 @@
 import { execFileSync, spawn } from 'node:child_process'
-import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
-import { createServer } from 'node:net'
 import { tmpdir, userInfo } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
+import { freePort } from '../../../../test/helpers/port.ts'
 
 const SSHD = '/usr/sbin/sshd'
 /** sshd of the system administrator locks itself in here before it knows who is there. */
@@ -45,7 +44,7 @@ export class SshServer implements AsyncDisposable {
   }
 
   async start(): Promise<this> {
-    const port = await freePort()
+    const port = await freePort('tcp')
     for (const key of ['host', 'node', 'python', 'nvm', 'empty', 'stranger'])
       execFileSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', this.file(key)])
     this.#writeHome()
@@ -141,24 +140,4 @@ function linesOf(settings: Readonly<Record<string, string | number>>): string {
   return Object.entries(settings)
     .map(([name, value]) => `${name} ${value}\n`)
     .join('')
-}
-
-/** The port is not one that the system gives to others, and the same one for UDP keeps other tests from it. */
-async function freePort(): Promise<number> {
-  for (;;) {
-    const port = 10_000 + Math.floor(Math.random() * 20_000)
-    const [kept, asked] = [createSocket('udp4').unref(), createServer()]
-    try {
-      kept.bind(port, '127.0.0.1')
-      await once(kept, 'listening')
-      await once(asked.listen(port, '127.0.0.1'), 'listening')
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE') throw error
-      kept.close()
-      continue
-    }
-    asked.close()
-    await once(asked, 'close')
-    return port
-  }
 }

@@ -1,18 +1,17 @@
-import { captureScope, type Scope } from '../common/async-scope.ts'
 import type { Activity } from '../common/closers.ts'
 import { BadRequest, Busy, Moved } from '../common/errors.ts'
 import { NumberedTable } from '../common/numbered-table.ts'
 import { isThenable } from '../common/thenable.ts'
-import { CallContext, type Caller, runAs, type Store, timedOutEarly } from '../interface/call-context.ts'
+import { CallContext, type Caller, runAs, type Store } from '../interface/call-context.ts'
 import { AUTH } from '../interface/call-extensions.ts'
 import { traceIn } from '../interface/trace-context.ts'
-import { isServingTraced, traceServing } from '../interface/tracing.ts'
 import { Decoder } from '../protocol/decoder.ts'
 import type { Delay, Header, Packet, Send } from '../protocol/messages.ts'
-import { type Maker, makeBatch } from './batch.ts'
+import { makeBatch } from './batch.ts'
 import type { Load } from './connection-load.ts'
 import { EarlierWork } from './earlier-work.ts'
-import { type Host, IncomingCall, invokeObject, type Task, type Traits } from './incoming-call.ts'
+import type { Host, Task, Traits } from './incoming-call.ts'
+import { Invoker, type InvokerOptions } from './invoker.ts'
 import { refusalAfter } from './overload.ts'
 import type { ReferenceTable } from './reference-table.ts'
 import { hasMethods, Responses } from './responses.ts'
@@ -35,8 +34,7 @@ interface RunningOptions {
   window: SendWindow
   /** What the connection has us do, for this caller and others. */
   load: Load
-  /** The stores of the code that has sent the function or object which a call is for. */
-  scopeOf: (header: Header) => Scope | undefined
+  scopeOf: InvokerOptions['scopeOf']
 }
 
 /**
@@ -60,11 +58,9 @@ export class RunningCalls {
   /** Undefined until the daemon drains. */
   #earlier: EarlierWork | undefined
   readonly #responses: Responses
-  readonly #maker: Maker
-  readonly #scopeOf: RunningOptions['scopeOf']
+  readonly #invoker: Invoker
 
   constructor({ host, send, table, caller, store, window, load, scopeOf }: RunningOptions) {
-    this.#scopeOf = scopeOf
     this.#host = host
     this.#table = table
     this.#caller = caller
@@ -72,13 +68,13 @@ export class RunningCalls {
     this.#window = window
     this.#load = load
     this.#responses = new Responses({ host, send, table, window })
-    this.#maker = {
+    this.#invoker = new Invoker({
       host,
-      make: (task) => this.#run(task),
+      table,
+      scopeOf,
+      resultOf: (id) => this.#result(id),
       cast: (header, attachments) => this.#cast(header, attachments),
-      notMade: (task) => this.#notMade(task),
-      decline: (calls) => table.decline(calls),
-    }
+    })
   }
 
   get size(): number {
@@ -160,10 +156,6 @@ export class RunningCalls {
     this.#table.decline([args, calls])
   }
 
-  #notMade({ header, isRead }: Task): void {
-    if (!isRead) this.#table.decline(header.args)
-  }
-
   #refusal(header: Header): Error | null {
     if (this.#host.draining.begun && !this.#isFollowUp(header))
       return new Moved('The daemon is shutting down')
@@ -218,15 +210,15 @@ export class RunningCalls {
     context.answered()
     const task: Task = { header, attachments, context, isRead: false }
     try {
-      const result = runAs(context, () => this.#run(task))
+      const result = runAs(context, () => this.#invoker.make(task))
       if (isThenable(result)) {
-        const failed = (): void => this.#notMade(task)
+        const failed = (): void => this.#invoker.notMade(task)
         this.#runs(--this.#lastCast, context, Promise.resolve(result), nothing, failed)
         return
       }
     } catch {
       // Nobody wants to know
-      this.#notMade(task)
+      this.#invoker.notMade(task)
     }
     context.end()
   }
@@ -252,7 +244,7 @@ export class RunningCalls {
     const batch = task.header.oneway === true ? ONEWAY_BATCH : BATCH
     const traits = isBatch ? batch : this.#host.traits(String(name), String(method))
     if (traits.oneway && !this.#responses.accept(id)) {
-      this.#notMade(task)
+      this.#invoker.notMade(task)
       return
     }
     if (traits.oneway) task.context.answered()
@@ -271,14 +263,14 @@ export class RunningCalls {
       }
       this.#answer(id, result, task.context, traits)
     } catch (error) {
-      if (!isBatch) this.#notMade(task)
+      if (!isBatch) this.#invoker.notMade(task)
       if (!traits.oneway) this.#responses.fail(id, error, !traits.idempotent, task.context)
     }
     task.context.end()
   }
 
   #make(task: Task, isBatch: boolean): unknown {
-    return isBatch ? makeBatch(task, this.#maker) : this.#run(task)
+    return isBatch ? makeBatch(task, this.#invoker) : this.#invoker.make(task)
   }
 
   /** A call of who has much to read yet is made afterwards, if it still waits for it. */
@@ -302,7 +294,7 @@ export class RunningCalls {
       this.#answer(id, value, context, traits)
     }
     this.#runs(id, context, result, resolved, (error) => {
-      this.#notMade(task)
+      this.#invoker.notMade(task)
       this.#reportTimeout(id, context, traits)
       if (!traits.oneway) this.#responses.fail(id, error, !traits.idempotent, context)
     })
@@ -318,45 +310,6 @@ export class RunningCalls {
 
   #answer(id: number, value: unknown, context: CallContext, { oneway, idempotent }: Traits): void {
     if (!oneway) this.#responses.succeed(id, value, !idempotent, context)
-  }
-
-  /** The result, or a promise of it. Runs as part of the call. */
-  #run(task: Task): unknown {
-    const { header, context } = task
-    if (typeof header.ttl === 'number' && header.ttl <= 0 && context.isAwaited) throw timedOutEarly()
-    if (header.on !== undefined) return this.#invokeOnResult(task)
-    if (header.object === undefined) return this.#invoke(task, null)
-    const target = this.#table.object(header.object)
-    const invoke = (): unknown => runAs(context, () => this.#invoke(task, target))
-    const scope = this.#scopeOf(header)
-    return scope ? scope.runInAsyncScope(invoke) : invoke()
-  }
-
-  async #invokeOnResult(task: Task): Promise<unknown> {
-    const target = await this.#result(task.header.on)
-    task.context.checkWanted()
-    return this.#invoke(task, target)
-  }
-
-  #invoke(task: Task, target: object | null): unknown {
-    const invocation = new IncomingCall(task, target, this.#table)
-    const isWrapped = target !== null || this.#host.hasHooks() || isServingTraced()
-    return isWrapped ? this.#invokeWrapped(invocation, target) : this.#host.invoke(invocation)
-  }
-
-  #invokeWrapped(invocation: IncomingCall, target: object | null): unknown {
-    const { context } = invocation
-    let isDeferred = false
-    const carryOut = (): unknown => {
-      if (isDeferred) context.checkWanted()
-      const result = target === null ? this.#host.invoke(invocation) : invokeObject(target, invocation)
-      // The result is encoded outside the stores that were set around the method
-      if (Object(result) === result) context.scope = captureScope()
-      return result
-    }
-    const outcome = traceServing(invocation, () => this.#host.around(invocation, carryOut))
-    isDeferred = true
-    return outcome
   }
 
   /** What another call has answered, or will answer. */

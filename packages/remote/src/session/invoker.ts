@@ -1,0 +1,82 @@
+import { captureScope, type Scope } from '../common/async-scope.ts'
+import { runAs, timedOutEarly } from '../interface/call-context.ts'
+import { isServingTraced, traceServing } from '../interface/tracing.ts'
+import type { Header } from '../protocol/messages.ts'
+import type { Maker } from './batch.ts'
+import { type Host, IncomingCall, invokeObject, type Task } from './incoming-call.ts'
+import type { ReferenceTable } from './reference-table.ts'
+
+/** What an {@link Invoker} needs of its connection. */
+export interface InvokerOptions {
+  host: Host
+  table: ReferenceTable
+  /** The stores of the code that has sent the function or object which a call is for. */
+  scopeOf: (header: Header) => Scope | undefined
+  /** The result of another call, as the target of a call. */
+  resultOf: (id: unknown) => Promise<object>
+  cast: Maker['cast']
+}
+
+/** Finds the target of a call that the peer has made, and invokes its method inside hooks and tracing. It sends no reply. */
+export class Invoker implements Maker {
+  readonly host: Host
+  readonly cast: Maker['cast']
+  readonly #table: ReferenceTable
+  readonly #scopeOf: InvokerOptions['scopeOf']
+  readonly #resultOf: InvokerOptions['resultOf']
+
+  constructor({ host, table, scopeOf, resultOf, cast }: InvokerOptions) {
+    this.host = host
+    this.cast = cast
+    this.#table = table
+    this.#scopeOf = scopeOf
+    this.#resultOf = resultOf
+  }
+
+  /** The result, or a promise of it. Runs as part of the call. */
+  make(task: Task): unknown {
+    const { header, context } = task
+    if (typeof header.ttl === 'number' && header.ttl <= 0 && context.isAwaited) throw timedOutEarly()
+    if (header.on !== undefined) return this.#invokeOnResult(task)
+    if (header.object === undefined) return this.#invoke(task, null)
+    const target = this.#table.object(header.object)
+    const invoke = (): unknown => runAs(context, () => this.#invoke(task, target))
+    const scope = this.#scopeOf(header)
+    return scope ? scope.runInAsyncScope(invoke) : invoke()
+  }
+
+  async #invokeOnResult(task: Task): Promise<unknown> {
+    const target = await this.#resultOf(task.header.on)
+    task.context.checkWanted()
+    return this.#invoke(task, target)
+  }
+
+  #invoke(task: Task, target: object | null): unknown {
+    const invocation = new IncomingCall(task, target, this.#table)
+    const isWrapped = target !== null || this.host.hasHooks() || isServingTraced()
+    return isWrapped ? this.#invokeWrapped(invocation, target) : this.host.invoke(invocation)
+  }
+
+  #invokeWrapped(invocation: IncomingCall, target: object | null): unknown {
+    const { context } = invocation
+    let isDeferred = false
+    const carryOut = (): unknown => {
+      if (isDeferred) context.checkWanted()
+      const result = target === null ? this.host.invoke(invocation) : invokeObject(target, invocation)
+      // The result is encoded outside the stores that were set around the method
+      if (Object(result) === result) context.scope = captureScope()
+      return result
+    }
+    const outcome = traceServing(invocation, () => this.host.around(invocation, carryOut))
+    isDeferred = true
+    return outcome
+  }
+
+  notMade({ header, isRead }: Task): void {
+    if (!isRead) this.#table.decline(header.args)
+  }
+
+  decline(calls: unknown): void {
+    this.#table.decline(calls)
+  }
+}

@@ -1,7 +1,7 @@
 import type { Arguments } from '../interface/invoke.ts'
 import type { ValueDescription } from '../interface/json-schema.ts'
 import { textValues } from '../interface/text-value.ts'
-import { canTravel } from '../session/reference-table.ts'
+import { canTravel } from '../session/by-reference.ts'
 import { HttpFailure } from './failure.ts'
 import { contentTypeOf, fieldsOf, textOf, unsupported } from './text.ts'
 

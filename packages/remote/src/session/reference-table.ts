@@ -3,13 +3,13 @@ import { captureScope, type Scope } from '../common/async-scope.ts'
 import { BadRequest, Gone } from '../common/errors.ts'
 import { type CallContext, runAs } from '../interface/call-context.ts'
 import { membersOf } from '../interface/expose.ts'
-import { Encoder } from '../protocol/encoder.ts'
-import { DEEPEST, type References } from '../protocol/type-codecs.ts'
+import type { References } from '../protocol/type-codecs.ts'
+import { origins, referencesIn } from './by-reference.ts'
 import { Inflow } from './inflow.ts'
 import { type AnyIterator, Outflow, type OutflowEvents } from './outflow.ts'
 import { SentReferences } from './sent-references.ts'
 import type { StreamPort } from './stream-port.ts'
-import { isStream, iteratorOf } from './stream-sources.ts'
+import { iteratorOf } from './stream-sources.ts'
 import { Upload } from './upload.ts'
 
 /** What the table of references needs of its connection. */
@@ -45,15 +45,6 @@ interface Imported {
   stub: WeakRef<object>
   count: number
 }
-
-/** Which table and id a stub stands for. */
-interface Origin {
-  /** Null for a proxy of an interface. */
-  table: ReferenceTable | null
-  id: number
-}
-
-const origins = new WeakMap<object, Origin>()
 
 /** The stores with which results were made that are not sent yet. One response to a batch has the results of many calls. */
 const resultScopes = new WeakMap<object, Scope>()
@@ -338,50 +329,4 @@ export class ReferenceTable implements References {
     this.#ended = true
     this.clear()
   }
-}
-
-/** What goes by reference in the JSON of a value. */
-function* referencesIn(json: unknown, depth: number = 0): Generator<Record<string, unknown>> {
-  if (typeof json !== 'object' || json === null || depth > DEEPEST) return
-  const { $: tag, v } = json as { $?: unknown; v?: unknown }
-  if (tag === 'ref') yield (v ?? {}) as Record<string, unknown>
-  // An object that has a key "$" itself
-  else
-    for (const each of Object.values(tag === 'object' ? (v ?? {}) : json))
-      yield* referencesIn(each, depth + 1)
-}
-
-/** Whether a value goes by reference itself. */
-export function isReference(value: object): boolean {
-  return typeof value === 'function' || origins.has(value) || isStream(value) || membersOf(value) !== null
-}
-
-/** Whether anything in a value goes by reference. */
-export function goesByReference(value: unknown): boolean {
-  let found = false
-  const send = (each: object): object | undefined => {
-    if (!isReference(each)) return undefined
-    found = true
-    return {}
-  }
-  return isEncoded(value, send) && found
-}
-
-/** Whether a value can be sent. */
-export function canTravel(value: unknown): boolean {
-  return isEncoded(value, (each) => (isReference(each) ? {} : undefined))
-}
-
-function isEncoded(value: unknown, send: References['send']): boolean {
-  try {
-    new Encoder({ send, receive: () => undefined }).encode(value)
-    return true
-  } catch {
-    return false
-  }
-}
-
-/** Says of a proxy that it is no reference of one connection, but stands for an interface. */
-export function belongsElsewhere(proxy: object): void {
-  origins.set(proxy, { table: null, id: 0 })
 }

@@ -1,7 +1,7 @@
 import { types } from 'node:util'
 import { isBytes, isUrl } from '../../common/realms.ts'
 import { codecFor, DEEPEST } from '../../protocol/type-codecs.ts'
-import { isReference } from '../../session/reference-table.ts'
+import { isReference } from '../../session/by-reference.ts'
 import { isStream } from '../../session/stream-sources.ts'
 import {
   Complex,

@@ -7,6 +7,7 @@ import { Cancelled, Timeout } from '../common/errors.ts'
 import { after } from '../common/timer.ts'
 import type { Draining } from './draining.ts'
 import { retire } from './instance-lifetime.ts'
+import { type Resource, release, type Store } from './session-store.ts'
 import type { TraceContext } from './trace-context.ts'
 
 /** The identity of a caller. */
@@ -32,20 +33,6 @@ export interface User {
 export interface CallReply {
   /** Named values, which are passed to the caller's `annotated` function. */
   readonly annotations: Record<string, unknown>
-}
-
-type Resource = Disposable | AsyncDisposable | { close(): unknown }
-
-/** What a session keeps: values of the methods, what must be released with it, and its instances of classes by interface. */
-export interface Store {
-  readonly values: Map<string, unknown>
-  readonly resources: Set<Resource>
-  readonly instances: Map<string, object>
-}
-
-/** That of a session that begins. */
-export function newStore(): Store {
-  return { values: new Map(), resources: new Set(), instances: new Map() }
 }
 
 const NOTHING: Readonly<Record<string, unknown>> = Object.freeze({})
@@ -340,17 +327,4 @@ export function runAs<Result>(context: CallContext, body: () => Result): Result 
 export function resumeAs<Result>(context: CallContext | undefined, body: () => Result): Result {
   if (context === storage.getStore()) return body()
   return context ? runAs(context, body) : outsideCalls(body)
-}
-
-/** Releases what was tracked. What goes wrong with one does not keep the others. */
-export async function release(resources: Iterable<Resource>): Promise<void> {
-  for (const each of resources) {
-    try {
-      if (Symbol.asyncDispose in each) await each[Symbol.asyncDispose]()
-      else if (Symbol.dispose in each) each[Symbol.dispose]()
-      else await each.close()
-    } catch {
-      // Nobody is there any more who could be told
-    }
-  }
 }

@@ -1,6 +1,7 @@
 import { isForEver } from '../common/timer.ts'
-import { currentOrNone, type Store } from '../interface/call-context.ts'
+import { currentOrNone } from '../interface/call-context.ts'
 import { packAlong } from '../interface/call-extensions.ts'
+import type { Store } from '../interface/session-store.ts'
 import { Encoder } from '../protocol/encoder.ts'
 import { type Frame, type Header, pack, packText, quoted } from '../protocol/messages.ts'
 import { jsonOf } from '../protocol/small-json.ts'

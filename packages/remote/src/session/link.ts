@@ -1,13 +1,7 @@
 import type { Activity } from '../common/closers.ts'
 import { Busy, ConnectionLost, type RemoteError, ServiceNotAvailable } from '../common/errors.ts'
-import {
-  type CallContext,
-  type Caller,
-  currentOrNone,
-  newStore,
-  release,
-  type Store,
-} from '../interface/call-context.ts'
+import { type CallContext, type Caller, currentOrNone } from '../interface/call-context.ts'
+import { newStore, release, type Store } from '../interface/session-store.ts'
 import { Encoder } from '../protocol/encoder.ts'
 import { ofOwnCall } from '../protocol/error-codec.ts'
 import { packFailure } from '../protocol/error-message.ts'

@@ -4,6 +4,7 @@
  * @packageDocumentation
  */
 
+export { batch, batchSettled, type Settled } from './client/batch.ts'
 export { Context } from './client/context.ts'
 export type { ConnectOptions, ContextOptions, LocateOptions } from './client/context-options.ts'
 export type { ClientHook, OutgoingCall } from './client/instances.ts'
@@ -11,8 +12,6 @@ export type { Balance } from './client/load-balancing.ts'
 export { oneway } from './client/oneway.ts'
 export {
   assign,
-  batch,
-  batchSettled,
   call,
   type InvokeOptions,
   introspect,
@@ -21,7 +20,6 @@ export {
   type Oneway,
   ping,
   release,
-  type Settled,
   uriOf,
 } from './client/proxy.ts'
 export type { Answer, AttributeNames, Received, Remote, Sent } from './client/remote-types.ts'

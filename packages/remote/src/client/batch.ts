@@ -1,0 +1,104 @@
+// Records calls of a proxy, sends them in one message, and returns their results. `session/batch.ts` executes them at the peer.
+
+import { thrownFromJson } from '../protocol/error-codec.ts'
+import { boundOf, oneways, recorder } from './proxy.ts'
+import type { Overloaded, Received, Signatures } from './remote-types.ts'
+
+/** What calls in a batch answer: what stands for their results in the list. */
+type Recorded<T> = {
+  [Name in keyof T]: T[Name] extends (...args: never) => unknown ? RecordedCall<Signatures<T[Name]>> : never
+}
+
+type RecordedCall<All> = Overloaded<{
+  [Index in keyof All]: All[Index] extends [infer Args extends unknown[], infer Result]
+    ? (...args: Args) => { readonly result: Awaited<Result> }
+    : never
+}>
+
+type Results<List extends readonly { readonly result: unknown }[]> = {
+  -readonly [Index in keyof List]: Received<List[Index]['result']>
+}
+
+/** One of the results of {@link batchSettled}. */
+export type Settled = PromiseSettledResult<unknown>
+
+interface Entry {
+  value?: unknown
+  failure?: { own?: unknown } | null
+}
+
+/**
+ * Sends many calls in one message. They are executed in order. Resolves to the results of the calls in the array that the
+ * function returns.
+ *
+ * @example
+ * ```ts
+ * const [a, b] = await batch(stock, (each) => [each.price('A'), each.price('B')])
+ * ```
+ * With `oneway(stock)`, no results are reported: the batch resolves when the service has received it.
+ *
+ * @throws {@link RemoteError} (rejects with) the error of the first call that fails, even if it is not in the array; later
+ *   calls are skipped. TypeError, before anything is sent, if the array contains anything other than calls of this batch.
+ */
+export async function batch<T extends object, const List extends readonly { readonly result: unknown }[]>(
+  proxy: T,
+  record: (recorder: Recorded<T>) => List,
+): Promise<Results<List>> {
+  const { entries, listed } = await send(proxy, record as never, true)
+  const failed = entries.find((each) => each.failure !== undefined)
+  if (failed) throw errorOf(failed)
+  return listed.map((index) => entries[index]?.value) as never
+}
+
+/** Like {@link batch}, but executes all calls, and reports the outcome of each call in the array. */
+export async function batchSettled<T extends object>(
+  proxy: T,
+  record: (recorder: Recorded<T>) => readonly { readonly result: unknown }[],
+): Promise<Settled[]> {
+  const { entries, listed } = await send(proxy, record as never, false)
+  return listed.map((index) => settled(entries[index] ?? {}))
+}
+
+function settled(entry: Entry): Settled {
+  if (entry.failure !== undefined) return { status: 'rejected', reason: errorOf(entry) }
+  return { status: 'fulfilled', value: entry.value }
+}
+
+/** How all calls have ended, and which of them are listed. */
+async function send(
+  proxy: object,
+  record: (recorder: object) => unknown,
+  stop: boolean,
+): Promise<{ entries: readonly Entry[]; listed: readonly number[] }> {
+  const oneway = oneways.get(proxy)
+  const { route, options } = oneway ?? boundOf(proxy)
+  const calls: { method: string; args: unknown[] }[] = []
+  const indexes = new Map<unknown, number>()
+  const list = record(
+    recorder(route, (method, args) => {
+      const result = {}
+      indexes.set(result, calls.push({ method, args }) - 1)
+      return result
+    }),
+  )
+  const listed = indexesIn(list, indexes)
+  if (calls.length === 0) return { entries: [], listed }
+  const answers = await route.batch(calls, oneway ? { ...options, oneway: true } : options, stop)
+  // Calls that were not made have no entry
+  const entryOf = (index: number): Entry => (answers as readonly Entry[])[index] ?? { failure: null }
+  return { entries: calls.map((_, index) => (oneway ? {} : entryOf(index))), listed }
+}
+
+function indexesIn(list: unknown, indexes: ReadonlyMap<unknown, number>): number[] {
+  if (!Array.isArray(list)) throw new TypeError('The function of a batch must return an array of its calls')
+  return Array.from(list, (each) => {
+    const index = indexes.get(each)
+    if (index === undefined)
+      throw new TypeError('The array of a batch contains a value that is not one of its calls')
+    return index
+  })
+}
+
+function errorOf({ failure }: Entry): Error {
+  return thrownFromJson(failure ?? {}, (data) => data)
+}

@@ -10,19 +10,20 @@ import { disposeOf } from '../interface/dispose.ts'
 import type { Hook } from '../interface/invocation.ts'
 import { About } from '../services/about.ts'
 import { type MethodMetrics, Metrics } from '../services/metrics.ts'
-import { checkForms, checkNameservers, checkReachable, isLocal, publicKeyOf } from '../transport/curve.ts'
+import { checkNameservers, checkReachable, isLocal, publicKeyOf } from '../transport/curve.ts'
 import { LARGEST_FRAME, MOST_VALUES } from '../transport/fragmentation.ts'
 import { HEARTBEAT, heartbeatOf } from '../transport/heartbeat.ts'
 import type { NetworkScope } from '../transport/network-scope.ts'
-import { allAddresses, type ServerSocket, type Transport } from '../transport/server-socket.ts'
+import type { ServerSocket, Transport } from '../transport/server-socket.ts'
 import { bindServerSocket } from '../transport/sockets.ts'
 import { uriAt } from '../transport/uri.ts'
 import { CertificateUsers, listed } from './certificate-users.ts'
+import { advertisedAddress, checkAddresses } from './daemon-addresses.ts'
 import { DAEMON_OPTIONS, type DaemonOptions } from './daemon-options.ts'
 import type { ProvideOptions } from './provided.ts'
 import { Provider } from './provider.ts'
 import { Reception } from './reception.ts'
-import { Registration, withPortOf } from './registration.ts'
+import { Registration } from './registration.ts'
 import { checkDenied, Rules, ruling } from './rules.ts'
 import { watchVariables } from './stack-variables.ts'
 import { authentication } from './token-authentication.ts'
@@ -119,19 +120,12 @@ export class Daemon {
   static async start(given: DaemonOptions): Promise<Daemon> {
     const checked = checkOptions('A daemon', given, DAEMON_OPTIONS)
     const options = { ...checked, clients: listed(checked.clients) }
-    const addresses = typeof options.address === 'string' ? [options.address] : options.address
-    if (!Array.isArray(addresses) || addresses.length === 0)
-      throw new ConfigurationError('A daemon needs an address')
-    const { legacyAddress, legacyAdvertise, advertise = [] } = options
-    checkForms('address', addresses)
-    checkForms('legacyAddress', legacyAddress === undefined ? [] : [legacyAddress])
-    checkForms('advertise', [advertise, legacyAdvertise ?? []].flat())
-    checkAdvertised(allAddresses({ addresses, legacyAddress }), options)
+    const addresses = checkAddresses(options)
     const { nameserver = [], certificate } = options
     const nameservers = typeof nameserver === 'string' ? [nameserver] : nameserver
     checkNameservers(nameservers, certificate)
     checkReachable(nameservers, certificate)
-    const { maxMessageSize = -1, context } = options
+    const { legacyAddress, maxMessageSize = -1, context } = options
     const heartbeat = heartbeatOf(options.heartbeat)
     const rules = new Rules(options, ['call'])
     checkDenied(options.rules, certificate)
@@ -262,9 +256,7 @@ export class Daemon {
     const name = this.#provider.nameOf(target)
     if (name === undefined)
       throw new ConfigurationError('This daemon does not provide that interface or object')
-    const [first = this.addresses.find((each) => !isWide(each))] = [this.#options.advertise ?? []].flat()
-    if (first === undefined) throw nowhere(this.address)
-    return uriAt(name, withPortOf(this.address, first), this.#key ?? undefined)
+    return uriAt(name, advertisedAddress(this.addresses, this.#options), this.#key ?? undefined)
   }
 
   /** Adds a hook that wraps every call. The first hook is the outermost. */
@@ -338,18 +330,4 @@ async function variablesFor(stacks: unknown): Promise<() => void> {
   if (stacks !== undefined && typeof stacks !== 'boolean')
     throw new ConfigurationError(`stacks must be true, false or 'variables'`)
   return () => undefined
-}
-
-/** Whether an address is "all interfaces", to which nobody can connect. */
-const isWide = (address: string): boolean => /^tcp:\/\/(\*|0\.0\.0\.0|\[::\]):/.test(address)
-
-function nowhere(wide: string): ConfigurationError {
-  return new ConfigurationError(
-    `Clients cannot connect to ${wide}, which means all interfaces. Set advertise to an address that they can reach`,
-  )
-}
-
-function checkAdvertised(addresses: readonly string[], { nameserver, advertise }: DaemonOptions): void {
-  const wide = addresses.find(isWide)
-  if (wide !== undefined && nameserver !== undefined && advertise === undefined) throw nowhere(wide)
 }

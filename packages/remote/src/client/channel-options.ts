@@ -2,6 +2,7 @@ import type { ClientHandshake } from '../protocol/handshake.ts'
 import type { LinkOptions } from '../session/link.ts'
 import type { ClientSocketOptions } from '../transport/client-socket.ts'
 import type { Introductions } from './introductions.ts'
+import type { Outbox } from './outbox.ts'
 
 /** How connections are made; times are in milliseconds. */
 export interface ChannelOptions extends ClientSocketOptions {
@@ -14,5 +15,6 @@ export interface ChannelOptions extends ClientSocketOptions {
   peerInterval?: number | undefined
   token?: LinkOptions['token']
   introductions: Introductions
+  outbox: Outbox
   handshake: ClientHandshake | undefined
 }

@@ -13,7 +13,7 @@ import type { ContextOptions } from './context-options.ts'
 const MOST_IDLE = 1000
 
 /** What a {@link ChannelTable} needs of its context. */
-interface Owner extends Pick<ChannelOptions, 'token' | 'introductions'> {
+interface Owner extends Pick<ChannelOptions, 'token' | 'introductions' | 'outbox'> {
   /** Throws if the context is closed. */
   checkOpen(): void
 }
@@ -90,6 +90,7 @@ export class ChannelTable {
       reach,
       token: this.#owner.token,
       introductions: this.#owner.introductions,
+      outbox: this.#owner.outbox,
       handshake,
       opening: (channel) => this.#keep(id, channel),
       lost: () => lost?.(endpoint),

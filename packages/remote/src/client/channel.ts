@@ -4,7 +4,6 @@ import type { Link } from '../session/link.ts'
 import { FULL } from '../transport/client-socket.ts'
 import type { ChannelOptions } from './channel-options.ts'
 import { ClientSession } from './client-session.ts'
-import type { Outbox } from './outbox.ts'
 
 /** What a {@link Channel} reports to its context. */
 export interface ChannelEvents {
@@ -167,15 +166,17 @@ export class Channel {
     return this.#current ? [this.#current, ...this.#retired] : [...this.#retired]
   }
 
-  /** Has an outbox wait until the one-way calls that were sent have arrived. */
-  confirmCasts(outbox: Outbox): void {
+  /** Has the outbox wait until the one-way calls that were sent have arrived. */
+  confirmCasts(): void {
     // A daemon that drains has read everything before it ends the session
     const { link, isUsable } = this.#current ?? {}
     if (!link?.hasUnconfirmedCasts) return
     const reply = isUsable
       ? link.allRead()
       : Promise.reject(new ConnectionLost(`The connection to ${this.endpoint} was lost`))
-    outbox.add(reply.catch((error: unknown) => link.calls.isRetired || Promise.reject(error as Error)))
+    this.#options.outbox.add(
+      reply.catch((error: unknown) => link.calls.isRetired || Promise.reject(error as Error)),
+    )
   }
 
   /** Ends the connections; calls in flight are lost. Again, it does nothing. */

@@ -6,7 +6,7 @@ import type { Host } from '../session/incoming-call.ts'
 import { Link } from '../session/link.ts'
 import { scopeOf } from '../transport/network-scope.ts'
 import type { ChannelOptions } from './channel-options.ts'
-import { stubFor } from './stubs.ts'
+import { stubsWith } from './stubs.ts'
 
 /** A client answers only calls of what it has sent by reference. */
 const HOST: Host = {
@@ -24,13 +24,16 @@ const HOST: Host = {
 const HOST_WITHOUT_STACKS: Host = { ...HOST, stacks: false }
 
 /** A client's end of a session. */
-export function clientLink({ key, token, introductions, endpoint }: ChannelOptions, send: Send): Link {
+export function clientLink(
+  { key, token, introductions, outbox, endpoint }: ChannelOptions,
+  send: Send,
+): Link {
   const where = scopeOf([endpoint])
   return new Link({
     send,
     host: where === 'anywhere' ? HOST_WITHOUT_STACKS : HOST,
     caller: { key: key ?? null, token: null, address: null },
-    stub: stubFor,
+    stub: stubsWith(outbox),
     token,
     where,
     reach: where,

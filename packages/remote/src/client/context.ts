@@ -71,6 +71,7 @@ export class Context {
     this.#channels = new ChannelTable(options, {
       token: (target) => this.#token.for(target),
       introductions: this.#introductions,
+      outbox: this.#outbox,
       checkOpen: () => this.#checkOpen(),
     })
     this.#locators = new LocatorTable(options, {
@@ -318,7 +319,7 @@ export class Context {
 
   async #close(): Promise<void> {
     const confirm = (): void => {
-      for (const each of this.#channels) each.confirmCasts(this.#outbox)
+      for (const each of this.#channels) each.confirmCasts()
     }
     confirm()
     if (!this.#outbox.isEmpty) await this.#outbox.drain(this.#options.timeout ?? 5000, confirm)

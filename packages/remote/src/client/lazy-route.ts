@@ -73,7 +73,7 @@ export class LazyRoute implements Route {
   cast(method: string, args: Arguments, options: CallOptions): void {
     if (this.#found) this.#found.cast(method, args, options)
     // It waits as other calls do, so that they keep their order
-    else this.#outbox.add(this.#inTime(UNLIMITED, async (route) => route.cast(method, args, options)))
+    else this.#outbox.addCast(this.#inTime(UNLIMITED, async (route) => route.cast(method, args, options)))
   }
 
   ping(options: CallOptions): Promise<number> {

@@ -5,7 +5,7 @@ import type { Introspection } from '../interface/introspection.ts'
 import type { Arguments } from '../interface/invoke.ts'
 import { asCalled, isRefusal } from '../protocol/error-codec.ts'
 import type { Link } from '../session/link.ts'
-import type { Call, Made, Target } from '../session/outgoing-call.ts'
+import type { Batch, Call, Made, Target } from '../session/outgoing-call.ts'
 import { retryOf } from '../session/reply.ts'
 import type { BatchOptions, CallOptions, Route, Sent } from '../session/route.ts'
 
@@ -50,14 +50,24 @@ function both(one: AbortSignal | undefined, other: AbortSignal): AbortSignal {
   return one ? anySignal(one, other) : other
 }
 
+/** The form of a one-way call that has no connection. The daemon confirms it before it makes the call, so it can be sent again like any call. */
+export function asOnewayBatch(
+  method: string,
+  args: Arguments,
+  options: CallOptions,
+): { once: BatchOptions; batch: Batch } {
+  const once = { ...options, oneway: true, idempotent: false }
+  return { once, batch: { calls: [{ method, args }], stop: false } }
+}
+
 /** A way to something behind a connection: an object by reference, or the result of a call. */
 export class LinkRoute implements Route {
-  readonly #link: Link
-  readonly #target: Target
+  protected readonly link: Link
+  protected readonly target: Target
 
   constructor(link: Link, target: Target) {
-    this.#link = link
-    this.#target = target
+    this.link = link
+    this.target = target
   }
 
   get label(): string {
@@ -65,13 +75,13 @@ export class LinkRoute implements Route {
   }
 
   get isOver(): boolean {
-    return 'on' in this.#target && !this.#link.calls.has(this.#target.on)
+    return 'on' in this.target && !this.link.calls.has(this.target.on)
   }
 
   call(method: string, args: Arguments, options: CallOptions): Sent {
-    const call = callOf(this.#target, method, args, options)
-    const { id, result } = 'on' in this.#target ? this.#callOnResult(call) : this.#link.call(call)
-    return { result, pipe: new LinkRoute(this.#link, { on: id }) }
+    const call = callOf(this.target, method, args, options)
+    const { id, result } = 'on' in this.target ? this.#callOnResult(call) : this.link.call(call)
+    return { result, pipe: new LinkRoute(this.link, { on: id }) }
   }
 
   /** A daemon that refuses a call also refuses the calls on its result. They follow it to its next attempt, with their streams. */
@@ -83,7 +93,7 @@ export class LinkRoute implements Route {
       return retry ? retry() : asCalled(error)
     }
     call.recover = recover
-    made = this.#link.call(call)
+    made = this.link.call(call)
     return made
   }
 
@@ -92,22 +102,15 @@ export class LinkRoute implements Route {
     options: CallOptions,
     stop: boolean,
   ): Promise<unknown> {
-    return this.#link.call(callOf(this.#target, '', [], options), { calls, stop }).result
+    return this.link.call(callOf(this.target, '', [], options), { calls, stop }).result
   }
 
   cast(method: string, args: Arguments, options: CallOptions): void {
-    if (!this.#link.cast(callOf(this.#target, method, args, options))) this.castLater(method, args, options)
-  }
-
-  /** Without a connection, a one-way call waits as a one-way batch. Its caller gets no error if that fails. */
-  protected castLater(method: string, args: Arguments, options: CallOptions): void {
-    if (this.#link.ended) return
-    const call = callOf(this.#target, '', [], { ...options, oneway: true, idempotent: false })
-    this.#link.start(call, { calls: [{ method, args }], stop: false }).result.catch(() => undefined)
+    this.link.cast(callOf(this.target, method, args, options))
   }
 
   ping({ timeout = TIMEOUT }: CallOptions): Promise<number> {
-    return this.#link.ping(timeout)
+    return this.link.ping(timeout)
   }
 
   introspect(options: CallOptions): Promise<Introspection> {
@@ -115,6 +118,6 @@ export class LinkRoute implements Route {
   }
 
   release(proxy: object): void {
-    this.#link.table.releaseStub(proxy)
+    this.link.table.releaseStub(proxy)
   }
 }

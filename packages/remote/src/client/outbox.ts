@@ -1,10 +1,12 @@
 import { after } from '../common/timer.ts'
+import { warnOfLostCast } from '../protocol/delivery-warning.ts'
 
 /** The one-way calls of a context that have not arrived yet. Their callers cannot wait for them, so closing the context does. */
 export class Outbox {
   readonly #waiting = new Set<Promise<void>>()
   /** Why calls have failed since the context began to close; null before that. */
   #failures: unknown[] | null = null
+  #isDrained = false
 
   get isEmpty(): boolean {
     return this.#waiting.size === 0
@@ -16,6 +18,16 @@ export class Outbox {
       .catch((error: unknown) => this.#failures?.push(error))
       .then(() => void this.#waiting.delete(settled))
     this.#waiting.add(settled)
+  }
+
+  /** {@link add} for a call whose caller has no promise, so that its failure causes a warning. */
+  addCast(delivery: Promise<unknown>): void {
+    const isLate = this.#isDrained
+    this.add(delivery)
+    delivery.catch((error: unknown) => {
+      // Otherwise `drain` reports it
+      if (isLate || this.#failures === null) warnOfLostCast(this, error)
+    })
   }
 
   /** Waits for at most so many milliseconds, and warns if calls may not have arrived. `confirm` may add more once the others have arrived. */
@@ -33,6 +45,7 @@ export class Outbox {
       late,
     ])
     clearTimeout(timer)
+    this.#isDrained = true
     if (failures.length === 0 && this.isEmpty) return
     const why = failures.length > 0 ? String(failures[0]) : `they were not confirmed within ${timeout} ms`
     process.emitWarning(`A context was closed, and one-way calls may not have arrived: ${why}`, {

@@ -199,7 +199,7 @@ type ArgumentsOf<T> = Signatures<T>[number] extends readonly [infer Args extends
   ? Args
   : never
 
-/** A proxy, or a function, whose calls wait for no answer; nobody learns what went wrong with them. */
+/** A proxy, or a function, whose calls wait for no answer. One that cannot be delivered causes a `DeliveryWarning`. */
 export function onewayProxy<T extends object>(proxy: T): Oneway<T> {
   const { route, options, origin = proxy } = boundOf(proxy)
   const cast = (method: string, args: unknown[]): void => route.cast(method, args, options)

@@ -13,7 +13,7 @@ import type { BatchOptions, CallOptions, Route, Sent } from '../session/route.ts
 import type { SentReferences } from '../session/sent-references.ts'
 import type { Channel } from './channel.ts'
 import type { Instances, OutgoingCall } from './instances.ts'
-import { callOf, LinkRoute } from './link-route.ts'
+import { asOnewayBatch, callOf, LinkRoute } from './link-route.ts'
 
 const RETRIES = 2
 const NONE: ReadonlySet<Channel> = new Set()
@@ -241,7 +241,7 @@ export class ServiceRoute implements Route {
     const picked = this.#instances.pick(NONE)
     // It waits as other calls do, so that they keep their order
     if (picked instanceof Promise)
-      this.#instances.outbox.add(
+      this.#instances.outbox.addCast(
         limited(picked, Number.POSITIVE_INFINITY, undefined).then((each) =>
           this.#cast(each, method, args, options),
         ),
@@ -249,22 +249,20 @@ export class ServiceRoute implements Route {
     else this.#cast(picked, method, args, options)
   }
 
-  /** Without a connection it is a one-way batch, which the daemon confirms before it makes the call. So it can be sent again, like any call. */
   #cast(channel: Channel | null, method: string, args: Arguments, options: CallOptions): void {
     const { outbox } = this.#instances
-    // As with any lost one-way call, the caller gets no error
     if (!channel || channel.isClosed) {
-      outbox.add(Promise.reject(this.#nobody()))
+      outbox.addCast(Promise.reject(this.#nobody()))
       return
     }
     const { link } = channel
     if (channel.isUsable && link.cast(callOf(this.#target, method, args, options))) return
-    const once: BatchOptions = { ...options, oneway: true, idempotent: false }
-    const request = { ...requestOf('', [], once), batch: { calls: [{ method, args }], stop: false } }
+    const { once, batch } = asOnewayBatch(method, args, options)
+    const request = { ...requestOf('', [], once), batch }
     const call = callOf(this.#target, '', [], once)
     call.hurried = this.#hurry(channel, options)
     call.recover = this.#recovery(call, { channel, request, retries: undefined })
-    outbox.add(link.start(call, request.batch).result)
+    outbox.addCast(link.start(call, batch).result)
   }
 
   async ping({ timeout = 5000 }: CallOptions): Promise<number> {

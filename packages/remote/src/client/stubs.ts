@@ -1,16 +1,19 @@
+import { ServiceNotAvailable } from '../common/errors.ts'
 import type { Arguments } from '../interface/invoke.ts'
-import type { Link } from '../session/link.ts'
+import type { Link, LinkOptions } from '../session/link.ts'
+import type { Batch } from '../session/outgoing-call.ts'
 import { Reply } from '../session/reply.ts'
-import type { CallOptions, Route, Sent } from '../session/route.ts'
-import { LinkRoute } from './link-route.ts'
+import type { BatchOptions, CallOptions, Route, Sent } from '../session/route.ts'
+import { asOnewayBatch, callOf, LinkRoute } from './link-route.ts'
+import type { Outbox } from './outbox.ts'
 import { makeFunction, makeProxy } from './proxy.ts'
 
-/** What a reference becomes at the side that receives it: a function, or a proxy of an object. */
-export function stubFor(link: Link, id: number, kind: 'function' | 'object'): object {
-  return stubBy(new LinkRoute(link, { object: id }), kind)
+/** Makes what a reference becomes at a client: a function, or a proxy of an object. */
+export function stubsWith(outbox: Outbox): LinkOptions['stub'] {
+  return (link, id, kind) => stubBy(new ObjectRoute(link, id, outbox), kind)
 }
 
-/** {@link stubFor} at a daemon. */
+/** What a reference becomes at a daemon. */
 export function listenerFor(link: Link, id: number, kind: 'function' | 'object'): object {
   return stubBy(new ListenerRoute(link, { object: id }), kind)
 }
@@ -19,17 +22,38 @@ function stubBy(route: Route, kind: 'function' | 'object'): object {
   return kind === 'object' ? makeProxy(route, {}, true) : makeFunction(route, {})
 }
 
+/** A way to what a service has given to a client. One-way calls wait for a lost connection. */
+class ObjectRoute extends LinkRoute {
+  readonly #outbox: Outbox
+
+  constructor(link: Link, id: number, outbox: Outbox) {
+    super(link, { object: id })
+    this.#outbox = outbox
+  }
+
+  override batch(calls: Batch['calls'], options: BatchOptions, stop: boolean): Promise<unknown> {
+    const result = super.batch(calls, options, stop)
+    if (options.oneway) this.#outbox.add(result)
+    return result
+  }
+
+  override cast(method: string, args: Arguments, options: CallOptions): void {
+    const { link, target } = this
+    if (link.ended) this.#outbox.addCast(Promise.reject(new ServiceNotAvailable('The connection was closed')))
+    else if (!link.cast(callOf(target, method, args, options))) {
+      const { once, batch } = asOnewayBatch(method, args, options)
+      this.#outbox.addCast(link.start(callOf(target, '', [], once), batch).result)
+    }
+  }
+}
+
 /**
  * A way to what a client wants to be told by. Services often want no answer, and their types say that there is none: so a call that nobody
- * waits for must not end the process when the client has gone.
+ * waits for must not end the process when the client has gone. A client that has disconnected may never return, so one-way calls are not kept for it.
  */
 class ListenerRoute extends LinkRoute {
   override call(method: string, args: Arguments, options: CallOptions): Sent {
     const { result, pipe } = super.call(method, args, options)
     return { result: Reply.optional(result), pipe }
-  }
-
-  protected override castLater(): void {
-    // A client that has disconnected may never return, and the service must not keep its notifications
   }
 }

@@ -6,7 +6,7 @@ import { AUTH } from '../interface/call-extensions.ts'
 import type { Introspection } from '../interface/introspection.ts'
 import type { Arguments } from '../interface/invoke.ts'
 import { checkedJson } from '../protocol/decoder.ts'
-import { errorFromJson } from '../protocol/error-codec.ts'
+import { errorFromJson, isReceived } from '../protocol/error-codec.ts'
 import { type Header, parseHeader, splitAddress } from '../protocol/messages.ts'
 import { unavailable } from '../session/pending-calls.ts'
 import type { CallOptions, Route, Sent } from '../session/route.ts'
@@ -217,11 +217,11 @@ export class ZeroJson10Route implements Route {
   }
 
   cast(method: string, args: Arguments, options: CallOptions): void {
-    // Only a missing reply is reported. As with any one-way call, other errors reach nobody
+    // An error in a reply shows that the call has arrived
     const delivery = this.call(method, args, options).result.catch((error: unknown) => {
-      if (error instanceof ServiceNotAvailable) throw error
+      if (!isReceived(error)) throw error
     })
-    this.#options.outbox.add(delivery)
+    this.#options.outbox.addCast(delivery)
   }
 
   async ping(options: CallOptions): Promise<number> {

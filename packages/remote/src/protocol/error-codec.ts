@@ -65,6 +65,11 @@ export const UNTOLD: ErrorJson = {
 /** Errors that others have sent, and those of them that are of calls which were made inside of the call. */
 const [received, inner] = [new WeakSet<Error>(), new WeakSet<Error>()]
 
+/** Whether a peer has sent an error. */
+export function isReceived(error: unknown): boolean {
+  return received.has(error as Error)
+}
+
 /** Whether an error says that nothing was done. One of a call inside of the call says nothing about that itself. */
 export function isRefusal(error: unknown): boolean {
   return (error instanceof Busy || error instanceof Moved) && !inner.has(error)

@@ -2,15 +2,13 @@
 
 import { detached } from '../common/async-scope.ts'
 import type { CallContext } from '../interface/call-context.ts'
-import { textOf } from '../protocol/error-codec.ts'
+import { warnOfDelivery } from '../protocol/delivery-warning.ts'
 
 /** From this share of failed calls on, an instance counts as failing. */
 export const FAILING = 0.05
 
-/** The least number of milliseconds between two warnings: peers must not fill the log. */
-const WARNING_INTERVAL = 60_000
-/** The most characters of a peer's error in a warning. */
-const LONGEST_REASON = 200
+const NOT_NOTIFIED =
+  'A reader of the metrics could not be notified that calls fail, and will see it when it reads them again'
 
 /** A listener, with the counts at the time of its reading. */
 interface Waiting {
@@ -29,7 +27,6 @@ interface Reader extends Disposable {
 export class FailureWatch {
   readonly #waiting = new Map<Reader, Waiting>()
   readonly #sessions = new WeakMap<object, Reader>()
-  #warnedAt = Number.NEGATIVE_INFINITY
   #calls = 0
   #failed = 0
 
@@ -61,18 +58,8 @@ export class FailureWatch {
       // It must not inherit the deadline, token or trace of the failed call
       detached(async () => waiting.listener()).catch((error: unknown) => {
         // A reader that has left, or has read the metrics again, has missed nothing
-        if (reader.latest === waiting) this.#warn(error)
+        if (reader.latest === waiting) warnOfDelivery(this, NOT_NOTIFIED, error)
       })
     }
-  }
-
-  #warn(error: unknown): void {
-    if (performance.now() < this.#warnedAt + WARNING_INTERVAL) return
-    this.#warnedAt = performance.now()
-    const quoted = JSON.stringify(textOf(error).slice(0, LONGEST_REASON))
-    process.emitWarning(
-      `A reader of the metrics could not be notified that calls fail, and will see it when it reads them again: ${quoted}`,
-      { type: 'DeliveryWarning' },
-    )
   }
 }

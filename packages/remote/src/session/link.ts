@@ -230,9 +230,9 @@ export class Link implements ReferencePort {
   /** Makes a one-way call; false if there is no connection. */
   cast(call: Call): boolean {
     // Encoding would export the callbacks among the arguments, and take their streams
-    const frames = this.#isLost ? null : this.#writer.call(call, undefined)
+    if (this.#isLost) return false
+    const frames = this.#writer.call(call, undefined)
     this.#lastCast = this.calls.nextId
-    if (!frames) return false
     if (!this.#window.isAwaited) return this.#send(frames)
     // Nobody is told when too much waits, nor when the other end is not there
     this.#window.wait(() => this.#send(frames), sizeOf(frames))

@@ -1,19 +1,16 @@
 import assert from 'node:assert/strict'
 import { BadRequest, current, type Daemon, METRICS, type Remote } from '../../src/index.ts'
 import { deferred, opened } from '../helpers/opened.ts'
+import { deliveryWarnings } from '../helpers/warnings.ts'
 
 describe('the listener of org.czmq.metrics.read', () => {
   const { context, daemon } = opened()
+  const warnings = deliveryWarnings()
   let metrics: Remote<{ read(onFailures?: unknown): unknown }>
   let service: Remote<{ pass(): void; fail(): void }>
   let notified: string[]
   let made: Daemon
-  let warnings: string[]
-  const note = ({ name, message }: Error): void => void warnings.push(`${name}: ${message}`)
-  afterEach(() => void process.off('warning', note))
   beforeEach(async () => {
-    warnings = []
-    process.on('warning', note)
     made = await daemon({ metrics: true, grace: 0 })
     made.provide('com.foo.a', { pass: () => 1, fail: () => Promise.reject(new Error('no')) })
     const client = context()
@@ -58,7 +55,7 @@ describe('the listener of org.czmq.metrics.read', () => {
     }
     assert.deepEqual(notified, ['first', 'second'])
     assert.equal(warnings.length, 1)
-    assert.match(warnings[0] ?? '', /^DeliveryWarning: .* could not be notified .*first\\nline"$/)
+    assert.match(warnings[0] ?? '', /^A reader .* could not be notified .*first\\nline"$/)
   })
 
   it('causes no warning if its reader has read the metrics again', async () => {

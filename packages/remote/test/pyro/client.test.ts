@@ -20,12 +20,14 @@ import {
 import { float, kwargs, PyroClient, type PyroClientOptions, tuple } from '../../src/pyro.ts'
 import { collect } from '../helpers/memory.ts'
 import { opened, until } from '../helpers/opened.ts'
+import { deliveryWarnings } from '../helpers/warnings.ts'
 import { all, type Lab, nested } from './lab.ts'
 import { describeWithPyro, SERIALIZERS, sharedPython } from './python.ts'
 
 describeWithPyro('a PyroClient that calls Pyro5', () => {
   const { also, daemon, context } = opened()
   const python = sharedPython()
+  const warnings = deliveryWarnings()
   const client = (options: PyroClientOptions = {}): PyroClient =>
     also(new PyroClient({ timeout: 60_000, connectTimeout: 60_000, ...options }))
   const happened = (name: string): Promise<void> => python().expect(`events['${name}'].wait(60)`, 'True')
@@ -284,6 +286,12 @@ describeWithPyro('a PyroClient that calls Pyro5', () => {
     await happened('last')
     await assert.rejects(lab.count(), { name: 'ServiceNotAvailable' })
     assert.throws(() => pyro.proxy(uri), { name: 'ConfigurationError' })
+  })
+
+  it('warns of a one-way call that cannot be sent', async () => {
+    oneway(client().proxy<Lab>(uri)).ad()
+    await until(() => warnings.length > 0)
+    assert.match(String(warnings[0]), /^A one-way call may not have arrived: "MethodNotFound/)
   })
 
   it('gives its handshake only to the daemon that it was told to call', async () => {

@@ -4,6 +4,7 @@ import { currentOrNone } from '../../interface/call-context.ts'
 import { describeMembers, type Introspection } from '../../interface/introspection.ts'
 import { type Arguments, findMember } from '../../interface/invoke.ts'
 import type { Members } from '../../interface/members.ts'
+import { warnOfLostCast } from '../../protocol/delivery-warning.ts'
 import { errorToJson } from '../../protocol/error-codec.ts'
 import { boundIfAny } from '../../session/forwarding.ts'
 import type { BatchOptions, CallOptions, Route, Sent } from '../../session/route.ts'
@@ -166,7 +167,9 @@ export class PyroRoute implements Route {
   }
 
   cast(method: string, args: Arguments, options: CallOptions): void {
-    this.#call(method, args, { ...options, oneway: true }).catch(() => undefined)
+    this.#call(method, args, { ...options, oneway: true }).catch((error: unknown) =>
+      warnOfLostCast(this.#options, error),
+    )
   }
 
   ping(options: CallOptions): Promise<number> {

@@ -1,0 +1,22 @@
+import { textOf } from './error-codec.ts'
+
+/** The least number of milliseconds between two warnings of one source: neither an outage nor a peer must fill the log. */
+const INTERVAL = 60_000
+/** The most characters of a reason, which a peer may have written. */
+const LONGEST_REASON = 200
+
+const warnedAt = new WeakMap<object, number>()
+
+/** Emits a `DeliveryWarning` for a failure that no caller waits for, unless `source` has emitted one within the last minute. */
+export function warnOfDelivery(source: object, text: string, reason: unknown): void {
+  const now = performance.now()
+  if (now < (warnedAt.get(source) ?? Number.NEGATIVE_INFINITY) + INTERVAL) return
+  warnedAt.set(source, now)
+  const quoted = JSON.stringify(textOf(reason).slice(0, LONGEST_REASON))
+  process.emitWarning(`${text}: ${quoted}`, { type: 'DeliveryWarning' })
+}
+
+/** {@link warnOfDelivery} for a one-way call. */
+export function warnOfLostCast(source: object, reason: unknown): void {
+  warnOfDelivery(source, 'A one-way call may not have arrived', reason)
+}

@@ -1,0 +1,146 @@
+import assert from 'node:assert/strict'
+import { setImmediate } from 'node:timers/promises'
+import { freePort } from '../../../../test/helpers/port.ts'
+import { batch, type ContextOptions, call, expose, invoke, oneway, ping } from '../../src/index.ts'
+import { Forwarder } from '../helpers/forwarder.ts'
+import { deferred, opened, until } from '../helpers/opened.ts'
+import { deliveryWarnings } from '../helpers/warnings.ts'
+
+interface Notes {
+  note(value: unknown): void
+  fail(): void
+  wait(): Promise<void>
+  open(): { note(value: unknown): void }
+}
+
+describe('a one-way call that cannot be delivered', () => {
+  const { also, context, daemon } = opened()
+  const warnings = deliveryWarnings()
+
+  async function serve() {
+    const [service, gate] = [await daemon(), deferred()]
+    const notes: unknown[] = []
+    const note = (value: unknown): void => void notes.push(value)
+    service.provide('test.notes', {
+      note,
+      fail: () => assert.fail('as asked'),
+      wait: () => gate.promise,
+      open: () => expose({ note }),
+    })
+    also({ close: () => gate.resolve() })
+    return { address: service.address, notes }
+  }
+
+  /** An object by reference whose connection has broken. */
+  async function cutOff(options: ContextOptions = {}) {
+    const [{ address, notes }, forwarder] = [await serve(), also(new Forwarder())]
+    forwarder.backends = [address]
+    const com = context(options)
+    const book = await com.connect<Notes>(await forwarder.start(), 'test.notes').open()
+    forwarder.backends = []
+    forwarder.cut()
+    await until(() => forwarder.connections > 1)
+    const restore = (): void => void forwarder.backends.push(address)
+    return { com, book, notes, restore }
+  }
+
+  /** Requires exactly one warning. */
+  async function warned(pattern: RegExp): Promise<void> {
+    await until(() => warnings.length > 0)
+    await setImmediate()
+    assert.equal(warnings.length, 1)
+    assert.match(String(warnings[0]), pattern)
+  }
+
+  const absent = async (): Promise<string> => `tcp://127.0.0.1:${await freePort('tcp')}`
+
+  it('causes one warning, however many there are', async () => {
+    const proxy = context({ connectTimeout: 20 }).connect<Notes>(await absent(), 'test.notes')
+    for (const each of [1, 2, 3]) oneway(proxy).note(each)
+    await assert.rejects(ping(proxy, { timeout: 60_000 }), { name: 'ServiceNotAvailable' })
+    await warned(/^A one-way call may not have arrived: "ServiceNotAvailable: No service responds at/)
+  })
+
+  it('causes a warning if no nameserver responds', async () => {
+    const com = context({ nameserver: await absent(), connectTimeout: 20 })
+    oneway(com.proxy<Notes>('name:test.notes')).note(1)
+    await warned(/^A one-way call may not have arrived: "ServiceNotAvailable/)
+  })
+
+  it('causes a warning after the context was closed', async () => {
+    const [com, { address, notes }] = [context(), await serve()]
+    const proxy = com.connect<Notes>(address, 'test.notes')
+    oneway(proxy).note('in time')
+    await com.close()
+    oneway(proxy).note('too late')
+    await warned(/^A one-way call may not have arrived/)
+    assert.deepEqual(notes, ['in time'])
+  })
+
+  it('is reported once if the context closes while it waits', async () => {
+    const com = context({ timeout: 20 })
+    const proxy = com.connect<Notes>(await absent(), 'test.notes')
+    oneway(call(proxy, { timeout: 60_000 })).note(1)
+    await com.close()
+    await warned(/^A context was closed, .* not confirmed within 20 ms$/)
+  })
+
+  it('causes no warning in a batch, which rejects', async () => {
+    const proxy = context({ connectTimeout: 20 }).connect<Notes>(await absent(), 'test.notes')
+    const sent = batch(oneway(proxy), (each) => [each.note(1)])
+    await assert.rejects(sent, { name: 'ServiceNotAvailable' })
+    await setImmediate()
+    assert.deepEqual(warnings, [])
+  })
+
+  describe('of an object by reference', () => {
+    it('causes a warning if the connection is not restored in time', async () => {
+      const { book } = await cutOff()
+      oneway(call(book, { timeout: 20 })).note(1)
+      await warned(/^A one-way call may not have arrived/)
+    })
+
+    it('causes a warning if the session has ended', async () => {
+      const { com, book } = await cutOff()
+      await com.close()
+      oneway(book).note(1)
+      await warned(/The connection was closed"$/)
+    })
+
+    it('is delivered if the connection is restored while the context closes', async () => {
+      const { com, book, notes, restore } = await cutOff({ patience: 60_000 })
+      oneway(book).note(1)
+      const sent = batch(oneway(book), (each) => [each.note(2)])
+      const closed = com.close()
+      restore()
+      await Promise.all([sent, closed, until(() => notes.length === 2)])
+      await setImmediate()
+      assert.deepEqual([notes, warnings], [[1, 2], []])
+    })
+  })
+
+  describe('with ZeroJSON 1.0', () => {
+    const connect = async () =>
+      context().connect<Notes>((await serve()).address, 'test.notes', { version: '1.0' })
+
+    it('causes a warning if its arguments cannot be sent', async () => {
+      await invoke(await connect(), 'note', { value: 1n }, { oneway: true })
+      await warned(/"TypeError: .*BigInt/)
+    })
+
+    it('causes a warning if it times out behind another call', async () => {
+      const proxy = await connect()
+      proxy.wait().catch(() => undefined)
+      oneway(call(proxy, { timeout: 20 })).fail()
+      await warned(/^A one-way call may not have arrived/)
+    })
+
+    it('is told from one whose method fails', async () => {
+      const proxy = await connect()
+      oneway(proxy).fail()
+      await ping(proxy)
+      await setImmediate()
+      assert.deepEqual(warnings, [])
+    })
+  })
+})

@@ -29,6 +29,7 @@ import {
   SessionExpired,
   Timeout,
 } from '../src/index.ts'
+import { freeAddress } from './helpers/address.ts'
 import { Cable, portOf } from './helpers/cable.ts'
 import { freshFolder } from './helpers/folder.ts'
 import { deferred, opened, until } from './helpers/opened.ts'
@@ -59,7 +60,7 @@ describe('when a service fails', () => {
     context({ heartbeat: HEARTBEAT, patience: 300, ...options })
 
   it('killed: calls in flight are lost at once, and others go to its successor', async () => {
-    const first = program()
+    const first = program(await freeAddress())
     const address = await first.says()
     const com = client({ connectTimeout: 100_000 })
     const worker = com.connect<Worker>(address, 'com.foo.worker')
@@ -100,7 +101,7 @@ describe('when a service fails', () => {
 
   it('told to end: it ends in good order, and its nameserver knows', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
-    const peers = [program('tcp://127.0.0.1:*', names.address), program('tcp://127.0.0.1:*', names.address)]
+    const peers = [program(await freeAddress(), names.address), program(await freeAddress(), names.address)]
     for (const each of peers) await each.says()
     const com = client({ nameserver: names.address, cache: 0 })
     const worker = await com.locate<Worker>('com.foo.worker', { balance: 'roundRobin' })
@@ -117,7 +118,7 @@ describe('when a service fails', () => {
 
   it('killed, and another one provides the same: idempotent calls go there', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
-    const peers = [program('tcp://127.0.0.1:*', names.address), program('tcp://127.0.0.1:*', names.address)]
+    const peers = [program(await freeAddress(), names.address), program(await freeAddress(), names.address)]
     for (const each of peers) await each.says()
     const com = client({ nameserver: names.address, connectTimeout: 5000 })
     const worker = call(await com.locate<Worker>('com.foo.worker', { balance: 'roundRobin' }), {
@@ -204,11 +205,12 @@ describe('both ends are told', () => {
   const { context, also } = opened()
 
   it('what has become of a call, with the nameserver and two services in processes of their own', async () => {
-    const names = also(typescript(join(import.meta.dirname, 'helpers/nameserver.ts'), ['tcp://127.0.0.1:*']))
+    const names = also(typescript(join(import.meta.dirname, 'helpers/nameserver.ts'), [await freeAddress()]))
     const nameserver = await names.says()
     const com = context({ nameserver, heartbeat: HEARTBEAT, timeout: 60_000, cache: 0 })
     await assert.rejects(com.locate('com.foo.worker'), ServiceNotFound)
-    const peers = [0, 1].map(() => also(typescript(SERVICE, ['tcp://127.0.0.1:*', nameserver, '2'])))
+    const addresses = [await freeAddress(), await freeAddress()]
+    const peers = addresses.map((each) => also(typescript(SERVICE, [each, nameserver, '2'])))
     const [one, two] = peers as [Program, Program]
     const [place, other] = [await one.says(), await two.says()]
     const [first, second] = [place, other].map((each) => com.connect<Worker>(each, 'com.foo.worker')) as [

@@ -20,6 +20,7 @@ import {
   Timeout,
 } from '../src/index.ts'
 import type { Faults } from './fault-worker.ts'
+import { freeAddress } from './helpers/address.ts'
 import { block } from './helpers/block.ts'
 import { Cable, portOf } from './helpers/cable.ts'
 import { collect, growth, type Memory, memory } from './helpers/memory.ts'
@@ -80,7 +81,7 @@ describe('whatever happens', function () {
   })
 
   it('a call is made once at most, and one that is answered was made', async () => {
-    const peers = [worker()]
+    const peers = [worker(await freeAddress())]
     const address = await (peers[0] as Program).says()
     const cable = also(new Cable(portOf(address)))
     const com = client({ patience: 60_000, timeout: 60_000, connectTimeout: 60_000 })
@@ -257,8 +258,9 @@ describe('whatever happens', function () {
     await service.save(join(folder, 'service'))
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', certificate: root }))
     const nameserver = `${names.address}#${root.publicKey}`
-    const peer = (): Program => worker(undefined, { nameserver, certificate: join(folder, 'service') })
-    const first = peer()
+    const peer = (address?: string): Program =>
+      worker(address, { nameserver, certificate: join(folder, 'service') })
+    const first = peer(await freeAddress())
     const before = await first.says()
     const com = client({ nameserver, connectTimeout: 5000, patience: 100, cache: 0 })
     const faults = await com.locate<Faults>('com.foo.faults')

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { liveHandles } from 'czmq'
 import { Context, type ContextOptions, Daemon, type DaemonOptions } from '../../src/index.ts'
+import { freeAddress } from './address.ts'
 
 /** How long what has to come may take: the machine may be busy with other things. */
 const PATIENT = { timeout: 90_000, connectTimeout: 30_000 }
@@ -23,7 +24,9 @@ export function opened(): {
   }
   return {
     daemon: async (options = {}) =>
-      also(await Daemon.start({ address: 'tcp://127.0.0.1:*', grace: 1000, ...options })),
+      also(
+        await Daemon.start({ grace: 1000, ...options, address: options.address ?? (await freeAddress()) }),
+      ),
     context: (options = {}) => also(new Context({ ...PATIENT, ...options })),
     also,
   }

@@ -1,4 +1,4 @@
-"""A peer that speaks ZeroJSON 1.0, as PyCOM does: `server`, or `client ADDRESS` with a call a line on stdin."""
+"""A peer that speaks ZeroJSON 1.0, as PyCOM does: `server [ADDRESS]`, or `client ADDRESS` with a call a line on stdin."""
 import json
 import sys
 import uuid
@@ -34,9 +34,9 @@ def answer(request, attachment, sessions):
     return {"code": 2, "error": "Method '%s' not found in interface %s" % (method, request["interface"])}, None
 
 
-def serve():
+def serve(address="tcp://127.0.0.1:*"):
     socket, sessions = zmq.Context().socket(zmq.ROUTER), {}
-    socket.bind("tcp://127.0.0.1:*")
+    socket.bind(address)
     say(socket.getsockopt(zmq.LAST_ENDPOINT).decode().rstrip("\0"))
     poller = zmq.Poller()
     poller.register(socket, zmq.POLLIN)
@@ -62,6 +62,6 @@ def ask(address):
 
 
 if sys.argv[1] == "server":
-    serve()
+    serve(*sys.argv[2:])
 else:
     ask(sys.argv[2])

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict'
-
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { Certificate } from 'czmq'
@@ -7,6 +6,7 @@ import type { Reply } from '../../src/http/dashboard/views.ts'
 import { PROBE_TIMEOUT, Prober } from '../../src/http/probe.ts'
 import { HttpGateway } from '../../src/http.ts'
 import { Nameserver } from '../../src/index.ts'
+import { freeAddress } from '../helpers/address.ts'
 import { opened, until } from '../helpers/opened.ts'
 import { typescript } from '../helpers/programs.ts'
 
@@ -17,7 +17,8 @@ describe('the dashboard with many instances', function () {
   it('marks a killed instance and a failing one long before their turn', async () => {
     const nameserver = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 0 })).address
     const client = context({ nameserver })
-    const killed = also(typescript(join(import.meta.dirname, 'killed-service.ts'), [nameserver, '/z/killed']))
+    const program = join(import.meta.dirname, 'killed-service.ts')
+    const killed = also(typescript(program, [await freeAddress(), nameserver, '/z/killed']))
     const failing = await daemon({ nameserver, service: '/z/failing', metrics: true, grace: 0 })
     failing.provide('com.foo.x', { run: () => Promise.reject(new Error('no')) })
     // These are asked before the other two, and 1,000 instances take 20 s

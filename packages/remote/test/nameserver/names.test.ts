@@ -28,6 +28,7 @@ import {
   ServiceNotAvailable,
   ServiceNotFound,
 } from '../../src/index.ts'
+import { freeAddress } from '../helpers/address.ts'
 import { freshFolder } from '../helpers/folder.ts'
 import { opened, until } from '../helpers/opened.ts'
 
@@ -43,7 +44,7 @@ describe('a nameserver', () => {
   let com: Context
 
   beforeEach(async () => {
-    names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 100 }))
+    names = also(await Nameserver.start({ address: await freeAddress(), grace: 100 }))
     com = context({ nameserver: names.address, cache: 0 })
   })
 

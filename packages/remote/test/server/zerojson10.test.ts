@@ -21,6 +21,7 @@ import {
   SessionExpired,
 } from '../../src/index.ts'
 import { SessionTable10 } from '../../src/server/client-sessions.ts'
+import { freeAddress } from '../helpers/address.ts'
 import { freshFolder } from '../helpers/folder.ts'
 import { opened, until } from '../helpers/opened.ts'
 import { Program, python } from '../helpers/programs.ts'
@@ -374,7 +375,7 @@ describeWith('Python with the package zmq', interpreter !== null, withPython, ()
   })
 
   it('may end: calls fail in their time', async () => {
-    const server = peer('server')
+    const server = peer('server', await freeAddress())
     const address = await server.says()
     await server.close()
     const proxy = context().connect<{ echo(x: number): unknown }>(address, 'org.pycom.peer', {

@@ -10,6 +10,7 @@ import {
   type NameserverOptions,
   ServiceNotAvailable,
 } from '../../src/index.ts'
+import { freeAddress } from '../helpers/address.ts'
 import { Network } from '../helpers/network.ts'
 import { opened } from '../helpers/opened.ts'
 import { Program } from '../helpers/programs.ts'
@@ -24,7 +25,7 @@ describe('discovery', () => {
   const start = async (options: Partial<NameserverOptions> = {}): Promise<Nameserver> =>
     also(
       await Nameserver.start({
-        address: 'tcp://127.0.0.1:*',
+        address: await freeAddress(),
         grace: 100,
         announce: { ...place, interval: 50 },
         ...options,

@@ -5,10 +5,12 @@ import { Worker } from 'node:worker_threads'
 import { Request } from 'czmq'
 import { call, oneway, type RemoteError } from '../src/index.ts'
 import { opened } from './helpers/opened.ts'
+import { Tap } from './helpers/tap.ts'
 import { TRANSPORTS } from './helpers/transports.ts'
 
 interface Busy {
   hold(): void
+  echo(text: string): string
   save(data: Uint8Array | number): number
   work(index?: number): number
   /** For each call of `work` that was made: its index, and the milliseconds that were left at its start. */
@@ -40,12 +42,12 @@ for (const { name, options } of TRANSPORTS)
   describe(`a busy service (${name})`, () => {
     const { also, context } = opened()
 
-    async function start() {
+    async function start(tap?: Tap) {
       const gate = new Int32Array(new SharedArrayBuffer(8))
       const worker = new Worker(PROGRAM, { eval: true, execArgv: [], workerData: { gate, transport: name } })
       also({ close: () => worker.terminate() })
       const [address] = (await once(worker, 'message')) as [string]
-      const busy = context(options).connect<Busy>(address, 'test.busy')
+      const busy = context(options).connect<Busy>(tap ? await tap.start(address) : address, 'test.busy')
       await busy.saved()
       const hold = async (): Promise<() => PromiseLike<void>> => {
         const holding = busy.hold()
@@ -64,12 +66,13 @@ for (const { name, options } of TRANSPORTS)
       ['many', 600, 1],
     ] as const)
       it(`makes no call that has timed out meanwhile: ${what}`, async () => {
-        const { busy, hold } = await start()
+        const tap = also(new Tap())
+        const { busy, hold } = await start(tap)
         const release = await hold()
         const calls = Array.from({ length: count }, () => call(busy, { timeout: 300 }).save(data))
         await Promise.all(calls.map((each) => assert.rejects(async () => each, { name: 'Timeout' })))
-        // The system has to pass the CANCELs on, which the client cannot see
-        await sleep(1500)
+        oneway(busy).echo('after the CANCELs')
+        await tap.untilRead(/after the CANCELs.*\}/, name)
         await release()
         assert.equal(await busy.saved(), 0)
       })

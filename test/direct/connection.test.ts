@@ -94,7 +94,8 @@ suite('a direct connection', () => {
     await once(events, 'first')
     const start = performance.now()
     peer.write(Buffer.concat(encodeParts(['early'], 3)))
-    block(600)
+    // In steps, so that the I/O thread gets its time also if the whole process is stalled
+    for (let step = 0; step < 30; step++) block(20)
     peer.write(Buffer.concat(encodeParts(['late'], 3)))
     await once(events, 'late')
     const [early = 0, late = 0] = [waits.get('early'), waits.get('late')]

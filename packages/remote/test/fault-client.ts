@@ -19,9 +19,11 @@ const unread: AsyncIterator<unknown>[] = []
 type Task = (proxy: Remote<Faults>, token: string, number: number) => Promise<unknown>
 const tasks: Record<string, Task> = {
   slowly: (proxy, token, milliseconds) => proxy.slowly(token, milliseconds),
+  held: (proxy, token) => proxy.held(token),
+  /** The service pauses the stream in the middle, until it gets SIGUSR2. */
   async read(proxy, _, count) {
     let next = 0
-    for await (const tick of proxy.ticks(count))
+    for await (const tick of proxy.ticks(count, count / 2))
       if (tick !== next++) throw new Error(`${tick} after ${next - 2}`)
     if (next !== count) throw new Error(`the stream has ended after ${next}`)
   },

@@ -1,5 +1,6 @@
 // A daemon in a process of its own: `fault-worker.ts ADDRESS JOURNAL [OPTIONS]`, of which the last are those of a daemon as JSON. Writes
 // down what it does, so that it can be counted when it was killed. Says its address; ends in good order on SIGTERM.
+import { once } from 'node:events'
 import { appendFileSync, existsSync, readFileSync } from 'node:fs'
 import { Daemon, type DaemonOptions, expose } from '../src/index.ts'
 import { block } from './helpers/block.ts'
@@ -13,6 +14,8 @@ export interface Faults {
   tell(token: string): void
   /** {@link mark} that takes its time. */
   slowly(token: string, milliseconds: number): Promise<number>
+  /** {@link mark} that returns after SIGUSR2. */
+  held(token: string): Promise<number>
   never(): Promise<void>
   /** Holds up the event loop until there is a file, and then as long as what was sent before may take to come. */
   busy(path: string): void
@@ -22,7 +25,8 @@ export interface Faults {
   /** The most bytes that the process ever had in memory. */
   peak(): number
   memory(): Promise<Memory>
-  ticks(count: number): AsyncGenerator<number>
+  /** Waits for SIGUSR2 before the tick `heldAt`. */
+  ticks(count: number, heldAt?: number): AsyncGenerator<number>
   /** Bytes without end; how many there were is told by {@link made}. */
   pages(): AsyncGenerator<Uint8Array>
   made(): number
@@ -35,6 +39,7 @@ export interface Faults {
 const [, , address = 'tcp://127.0.0.1:*', journal = '/dev/null', options = '{}'] = process.argv
 const pause = (milliseconds: number): Promise<void> =>
   new Promise((resolve) => setTimeout(resolve, milliseconds))
+const resumed = once(process, 'SIGUSR2')
 let daemon: Daemon | undefined
 let made = 0
 const lent: WeakRef<object>[] = []
@@ -52,6 +57,11 @@ const faults: Faults = {
     await pause(milliseconds)
     return process.pid
   },
+  async held(token) {
+    appendFileSync(journal, `${token}\n`)
+    await resumed
+    return process.pid
+  },
   never: () => new Promise(() => undefined),
   busy(path) {
     appendFileSync(journal, 'busy\n')
@@ -62,8 +72,9 @@ const faults: Faults = {
   page: (size) => 'x'.repeat(size),
   peak: () => 1024 * Number(/VmHWM:\s*(\d+)/.exec(readFileSync('/proc/self/status', 'utf8'))?.[1]),
   memory,
-  async *ticks(count) {
+  async *ticks(count, heldAt = count) {
     for (let tick = 0; tick < count; tick++) {
+      if (tick === heldAt) await resumed
       yield tick
       await pause(1)
     }

@@ -6,6 +6,7 @@ import { Certificate } from 'czmq'
 import { batch, call, current, expose, Nameserver, oneway, ping, type RemoteError } from '../src/index.ts'
 import { pauseAfter } from '../src/transport/connector.ts'
 import { probe } from '../src/transport/probe.ts'
+import { withStoppedClock } from './helpers/clock.ts'
 import { freshFolder } from './helpers/folder.ts'
 import { Forwarder } from './helpers/forwarder.ts'
 import { deferred, opened, until } from './helpers/opened.ts'
@@ -79,8 +80,13 @@ for (const { name, options } of TRANSPORTS)
 
     withPaths('gives each call its own connectTimeout', async () => {
       const proxy = connect(`ipc://${folder()}/missing`, { connectTimeout: 200 })
-      const first = assert.rejects(async () => proxy.who(), { name: 'ServiceNotAvailable' })
-      await assert.rejects(async () => call(proxy, { timeout: 100 }).who(), /within 100 ms/)
+      let first: Promise<void> | undefined
+      await withStoppedClock(async (advance) => {
+        first = assert.rejects(async () => proxy.who(), { name: 'ServiceNotAvailable' })
+        const brief = call(proxy, { timeout: 100 }).who()
+        advance(100)
+        await assert.rejects(async () => brief, /within 100 ms/)
+      })
       const start = performance.now()
       await assert.rejects(async () => proxy.who(), { name: 'ServiceNotAvailable' })
       assert.ok(performance.now() - start >= 199)

@@ -13,6 +13,7 @@ import {
   RemoteError,
 } from '../../src/index.ts'
 import { PyroGateway, type PyroGatewayOptions } from '../../src/pyro.ts'
+import { withStoppedClock } from '../helpers/clock.ts'
 import { deferred, opened, until } from '../helpers/opened.ts'
 import { describeWithPyro, SERIALIZERS, sharedPython } from './python.ts'
 
@@ -386,7 +387,9 @@ describeWithPyro('a PyroGateway that Pyro5 calls', () => {
 
   it('times calls out without ending the session', async () => {
     await start({ timeout: 500 })
-    await expect('shop.count(); type(caught(shop.wait)) is TimeoutError, shop.count()', '(True, 2)')
+    await withStoppedClock(() => expect('shop.count()', '1'))
+    await expect('type(caught(shop.wait)) is TimeoutError', 'True')
+    await withStoppedClock(() => expect('shop.count()', '2'))
   })
 
   it('lets a running call finish when it is closed', async () => {

@@ -10,6 +10,7 @@ import {
   ServiceNotAvailable,
 } from '../../src/index.ts'
 import { Cable, portOf } from '../helpers/cable.ts'
+import { withStoppedClock } from '../helpers/clock.ts'
 import { deferred, opened, until } from '../helpers/opened.ts'
 
 interface Room {
@@ -158,7 +159,12 @@ describe('a handshake', () => {
     }
     const com = context({ handshake: { check } })
     const proxy = com.connect<Room>(address, 'com.foo.room')
-    await assert.rejects(async () => call(proxy, { timeout: 500 }).count(), ServiceNotAvailable)
+    let refused: Promise<void> | undefined
+    await withStoppedClock(async () => {
+      refused = assert.rejects(async () => call(proxy, { timeout: 500 }).count(), ServiceNotAvailable)
+      await until(() => seen.length > 0)
+    })
+    await refused
     await com.close()
     router.close()
     await serving

@@ -1,0 +1,19 @@
+import { mock } from 'node:test'
+
+/**
+ * Runs a function while the clock of deadlines advances only by `advance`, so that a stall of the process ends no call.
+ * Timers still fire.
+ */
+export async function withStoppedClock<T>(
+  body: (advance: (milliseconds: number) => void) => Promise<T>,
+): Promise<T> {
+  let now = performance.now()
+  const clock = mock.method(performance, 'now', () => now)
+  try {
+    return await body((milliseconds) => {
+      now += milliseconds
+    })
+  } finally {
+    clock.mock.restore()
+  }
+}

@@ -5,6 +5,7 @@ import { checkOptions, either, FLAG, OBJECT, type OptionNames, TEXTS } from '../
 import { knowsClients } from '../server/certificate-users.ts'
 import { Daemon } from '../server/daemon.ts'
 import { DAEMON_OPTIONS, type DaemonOptions } from '../server/daemon-options.ts'
+import { withPortOf } from '../server/registration.ts'
 import { checkDenied, type NameAction, type RuleOptions, Rules } from '../server/rules.ts'
 import { NAMESERVER } from '../services/nameserver-api.ts'
 import { checkForms, publicKeyOf, splitKey } from '../transport/curve.ts'
@@ -139,9 +140,7 @@ export class Nameserver {
 async function announced(addresses: readonly string[], options: NameserverOptions): Promise<Beacon | null> {
   const { announce: how, advertise = addresses, certificate } = options
   if (how === undefined || how === false) return null
-  const port = /\d+$/.exec(addresses[0] ?? '')?.[0] ?? ''
-  const list = typeof advertise === 'string' ? [advertise] : advertise
-  const address = list.find((each) => each.startsWith('tcp://'))?.replace(/:\*$/, `:${port}`)
+  const address = [advertise].flat().find((each) => each.startsWith('tcp://'))
   if (address === undefined) throw new ConfigurationError('Only a TCP address can be announced')
-  return announce(address, await publicKeyOf(certificate), how === true ? {} : how)
+  return announce(withPortOf(addresses, address), await publicKeyOf(certificate), how === true ? {} : how)
 }

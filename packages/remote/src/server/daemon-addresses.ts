@@ -15,7 +15,7 @@ export function checkAddresses(options: DaemonOptions): readonly string[] {
   checkForms('address', addresses)
   checkForms('legacyAddress', legacyAddress === undefined ? [] : [legacyAddress])
   checkForms('advertise', [advertise, legacyAdvertise ?? []].flat())
-  checkAdvertised(allAddresses({ addresses, legacyAddress }), options)
+  if (options.nameserver !== undefined) checkAdvertised(addresses, options)
   return addresses
 }
 
@@ -23,7 +23,7 @@ export function checkAddresses(options: DaemonOptions): readonly string[] {
 export function advertisedAddress(bound: readonly string[], { advertise = [] }: DaemonOptions): string {
   const [first = bound.find((each) => !isWide(each))] = [advertise].flat()
   if (first === undefined) throw nowhere(bound[0] ?? '')
-  return withPortOf(bound[0], first)
+  return withPortOf(bound, first)
 }
 
 /** Whether an address is "all interfaces", to which nobody can connect. */
@@ -35,7 +35,12 @@ function nowhere(wide: string): ConfigurationError {
   )
 }
 
-function checkAdvertised(addresses: readonly string[], { nameserver, advertise }: DaemonOptions): void {
-  const wide = addresses.find(isWide)
-  if (wide !== undefined && nameserver !== undefined && advertise === undefined) throw nowhere(wide)
+/** Throws if the daemon would register an address to which nobody can connect. */
+function checkAdvertised(addresses: readonly string[], options: DaemonOptions): void {
+  const { advertise, legacyAddress, legacyAdvertise } = options
+  const wide = allAddresses({ addresses, legacyAddress }).find(isWide)
+  if (wide !== undefined && advertise === undefined) throw nowhere(wide)
+  for (const each of [advertise ?? []].flat()) withPortOf(addresses, each)
+  if (legacyAddress !== undefined && legacyAdvertise !== undefined)
+    withPortOf([legacyAddress], legacyAdvertise)
 }

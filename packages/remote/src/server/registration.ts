@@ -4,6 +4,7 @@ import { call } from '../client/proxy.ts'
 import type { Remote } from '../client/remote-types.ts'
 import {
   Cancelled,
+  ConfigurationError,
   ConnectionLost,
   Moved,
   NameTaken,
@@ -25,7 +26,7 @@ export interface RegistrationOptions {
   nameserver?: string | readonly string[]
   /** Where nameservers announce themselves. */
   discovery?: DiscoveryOptions
-  /** The addresses that clients connect to; `*` stands for the bound port. Default: the bound addresses. */
+  /** The addresses that clients connect to; `*` stands for the port of the first TCP address. Default: the bound addresses. */
   advertise?: string | readonly string[]
   /**
    * The address at which ZeroJSON 1.0 peers reach `legacyAddress`; `*` stands for the bound port. Default: the first host of
@@ -167,7 +168,7 @@ export class Registration {
     const { service, boot, addresses, legacyAddress, interfaces } = this.#daemon
     const { advertise = addresses, metadata = [], data } = this.#options
     const wanted = typeof advertise === 'string' ? [advertise] : advertise
-    const list = wanted.map((each) => withPortOf(addresses[0], each))
+    const list = wanted.map((each) => withPortOf(addresses, each))
     const legacy = legacyAddress === null ? {} : { legacyAddress: legacyOf(legacyAddress, this.#options) }
     const key = await publicKeyOf(this.#options.certificate)
     const about = { boot, metadata: [...metadata], key, lease: this.#lease, ...(data && { data }), ...legacy }
@@ -202,17 +203,23 @@ export class Registration {
   }
 }
 
-/** An address that is advertised: `*` stands for the port that is bound. */
-export function withPortOf(bound: string | undefined, advertised: string): string {
-  return advertised.replace(/:\*$/, `:${/\d+$/.exec(bound ?? '')?.[0] ?? ''}`)
+/** Replaces the port `*` of an advertised address with that of the first bound TCP address. Throws if there is none. */
+export function withPortOf(bound: readonly string[], advertised: string): string {
+  if (!advertised.endsWith(':*')) return advertised
+  const tcp = bound.find((each) => each.startsWith('tcp://'))
+  if (tcp === undefined)
+    throw new ConfigurationError(
+      `The port of ${advertised} is unknown, because ${bound.join(', ')} has none. Advertise a port number, or listen on TCP`,
+    )
+  return advertised.slice(0, -':*'.length) + tcp.slice(tcp.lastIndexOf(':'))
 }
 
 /** What is advertised has the host for that of 1.0, too, which has its own port. */
 function legacyOf(bound: string, { advertise = [], legacyAdvertise }: RegistrationOptions): string {
-  if (legacyAdvertise !== undefined) return withPortOf(bound, legacyAdvertise)
+  if (legacyAdvertise !== undefined) return withPortOf([bound], legacyAdvertise)
   const host = [advertise].flat().find((each) => each.startsWith('tcp://'))
   if (host === undefined || !bound.startsWith('tcp://')) return bound
-  return withPortOf(bound, host.replace(/:[^:]*$/, ':*'))
+  return withPortOf([bound], host.replace(/:[^:]*$/, ':*'))
 }
 
 /** Whether a nameserver was not reached. */

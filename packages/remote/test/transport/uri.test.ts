@@ -85,6 +85,21 @@ describe('URIs', () => {
     assert.equal(plain.uriOf('com.foo.adder'), `com.foo.adder@${plain.address}`)
   })
 
+  it('have the port of the TCP address, also if it is not the first', async () => {
+    const { address: nameserver } = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
+    const options = { nameserver, advertise: 'tcp://127.0.0.1:*' }
+    const daemon = await start({ ...options, address: ['inproc://adder7', 'tcp://127.0.0.1:*'] })
+    daemon.provide('com.foo.adder', { add: () => 0 })
+    await daemon.registered
+    assert.equal(daemon.uriOf('com.foo.adder'), `com.foo.adder@${daemon.addresses[1]}`)
+    const [record] = await context({ nameserver }).lookup('com.foo.adder')
+    assert.deepEqual(record?.address, [daemon.addresses[1]])
+    const refusal = { name: 'ConfigurationError', message: /port of tcp:\S+ is unknown, because inproc:/ }
+    await assert.rejects(start({ ...options, address: 'inproc://adder8' }), refusal)
+    const legacy = { legacyAddress: 'inproc://adder9', legacyAdvertise: 'tcp://127.0.0.1:*' }
+    await assert.rejects(start({ nameserver, ...legacy }), refusal)
+  })
+
   it('have no address to which nobody can connect', async () => {
     const wide = 'tcp://0.0.0.0:*'
     const [lost, found, told] = [

@@ -1,6 +1,7 @@
 import { detached } from '../common/async-scope.ts'
 import { ConnectionLost, ServiceNotAvailable } from '../common/errors.ts'
 import type { Link } from '../session/link.ts'
+import { connectionClosed } from '../session/pending-calls.ts'
 import { FULL } from '../transport/client-socket.ts'
 import type { ChannelOptions } from './channel-options.ts'
 import { ClientSession } from './client-session.ts'
@@ -93,7 +94,7 @@ export class Channel {
   /** The link, with a connection under way. */
   get link(): Link {
     if (this.#current?.isUsable) return this.#current.link
-    if (this.#closed) throw new ServiceNotAvailable('The connection was closed')
+    if (this.#closed) throw connectionClosed()
     if (!this.#current) this.#options.opening(this)
     try {
       return detached(() => this.#connect())

@@ -8,7 +8,7 @@ import { asCalled, isRefusal } from '../protocol/error-codec.ts'
 import { isInterrupted } from '../session/interruption.ts'
 import type { Link } from '../session/link.ts'
 import type { Batch, Call } from '../session/outgoing-call.ts'
-import { sessionExpired } from '../session/pending-calls.ts'
+import { connectionClosed, sessionExpired } from '../session/pending-calls.ts'
 import type { BatchOptions, CallOptions, Route, Sent } from '../session/route.ts'
 import type { SentReferences } from '../session/sent-references.ts'
 import type { Channel } from './channel.ts'
@@ -252,7 +252,7 @@ export class ServiceRoute implements Route {
   #cast(channel: Channel | null, method: string, args: Arguments, options: CallOptions): void {
     const { outbox } = this.#instances
     if (!channel || channel.isClosed) {
-      outbox.addCast(Promise.reject(this.#nobody()))
+      outbox.addCast(Promise.reject(channel ? connectionClosed() : this.#nobody()))
       return
     }
     const { link } = channel

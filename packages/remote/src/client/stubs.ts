@@ -1,7 +1,7 @@
-import { ServiceNotAvailable } from '../common/errors.ts'
 import type { Arguments } from '../interface/invoke.ts'
 import type { Link, LinkOptions } from '../session/link.ts'
 import type { Batch } from '../session/outgoing-call.ts'
+import { connectionClosed } from '../session/pending-calls.ts'
 import { Reply } from '../session/reply.ts'
 import type { BatchOptions, CallOptions, Route, Sent } from '../session/route.ts'
 import { asOnewayBatch, callOf, LinkRoute } from './link-route.ts'
@@ -39,7 +39,7 @@ class ObjectRoute extends LinkRoute {
 
   override cast(method: string, args: Arguments, options: CallOptions): void {
     const { link, target } = this
-    if (link.ended) this.#outbox.addCast(Promise.reject(new ServiceNotAvailable('The connection was closed')))
+    if (link.ended) this.#outbox.addCast(Promise.reject(connectionClosed()))
     else if (!link.cast(callOf(target, method, args, options))) {
       const { once, batch } = asOnewayBatch(method, args, options)
       this.#outbox.addCast(link.start(callOf(target, '', [], once), batch).result)

@@ -8,7 +8,7 @@ import type { Arguments } from '../interface/invoke.ts'
 import { checkedJson } from '../protocol/decoder.ts'
 import { errorFromJson, isReceived } from '../protocol/error-codec.ts'
 import { type Header, parseHeader, splitAddress } from '../protocol/messages.ts'
-import { unavailable } from '../session/pending-calls.ts'
+import { connectionClosed, unavailable } from '../session/pending-calls.ts'
 import type { CallOptions, Route, Sent } from '../session/route.ts'
 import { isIpv6, secureClient } from '../transport/curve.ts'
 import { ListenerSearch } from '../transport/listener-search.ts'
@@ -188,7 +188,7 @@ export class ZeroJson10Route implements Route {
   }
 
   #open(endpoint: string): Dealer {
-    if (this.#closed) throw new ServiceNotAvailable('The connection was closed')
+    if (this.#closed) throw connectionClosed()
     const { key, certificate, context, spin } = this.#options
     const dealer = new Dealer({ context, spin, linger: 0, ...(isIpv6(endpoint) && { ipv6: true }) })
     secureClient(dealer, key, certificate)

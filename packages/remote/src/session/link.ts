@@ -1,5 +1,5 @@
 import type { Activity } from '../common/closers.ts'
-import { Busy, ConnectionLost, type RemoteError, ServiceNotAvailable } from '../common/errors.ts'
+import { Busy, ConnectionLost, type RemoteError } from '../common/errors.ts'
 import { type CallContext, type Caller, currentOrNone } from '../interface/call-context.ts'
 import { newStore, release, type Store } from '../interface/session-store.ts'
 import { Encoder } from '../protocol/encoder.ts'
@@ -24,7 +24,7 @@ import { Dispatcher } from './dispatcher.ts'
 import { introductionOf } from './forwarding.ts'
 import type { Host } from './incoming-call.ts'
 import type { Batch, Call, Made, Target } from './outgoing-call.ts'
-import { type CallLimits, PendingCalls } from './pending-calls.ts'
+import { type CallLimits, connectionClosed, PendingCalls } from './pending-calls.ts'
 import { type ReferencePort, ReferenceTable } from './reference-table.ts'
 import { Releases } from './releases.ts'
 import { RunningCalls } from './running-calls.ts'
@@ -191,7 +191,7 @@ export class Link implements ReferencePort {
 
   /** What is sent after the end would wait for ever. */
   #checkOpen(): void {
-    if (this.#ended) throw new ServiceNotAvailable('The connection was closed')
+    if (this.#ended) throw connectionClosed()
   }
 
   /** What the other end has given us to call is called when it has read enough. */
@@ -350,7 +350,7 @@ export class Link implements ReferencePort {
     this.calls.end((wasSent) =>
       wasSent
         ? (sent ?? new ConnectionLost('The connection was lost while the call was in flight'))
-        : (unsent ?? new ServiceNotAvailable('The connection was closed')),
+        : (unsent ?? connectionClosed()),
     )
     this.running.end()
     this.table.end()

@@ -331,6 +331,11 @@ function framesNow({ frames, deadline, timeout }: Pending): Frame[] {
   return timeout - left > SHORT_WAIT ? withTimeLeft(frames, left) : frames
 }
 
+/** The error of a call that was not sent, because its connection was closed. */
+export function connectionClosed(): RemoteError {
+  return new ServiceNotAvailable('The connection was closed')
+}
+
 /** The error for a call that was not made, with the reason why there is no connection. */
 export function unavailable(text: string, cause: Error | undefined): ServiceNotAvailable {
   return cause

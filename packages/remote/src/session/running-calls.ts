@@ -7,6 +7,7 @@ import { AUTH } from '../interface/call-extensions.ts'
 import type { Store } from '../interface/session-store.ts'
 import { traceIn } from '../interface/trace-context.ts'
 import { Decoder } from '../protocol/decoder.ts'
+import { warnOfDelivery } from '../protocol/delivery-warning.ts'
 import type { Delay, Header, Packet, Send } from '../protocol/messages.ts'
 import { makeBatch } from './batch.ts'
 import type { Load } from './connection-load.ts'
@@ -204,6 +205,12 @@ export class RunningCalls {
   #cast(header: Header, attachments: Buffer[]): void {
     // Also while the daemon drains: the caller would not learn of a refusal
     if (this.#load.running >= this.#host.maxInFlight) {
+      // Each session has a host, but all sessions of a daemon share `draining`
+      warnOfDelivery(
+        this.#host.draining,
+        'A one-way call was not made',
+        `More than ${this.#host.maxInFlight} calls are in flight`,
+      )
       this.decline(header)
       return
     }

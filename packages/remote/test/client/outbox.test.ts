@@ -73,7 +73,7 @@ describe('a one-way call that cannot be delivered', () => {
     oneway(proxy).note('in time')
     await com.close()
     oneway(proxy).note('too late')
-    await warned(/^A one-way call may not have arrived/)
+    await warned(/The connection was closed"$/)
     assert.deepEqual(notes, ['in time'])
   })
 

@@ -11,6 +11,7 @@ import {
   ServiceNotAvailable,
   Timeout,
 } from '../common/errors.ts'
+import { limited } from '../common/waiting.ts'
 import { LEASE, LONGEST_LEASE, type NameData, type NameserverApi } from '../services/nameserver-api.ts'
 import { publicKeyOf } from '../transport/curve.ts'
 import type { DiscoveryOptions } from '../transport/discovery.ts'
@@ -61,6 +62,8 @@ const CONNECT_TIMEOUT = 5000
 const FIRST_PAUSE = 100
 /** The longest pause while another service has the name: that may be a predecessor, and clients wait from the moment it ends. */
 const WHILE_TAKEN = 500
+/** Milliseconds that a daemon which shuts down waits for a registration in flight, and then for its removal. */
+const AT_END = 500
 
 /** Keeps a daemon's names at the nameservers, until it ends. */
 export class Registration {
@@ -194,11 +197,12 @@ export class Registration {
     this.#wake()
     clearInterval(this.#timer)
     clearTimeout(this.#again)
-    await this.#last.catch(() => undefined)
+    await limited(this.#last, AT_END, undefined).catch(() => undefined)
     const { service, boot } = this.#daemon
     const about = (each: Remote<NameserverApi>): PromiseLike<boolean> =>
-      call(each, { timeout: 500, retries: 0 }).unregister(service, boot)
-    await this.#context.tellAll(about, true)
+      call(each, { timeout: AT_END, retries: 0 }).unregister(service, boot)
+    // The timeout of a call does not include the discovery of its nameserver
+    await limited(this.#context.tellAll(about, true), AT_END, undefined).catch(() => undefined)
     await this.#context.close()
   }
 }

@@ -29,6 +29,7 @@ import {
   ServiceNotFound,
 } from '../../src/index.ts'
 import { freeAddress } from '../helpers/address.ts'
+import { withStoppedClock } from '../helpers/clock.ts'
 import { freshFolder } from '../helpers/folder.ts'
 import { opened, until } from '../helpers/opened.ts'
 
@@ -475,6 +476,15 @@ describe('a nameserver', () => {
     await registered
     process.off('warning', note)
     assert(warnings.every((each) => each.name === 'RegistrationWarning'))
+  })
+
+  it('that was never reached does not hold up a shutdown', async () => {
+    const daemon = await start({ nameserver: [await freeAddress(), names.address] })
+    daemon.provide('com.foo.who', { who: () => 'ada' })
+    await until(async () => (await com.lookup('com.foo.who')).length > 0)
+    // No attempt to connect times out meanwhile
+    await withStoppedClock(() => daemon.close())
+    await until(async () => (await com.lookup('com.foo.who')).length === 0, 5000)
   })
 
   it('may tell several addresses of a service: one that answers is used', async () => {

@@ -1165,7 +1165,10 @@ describe('limits', () => {
     const warned = once(process, 'warning')
     for (let each = 0; each < 5; each++) oneway(proxy).wait()
     await ping(proxy)
-    assert.match(String(await warned), /^DeliveryWarning: A one-way call was not made: "More than 2 calls/)
+    assert.match(
+      String(await warned),
+      /^DeliveryWarning: A one-way call was not made: "Busy: More than 2 calls/,
+    )
     assert.deepEqual([begun, daemon.statistics.running], [2, 2])
     await assert.rejects(async () => call(proxy, { retries: 0 }).wait(), Busy)
     const old = new Dealer({ linger: 0 })

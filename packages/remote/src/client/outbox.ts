@@ -1,5 +1,5 @@
 import { after } from '../common/timer.ts'
-import { warnOfLostCast } from '../protocol/delivery-warning.ts'
+import { quoted, warnOfLostCast } from '../protocol/delivery-warning.ts'
 
 /** The one-way calls of a context that have not arrived yet. Their callers cannot wait for them, so closing the context does. */
 export class Outbox {
@@ -25,7 +25,7 @@ export class Outbox {
     const isLate = this.#isDrained
     this.add(delivery)
     delivery.catch((error: unknown) => {
-      // Otherwise `drain` reports it
+      // `drain` reports the calls that it has waited for
       if (isLate || this.#failures === null) warnOfLostCast(this, error)
     })
   }
@@ -47,7 +47,7 @@ export class Outbox {
     clearTimeout(timer)
     this.#isDrained = true
     if (failures.length === 0 && this.isEmpty) return
-    const why = failures.length > 0 ? String(failures[0]) : `they were not confirmed within ${timeout} ms`
+    const why = failures.length > 0 ? quoted(failures[0]) : `they were not confirmed within ${timeout} ms`
     process.emitWarning(`A context was closed, and one-way calls may not have arrived: ${why}`, {
       type: 'DeliveryWarning',
     })

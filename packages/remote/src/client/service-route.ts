@@ -8,7 +8,7 @@ import { asCalled, isRefusal } from '../protocol/error-codec.ts'
 import { isInterrupted } from '../session/interruption.ts'
 import type { Link } from '../session/link.ts'
 import type { Batch, Call } from '../session/outgoing-call.ts'
-import { connectionClosed, sessionExpired } from '../session/pending-calls.ts'
+import { sessionExpired } from '../session/pending-calls.ts'
 import type { BatchOptions, CallOptions, Route, Sent } from '../session/route.ts'
 import type { SentReferences } from '../session/sent-references.ts'
 import type { Channel } from './channel.ts'
@@ -251,12 +251,16 @@ export class ServiceRoute implements Route {
 
   #cast(channel: Channel | null, method: string, args: Arguments, options: CallOptions): void {
     const { outbox } = this.#instances
-    if (!channel || channel.isClosed) {
-      outbox.addCast(Promise.reject(channel ? connectionClosed() : this.#nobody()))
+    let link: Link
+    try {
+      if (!channel) throw this.#nobody()
+      link = channel.link
+    } catch (error) {
+      outbox.addCast(Promise.reject(error as Error))
       return
     }
-    const { link } = channel
-    if (channel.isUsable && link.cast(callOf(this.#target, method, args, options))) return
+    // Before its welcome, the daemon may refuse the session
+    if (channel.connected && link.cast(callOf(this.#target, method, args, options))) return
     const { once, batch } = asOnewayBatch(method, args, options)
     const request = { ...requestOf('', [], once), batch }
     const call = callOf(this.#target, '', [], once)

@@ -7,13 +7,18 @@ const LONGEST_REASON = 200
 
 const warnedAt = new WeakMap<object, number>()
 
+/** An error as one short line for a log. */
+export function quoted(reason: unknown): string {
+  return JSON.stringify(textOf(reason).slice(0, LONGEST_REASON))
+}
+
 /** Emits a `DeliveryWarning` for a failure that no caller waits for, unless `source` has emitted one within the last minute. */
 export function warnOfDelivery(source: object, text: string, reason: unknown): void {
   const now = performance.now()
   if (now < (warnedAt.get(source) ?? Number.NEGATIVE_INFINITY) + INTERVAL) return
   warnedAt.set(source, now)
-  const quoted = JSON.stringify(textOf(reason).slice(0, LONGEST_REASON))
-  process.emitWarning(`${text}: ${quoted}`, { type: 'DeliveryWarning' })
+  const detail = 'Further failures are not reported for a minute.'
+  process.emitWarning(`${text}: ${quoted(reason)}`, { type: 'DeliveryWarning', detail })
 }
 
 /** {@link warnOfDelivery} for a one-way call. */

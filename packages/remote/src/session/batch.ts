@@ -17,7 +17,7 @@ export interface Maker {
   /** Makes a call without an answer. */
   cast(header: Header, attachments: Buffer[]): void
   /** A call was not made, if nobody has read its arguments. */
-  notMade(task: Task): void
+  notMade(task: Task, error: unknown): void
   /** Calls are not made: what has come with them by reference is not used. */
   decline(calls: unknown): void
 }
@@ -63,7 +63,7 @@ function makeEntry(
   const own = { interface: name, object, on, method, args, within, extensions }
   const task: Task = { header: own, attachments, context, isRead: false }
   const failed = (error: unknown): Entry => {
-    maker.notMade(task)
+    maker.notMade(task, error)
     // It is encoded with the whole answer
     return { failure: errorToJson(error, maker.host.stacks, orText) }
   }

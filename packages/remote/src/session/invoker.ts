@@ -1,6 +1,7 @@
 import { captureScope, type Scope } from '../common/async-scope.ts'
 import { runAs, timedOutEarly } from '../interface/call-context.ts'
 import { isServingTraced, traceServing } from '../interface/tracing.ts'
+import { warnOfDelivery } from '../protocol/delivery-warning.ts'
 import type { Header } from '../protocol/messages.ts'
 import type { Maker } from './batch.ts'
 import { type Host, IncomingCall, invokeObject, type Task } from './incoming-call.ts'
@@ -72,8 +73,16 @@ export class Invoker implements Maker {
     return outcome
   }
 
-  notMade({ header, isRead }: Task): void {
-    if (!isRead) this.#table.decline(header.args)
+  notMade({ header, context, isRead }: Task, error?: unknown): void {
+    if (isRead) return
+    this.#table.decline(header.args)
+    if (!context.isAwaited) this.warnOfDroppedCast(error)
+  }
+
+  /** The caller of a one-way call does not learn that it was not made. */
+  warnOfDroppedCast(reason: unknown): void {
+    // Each session has its own host, but those of one daemon share `draining`
+    warnOfDelivery(this.host.draining, 'A one-way call was not made', reason)
   }
 
   decline(calls: unknown): void {

@@ -2,6 +2,7 @@ import type { Activity } from '../common/closers.ts'
 import { Busy, ConnectionLost, type RemoteError } from '../common/errors.ts'
 import { type CallContext, type Caller, currentOrNone } from '../interface/call-context.ts'
 import { newStore, release, type Store } from '../interface/session-store.ts'
+import { warnOfLostCast } from '../protocol/delivery-warning.ts'
 import { Encoder } from '../protocol/encoder.ts'
 import { ofOwnCall } from '../protocol/error-codec.ts'
 import { packFailure } from '../protocol/error-message.ts'
@@ -234,8 +235,8 @@ export class Link implements ReferencePort {
     const frames = this.#writer.call(call, undefined)
     this.#lastCast = this.calls.nextId
     if (!this.#window.isAwaited) return this.#send(frames)
-    // Nobody is told when too much waits, nor when the other end is not there
-    this.#window.wait(() => this.#send(frames), sizeOf(frames))
+    if (!this.#window.wait(() => this.#send(frames), sizeOf(frames)))
+      warnOfLostCast(this.#options.host.draining, unread())
     return true
   }
 

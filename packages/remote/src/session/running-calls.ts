@@ -7,7 +7,6 @@ import { AUTH } from '../interface/call-extensions.ts'
 import type { Store } from '../interface/session-store.ts'
 import { traceIn } from '../interface/trace-context.ts'
 import { Decoder } from '../protocol/decoder.ts'
-import { warnOfDelivery } from '../protocol/delivery-warning.ts'
 import type { Delay, Header, Packet, Send } from '../protocol/messages.ts'
 import { makeBatch } from './batch.ts'
 import type { Load } from './connection-load.ts'
@@ -161,7 +160,10 @@ export class RunningCalls {
   #refusal(header: Header): Error | null {
     if (this.#host.draining.begun && !this.#isFollowUp(header))
       return new Moved('The daemon is shutting down')
-    if (this.#load.running < this.#host.maxInFlight) return null
+    return this.#load.running < this.#host.maxInFlight ? null : this.#busy()
+  }
+
+  #busy(): Busy {
     return new Busy(`More than ${this.#host.maxInFlight} calls are in flight`, { retry: RETRY })
   }
 
@@ -205,12 +207,9 @@ export class RunningCalls {
   #cast(header: Header, attachments: Buffer[]): void {
     // Also while the daemon drains: the caller would not learn of a refusal
     if (this.#load.running >= this.#host.maxInFlight) {
-      // Each session has a host, but all sessions of a daemon share `draining`
-      warnOfDelivery(
-        this.#host.draining,
-        'A one-way call was not made',
-        `More than ${this.#host.maxInFlight} calls are in flight`,
-      )
+      const refusal = this.#busy()
+      this.#host.refused?.(header, refusal, 0)
+      this.#invoker.warnOfDroppedCast(refusal)
       this.decline(header)
       return
     }
@@ -220,13 +219,12 @@ export class RunningCalls {
     try {
       const result = runAs(context, () => this.#invoker.make(task))
       if (isThenable(result)) {
-        const failed = (): void => this.#invoker.notMade(task)
+        const failed = (error: unknown): void => this.#invoker.notMade(task, error)
         this.#runs(--this.#lastCast, context, Promise.resolve(result), nothing, failed)
         return
       }
-    } catch {
-      // Nobody wants to know
-      this.#invoker.notMade(task)
+    } catch (error) {
+      this.#invoker.notMade(task, error)
     }
     context.end()
   }
@@ -271,7 +269,7 @@ export class RunningCalls {
       }
       this.#answer(id, result, task.context, traits)
     } catch (error) {
-      if (!isBatch) this.#invoker.notMade(task)
+      if (!isBatch) this.#invoker.notMade(task, error)
       if (!traits.oneway) this.#responses.fail(id, error, !traits.idempotent, task.context)
     }
     task.context.end()
@@ -302,7 +300,7 @@ export class RunningCalls {
       this.#answer(id, value, context, traits)
     }
     this.#runs(id, context, result, resolved, (error) => {
-      this.#invoker.notMade(task)
+      this.#invoker.notMade(task, error)
       this.#reportTimeout(id, context, traits)
       if (!traits.oneway) this.#responses.fail(id, error, !traits.idempotent, context)
     })

@@ -1,7 +1,16 @@
 import assert from 'node:assert/strict'
 import { setImmediate } from 'node:timers/promises'
-import { freePort } from '../../../../test/helpers/port.ts'
-import { batch, type ContextOptions, call, expose, invoke, oneway, ping } from '../../src/index.ts'
+import {
+  AccessDenied,
+  batch,
+  type ContextOptions,
+  call,
+  expose,
+  invoke,
+  oneway,
+  ping,
+} from '../../src/index.ts'
+import { freeAddress } from '../helpers/address.ts'
 import { Forwarder } from '../helpers/forwarder.ts'
 import { deferred, opened, until } from '../helpers/opened.ts'
 import { deliveryWarnings } from '../helpers/warnings.ts'
@@ -52,17 +61,15 @@ describe('a one-way call that cannot be delivered', () => {
     assert.match(String(warnings[0]), pattern)
   }
 
-  const absent = async (): Promise<string> => `tcp://127.0.0.1:${await freePort('tcp')}`
-
   it('causes one warning, however many there are', async () => {
-    const proxy = context({ connectTimeout: 20 }).connect<Notes>(await absent(), 'test.notes')
+    const proxy = context({ connectTimeout: 20 }).connect<Notes>(await freeAddress(), 'test.notes')
     for (const each of [1, 2, 3]) oneway(proxy).note(each)
     await assert.rejects(ping(proxy, { timeout: 60_000 }), { name: 'ServiceNotAvailable' })
     await warned(/^A one-way call may not have arrived: "ServiceNotAvailable: No service responds at/)
   })
 
   it('causes a warning if no nameserver responds', async () => {
-    const com = context({ nameserver: await absent(), connectTimeout: 20 })
+    const com = context({ nameserver: await freeAddress(), connectTimeout: 20 })
     oneway(com.proxy<Notes>('name:test.notes')).note(1)
     await warned(/^A one-way call may not have arrived: "ServiceNotAvailable/)
   })
@@ -79,18 +86,71 @@ describe('a one-way call that cannot be delivered', () => {
 
   it('is reported once if the context closes while it waits', async () => {
     const com = context({ timeout: 20 })
-    const proxy = com.connect<Notes>(await absent(), 'test.notes')
+    const proxy = com.connect<Notes>(await freeAddress(), 'test.notes')
     oneway(call(proxy, { timeout: 60_000 })).note(1)
     await com.close()
     await warned(/^A context was closed, .* not confirmed within 20 ms$/)
   })
 
   it('causes no warning in a batch, which rejects', async () => {
-    const proxy = context({ connectTimeout: 20 }).connect<Notes>(await absent(), 'test.notes')
+    const proxy = context({ connectTimeout: 20 }).connect<Notes>(await freeAddress(), 'test.notes')
     const sent = batch(oneway(proxy), (each) => [each.note(1)])
     await assert.rejects(sent, { name: 'ServiceNotAvailable' })
     await setImmediate()
     assert.deepEqual(warnings, [])
+  })
+
+  it('causes a warning if the daemon refuses the session', async () => {
+    const handshake = (): never => {
+      throw new AccessDenied('no')
+    }
+    const { address } = await daemon({ address: 'inproc://refusing', handshake })
+    oneway(context().connect<Notes>(address, 'test.notes')).note(1)
+    await warned(/^A one-way call may not have arrived: "AccessDenied: no"$/)
+  })
+
+  it('does not throw if the handshake fails at once', async () => {
+    const { address } = await daemon({ address: 'inproc://failing' })
+    const com = context({ handshake: { data: () => assert.fail('no credentials') } })
+    oneway(com.connect<Notes>(address, 'test.notes')).note(1)
+    await warned(/no credentials/)
+  })
+
+  it("has a peer's reason as one short line in the warning of close()", async () => {
+    const handshake = (): never => {
+      throw new AccessDenied('a\n'.repeat(10_000))
+    }
+    const com = context()
+    oneway(com.connect<Notes>((await daemon({ handshake })).address, 'test.notes')).note(1)
+    await com.close()
+    await warned(/^A context was closed, .*: "AccessDenied: a\\n.{100,400}"$/)
+  })
+
+  for (const when of ['before', 'after'])
+    it(`causes a warning of the daemon if its method does not exist, ${when} connecting`, async () => {
+      const proxy = context().connect<Notes>((await serve()).address, 'test.notes')
+      if (when === 'after') await ping(proxy)
+      oneway(proxy).fail()
+      await invoke(proxy, 'nose', [], { oneway: true })
+      await warned(/^A one-way call was not made: "MethodNotFound: Method 'nose'/)
+    })
+
+  it('causes no warning of the daemon if its caller gets the error', async () => {
+    const proxy = context().connect<Notes>((await serve()).address, 'test.notes')
+    await assert.rejects(invoke(proxy, 'nose'), { name: 'MethodNotFound' })
+    await setImmediate()
+    assert.deepEqual(warnings, [])
+  })
+
+  it('causes a warning of a service whose client has too much to read', async () => {
+    const service = await daemon({ maxUnread: 1000 })
+    service.provide('test.news', {
+      tell: (listener: (text: string) => void) => {
+        for (let each = 0; each < 5; each++) oneway(listener)('x'.repeat(2000))
+      },
+    })
+    await invoke(context().connect(service.address, 'test.news'), 'tell', [() => undefined])
+    await warned(/^A one-way call may not have arrived: "Busy: Too much data/)
   })
 
   describe('of an object by reference', () => {

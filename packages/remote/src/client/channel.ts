@@ -59,6 +59,11 @@ export class Channel {
     return this.#current?.isConnected === true
   }
 
+  /** Whether calls are sent at once. */
+  get isUsable(): boolean {
+    return this.#current?.isUsable === true
+  }
+
   /** Whether a daemon at the address is shutting down. */
   get isDraining(): boolean {
     return this.#retired.size > 0

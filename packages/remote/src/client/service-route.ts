@@ -259,8 +259,7 @@ export class ServiceRoute implements Route {
       outbox.addCast(Promise.reject(error as Error))
       return
     }
-    // Before its welcome, the daemon may refuse the session
-    if (channel.connected && link.cast(callOf(this.#target, method, args, options))) return
+    if (channel.isUsable && link.cast(callOf(this.#target, method, args, options))) return
     const { once, batch } = asOnewayBatch(method, args, options)
     const request = { ...requestOf('', [], once), batch }
     const call = callOf(this.#target, '', [], once)

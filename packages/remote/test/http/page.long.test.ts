@@ -9,6 +9,7 @@ import { hasBrowser, launchBrowser, openPage } from '../../../../test/helpers/br
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { HttpGateway, type HttpGatewayOptions } from '../../src/http.ts'
 import { current, type Daemon, type DaemonOptions, METRICS, Nameserver, TABLES } from '../../src/index.ts'
+import { freeAddress } from '../helpers/address.ts'
 import { freshFolder } from '../helpers/folder.ts'
 import { opened, until } from '../helpers/opened.ts'
 import { typescript } from '../helpers/programs.ts'
@@ -50,7 +51,8 @@ describeWith('chromium', hasBrowser, 'the dashboard in a browser', function () {
   const submit = (): Promise<void> => page.locator('button[type=submit]').click()
 
   it('marks a failing instance and a killed one within 5 s, and says when the gateway is gone', async () => {
-    const killed = also(typescript(join(import.meta.dirname, 'killed-service.ts'), [nameserver, '/killed']))
+    const program = join(import.meta.dirname, 'killed-service.ts')
+    const killed = also(typescript(program, [await freeAddress(), nameserver, '/killed']))
     await start('/a-good', { run: () => 1 }, { metrics: false })
     const { address } = await start('/failing', { run: () => Promise.reject(new Error('no')) })
     await killed.says()

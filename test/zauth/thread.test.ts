@@ -192,3 +192,18 @@ describe('zauth where there is no room for its thread', () => {
     )
   })
 })
+
+describe('when the list of threads omits the one that authenticates', () => {
+  it('does not take it for ended', async () => {
+    const { stdout, stderr, code } = await runCode(`
+      import fs from 'node:fs'
+      import { syncBuiltinESMExports } from 'node:module'
+      import { zauth, zctx } from '$src/index.ts'
+      const list = fs.readdirSync
+      fs.readdirSync = (path, options) => (path === '/proc/self/task' ? [] : list(path, options))
+      syncBuiltinESMExports()
+      zauth.destroy(zauth.new(zctx.new()))
+      console.log('done')`)
+    assert.deepEqual({ stdout, stderr, code }, { stdout: 'done\n', stderr: '', code: 0 })
+  })
+})

@@ -32,7 +32,9 @@ export class ProgramThread {
   constructor(program: keyof typeof PROGRAMS, options: WorkerOptions = {}) {
     const before = new Set(listThreadIds())
     this.worker = startWorker(program, { ...options, execArgv: [] })
-    this.#threadIds = listThreadIds()?.filter((each) => !before.has(each)) ?? null
+    const started = listThreadIds()?.filter((each) => !before.has(each)) ?? []
+    // Linux can omit a thread if another one ends while the list is read
+    this.#threadIds = started.length > 0 ? started : null
     this.worker.unref()
     this.worker.once('exit', () => {
       this.#ended = true

@@ -8,7 +8,7 @@ import { pathToFileURL } from 'node:url'
 import { compile, ROOT } from './compile.mjs'
 import { configuration, jobsOf, testFiles } from './files.mjs'
 import { judge, SILENCE } from './judge.mjs'
-import { lowerPriority } from './processes.mjs'
+import { describeThreads, lowerPriority } from './processes.mjs'
 
 /** @typedef {import('./reporter.cjs').Report} Report */
 /** @typedef {import('./judge.mjs').Result} Result */
@@ -225,7 +225,9 @@ function runToEnd(command, reportFile, { output, nice }) {
     let silent = false
     const watch = setInterval(() => {
       silent = isSilent(reportFile)
-      if (silent) child.kill('SIGKILL')
+      if (!silent) return
+      written.push(Buffer.from(describeThreads(child)))
+      child.kill('SIGKILL')
     }, 1000)
     child.on('error', reject)
     child.on('close', (status, signal) => {

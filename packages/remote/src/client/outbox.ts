@@ -1,5 +1,5 @@
 import { after } from '../common/timer.ts'
-import { quoted, warnOfLostCast } from '../protocol/delivery-warning.ts'
+import { quotedReason, warnOfLostCast } from '../protocol/delivery-warning.ts'
 
 /** The one-way calls of a context that have not arrived yet. Their callers cannot wait for them, so closing the context does. */
 export class Outbox {
@@ -47,7 +47,8 @@ export class Outbox {
     clearTimeout(timer)
     this.#isDrained = true
     if (failures.length === 0 && this.isEmpty) return
-    const why = failures.length > 0 ? quoted(failures[0]) : `they were not confirmed within ${timeout} ms`
+    const why =
+      failures.length > 0 ? quotedReason(failures[0]) : `they were not confirmed within ${timeout} ms`
     process.emitWarning(`A context was closed, and one-way calls may not have arrived: ${why}`, {
       type: 'DeliveryWarning',
     })

@@ -8,7 +8,7 @@ const LONGEST_REASON = 200
 const warnedAt = new WeakMap<object, number>()
 
 /** An error as one short line for a log. */
-export function quoted(reason: unknown): string {
+export function quotedReason(reason: unknown): string {
   return JSON.stringify(textOf(reason).slice(0, LONGEST_REASON))
 }
 
@@ -18,7 +18,7 @@ export function warnOfDelivery(source: object, text: string, reason: unknown): v
   if (now < (warnedAt.get(source) ?? Number.NEGATIVE_INFINITY) + INTERVAL) return
   warnedAt.set(source, now)
   const detail = 'Further failures are not reported for a minute.'
-  process.emitWarning(`${text}: ${quoted(reason)}`, { type: 'DeliveryWarning', detail })
+  process.emitWarning(`${text}: ${quotedReason(reason)}`, { type: 'DeliveryWarning', detail })
 }
 
 /** {@link warnOfDelivery} for a one-way call. */

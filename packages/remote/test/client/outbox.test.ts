@@ -142,6 +142,17 @@ describe('a one-way call that cannot be delivered', () => {
     assert.deepEqual(warnings, [])
   })
 
+  it('counts as failed in the metrics if too many calls are in flight', async () => {
+    const [service, gate] = [await daemon({ maxInFlight: 1, metrics: true }), deferred()]
+    service.provide('test.notes', { wait: () => gate.promise })
+    also({ close: () => gate.resolve() })
+    const proxy = context().connect<Notes>(service.address, 'test.notes')
+    await ping(proxy)
+    for (let each = 0; each < 3; each++) oneway(proxy).wait()
+    await ping(proxy)
+    assert.deepEqual(service.metrics().find((each) => each.method === 'wait')?.errors, { 9: 2 })
+  })
+
   it('causes a warning of a service whose client has too much to read', async () => {
     const service = await daemon({ maxUnread: 1000 })
     service.provide('test.news', {

@@ -6,8 +6,10 @@
     'sources': [
       '<!@(node -p "fs.readdirSync(\'.\', { recursive: true }).filter((f) => /[.]c$/.test(f) && !/^build/.test(f)).join(\' \')")',
     ],
+    # A Node with a shared libuv, such as conda-forge's or Homebrew's, has no uv.h among its own headers
+    'include_dirs': ['<!(node -p "path.join(process.execPath, \'../../include\')")'],
     'cflags': ['-std=gnu11', '-O2', '-fvisibility=hidden'],
-    'xcode_settings': { 'OTHER_CFLAGS': ['-std=gnu11', '-O2', '-fvisibility=hidden'] },
+    'xcode_settings': { 'OTHER_CFLAGS': ['-std=gnu11', '-O2', '-fvisibility=hidden', '-idirafter/opt/homebrew/include'] },
     # The addon must stay loaded, because koffi and the exit handlers call it
     'conditions': [['OS!="mac" and OS!="win"', { 'ldflags': ['-Wl,-z,nodelete'] }]],
   }],

@@ -10,6 +10,7 @@ import { excerpt, findProgram, run } from '../setup/machine.mjs'
 const folder = 'native'
 const output = 'native/build/Release/czmq.node'
 const stamp = 'build/setup/native.stamp'
+const problemFile = 'build/setup/native.problem'
 
 /**
  * What the addon is made from: its sources and headers.
@@ -55,18 +56,33 @@ export function isNativeSettled(machine) {
  * @param {Machine} machine
  */
 export function settleNative(machine) {
+  const { state, problem } = attemptBuild(machine)
+  write(machine, problemFile, problem)
+  write(machine, stamp, state)
+  reportNativeProblem(machine)
+}
+
+/**
+ * Says why the addon was not built, if it was not.
+ *
+ * @param {Machine} machine
+ */
+export function reportNativeProblem(machine) {
+  const problem = read(machine, problemFile)
+  if (problem !== '') machine.say(problem)
+}
+
+/** @param {Machine} machine */
+function attemptBuild(machine) {
+  const effect = 'sockets use poll(2), which is somewhat slower'
   const missing = lacks(machine)
-  if (missing !== null) {
-    machine.say(`Without ${missing} the addon is not built; sockets use poll(2), which is somewhat slower`)
-    return write(machine, 'missing')
-  }
+  if (missing !== null)
+    return { state: 'missing', problem: `Without ${missing} the addon is not built; ${effect}` }
   machine.say('Building the addon')
-  const problem = compileNative(machine)
-  if (problem === null) return write(machine, digest(machine))
-  machine.say(
-    `The addon does not compile here; sockets use poll(2), which is somewhat slower:\n${excerpt(problem)}`,
-  )
-  write(machine, `failed ${digest(machine)}`)
+  const output = compileNative(machine)
+  if (output === null) return { state: digest(machine), problem: '' }
+  const problem = `The addon does not compile here; ${effect}:\n${excerpt(output)}`
+  return { state: `failed ${digest(machine)}`, problem }
 }
 
 /**
@@ -95,7 +111,7 @@ function lacks(machine) {
   if (findProgram(machine, 'cc') === null) return 'a C compiler'
   const tool = ['make', 'python3'].find((name) => findProgram(machine, name) === null)
   if (tool !== undefined) return tool
-  return machine.nodeHeaders === null ? "Node's headers" : null
+  return machine.nodeHeaders === null ? "Node's headers (include/node/node_api.h)" : null
 }
 
 /** @param {Machine} machine */
@@ -117,10 +133,11 @@ function read(machine, file) {
 
 /**
  * @param {Machine} machine
- * @param {string} state
+ * @param {string} file
+ * @param {string} text
  */
-function write(machine, state) {
-  const path = join(machine.project, stamp)
+function write(machine, file, text) {
+  const path = join(machine.project, file)
   mkdirSync(dirname(path), { recursive: true })
-  writeFileSync(path, state)
+  writeFileSync(path, text)
 }

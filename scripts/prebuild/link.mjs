@@ -2,6 +2,7 @@
 
 import { basename } from 'node:path'
 import { nativeSources } from '../compile/native.mjs'
+import { nodeIncludeOptions } from '../setup/machine.mjs'
 import { flagsOf } from './compile.mjs'
 import { must, toolOf } from './job.mjs'
 
@@ -25,7 +26,7 @@ export function linkFile(job) {
 function compileAddon(job) {
   job.machine.say('Building the addon')
   const { machine, target, folder } = job
-  const include = ['-isystem', String(machine.nodeHeaders)]
+  const include = nodeIncludeOptions(machine)
   return [...nativeSources(machine), ...(target.system.sources ?? [])].map((source) => {
     const object = `${folder}/${basename(source, '.c')}.o`
     must(job, toolOf(job, 'cc'), [

@@ -1,7 +1,7 @@
 // The programs that a build needs; apt installs those that are missing.
 
 import { findProgram } from '../setup/machine.mjs'
-import { installByApt } from '../setup/system.mjs'
+import { installByApt } from '../setup/package-managers.mjs'
 
 /** @typedef {import('../setup/machine.mjs').Machine} Machine */
 

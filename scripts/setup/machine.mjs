@@ -14,7 +14,7 @@ import { fileURLToPath } from 'node:url'
  * @property {string} platform as `process.platform`
  * @property {string} arch as `process.arch`
  * @property {string} nodeVersion without the `v`
- * @property {string | null} nodeHeaders folder of node_api.h and uv.h
+ * @property {string | null} nodeHeaders folder of node_api.h
  * @property {number} uid 0 for root, -1 where there are no users
  * @property {Record<string, string | undefined>} env
  * @property {(line: string) => void} say
@@ -60,7 +60,17 @@ export function thisMachine() {
 /** Where Node's package puts its headers, if it does. */
 function nodeHeaders() {
   const folder = join(dirname(dirname(process.execPath)), 'include/node')
-  return ['node_api.h', 'uv.h'].every((name) => existsSync(join(folder, name))) ? folder : null
+  return existsSync(join(folder, 'node_api.h')) ? folder : null
+}
+
+/**
+ * Returns the compiler's options for Node's headers. A Node with a shared libuv has uv.h one folder higher.
+ *
+ * @param {Machine} machine
+ */
+export function nodeIncludeOptions(machine) {
+  const folder = String(machine.nodeHeaders)
+  return ['-isystem', folder, ...(existsSync(join(folder, 'uv.h')) ? [] : ['-idirafter', dirname(folder)])]
 }
 
 /**

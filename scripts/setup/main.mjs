@@ -1,38 +1,43 @@
 // The order of things: Node, system packages, npm packages, build.
 
 import { build, isBuilt } from '../compile/build.mjs'
-import { isNativeSettled, settleNative } from '../compile/native.mjs'
+import { isNativeSettled, reportNativeProblem, settleNative } from '../compile/native.mjs'
 import { prepareInstallation } from './installation.mjs'
 import { withLock } from './lock.mjs'
 import { SetupError } from './machine.mjs'
 import { requireNode } from './node-version.mjs'
+import { buildLibrary, canBuildLibrary } from './own-library.mjs'
+import { installAdvice } from './package-managers.mjs'
 import { arePackagesInstalled, installPackages } from './packages.mjs'
-import { installSystemPackages, missingFromSystem } from './system.mjs'
+import { describeNeeds, installSystemPackages, missingFromSystem } from './system.mjs'
 
 /** @typedef {import('./machine.mjs').Machine} Machine */
 /** @typedef {import('./system.mjs').Need} Need */
+/** @typedef {{ required: Need[], optional: Need[] }} Profile without an optional need, some tests are skipped */
 
-/** What each profile demands of the system. Only tests and benchmarks compile C, and only tests make networks and use Python. */
-/** @type {Record<string, Need[]>} */
-const profiles = {
-  start: ['library'],
-  test: ['library', 'headers', 'compiler', 'gyp', 'networks', 'python'],
-  benchmark: ['library', 'headers', 'compiler', 'gyp'],
-  build: [],
-  install: [],
+/** @type {Record<string, Profile>} */
+const PROFILES = {
+  start: { required: ['library'], optional: [] },
+  test: { required: ['library'], optional: ['headers', 'compiler', 'gyp', 'networks', 'python'] },
+  benchmark: { required: ['library', 'headers', 'compiler', 'gyp'], optional: [] },
+  build: { required: [], optional: [] },
+  install: { required: [], optional: [] },
 }
 
 /**
- * @param {string | undefined} profile
+ * @param {string | undefined} name of the profile
  * @param {Machine} machine
  * @returns {number} exit code
  */
-export function setUp(profile, machine) {
+export function setUp(name, machine) {
   try {
-    const needs = needsOf(profile)
+    const profile = profileOf(name)
     requireNode(machine)
-    if (profile === 'install') withLock(machine, () => prepareInstallation(machine))
-    else if (!isReady(needs, machine)) withLock(machine, () => provide(needs, machine))
+    const wasSettled = isNativeSettled(machine)
+    if (name === 'install') withLock(machine, () => prepareInstallation(machine))
+    else if (!wasSettled || !isReady(profile, machine)) withLock(machine, () => provide(profile, machine))
+    // Tests are skipped without the addon, so each run repeats the reason
+    if (name === 'test' && wasSettled) reportNativeProblem(machine)
     return 0
   } catch (error) {
     if (!(error instanceof SetupError)) throw error
@@ -41,39 +46,41 @@ export function setUp(profile, machine) {
   }
 }
 
-/** @param {string | undefined} profile */
-function needsOf(profile) {
-  const needs = profile === undefined ? undefined : profiles[profile]
-  if (needs === undefined) {
-    throw new SetupError(
-      `unknown profile "${profile ?? ''}"; it is one of ${Object.keys(profiles).join(', ')}`,
-    )
-  }
-  return needs
+/** @param {string | undefined} name */
+function profileOf(name) {
+  const profile = name === undefined ? undefined : PROFILES[name]
+  if (profile !== undefined) return profile
+  throw new SetupError(`unknown profile "${name ?? ''}"; it is one of ${Object.keys(PROFILES).join(', ')}`)
 }
 
 /**
- * @param {Need[]} needs
+ * @param {Profile} profile
  * @param {Machine} machine
  */
-function isReady(needs, machine) {
+function isReady({ required, optional }, machine) {
   return (
-    missingFromSystem(needs, machine).length === 0 &&
+    missingFromSystem([...required, ...optional], machine).length === 0 &&
     arePackagesInstalled(machine) &&
-    isBuilt(machine) &&
-    isNativeSettled(machine)
+    isBuilt(machine)
   )
 }
 
 /**
- * @param {Need[]} needs
+ * Checks everything again, because the previous holder of the lock may have done the work.
+ *
+ * @param {Profile} profile
  * @param {Machine} machine
  */
-function provide(needs, machine) {
-  // Asked again under the lock: whoever held it before may have done the work.
-  const missing = missingFromSystem(needs, machine)
-  if (missing.length > 0) installSystemPackages(missing, machine)
+function provide({ required, optional }, machine) {
+  const missing = installSystemPackages([...required, ...optional], machine)
+  const needsOwnLibrary = missing.includes('library') && canBuildLibrary(machine)
+  const unmet = missing.filter((need) => need !== 'library' || !needsOwnLibrary)
+  const advice = installAdvice(missing, machine)
+  if (unmet.some((need) => required.includes(need)))
+    throw new SetupError(`${describeNeeds(missing)} missing. ${advice}`)
+  if (unmet.length > 0) machine.say(`Some tests are skipped without ${describeNeeds(unmet)}. ${advice}`)
   if (!arePackagesInstalled(machine)) installPackages(machine)
   if (!isBuilt(machine)) build(machine)
+  if (needsOwnLibrary) buildLibrary(machine)
   if (!isNativeSettled(machine)) settleNative(machine)
 }

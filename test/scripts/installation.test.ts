@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { buildLibrary } from '../../scripts/setup/installation.mjs'
 import { thisMachine } from '../../scripts/setup/machine.mjs'
+import { buildLibrary } from '../../scripts/setup/own-library.mjs'
 
 describe('an installation that builds libczmq', () => {
   let project = ''

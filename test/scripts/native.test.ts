@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { isNativeSettled, settleNative } from '../../scripts/compile/native.mjs'
+import { isNativeSettled, reportNativeProblem, settleNative } from '../../scripts/compile/native.mjs'
 import { makeSandbox, type Sandbox } from './sandbox.ts'
 
 describe('setup of the addon', () => {
@@ -53,6 +53,15 @@ describe('setup of the addon', () => {
     settleNative(sandbox.machine)
     assert.match(sandbox.said.join(), /Without Node's headers/)
     assert.equal(isNativeSettled(sandbox.machine), true)
+  })
+
+  it('repeats the reason on request, until the addon has been built', () => {
+    settleNative(sandbox.machine)
+    reportNativeProblem(sandbox.machine)
+    sandbox.program('cc')
+    settleNative(sandbox.machine)
+    reportNativeProblem(sandbox.machine)
+    assert.deepEqual(sandbox.said, [sandbox.said[0], sandbox.said[0], 'Building the addon'])
   })
 
   it('goes on when it does not compile, and tries again when it has changed', () => {

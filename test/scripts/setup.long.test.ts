@@ -233,7 +233,7 @@ describe('setup', () => {
       sandbox.program('sudo', 'exit 1')
       assert.equal(setUp('test', sandbox.machine), 1)
       const command =
-        'sudo apt-get update && sudo apt-get install -y --no-install-recommends libczmq4 libczmq-dev gcc libc6-dev'
+        'sudo apt-get update && sudo apt-get install -y --no-install-recommends libczmq4 libczmq-dev gcc libc6-dev python3-zmq'
       assert.ok(report().endsWith(`Run: ${command}`), report())
       assert.deepEqual([...new Set(sandbox.calls())], ['sudo -n true'])
     })
@@ -257,11 +257,68 @@ describe('setup', () => {
         `${sudo} ${install} libczmq4`,
       ])
     })
+  })
 
-    it('gives advice where no package manager is known', () => {
+  describe('without the right to install', () => {
+    const OWN_LIBRARY = 'native/prebuilds/linux-x64/czmq.node'
+
+    beforeEach(() => installPackages(use({ uid: 1000 })))
+
+    for (const [manager, command] of Object.entries({
+      dnf: 'sudo dnf install czmq',
+      pacman: 'sudo pacman -S --needed czmq',
+      apk: 'sudo apk add czmq',
+      zypper: 'sudo zypper install libczmq4',
+    }))
+      it(`prints the command for ${manager}`, () => {
+        sandbox.program(manager)
+        assert.equal(setUp('start', sandbox.machine), 1)
+        assert.deepEqual([report(), sandbox.calls()], [`setup: libczmq missing. Run: ${command}`, []])
+      })
+
+    it('names CZMQ_LIBRARY if the package manager is unknown', () => {
       assert.equal(setUp('start', sandbox.machine), 1)
-      assert.match(report(), /libczmq missing, and there is neither apt-get nor brew/)
-      assert.match(report(), /CZMQ_LIBRARY=\/path\/to\/libczmq\.so/)
+      assert.match(report(), /libczmq missing\. Use your system's package manager, or set CZMQ_LIBRARY=/)
+    })
+
+    it('recommends WSL or the tarballs on Windows', () => {
+      use({ platform: 'win32', uid: -1 })
+      assert.equal(setUp('start', sandbox.machine), 1)
+      assert.match(report(), /^setup: libczmq missing\. .* WSL, or install the tarballs/)
+    })
+
+    it("builds the project's own library once, and again when a patch changes", () => {
+      for (const name of ['apt-get', 'g++']) sandbox.program(name)
+      sandbox.write(OWN_LIBRARY, '')
+      sandbox.write(
+        'scripts/prebuild/local.mjs',
+        `import { appendFileSync, writeFileSync } from 'node:fs'
+        appendFileSync('${OWN_LIBRARY}', 'built ')
+        writeFileSync('dist/index.cjs', 'exports.library = {}')`,
+      )
+      for (const _ of [1, 2]) assert.equal(setUp('start', sandbox.machine), 0, report())
+      assert.equal(sandbox.read(OWN_LIBRARY), 'built ')
+      sandbox.write('packages/native/patches/czmq/01.patch', 'new')
+      assert.equal(setUp('start', sandbox.machine), 0, report())
+      assert.equal(sandbox.read(OWN_LIBRARY), 'built built ')
+    })
+
+    it('prints the command if the own library cannot be built', () => {
+      for (const name of ['apt-get', 'g++']) sandbox.program(name)
+      sandbox.write('scripts/prebuild/local.mjs', 'process.exitCode = 1')
+      assert.equal(setUp('start', sandbox.machine), 1)
+      assert.match(
+        report(),
+        /could not be built\. Run: sudo apt-get update && sudo apt-get install .* libczmq4$/,
+      )
+    })
+
+    it('lets the tests run without headers and compiler, and says what would be skipped', () => {
+      sandbox.program('dnf')
+      sandbox.writeSystem(`${libraryFolder}/libczmq.so.4`)
+      assert.equal(setUp('test', sandbox.machine), 0)
+      assert.match(report(), /^Some tests are skipped without .*\. Run: sudo dnf install czmq-devel gcc$/m)
+      assert.equal(setUp('benchmark', sandbox.machine), 1)
     })
   })
 

@@ -1,6 +1,7 @@
 // The file for Windows, by mingw-w64.
 
 import { writeFileSync } from 'node:fs'
+import { nodeIncludeOptions } from '../../setup/machine.mjs'
 import { inspectWindows } from '../formats/pe.mjs'
 import { must, toolOf } from '../job.mjs'
 import { unityBuild } from './cmake.mjs'
@@ -34,7 +35,7 @@ export const windows = {
     const output = `${job.folder}/czmq.node`
     must(job, toolOf(job, 'c++'), [
       ...['-shared', '-static', '-s', '-o', output, ...objects, compileFunctionsOfNode(job, objects)],
-      ...['-O2', '-isystem', String(job.machine.nodeHeaders), '-xc', ...additions, '-xnone'],
+      ...['-O2', ...nodeIncludeOptions(job.machine), '-xc', ...additions, '-xnone'],
       ...[exportsOf(job, whole), '-Wl,--whole-archive', ...whole, '-Wl,--no-whole-archive', ...others],
       ...['-Wl,--gc-sections', '-Wl,--no-insert-timestamp', '-Wl,--wrap=__imp_recvfrom'],
       ...systemLibraries.map((name) => `-l${name}`),

@@ -4,7 +4,7 @@
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { nativeSources } from '../../compile/native.mjs'
-import { run, SetupError, thisMachine } from '../../setup/machine.mjs'
+import { nodeIncludeOptions, run, SetupError, thisMachine } from '../../setup/machine.mjs'
 import { runSanitized } from './sanitizers.mjs'
 import { runValgrind } from './valgrind.mjs'
 
@@ -49,7 +49,12 @@ function check(name) {
   mkdirSync(join(folder, 'build/Release'), { recursive: true })
   const outcome = run(machine, 'cc', [
     ...['-std=gnu11', '-O2', '-fPIC', '-fvisibility=hidden', '-shared', '-Wl,-z,nodelete', ...found.flags],
-    ...[`-I${machine.nodeHeaders}`, '-o', join(folder, 'build/Release/czmq.node'), ...nativeSources(machine)],
+    ...[
+      ...nodeIncludeOptions(machine),
+      '-o',
+      join(folder, 'build/Release/czmq.node'),
+      ...nativeSources(machine),
+    ],
   ])
   if (!outcome.ok) throw new SetupError(outcome.problem)
   return found.check(machine, folder)

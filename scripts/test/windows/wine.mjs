@@ -4,7 +4,7 @@ import { spawn, spawnSync } from 'node:child_process'
 import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { findProgram, run, SetupError } from '../../setup/machine.mjs'
-import { installByApt } from '../../setup/system.mjs'
+import { installByApt } from '../../setup/package-managers.mjs'
 
 /** @typedef {import('../../setup/machine.mjs').Machine} Machine */
 /** @typedef {{ status: number | null, signal: string | null, late: boolean, output: string }} Ending */

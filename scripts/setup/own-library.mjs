@@ -1,0 +1,76 @@
+// The project's own libczmq, which is built from the pinned sources if the system has none.
+
+import { spawnSync } from 'node:child_process'
+import { createHash } from 'node:crypto'
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { nativeFiles } from '../compile/native.mjs'
+import { excerpt, findProgram, run, SetupError } from './machine.mjs'
+import { installAdvice } from './package-managers.mjs'
+
+/** @typedef {import('./machine.mjs').Machine} Machine */
+
+const STAMP = 'build/setup/library.stamp'
+const PATCHES = 'packages/native/patches'
+
+/**
+ * Returns whether the library has been built from the current sources.
+ *
+ * @param {Machine} machine
+ */
+export function hasOwnLibrary(machine) {
+  const stamp = join(machine.project, STAMP)
+  const file = join(machine.project, `native/prebuilds/${machine.platform}-${machine.arch}/czmq.node`)
+  return existsSync(file) && existsSync(stamp) && readFileSync(stamp, 'utf8') === digestSources(machine)
+}
+
+/**
+ * Returns whether a build is worth trying. The build itself names other tools that are missing.
+ *
+ * @param {Machine} machine
+ */
+export function canBuildLibrary(machine) {
+  return machine.platform === 'linux' && ['apt-get', 'g++'].every((name) => findProgram(machine, name))
+}
+
+/**
+ * Builds in another process, so that setup itself needs nothing of scripts/prebuild.
+ *
+ * @param {Machine} machine on which czmq has been compiled
+ */
+export function buildLibrary(machine) {
+  const { project: cwd, env } = machine
+  const advice = installAdvice(['library'], machine)
+  const { status } = spawnSync(process.execPath, ['scripts/prebuild/local.mjs'], {
+    cwd,
+    env,
+    stdio: 'inherit',
+  })
+  if (status !== 0) throw new SetupError(`libczmq is not installed, and could not be built. ${advice}`)
+  const loaded = loadLibrary(machine)
+  if (!loaded.ok)
+    throw new SetupError(`libczmq was built, but does not load:\n${excerpt(loaded.problem)}\n${advice}`)
+  const stamp = join(machine.project, STAMP)
+  mkdirSync(dirname(stamp), { recursive: true })
+  writeFileSync(stamp, digestSources(machine))
+}
+
+/**
+ * A file with the library's name proves nothing: it may be damaged, too old or for another processor.
+ *
+ * @param {Machine} machine
+ */
+export function loadLibrary(machine) {
+  return run(machine, process.execPath, ['-p', "require('./dist/index.cjs').library.origin"])
+}
+
+/** @param {Machine} machine */
+function digestSources(machine) {
+  const folder = join(machine.project, PATCHES)
+  const names = existsSync(folder) ? readdirSync(folder, { recursive: true, encoding: 'utf8' }) : []
+  const patches = names.filter((name) => name.endsWith('.patch')).map((name) => `${PATCHES}/${name}`)
+  const hash = createHash('sha256')
+  for (const file of [...nativeFiles(machine), ...patches.sort()])
+    hash.update(file).update(readFileSync(join(machine.project, file)))
+  return hash.digest('hex')
+}

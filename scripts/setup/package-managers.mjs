@@ -1,0 +1,178 @@
+// The commands that install system packages. Setup runs those of apt and Homebrew, and prints the others.
+
+import { existsSync, readdirSync } from 'node:fs'
+import { join } from 'node:path'
+import { excerpt, findProgram, run, SetupError } from './machine.mjs'
+
+/** @typedef {import('./machine.mjs').Machine} Machine */
+/** @typedef {import('./system.mjs').Need} Need */
+
+/** @type {Record<string, { install: string, packages: Partial<Record<Need, string>> }>} */
+const LINUX_MANAGERS = {
+  'apt-get': {
+    install: 'apt-get update && apt-get install -y --no-install-recommends',
+    packages: {
+      library: 'libczmq4',
+      headers: 'libczmq-dev',
+      compiler: 'gcc libc6-dev',
+      gyp: 'make python3',
+      networks: 'iproute2',
+      python: 'python3-zmq',
+    },
+  },
+  dnf: {
+    install: 'dnf install',
+    packages: { library: 'czmq', headers: 'czmq-devel', compiler: 'gcc', gyp: 'make python3' },
+  },
+  pacman: {
+    install: 'pacman -S --needed',
+    packages: { library: 'czmq', headers: 'czmq', compiler: 'gcc', gyp: 'make python' },
+  },
+  apk: {
+    install: 'apk add',
+    packages: { library: 'czmq', headers: 'czmq-dev', compiler: 'gcc musl-dev', gyp: 'make python3' },
+  },
+  zypper: {
+    install: 'zypper install',
+    packages: { library: 'libczmq4', headers: 'czmq-devel', compiler: 'gcc', gyp: 'make python3' },
+  },
+}
+
+const WINDOWS_ADVICE =
+  'A clone cannot build it on Windows. Use the clone in WSL, or install the tarballs with the native package for Windows (docs/guide/installing.md).'
+
+/**
+ * Returns the sentence that tells the user how to install what is missing.
+ *
+ * @param {Need[]} needs
+ * @param {Machine} machine
+ */
+export function installAdvice(needs, machine) {
+  if (machine.platform === 'win32') return WINDOWS_ADVICE
+  if (machine.platform === 'darwin') return macosAdvice(needs, machine)
+  const name = Object.keys(LINUX_MANAGERS).find((each) => findProgram(machine, each) !== null) ?? ''
+  const packages = packagesOf(name, needs)
+  if (packages.length > 0) return `Run: ${commandOf(name, packages, machine)}`
+  const ownFile = needs.includes('library') ? ', or set CZMQ_LIBRARY=/path/to/libczmq.so' : ''
+  return `Use your system's package manager${ownFile}.`
+}
+
+/**
+ * @param {Need[]} needs
+ * @param {Machine} machine
+ */
+function macosAdvice(needs, machine) {
+  if (needs.includes('compiler') || needs.includes('gyp')) return 'Run: xcode-select --install'
+  return `${findProgram(machine, 'brew') === null ? 'Install Homebrew, then run' : 'Run'}: brew install czmq`
+}
+
+/**
+ * @param {string} manager
+ * @param {Need[]} needs
+ */
+function packagesOf(manager, needs) {
+  return [...new Set(needs.flatMap((need) => LINUX_MANAGERS[manager]?.packages[need]?.split(' ') ?? []))]
+}
+
+/**
+ * @param {string} manager
+ * @param {string[]} packages
+ * @param {Machine} machine
+ */
+function commandOf(manager, packages, machine) {
+  const steps = String(LINUX_MANAGERS[manager]?.install).split(' && ')
+  return `${steps.map((step) => (machine.uid === 0 ? step : `sudo ${step}`)).join(' && ')} ${packages.join(' ')}`
+}
+
+/**
+ * Installs packages if that is possible without a password.
+ *
+ * @param {Need[]} needs
+ * @param {Machine} machine
+ * @param {string} what describes the needs in an error
+ * @returns {boolean} whether the package manager has run
+ */
+export function tryInstall(needs, machine, what) {
+  if (machine.platform === 'darwin') return tryBrew(needs, machine, what)
+  const prefix = machine.platform === 'linux' ? aptPrefix(machine) : null
+  if (prefix !== null) runApt(machine, prefix, packagesOf('apt-get', needs), what)
+  return prefix !== null
+}
+
+/**
+ * @param {Need[]} needs
+ * @param {Machine} machine
+ * @param {string} what
+ */
+function tryBrew(needs, machine, what) {
+  if (findProgram(machine, 'brew') === null || needs.some((need) => need === 'compiler' || need === 'gyp'))
+    return false
+  machine.say('Installing czmq with brew')
+  const outcome = run(machine, 'brew', ['install', 'czmq'])
+  if (outcome.ok) return true
+  throw new SetupError(`brew failed:\n${excerpt(outcome.problem)}\n${what} missing. Run: brew install czmq`)
+}
+
+/**
+ * Installs Debian packages, or throws an error with the command that does.
+ *
+ * @param {Machine} machine
+ * @param {string[]} packages
+ * @param {string} what is missing without them
+ */
+export function installByApt(machine, packages, what) {
+  const prefix = aptPrefix(machine)
+  if (prefix === null)
+    throw new SetupError(`${what} missing. Run: ${commandOf('apt-get', packages, machine)}`)
+  runApt(machine, prefix, packages, what)
+}
+
+/**
+ * Returns the words before a command that run it as root, or null if apt is missing or needs a password.
+ *
+ * @param {Machine} machine
+ * @returns {string[] | null}
+ */
+function aptPrefix(machine) {
+  if (findProgram(machine, 'apt-get') === null) return null
+  if (machine.uid === 0) return []
+  const hasSudo = run(machine, 'sudo', ['-n', 'true']).ok
+  return hasSudo ? ['sudo', '-n', 'env', 'DEBIAN_FRONTEND=noninteractive'] : null
+}
+
+/**
+ * Updates the package lists if they are empty or out of date.
+ *
+ * @param {Machine} machine
+ * @param {string[]} prefix
+ * @param {string[]} packages
+ * @param {string} what
+ */
+function runApt(machine, prefix, packages, what) {
+  machine.say(`Installing ${packages.join(', ')} with apt-get`)
+  const install = () => aptGet(machine, prefix, ['install', '-y', '--no-install-recommends', ...packages])
+  if (hasPackageLists(machine) && install().ok) return
+  const update = aptGet(machine, prefix, ['update'])
+  const outcome = install()
+  if (outcome.ok) return
+  const problem = excerpt([update.ok ? '' : update.problem, outcome.problem].join('\n'))
+  const command = commandOf('apt-get', packages, machine)
+  throw new SetupError(`apt-get failed:\n${problem}\n${what} missing. Run: ${command}`)
+}
+
+/**
+ * @param {Machine} machine
+ * @param {string[]} prefix
+ * @param {string[]} args
+ */
+function aptGet(machine, prefix, args) {
+  // Wait for another apt, which often runs on a machine that has just started
+  const [program = '', ...rest] = [...prefix, 'apt-get', '-q', '-o', 'DPkg::Lock::Timeout=120', ...args]
+  return run(machine, program, rest, { DEBIAN_FRONTEND: 'noninteractive' })
+}
+
+/** @param {Machine} machine */
+function hasPackageLists(machine) {
+  const folder = join(machine.root, 'var/lib/apt/lists')
+  return existsSync(folder) && readdirSync(folder).some((name) => name.includes('_Packages'))
+}

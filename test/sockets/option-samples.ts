@@ -1,3 +1,4 @@
+import { C, zmq } from '../../src/index.ts'
 import { capability } from '../../src/info/capability.ts'
 import * as classes from '../../src/sockets/classes/index.ts'
 
@@ -26,13 +27,24 @@ export interface Sample {
   values: readonly unknown[]
   /** Values that are refused, and the code of the error. */
   bad: readonly (readonly [unknown, string])[]
-  /** libzmq 4.3.4 as Debian builds it does not have it. */
-  lacking?: true
+  /** Whether the loaded libzmq lacks it. */
+  lacking?: boolean
 }
 
 const all = Object.values(classes)
 const TYPE = 'ERR_INVALID_ARG_TYPE'
 const RANGE = 'ERR_OUT_OF_RANGE'
+const ZMQ_TOPICS_COUNT = 116
+
+/** Asks libzmq itself whether it has an integer option. */
+function canReadOption(type: number, option: number): boolean {
+  const context = C.zmq_ctx_new()
+  const socket = C.zmq_socket(context, type)
+  const result = C.zmq_getsockopt(socket, option, Buffer.alloc(4), [4])
+  C.zmq_close(socket)
+  C.zmq_ctx_term(context)
+  return result === 0
+}
 const VALUE = 'ERR_INVALID_ARG_VALUE'
 const KEY = 'rq:rM>}U?@Lns47E1%kR.o@n%FcmmsL/@{H8]yf7'
 
@@ -241,7 +253,7 @@ export const samples: Record<string, Sample> = {
     initial: 0,
     values: [],
     bad: [],
-    lacking: true,
+    lacking: !canReadOption(zmq.PUB, ZMQ_TOPICS_COUNT),
   },
 }
 

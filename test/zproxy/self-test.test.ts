@@ -51,9 +51,16 @@ describe('zproxy shows what its self-test in CZMQ 4 shows', () => {
     using poller = zpoller.new(sink)
     setUpFaucet(faucet)
     setUpSink(sink)
+    zsock.setSndtimeo(faucet, expected ? DEADLINE : REFUSAL)
     zsock.connect(faucet, `tcp://127.0.0.1:${front}`)
     zsock.connect(sink, `tcp://127.0.0.1:${back}`)
-    zstr.send(faucet, 'Hello')
+    try {
+      zstr.send(faucet, 'Hello')
+    } catch (error) {
+      // A client that was rejected has no connection to queue the message for
+      if ((error as { code?: string }).code === 'EAGAIN') return false
+      throw error
+    }
     return zpoller.wait(poller, expected ? DEADLINE : REFUSAL) === sink && zstr.recv(sink) === 'Hello'
   }
 

@@ -1,12 +1,13 @@
 // `npm test` and `npm run test:long`: set-up, then static checks beside mocha. The last line on stdout is always "N passed, N failed".
 //
-//   node scripts/test.mjs [--long | --mocha-only] [test files and options for mocha]
+//   node scripts/test.mjs [--long | --mocha-only] [--verbose] [test files and options for mocha]
 //
 // With --long, the files *.long.test.ts are run, without it all others. With --mocha-only all files are run, with neither set-up nor checks.
 
 import { spawnSync } from 'node:child_process'
 import { runChecks } from './test/checks.mjs'
-import { runMocha, showFailures, summaryLine } from './test/mocha.mjs'
+import { runMocha } from './test/mocha.mjs'
+import { printLine, showFailures, showSkips, summaryLine } from './test/output.mjs'
 import { omitExtraCertificates } from './test/processes.mjs'
 
 process.exitCode = await main(process.argv.slice(2))
@@ -29,8 +30,9 @@ function setUp() {
 
 /** @param {import('./test/judge.mjs').Result} result */
 function show(result) {
+  showSkips(result)
   showFailures(result)
-  console.log(summaryLine(result))
+  printLine(summaryLine(result))
   return result.failed === 0 ? 0 : 1
 }
 

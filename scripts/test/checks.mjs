@@ -1,6 +1,7 @@
 // The static checks: types, format, lint, layers and generated code.
 
 import { spawn } from 'node:child_process'
+import { printLine } from './output.mjs'
 import { lowerPriority } from './processes.mjs'
 
 /** @typedef {{ name: string, command: string[] }} Check */
@@ -39,7 +40,7 @@ const long = [
 ]
 
 /**
- * Runs the checks side by side and prints what the failing ones have to say.
+ * Runs the checks side by side.
  *
  * @param {'quick' | 'long'} extent
  * @returns {Promise<string[]>} name and output of each check that failed
@@ -57,9 +58,8 @@ async function runCheck({ name, command }) {
   const start = performance.now()
   const { status, output } = await execute(command)
   const seconds = ((performance.now() - start) / 1000).toFixed(1)
-  console.log(`${status === 0 ? '✔' : '✖'} ${name} (${seconds} s)`)
+  printLine(`${status === 0 ? '✔' : '✖'} ${name} (${seconds} s)`)
   if (status === 0) return null
-  console.log(output.trimEnd())
   return `${name}\n${output.trimEnd()}`
 }
 

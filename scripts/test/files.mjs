@@ -1,7 +1,7 @@
 // Which test files there are, and which of them share a process.
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
-import { basename, dirname, join } from 'node:path'
+import { basename, join } from 'node:path'
 
 /** @typedef {'quick' | 'long' | 'all'} Extent */
 /** @typedef {{ files: string[], nice?: number }} Job the files of one process */
@@ -12,8 +12,12 @@ import { basename, dirname, join } from 'node:path'
  */
 const LONG = '.long.test.ts'
 
-/** The most files in one process. A process needs seconds to start, but near the end of a run it may be the only one. */
-const GROUP_SIZES = { quick: 12, long: 4 }
+/** The maximum number of files in a process, which needs seconds of CPU time to start. */
+const GROUP_SIZES = { quick: 60, long: 4 }
+
+/** A group has at most this share of the remaining files, so that all processes end at about the same time. */
+const MAX_GROUP_SHARE = 0.25
+const MIN_GROUP_LIMIT = 12
 
 /** Tests of how processes end start hundreds of them, many at once. They must pass however little of the CPU they get. */
 const EXITS = 'exit.long.test.ts'
@@ -62,37 +66,18 @@ export function jobsOf(files) {
 }
 
 /**
- * Files of one folder stay together, and small folders share a process.
+ * Divides files in their order, so that those of a folder, which import the same modules, share a process.
  *
  * @param {string[]} files
- * @param {number} [groupSize]
+ * @param {number} [maxSize]
  * @returns {string[][]}
  */
-export function groupsOf(files, groupSize = GROUP_SIZES.quick) {
-  /** @type {string[][]} */
+export function groupsOf(files, maxSize = GROUP_SIZES.quick) {
+  const remaining = [...files]
   const groups = []
-  for (const part of partsOf(files, groupSize)) {
-    const group = groups.at(-1)
-    if (group && group.length + part.length <= groupSize) group.push(...part)
-    else groups.push(part)
+  while (remaining.length > 0) {
+    const share = Math.max(Math.ceil(remaining.length * MAX_GROUP_SHARE), MIN_GROUP_LIMIT)
+    groups.push(remaining.splice(0, Math.min(maxSize, share)))
   }
   return groups
-}
-
-/**
- * Each of one folder.
- *
- * @param {string[]} files
- * @param {number} groupSize
- * @returns {string[][]}
- */
-function partsOf(files, groupSize) {
-  /** @type {string[][]} */
-  const parts = []
-  for (const file of files) {
-    const part = parts.at(-1)
-    if (part && part.length < groupSize && dirname(part[0] ?? '') === dirname(file)) part.push(file)
-    else parts.push([file])
-  }
-  return parts
 }

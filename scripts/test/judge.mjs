@@ -1,19 +1,33 @@
-// What a run of mocha has shown, also when its process did not end by itself.
+// The result of a mocha process, even if it crashed or was killed.
 
-/** @typedef {import('./reporter.cjs').Report} Report */
+/** @typedef {import('./report.mjs').Report} Report */
 /**
  * @typedef {object} Result
  * @property {number} passed
  * @property {number} failed
  * @property {number} skipped
  * @property {string[]} failures
- * @property {string[]} problems what went wrong outside the tests
+ * @property {import('./report.mjs').Skip[]} skips
+ * @property {string[]} problems failures that mocha did not report
  * @property {Record<string, number>} times milliseconds by file
  */
-/** @typedef {{ status: number | null, signal: string | null, silent: boolean }} Ending */
+/**
+ * @typedef {object} Ending
+ * @property {number | null} status
+ * @property {string | null} signal
+ * @property {number} [killedAfter] the milliseconds after which a hanging process was killed
+ */
 
-/** Milliseconds. A test that blocks in C cannot be stopped by mocha's timeout. After such a silence it is killed. */
-export const SILENCE = 5 * 60 * 1000
+/** @type {Result} */
+export const EMPTY_RESULT = {
+  passed: 0,
+  failed: 0,
+  skipped: 0,
+  failures: [],
+  skips: [],
+  problems: [],
+  times: {},
+}
 
 /**
  * @param {Ending} ending
@@ -21,24 +35,40 @@ export const SILENCE = 5 * 60 * 1000
  * @returns {Result}
  */
 export function judge(ending, report) {
-  const { passed, failed, skipped, failures, times } = report
-  const problems = problemsOf(ending, report)
-  return { passed, failed: failed + problems.length, skipped, failures, problems, times }
+  const { passed, failures, skips, times } = report
+  const problems = findProblems(ending, report)
+  const failed = failures.length + problems.length
+  return { passed, failed, skipped: skips.length, failures, skips, problems, times }
 }
 
 /**
- * What went wrong outside the tests that failed by themselves.
- *
  * @param {Ending} ending
  * @param {Report} report
  * @returns {string[]}
  */
-function problemsOf({ status, signal, silent }, { passed, failed, running, ended, leftover }) {
+function findProblems({ status, signal, killedAfter }, { passed, failures, running, ended, leftover }) {
   const where = running === null ? 'outside a test' : `in the test "${running}"`
-  if (silent) return [`mocha: nothing happened for ${SILENCE / 1000} s ${where}; it was killed`]
+  if (killedAfter !== undefined) return [`mocha: killed after ${killedAfter / 1000} s ${where}`]
   if (signal !== null) return [`mocha: ended by ${signal} ${where}`]
   if (!ended) return [`mocha: the process ended with exit code ${status} ${where}`]
   if (leftover !== undefined) return [`mocha: the tests left something running: ${leftover}`]
-  if (status !== 0 && failed === 0) return [`mocha: exit code ${status} although no test failed`]
-  return passed + failed === 0 ? ['mocha: no test was executed'] : []
+  if (status !== 0 && failures.length === 0) return [`mocha: exit code ${status} although no test failed`]
+  return passed + failures.length === 0 ? ['mocha: no test was executed'] : []
+}
+
+/**
+ * @param {Result} one
+ * @param {Result} other
+ * @returns {Result}
+ */
+export function addResults(one, other) {
+  return {
+    passed: one.passed + other.passed,
+    failed: one.failed + other.failed,
+    skipped: one.skipped + other.skipped,
+    failures: [...one.failures, ...other.failures],
+    skips: [...one.skips, ...other.skips],
+    problems: [...one.problems, ...other.problems],
+    times: { ...one.times, ...other.times },
+  }
 }

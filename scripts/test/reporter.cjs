@@ -1,27 +1,17 @@
-// Mocha's "spec" reporter, which also writes each change of the counts and of the test that is running to a file.
+// Mocha's "spec" reporter, which also writes its progress to a file. The runner reads that file, even if
+// this process crashes or hangs.
 
 const { appendFileSync } = require('node:fs')
 const Mocha = require('mocha')
 
-/**
- * @typedef {object} Report
- * @property {number} passed
- * @property {number} failed
- * @property {number} skipped
- * @property {string | null} running full title of the test or hook at work
- * @property {boolean} ended whether all tests have been gone through
- * @property {string[]} failures title and error of each test that failed
- * @property {Record<string, number>} times milliseconds that the tests of each file took, with their hooks
- * @property {string} [leftover] what kept the process from ending after that
- */
+/** @typedef {import('./report.mjs').Change} Change */
 
 const { constants } = Mocha.Runner
 
-/** How long the process may take to end by itself after the last test. */
-const lingerMilliseconds = 15_000
+/** How long the process may take to exit after the last test. */
+const EXIT_TIMEOUT_MS = 15_000
 
-/** Characters of an error that are shown again at the end of all output. */
-const longestError = 4000
+const MAX_ERROR_CHARACTERS = 4000
 
 class Reporter extends Mocha.reporters.Spec {
   /**
@@ -30,66 +20,106 @@ class Reporter extends Mocha.reporters.Spec {
    */
   constructor(runner, options) {
     super(runner, options)
-    /** @type {Report} */
-    const report = { passed: 0, failed: 0, skipped: 0, running: null, ended: false, failures: [], times: {} }
-    /** @param {Partial<Report>} change */
-    const update = (change) => {
-      Object.assign(report, change)
-      save(change)
-    }
-    runner.on(constants.EVENT_TEST_BEGIN, (test) => update({ running: test.fullTitle() }))
-    runner.on(constants.EVENT_HOOK_BEGIN, (hook) => update({ running: hook.fullTitle() }))
-    runner.on(constants.EVENT_HOOK_END, () => update({ running: null }))
-    runner.on(constants.EVENT_TEST_PASS, () => update({ running: null, passed: report.passed + 1 }))
-    runner.on(constants.EVENT_TEST_FAIL, (test, error) => {
-      const failures = [...report.failures, describe(test, error)]
-      update({ running: null, failed: report.failed + 1, failures })
-    })
-    runner.on(constants.EVENT_TEST_PENDING, () => update({ skipped: report.skipped + 1 }))
-    let last = performance.now()
-    runner.on(constants.EVENT_TEST_END, ({ file = '' }) => {
-      const now = performance.now()
-      update({ times: { ...report.times, [file]: (report.times[file] ?? 0) + now - last } })
-      last = now
-    })
+    reportRunning(runner)
+    reportResults(runner)
+    reportTimes(runner)
     runner.on(constants.EVENT_RUN_END, () => {
-      update({ ended: true })
-      expectExit((leftover) => update({ leftover }))
+      save({ ended: true, running: null })
+      expectExit()
     })
   }
 }
 
 /**
- * @param {Mocha.Runnable} test
- * @param {unknown} error
+ * Mocha announces a test before its `beforeEach` hooks, so the test is announced again after each hook.
+ *
+ * @param {Mocha.Runner} runner
  */
-function describe(test, error) {
-  const text = error instanceof Error ? (error.stack ?? error.message) : String(error)
-  return `${test.fullTitle()}\n${text.slice(0, longestError)}`
+function reportRunning(runner) {
+  /** @type {Mocha.Test | null} */
+  let test = null
+  runner.on(constants.EVENT_TEST_BEGIN, (next) => {
+    test = next
+    announce(test)
+  })
+  runner.on(constants.EVENT_TEST_END, () => {
+    test = null
+    announce(test)
+  })
+  runner.on(constants.EVENT_HOOK_BEGIN, announce)
+  runner.on(constants.EVENT_HOOK_END, () => announce(test))
+  // A test may raise its timeout and then block, so each change is saved at once
+  const { timeout } = Mocha.Runnable.prototype
+  Object.assign(Mocha.Runnable.prototype, {
+    /** @this {Mocha.Runnable} @param {unknown[]} args */
+    timeout(...args) {
+      const result = Reflect.apply(timeout, this, args)
+      if (args.length > 0 && this === runner.currentRunnable) announce(this)
+      return result
+    },
+  })
+}
+
+/** @param {Mocha.Runnable | null} runnable */
+function announce(runnable) {
+  if (runnable === null) save({ running: null })
+  else save({ running: runnable.fullTitle(), timeout: runnable.timeout() })
+}
+
+/** @param {Mocha.Runner} runner */
+function reportResults(runner) {
+  let passed = 0
+  runner.on(constants.EVENT_TEST_PASS, () => save({ passed: ++passed }))
+  runner.on(constants.EVENT_TEST_FAIL, (test, error) => {
+    const text = error instanceof Error ? (error.stack ?? error.message) : String(error)
+    save({ failure: `${test.fullTitle()}\n${text.slice(0, MAX_ERROR_CHARACTERS)}` })
+  })
+  runner.on(constants.EVENT_TEST_PENDING, (test) => save({ skip: describeSkip(test) }))
 }
 
 /**
- * One line for each change, because the process may be killed at any moment. Replacing the file would wait for the disk, several
- * times for each test.
+ * Finds the test or suite that has the property `need`, which test/helpers/skip.ts sets.
  *
- * @param {Partial<Report>} change
+ * @param {Mocha.Test} test
+ * @returns {import('./report.mjs').Skip}
+ */
+function describeSkip(test) {
+  /** @type {Mocha.Test | Mocha.Suite | undefined} */
+  let node = test
+  while (node !== undefined && !('need' in node)) node = node.parent
+  if (node === undefined) return { need: null, title: test.fullTitle() }
+  return { need: String(node.need), title: node.fullTitle() }
+}
+
+/** @param {Mocha.Runner} runner */
+function reportTimes(runner) {
+  let start = 0
+  runner.on(constants.EVENT_SUITE_BEGIN, ({ parent, file = '' }) => {
+    if (!parent?.root) return
+    start = performance.now()
+    save({ file })
+  })
+  runner.on(constants.EVENT_SUITE_END, ({ parent }) => {
+    if (parent?.root) save({ elapsed: performance.now() - start })
+  })
+}
+
+/**
+ * Appends a line for each change, because the process may be killed at any moment.
+ *
+ * @param {Change} change
  */
 function save(change) {
   const file = process.env.CZMQ_TEST_REPORT
   if (file) appendFileSync(file, `${JSON.stringify(change)}\n`)
 }
 
-/**
- * Tests that leave something running are an error, and one that must not hang the build. (The exit
- * code does not tell: mocha sets it to the number of failures.)
- *
- * @param {(leftover: string) => void} report
- */
-function expectExit(report) {
+/** Reports what keeps the process alive. The exit code cannot: mocha sets it to the number of failures. */
+function expectExit() {
   setTimeout(() => {
-    report(process.getActiveResourcesInfo().join(', '))
+    save({ leftover: process.getActiveResourcesInfo().join(', ') })
     process.exit(1)
-  }, lingerMilliseconds).unref()
+  }, EXIT_TIMEOUT_MS).unref()
 }
 
 module.exports = Reporter

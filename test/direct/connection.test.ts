@@ -6,6 +6,7 @@ import { isOfOnePeer } from '../../src/direct/listener.ts'
 import { encodeParts } from '../../src/direct/zmtp/encoder.ts'
 import { DEALER } from '../../src/direct/zmtp/handshake.ts'
 import { type Connection, type DirectOptions, isAvailable, listen } from '../../src/direct.ts'
+import { describeIf } from '../helpers/skip.ts'
 import { bytesOf } from '../helpers/zmtp.ts'
 
 const OPTIONS: DirectOptions = {
@@ -19,7 +20,7 @@ const OPTIONS: DirectOptions = {
   isValid: ([first]) => String(first) === 'valid',
 }
 const block = (time: number): unknown => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, time)
-const suite = isAvailable() ? describe : describe.skip
+const suite = describeIf('the addon', isAvailable())
 
 suite('a direct connection', () => {
   const closables: { close(): void }[] = []

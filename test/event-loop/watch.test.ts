@@ -5,6 +5,7 @@ import { pollBackend } from '../../src/event-loop/poll.ts'
 import type { IoBackend, Watcher } from '../../src/event-loop/watcher.ts'
 import { descriptorCalls } from '../../src/raw/system/descriptors.ts'
 import { runCode } from '../helpers/child.ts'
+import { skipWithout } from '../helpers/skip.ts'
 
 const loops: [string, () => IoBackend | null][] = [
   ['addon', addonBackend],
@@ -25,7 +26,7 @@ for (const [way, make] of loops) {
 
     before(function () {
       const made = make()
-      if (!made) this.skip()
+      if (!made) skipWithout(this, 'the addon')
       loop = made
     })
 

@@ -6,6 +6,7 @@ import { closeSync, createReadStream, openSync, readFileSync, statSync, writeSyn
 import { watch } from 'node:fs/promises'
 import { join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
+import { skipWithout } from '../helpers/skip.ts'
 import { addresses, endPrograms, newFolder, type Program, start } from './program.ts'
 
 const MIB = 1024 * 1024
@@ -43,7 +44,7 @@ describe('the examples, with more of everything,', function () {
   it('write the lines of 3000 sources in order', async function () {
     // Node raises its limit of descriptors as far as the system lets it
     const limit = execFileSync('sh', ['-c', 'ulimit -Hn'], { encoding: 'utf8' }).trim()
-    if (limit !== 'unlimited' && Number(limit) < 5000) this.skip()
+    if (limit !== 'unlimited' && Number(limit) < 5000) skipWithout(this, 'a higher limit of file descriptors')
     const [address = ''] = addresses(1)
     const file = join(newFolder(), 'log')
     const logger = start('logger/logger', file, address)

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { networkInterfaces } from 'node:os'
 import { Context, Pull, Push, zmq, zsocket } from '../../src/index.ts'
+import { skipWithout } from '../helpers/skip.ts'
 
 const hasIpv6 = Object.values(networkInterfaces()).some((each) =>
   each?.some(({ address }) => address === '::1'),
@@ -51,7 +52,7 @@ describe('tcpAcceptFilter', () => {
   }
 
   it('accepts clients of IPv6', async function () {
-    if (!hasIpv6) this.skip()
+    if (!hasIpv6) skipWithout(this, 'IPv6')
     for (const [filter, expected] of [
       ['::1', true],
       ['[::1]/128', true],

@@ -4,13 +4,14 @@ import { C, zctx, zmq, zsock, zsocket } from '../../src/index.ts'
 import { Push } from '../../src/sockets/classes/index.ts'
 import { runCode } from '../helpers/child.ts'
 import { isPatched } from '../helpers/patched.ts'
+import { skipWithout } from '../helpers/skip.ts'
 
 /** What libzmq 4.3.4 without drafts answers with an abort. */
 describe('what would make libzmq end the process', () => {
   const drafts = C.zmq_has('draft') === 1
 
   it('a socket of a draft type is refused where there are no drafts', function () {
-    if (drafts) this.skip()
+    if (drafts) skipWithout(this, 'a libzmq that lacks draft sockets')
     const context = zctx.new()
     try {
       for (let type = 12; type <= 20; type++) {
@@ -23,7 +24,7 @@ describe('what would make libzmq end the process', () => {
   })
 
   it('a SOCKS proxy is refused when connecting by tcp, at every API level', async function () {
-    if (isPatched) this.skip()
+    if (isPatched) skipWithout(this, 'an unpatched libzmq')
     const refusing = createServer().listen(0, '127.0.0.1')
     await new Promise((resolve) => refusing.once('listening', resolve))
     const proxy = `127.0.0.1:${(refusing.address() as AddressInfo).port}`

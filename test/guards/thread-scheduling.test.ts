@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { Context, Push } from '../../src/index.ts'
 import { packetPriorityErrno } from '../../src/raw/system/privileges.ts'
 import { runCode } from '../helpers/child.ts'
+import { skipWithout } from '../helpers/skip.ts'
 
 const isLinux = process.platform === 'linux'
 const isRoot = process.getuid?.() === 0
@@ -29,7 +30,7 @@ async function unprivileged(code: string): Promise<string> {
 
 describe('the threads of a context', () => {
   before(function () {
-    if (!isLinux) this.skip()
+    if (!isLinux) skipWithout(this, 'Linux')
   })
 
   for (const [options, expected] of [
@@ -61,7 +62,7 @@ describe('the threads of a context', () => {
   })
 
   it('take what the process may have, and leave the calling thread as it is', async function () {
-    if (!isRoot) this.skip()
+    if (!isRoot) skipWithout(this, 'root')
     const { stdout, signal } = await runCode(`
       import { readFileSync } from 'node:fs'
       import { Context, Push } from '$src/index.ts'
@@ -89,7 +90,7 @@ describe('the threads of a context', () => {
 
 describe('the priority of packets', () => {
   it('is tried before libzmq is told of it', async function () {
-    if (!isLinux) this.skip()
+    if (!isLinux) skipWithout(this, 'Linux')
     assert.equal(packetPriorityErrno(6), 0)
     assert.equal(await unprivileged('console.log(packetPriorityErrno(7), packetPriorityErrno(6))'), '1 0\nok')
   })

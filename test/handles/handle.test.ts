@@ -22,6 +22,7 @@ import {
 import { addonOrigin } from '../../src/raw/library/addon.ts'
 import type { Pointer } from '../../src/raw/types.ts'
 import { program, runCode } from '../helpers/child.ts'
+import { skipWithout } from '../helpers/skip.ts'
 
 /** No C object: nothing here gives a pointer to C. */
 const ADDRESS = 0x1234n as Pointer
@@ -372,7 +373,7 @@ describe('CZMQ_DEBUG=handles', () => {
   })
 
   it('reports what a worker had open that was terminated, in the order in which it was made', async function () {
-    if (addonOrigin() === null) this.skip()
+    if (addonOrigin() === null) skipWithout(this, 'the addon')
     const worker = `import('czmq').then(async ({ Push, zframe }) => {
       const { parentPort } = await import('node:worker_threads')
       function makeFrame() { return zframe.from('open') }

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 
 /**
- * `describe` for tests that need a program. Where it is missing they are skipped, and one line says why; but where CI=true all
- * is installed, and they fail.
+ * `describe` for tests that need a program. Without the program they are skipped, and `body` is not called.
+ * With CI=true they fail instead, because `.ci/install` has installed it.
  */
 export function describeWith(
   program: string,
@@ -15,7 +15,8 @@ export function describeWith(
     return
   }
   const isNeeded = process.env.CI === 'true'
-  describe(title, () => {
+  const suite = describe(title, () => {
     it(`there is no ${program}`, isNeeded ? () => assert.fail(`there is no ${program}`) : undefined)
   })
+  Object.assign(suite, { need: program })
 }

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { existsSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
+import { skipWithout } from '../helpers/skip.ts'
 
 type Addon = Record<string, (...values: unknown[]) => unknown>
 
@@ -13,7 +14,7 @@ describe('the addon, in wrong hands', () => {
   let addon: Addon
 
   before(function () {
-    if (!existsSync(FILE)) this.skip()
+    if (!existsSync(FILE)) skipWithout(this, 'the addon')
     addon = createRequire(import.meta.url)(FILE) as Addon
   })
 

@@ -8,6 +8,7 @@ import { C, Publisher, Router, type Socket } from '../../src/index.ts'
 import { hasBrowser, launchBrowser, openPage } from '../helpers/browser.ts'
 import { describeWith } from '../helpers/describe-with.ts'
 import { describePatched } from '../helpers/patched.ts'
+import { skipWithout } from '../helpers/skip.ts'
 
 /** ZWS 2.0: each WebSocket message is a frame after one byte of flags, and the first frame is the routing id. */
 const CLIENT = `
@@ -33,7 +34,7 @@ describeWith('Chromium', hasBrowser, 'ws:// with a web page', function () {
   let page: Page
 
   before(async function () {
-    if (C.zmq_has('WS') !== 1) this.skip()
+    if (C.zmq_has('WS') !== 1) skipWithout(this, 'WebSockets in libzmq')
     await once(site.listen(0, '127.0.0.1'), 'listening')
     browser = await launchBrowser()
     ;({ page } = await openPage(browser))

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { C, type Pointer, type Ref, zmq } from '../../src/index.ts'
+import { skipWithout } from '../helpers/skip.ts'
 
 describe('C.zmq', () => {
   let context: Pointer<'void'> | null
@@ -105,7 +106,7 @@ describe('C.zmq', () => {
   })
 
   it('makes CURVE keys', function () {
-    if (C.zmq_has('curve') !== 1) return this.skip()
+    if (C.zmq_has('curve') !== 1) return skipWithout(this, 'CURVE in libzmq')
     const [publicKey, secretKey, derived] = [Buffer.alloc(41), Buffer.alloc(41), Buffer.alloc(41)]
     assert.equal(C.zmq_curve_keypair(publicKey, secretKey), 0)
     assert.equal(C.zmq_curve_public(derived, secretKey.toString('latin1', 0, 40)), 0)

@@ -15,6 +15,7 @@ import { adaptDocuments } from '../../scripts/release/pack/documents.mjs'
 import { builtPackages } from '../../scripts/release/pack/tarballs.mjs'
 import { thisMachine } from '../../scripts/setup/machine.mjs'
 import { freshFolder } from '../helpers/folder.ts'
+import { skipWithout } from '../helpers/skip.ts'
 import { makeSandbox } from './sandbox.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
@@ -177,7 +178,8 @@ the end
   })
 
   it('take a build from the cache when sources and compiler are the same', function () {
-    if (thisMachine().platform !== 'linux' || !existsSync('/usr/bin/x86_64-linux-gnu-g++')) this.skip()
+    if (thisMachine().platform !== 'linux' || !existsSync('/usr/bin/x86_64-linux-gnu-g++'))
+      skipWithout(this, 'g++ for Linux x64')
     const { machine, said, describe } = project()
     const own = { ...machine, env: { ...machine.env, XDG_CACHE_HOME: join(folder, 'cache') } }
     const target = targetOf('linux-x64')

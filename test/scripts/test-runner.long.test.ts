@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { groupsOf, jobsOf, testFiles } from '../../scripts/test/files.mjs'
-import { judge } from '../../scripts/test/judge.mjs'
+import { EMPTY_RESULT, judge } from '../../scripts/test/judge.mjs'
 import { compiledPath } from '../helpers/compiled.ts'
 
 /** `npm test` without its checks, on a test file of its own. */
@@ -99,6 +99,45 @@ describe('node scripts/test.mjs --mocha-only', () => {
     assert.equal(stderr, 'mocha: ended by SIGSEGV in the test "crashes"')
   })
 
+  it('names a test that crashes after a beforeEach hook', () => {
+    const { stderr } = run(
+      "beforeEach(() => {})\nit('crashes', () => { process.kill(process.pid, 'SIGKILL') })",
+    )
+    assert.equal(stderr, 'mocha: ended by SIGKILL in the test "crashes"')
+  })
+
+  it('kills a test that blocks beyond its own timeout, names it, and runs the following files', () => {
+    const next = join(folder, 'next.test.ts')
+    writeFileSync(next, `describe('next', () => { ${passing} })`)
+    const block = 'this.timeout(500); Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)'
+    const { last, stderr } = run(`describe('a test', () => { it('blocks', function () { ${block} }) })`, next)
+    assert.equal(stderr, 'mocha: killed after 0.5 s in the test "a test blocks"')
+    assert.equal(last, '1 passed, 1 failed')
+  })
+
+  it('lists skipped tests and suites by what they need', () => {
+    const helpers = JSON.stringify(join(import.meta.dirname, '../helpers/skip.ts'))
+    const { stdout } = run(`import { describeIf, skipWithout } from ${helpers}
+      it('one', function () { skipWithout(this, 'a printer') })
+      describeIf('a printer', false)('two', () => { it('a', () => {}); it('b', () => {}) })
+      describe('three', () => { before(function () { skipWithout(this, 'a tape') }); it('a', () => {}) })
+      ${passing}`)
+    const list = 'skipped without a printer:\n  one\n  two\nskipped without a tape:\n  three\n'
+    assert.ok(stdout.endsWith(`${list}1 passed, 0 failed, 4 skipped\n`), stdout)
+  })
+
+  it('lists the tests of a whole run only with --verbose', () => {
+    const file = join(folder, 'sample.test.ts')
+    writeFileSync(file, passing)
+    const output = (...args: string[]): string => {
+      const call = `runInGroups(${JSON.stringify([file])}, ${JSON.stringify(args)})`
+      const code = `import('./scripts/test/mocha.mjs').then(({ runInGroups }) => ${call})`
+      return spawnSync(process.execPath, ['--eval', code], { encoding: 'utf8' }).stdout
+    }
+    assert.doesNotMatch(output(), /passes/)
+    assert.match(output('--verbose'), /✔ passes.*slowest files/s)
+  })
+
   it('fails when a test ends the process', () => {
     const { status, last, stderr } = run(`${passing}it('exits', () => { process.exit(0) })`)
     assert.deepEqual([status, last], [1, '1 passed, 1 failed'])
@@ -116,16 +155,13 @@ describe('test files', () => {
 })
 
 describe('groups of test files', () => {
-  it('have all files once, those of a folder together, and not too many', () => {
-    const folders = Object.entries({ a: 20, b: 1, c: 2, d: 2 })
-    const files = folders.flatMap(([name, count]) =>
-      Array.from({ length: count }, (_, index) => `test/${name}/${index}.test.ts`),
-    )
+  it('contain each file once, and get smaller towards the end of a run', () => {
+    const files = Array.from({ length: 300 }, (_, index) => `test/${index}.test.ts`)
     const groups = groupsOf(files)
     assert.deepEqual(groups.flat(), files)
     assert.deepEqual(
       groups.map((each) => each.length),
-      [12, 11, 2],
+      [60, 60, 45, 34, 26, 19, 14, 12, 12, 12, 6],
     )
   })
 })
@@ -156,29 +192,15 @@ describe('a program of a test', () => {
 })
 
 describe('judging a run of mocha', () => {
-  const ending = { status: 0, signal: null, silent: false }
-  const report = { passed: 3, failed: 0, skipped: 1, running: null, ended: true, failures: [], times: {} }
+  const ending = { status: 0, signal: null }
+  const report = { passed: 3, running: null, ended: true, failures: [], skips: [], times: {} }
 
-  it('finds nothing wrong with a good one', () => {
-    assert.deepEqual(judge(ending, report), {
-      passed: 3,
-      failed: 0,
-      skipped: 1,
-      failures: [],
-      problems: [],
-      times: {},
-    })
+  it('reports no problem for a clean run', () => {
+    assert.deepEqual(judge(ending, report), { ...EMPTY_RESULT, passed: 3 })
   })
 
   it('counts as a failure that something was left running', () => {
     const { failed, problems } = judge(ending, { ...report, leftover: 'Timeout' })
     assert.deepEqual([failed, problems], [1, ['mocha: the tests left something running: Timeout']])
-  })
-
-  it('names the test that had to be killed', () => {
-    const killed = { status: null, signal: 'SIGKILL', silent: true }
-    const { failed, problems } = judge(killed, { ...report, running: 'zstr recv', ended: false })
-    const expected = 'mocha: nothing happened for 300 s in the test "zstr recv"; it was killed'
-    assert.deepEqual([failed, problems], [1, [expected]])
   })
 })

@@ -4,6 +4,7 @@ import { once } from 'node:events'
 import { Dealer, Pair, Publisher, Pull, Push, Router, Subscriber } from '../../src/index.ts'
 import { runChild } from '../helpers/child.ts'
 import { compiledPath } from '../helpers/compiled.ts'
+import { skipWithout } from '../helpers/skip.ts'
 import { closeAll, codeOf, freeAddress, join, open, transports, turn, upTo } from './ends.ts'
 
 const children = new Set<ChildProcess>()
@@ -134,7 +135,7 @@ describe('asynchronous sockets in adversity', () => {
 
   it('serve ten thousand connections', async function () {
     const count = await roomForConnections()
-    if (count < 10_000) this.skip()
+    if (count < 10_000) skipWithout(this, 'a higher limit of file descriptors')
     const router = open(new Router({ receiveTimeout: 50_000, backlog: 10_000 }))
     const address = await router.bind('tcp://127.0.0.1:*')
     const peers = start('connections', address, 10_000)

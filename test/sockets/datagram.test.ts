@@ -14,11 +14,12 @@ import {
   zsocket,
 } from '../../src/index.ts'
 import { runCode } from '../helpers/child.ts'
+import { skipWithout } from '../helpers/skip.ts'
 import { closeAll, codeOf, open, upTo } from './ends.ts'
 
 describe('Datagram', () => {
   before(function () {
-    if (!capability.draft) this.skip()
+    if (!capability.draft) skipWithout(this, 'draft sockets in libzmq')
   })
   const sockets: UdpSocket[] = []
   afterEach(() => {

@@ -18,6 +18,7 @@ import * as draft from '../../src/sockets/draft/index.ts'
 import { runChild, runCode } from '../helpers/child.ts'
 import { isPatched } from '../helpers/patched.ts'
 import { freePort } from '../helpers/port.ts'
+import { skipWithout } from '../helpers/skip.ts'
 import { closeAll, codeOf, join, open } from './ends.ts'
 
 const { Channel, Client, Dish, Gather, Peer, Radio, Server } = draft
@@ -25,7 +26,7 @@ const WAYS = ['addon', 'poll'] as const
 
 describe('the end of draft sockets', () => {
   before(function () {
-    if (!capability.draft) this.skip()
+    if (!capability.draft) skipWithout(this, 'draft sockets in libzmq')
   })
   afterEach(closeAll)
 
@@ -251,7 +252,7 @@ describe('the end of draft sockets', () => {
   })
 
   it('groups are not for UDP', async function () {
-    if (isPatched) this.skip()
+    if (isPatched) skipWithout(this, 'an unpatched libzmq')
     assert.throws(() => open(new Radio()).connect('udp://127.0.0.1:5555'), { code: 'ENOTSUP' })
     assert.equal(await codeOf(open(new Dish()).bind('udp://127.0.0.1:5555')), 'ENOTSUP')
     const [pull, channel] = [open(new Pull()), open(new Channel())]

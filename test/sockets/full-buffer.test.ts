@@ -5,6 +5,7 @@ import { join as joinPath } from 'node:path'
 import { buffer } from 'node:stream/consumers'
 import { Context, Dealer, library, Pull, Push } from '../../src/index.ts'
 import { freshFolder } from '../helpers/folder.ts'
+import { skipWithout } from '../helpers/skip.ts'
 import * as zmtp from '../system/attacks/zmtp.ts'
 import { join, upTo } from './ends.ts'
 
@@ -101,7 +102,7 @@ describe("a connection over ipc that fills the system's buffer", () => {
 
   it('delivers a small message that is sent just before the socket is closed', async function () {
     // The system's libzmq can lose it
-    if (!PATCHED) this.skip()
+    if (!PATCHED) skipWithout(this, 'the native package')
     for (const [index, count] of [...COUNTS, ...COUNTS, ...COUNTS].entries()) {
       const [socket, peer] = await filled(joinPath(folder(), String(index)), count)
       assert.ok(socket.trySend('the end'))
@@ -126,7 +127,7 @@ describe("a connection over ipc that fills the system's buffer", () => {
 
   it('ends if the peer has disconnected while the receive queue was full', async function () {
     // The system's libzmq waits as long as linger says
-    if (!PATCHED) this.skip()
+    if (!PATCHED) skipWithout(this, 'the native package')
     const [socket, peer] = await filled(joinPath(folder(), 'socket'), 0)
     peer.write(Buffer.concat(upTo(20).map(() => zmtp.frame('unread'))))
     await ioThreadCaughtUp()

@@ -5,6 +5,7 @@ import { internals, Socket } from '../../src/sockets/base/socket.ts'
 import * as classes from '../../src/sockets/classes/index.ts'
 import { classProperties, generalProperties, type OptionProperty } from '../../src/sockets/options/table.ts'
 import { isPatched } from '../helpers/patched.ts'
+import { skipWithout } from '../helpers/skip.ts'
 import { receiveHighWaterMarkCases, samples } from './option-samples.ts'
 
 const { Dealer, Publisher, Pull, Push, Reply, Request, Router, Stream, Subscriber, XPublisher, XSubscriber } =
@@ -341,7 +342,7 @@ describe('an option that comes late', () => {
   })
 
   it('is refused if it is a high-water mark, with which libzmq could crash', async function () {
-    if (isPatched) this.skip()
+    if (isPatched) skipWithout(this, 'an unpatched libzmq')
     using router = new Router()
     await router.bind('tcp://127.0.0.1:*')
     for (const name of ['sendHighWaterMark', 'receiveHighWaterMark'] as const) {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { runChild } from '../helpers/child.ts'
+import { skipWithout } from '../helpers/skip.ts'
 
 for (const way of ['addon', 'poll']) {
   describe(`receiveInto (${way})`, () => {
@@ -7,7 +8,7 @@ for (const way of ['addon', 'poll']) {
       const outcome = await runChild('test/sockets/children/receive-into.ts', {
         env: { CZMQ_EVENT_LOOP: way },
       })
-      if (way === 'addon' && /ERR_CZMQ_ADDON/.test(outcome.stderr)) this.skip()
+      if (way === 'addon' && /ERR_CZMQ_ADDON/.test(outcome.stderr)) skipWithout(this, 'the addon')
       assert.deepEqual([outcome.code, outcome.stderr], [0, ''])
       assert.deepEqual(JSON.parse(outcome.stdout), {
         whole: [5, 'hello\0\0\0'],

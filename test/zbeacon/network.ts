@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process'
 import { closeSync, openSync } from 'node:fs'
 import koffi from 'koffi'
 import { C, zmq } from '../../src/index.ts'
+import { describeIf } from '../helpers/skip.ts'
 
 /** Networks of hosts for one test: network namespaces on a bridge, which nothing outside can see. */
 
@@ -122,8 +123,7 @@ function moveTo(descriptor: number): void {
 
 const reason = obstacle()
 
-/** `describe` for tests that need networks; where there can be none they are skipped, and the title says why. */
+/** `describe` for tests that need networks; they are skipped if none can be created. */
 export function describeNetwork(title: string, body: (this: Mocha.Suite) => void): void {
-  if (reason === null) describe(title, body)
-  else describe.skip(`${title} (skipped: ${reason})`, body)
+  describeIf(`network namespaces (${reason})`, reason === null)(title, body)
 }

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict'
 import { runCode } from '../helpers/child.ts'
+import { skipWithout } from '../helpers/skip.ts'
 
 describe('chunks when memory is short', () => {
   it('throw ENOMEM, and stay as they were where they are not made anew', async function () {
-    if (process.platform !== 'linux') this.skip()
+    if (process.platform !== 'linux') skipWithout(this, 'Linux')
     const { stdout, stderr, code } = await runCode(`
       import { execFileSync } from 'node:child_process'
       import { readFileSync } from 'node:fs'

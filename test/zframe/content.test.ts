@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict'
 import { runCode } from '../helpers/child.ts'
+import { skipWithout } from '../helpers/skip.ts'
 
 describe('A frame for which there is no memory', () => {
   it('throws ENOMEM, whoever wants to copy it', async function () {
-    if (process.platform !== 'linux') this.skip()
+    if (process.platform !== 'linux') skipWithout(this, 'Linux')
     const outcome = await runCode(
       `import { execFileSync } from 'node:child_process'
        import { readFileSync } from 'node:fs'

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { type Zctx, type Zloop, type Zsocket, zctx, zloop, zmq, zsocket, zstr } from '../../src/index.ts'
 import { type Outcome, runChild, runCode } from '../helpers/child.ts'
+import { skipWithout } from '../helpers/skip.ts'
 
 interface Scene {
   context: Zctx
@@ -190,7 +191,7 @@ describe('a zloop that is interrupted', () => {
   })
 
   it('refuses more sockets than files may be open, which would end the process', async function () {
-    if (process.platform !== 'linux') this.skip()
+    if (process.platform !== 'linux') skipWithout(this, 'Linux')
     const { stdout, stderr } = await runCode(`
       import { execFileSync } from 'node:child_process'
       import { zctx, zloop, zmq, zsocket } from '$src/index.ts'

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { constants } from 'node:buffer'
 import { randomBytes } from 'node:crypto'
 import { zmq } from '../../src/index.ts'
+import { skipWithout } from '../helpers/skip.ts'
 
 /** The test case of RFC 32. */
 const DATA = Buffer.from('864fd26fb559f75b', 'hex')
@@ -63,7 +64,7 @@ describe('Z85', () => {
 
 describe('CURVE keys', () => {
   before(function () {
-    if (!zmq.has('curve')) this.skip()
+    if (!zmq.has('curve')) skipWithout(this, 'CURVE in libzmq')
   })
 
   it('are made in pairs of 40 characters', () => {

@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { C } from '../../src/raw/index.ts'
 import { cast } from '../../src/raw/types.ts'
 import * as zmsg from '../../src/zmsg/index.ts'
+import { skipWithout } from '../helpers/skip.ts'
 import { isWindows } from '../helpers/system.ts'
 import { messageOf, textsOf } from './texts.ts'
 
@@ -87,13 +88,13 @@ describe('zmsg.save and zmsg.load', () => {
   })
 
   it('throw ENOSPC when the disk is full', function () {
-    if (!existsSync('/dev/full')) this.skip()
+    if (!existsSync('/dev/full')) skipWithout(this, '/dev/full')
     using message = messageOf('a')
     assert.throws(() => zmsg.save(message, '/dev/full'), { code: 'ENOSPC' })
   })
 
   it('wait for nobody at the other end of a pipe', function () {
-    if (process.platform === 'win32') this.skip()
+    if (process.platform === 'win32') skipWithout(this, 'a POSIX system')
     execFileSync('mkfifo', [path])
     using message = messageOf('a')
     assert.throws(() => zmsg.save(message, path), { code: 'ENXIO' })
@@ -101,7 +102,7 @@ describe('zmsg.save and zmsg.load', () => {
   })
 
   it('refuse a device without end', function () {
-    if (!existsSync('/dev/zero')) this.skip()
+    if (!existsSync('/dev/zero')) skipWithout(this, '/dev/zero')
     assert.throws(() => zmsg.load('/dev/zero'), { code: 'EINVAL' })
   })
 

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { runCode } from '../helpers/child.ts'
+import { skipWithout } from '../helpers/skip.ts'
 
 /** Each call waits longer than the test; a signal comes again and again, because one may come before the wait. */
 const program = `
@@ -33,7 +34,7 @@ const program = `
 
 describe('A signal with a listener', () => {
   it('interrupts what receives, which answers null, and what sends, which throws EINTR', async function () {
-    if (process.platform === 'win32') this.skip()
+    if (process.platform === 'win32') skipWithout(this, 'a POSIX system')
     const outcome = await runCode(program)
     const expected = [null, null, ['EINTR', 'zframe_send'], ['EINTR', 'zmsg_send']]
     assert.deepEqual(JSON.parse(outcome.stdout || '[]'), expected, outcome.stderr)

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict'
 import { runCode } from '../helpers/child.ts'
+import { skipWithout } from '../helpers/skip.ts'
 
 describe('A received message for whose handles there is no memory', () => {
   it('throws ENOMEM with its frames, and leaves no handle', async function () {
-    if (process.platform !== 'linux') this.skip()
+    if (process.platform !== 'linux') skipWithout(this, 'Linux')
     const outcome = await runCode(
       `import { execFileSync } from 'node:child_process'
        import { readFileSync } from 'node:fs'

@@ -2,12 +2,13 @@ import assert from 'node:assert/strict'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { runChild } from '../helpers/child.ts'
+import { skipWithout } from '../helpers/skip.ts'
 
 const ADDON = join(import.meta.dirname, '../../native/build/Release/czmq.node')
 
 describe('zstr, by the addon and without it', () => {
   it('exchanges the same and fails alike', async function () {
-    if (!existsSync(ADDON)) this.skip()
+    if (!existsSync(ADDON)) skipWithout(this, 'the addon')
     const [byAddon, byKoffi] = await Promise.all(
       ['addon', 'poll'].map((way) =>
         runChild('test/zstr/children/text-exchange.ts', { env: { CZMQ_EVENT_LOOP: way } }),

@@ -3,6 +3,7 @@ import { execFile } from 'node:child_process'
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
+import { skipWithout } from '../../../test/helpers/skip.ts'
 import { czmqDevice } from './bed/command.ts'
 import { type FileServer, HAS_FILE_SERVER, startFileServer } from './bed/file-server.ts'
 import { HAS_FRR, startRouter } from './bed/frr.ts'
@@ -79,8 +80,8 @@ describe('the documents of @czmq/device', () => {
 
   for (const { name, text } of shown)
     it(`has an example ${name} that runs, and ends`, async function () {
-      if (text.includes('router.example.org') && router === undefined) this.skip()
-      if (text.includes('files.example.org') && files === undefined) this.skip()
+      if (text.includes('router.example.org') && router === undefined) skipWithout(this, 'frr')
+      if (text.includes('files.example.org') && files === undefined) skipWithout(this, 'sshd')
       const program = text
         .replace(/device\(('.*?')\)/, 'device({ url: $1 })')
         .replace(

@@ -4,6 +4,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
+import { skipWithout } from '../../../test/helpers/skip.ts'
 import { HAS_NUMPY, HAS_PYTHON, hasPackage } from './started.ts'
 
 const ROOT = join(import.meta.dirname, '..')
@@ -48,12 +49,13 @@ describe('the README of @czmq/engine', () => {
   for (const [name, output] of Object.entries(printed))
     it(`has an example ${name} that runs`, async function () {
       // Whatever is missing on the build server is a fault of it
-      if (canRun[name] === false && process.env.CI !== 'true') this.skip()
+      if (canRun[name] === false && process.env.CI !== 'true')
+        skipWithout(this, 'the programs of the example')
       equal(await run(`${name}.ts`), output)
     })
 
   it('has an example that sums a CSV file in parts, whose fields may contain line ends', async function () {
-    if (!canRun.tables && process.env.CI !== 'true') this.skip()
+    if (!canRun.tables && process.env.CI !== 'true') skipWithout(this, 'pandas')
     const folder = mkdtempSync(join(tmpdir(), 'czmq-csv-'))
     const file = join(folder, 'orders.csv')
     const rows = `"${'a line\r\n'.repeat(20)}",left,1.5\r\nnone,right,2\r\n`

@@ -8,6 +8,7 @@ import { mock } from 'node:test'
 import { setImmediate } from 'node:timers/promises'
 import { inspect } from 'node:util'
 import { Dealer } from 'czmq'
+import { skipWithout } from '../../../test/helpers/skip.ts'
 import {
   AccessDenied,
   assign,
@@ -323,7 +324,7 @@ describe('calls over IPv6', () => {
 
   it('are calls, also where a daemon has addresses of both kinds', async function () {
     const { lo = [] } = networkInterfaces()
-    if (!lo.some((each) => each.family === 'IPv6')) return this.skip()
+    if (!lo.some((each) => each.family === 'IPv6')) return skipWithout(this, 'IPv6')
     const daemon = await start({ address: ['tcp://127.0.0.1:*', 'tcp://[::1]:*'] })
     daemon.provide('com.foo.adder', { add: (a: number, b: number) => a + b })
     const [four = '', six = ''] = daemon.addresses

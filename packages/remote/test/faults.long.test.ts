@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import { Certificate, Router } from 'czmq'
+import { skipWithout } from '../../../test/helpers/skip.ts'
 import {
   Busy,
   ConnectionLost,
@@ -126,7 +127,7 @@ describe('whatever happens', function () {
 
   it('a network that is cut is noticed on both sides; what waits goes on when it is mended', async function () {
     const network = Network.make()
-    if (!network) return this.skip()
+    if (!network) return skipWithout(this, 'network namespaces')
     also(network)
     const run = (host: 'a' | 'b', file: string, args: string[]): Program => {
       const [ip, ...on] = network.on(host)

@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { PassThrough } from 'node:stream'
+import { skipWithout } from '../../../test/helpers/skip.ts'
 import { execute } from '../src/cli/execute.ts'
 import { freshFolder } from './helpers/folder.ts'
 import { opened } from './helpers/opened.ts'
@@ -80,7 +81,7 @@ describe('the manual of @czmq/remote', () => {
     const [, block = ''] = /<!-- curl -->\n```\n(.*?)```/s.exec(manual) ?? []
     const requests = [...block.matchAll(/^\$ curl (.*)\n(.*)$/gm)]
     assert(requests.length > 0)
-    if (spawnSync('curl', ['--version']).error) this.skip()
+    if (spawnSync('curl', ['--version']).error) skipWithout(this, 'curl')
     const names = run('nameserver', 'tcp://127.0.0.1:*')
     const address = (await names.says()).replace('names are at ', '')
     assert.equal(await run('service', address).says(), 'the service is ready')

@@ -3,6 +3,7 @@ import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { type AddressInfo, createServer, type Socket } from 'node:net'
 import { Certificate } from 'czmq'
+import { itIf } from '../../../test/helpers/skip.ts'
 import { batch, call, current, expose, Nameserver, oneway, ping, type RemoteError } from '../src/index.ts'
 import { pauseAfter } from '../src/transport/connector.ts'
 import { probe } from '../src/transport/probe.ts'
@@ -18,7 +19,7 @@ interface Who {
   note(value: unknown): void
 }
 
-const withPaths = process.platform === 'win32' ? it.skip : it
+const withPaths = itIf('a POSIX system', process.platform !== 'win32')
 
 for (const { name, options } of TRANSPORTS)
   describe(`either transport (${name})`, () => {

@@ -6,7 +6,7 @@
 import { rmSync } from 'node:fs'
 import { parseArgs } from 'node:util'
 import { run, runScript, SetupError, thisMachine } from '../../setup/machine.mjs'
-import { summaryLine } from '../../test/mocha.mjs'
+import { summaryLine } from '../../test/output.mjs'
 import { contentProblems } from '../pack/contents.mjs'
 import { tarballs } from '../pack/tarballs.mjs'
 import { tryDependents } from './dependents.mjs'

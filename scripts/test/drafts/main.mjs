@@ -3,7 +3,8 @@
 // is like that of `npm test`.
 
 import { SetupError, thisMachine } from '../../setup/machine.mjs'
-import { runMocha, showFailures, summaryLine } from '../mocha.mjs'
+import { runMocha } from '../mocha.mjs'
+import { showFailures, summaryLine } from '../output.mjs'
 import { draftLibrary } from './library.mjs'
 
 const tests = [

@@ -4,7 +4,8 @@
 import { requirePrograms } from '../../prebuild/programs.mjs'
 import { requireBuild } from '../../prebuild/require.mjs'
 import { runScript, thisMachine } from '../../setup/machine.mjs'
-import { runMocha, showFailures, summaryLine } from '../mocha.mjs'
+import { runMocha } from '../mocha.mjs'
+import { showFailures, summaryLine } from '../output.mjs'
 
 const machine = thisMachine()
 runScript('test:macos', () => {

@@ -1,6 +1,6 @@
 // What is printed at the end: a line for each run, and the sum.
 
-import { summaryLine } from '../mocha.mjs'
+import { summaryLine } from '../output.mjs'
 
 /** @typedef {{ passed: number, failed: number, skipped: number }} Counts */
 /** @typedef {{ name: string, way: string, counts: Counts, seconds: number, problem?: string }} Row */

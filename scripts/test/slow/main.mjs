@@ -5,7 +5,8 @@
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { run, thisMachine } from '../../setup/machine.mjs'
-import { runMocha, showFailures, summaryLine } from '../mocha.mjs'
+import { runMocha } from '../mocha.mjs'
+import { showFailures, summaryLine } from '../output.mjs'
 
 /** Which threads, and how many milliseconds they sleep at most before they do anything: so that the tests still end in time. */
 const threads = { reaper: ['SLOW_REAPER', '40'], io: ['SLOW_IO', '4'] }

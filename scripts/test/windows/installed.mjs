@@ -85,6 +85,7 @@ async function firstMessage(machine, files, { wine, node }) {
     failed: failures.length,
     skipped: 0,
     failures,
+    skips: [],
     problems: [],
     times: {},
   }

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
 import { configuration } from '../files.mjs'
 import { judge } from '../judge.mjs'
-import { readReport } from '../mocha.mjs'
+import { readReport } from '../report.mjs'
 import { tests } from './exceptions.mjs'
 import { windowsPath } from './wine.mjs'
 
@@ -51,8 +51,8 @@ export async function runMocha({ wine, node, only, deadline = deadlines.brief },
   const reportFile = join(folder, 'report.jsonl')
   // A file, because the pattern is too long for a command line
   const config = join(folder, 'mocha.json')
-  // As in test/helpers/child.ts
-  const timeout = 5 * configuration().timeout
+  // Longer than the deadline of a child process in Wine (test/helpers/child.ts)
+  const timeout = 15 * configuration().timeout
   writeFileSync(
     config,
     JSON.stringify({ timeout, reporter: 'scripts/test/reporter.cjs', grep: `/${pattern(only)}/` }),
@@ -68,7 +68,7 @@ export async function runMocha({ wine, node, only, deadline = deadlines.brief },
       },
     )
     process.stdout.write(output)
-    return judge({ status, signal, silent: late }, readReport(reportFile))
+    return judge({ status, signal, ...(late && { killedAfter: deadline }) }, readReport(reportFile))
   } finally {
     rmSync(folder, { recursive: true, force: true })
   }

@@ -7,6 +7,7 @@ import { provide } from '../../../scripts/test/runtimes/install.mjs'
 import { names, type Runtime, select } from '../../../scripts/test/runtimes/list.mjs'
 import { judge, testFiles, waysOf } from '../../../scripts/test/runtimes/suites.mjs'
 import { missing, report } from '../../../scripts/test/runtimes/table.mjs'
+import { skipWithout } from '../../helpers/skip.ts'
 
 /** `npm run test:runtimes`, but for its runs. */
 describe('node scripts/test/runtimes/main.mjs', () => {
@@ -58,7 +59,7 @@ describe('node scripts/test/runtimes/main.mjs', () => {
     let folder: string
 
     before(function () {
-      if (`${process.platform}-${process.arch}` !== 'linux-x64') this.skip()
+      if (`${process.platform}-${process.arch}` !== 'linux-x64') skipWithout(this, 'Linux x64')
     })
 
     beforeEach(() => {

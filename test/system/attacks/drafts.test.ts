@@ -3,6 +3,7 @@ import { createSocket } from 'node:dgram'
 import { capability, Datagram, zctx, zmq, zsock, zsocket } from '../../../src/index.ts'
 import { runCode } from '../../helpers/child.ts'
 import { isPatched } from '../../helpers/patched.ts'
+import { skipWithout } from '../../helpers/skip.ts'
 import { closeAll, open } from '../../sockets/ends.ts'
 import { Random } from './random.ts'
 import * as zmtp from './zmtp.ts'
@@ -12,7 +13,7 @@ const COUNT = 400
 
 describe(`hostile bytes (seed ${SEED}) on bound draft sockets`, () => {
   before(function () {
-    if (!capability.draft) this.skip()
+    if (!capability.draft) skipWithout(this, 'draft sockets in libzmq')
   })
 
   afterEach(closeAll)
@@ -44,7 +45,7 @@ describe(`hostile bytes (seed ${SEED}) on bound draft sockets`, () => {
   })
 
   it('a RADIO and a DISH cannot be reached by datagrams, unless libzmq is patched', function () {
-    if (isPatched) this.skip()
+    if (isPatched) skipWithout(this, 'an unpatched libzmq')
     const endpoint = 'udp://127.0.0.1:5555'
     using context = zctx.new()
     for (const type of [zmq.RADIO, zmq.DISH]) {

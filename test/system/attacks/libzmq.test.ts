@@ -14,6 +14,7 @@ import {
   zsocket,
 } from '../../../src/index.ts'
 import { runCode } from '../../helpers/child.ts'
+import { skipWithout } from '../../helpers/skip.ts'
 import { eventually } from '../../security/authentication.ts'
 import { Peer } from './peer.ts'
 import * as zmtp from './zmtp.ts'
@@ -77,7 +78,7 @@ describe('libzmq', () => {
   }
 
   it('4.3.4 ends the process of a ROUTER when a peer has taken the next id that it gives', async function () {
-    if (!KNOWN) return this.skip()
+    if (!KNOWN) return skipWithout(this, 'an unpatched libzmq 4.3.4')
     const { signal, stderr } = await runCode(`
       import { C, Dealer, Router, zmq } from '$src/index.ts'
       const router = new Router()
@@ -98,7 +99,7 @@ describe('libzmq', () => {
   })
 
   it('4.3.4 ends the process over a message of several frames, when the socket conflates', async function () {
-    if (!KNOWN) return this.skip()
+    if (!KNOWN) return skipWithout(this, 'an unpatched libzmq 4.3.4')
     const { signal, stderr } = await runCode(`
       import { Pull, Push } from '$src/index.ts'
       const pull = new Pull({ conflate: true, linger: 0 })
@@ -112,13 +113,13 @@ describe('libzmq', () => {
   })
 
   it('4.3.4 ends the process over a PING behind more messages than fit, when the peer has reset', async function () {
-    if (!KNOWN) return this.skip()
+    if (!KNOWN) return skipWithout(this, 'an unpatched libzmq 4.3.4')
     const outcome = await afterFlood({ pings: 50, full: true, reads: true, options: FULL })
     assert.deepEqual(outcome, PATCHED ? ALIVE : ABORTED)
   })
 
   it('4.3.4 ends the process over a heartbeat of its own, when more messages came than fit and the peer has reset', async function () {
-    if (!KNOWN) return this.skip()
+    if (!KNOWN) return skipWithout(this, 'an unpatched libzmq 4.3.4')
     const options = { ...FULL, heartbeatInterval: 500, heartbeatTimeout: 30_000 }
     const outcome = await afterFlood({ pings: 0, full: true, reads: PATCHED, options })
     assert.deepEqual(outcome, PATCHED ? ALIVE : ABORTED)
@@ -126,7 +127,7 @@ describe('libzmq', () => {
 
   it('of our packages ends when a bound socket is closed in the same moment as its peer', async function () {
     // Another one waits for ever in one round of fifty or so
-    if (!PATCHED) return this.skip()
+    if (!PATCHED) return skipWithout(this, 'the native package')
     const { code, stderr } = await runCode(`
       import { Context, Dealer, Router } from '$src/index.ts'
       for (let round = 0; round < 500; round++) {
@@ -198,7 +199,7 @@ describe('libzmq', () => {
   })
 
   it('4.3.4 loses an answer of a REP after a request without an envelope whose peer has gone', async function () {
-    if (!KNOWN) return this.skip()
+    if (!KNOWN) return skipWithout(this, 'an unpatched libzmq 4.3.4')
     using server = new Reply({ context, linger: 0 })
     const { events } = server
     const address = await server.bind('tcp://127.0.0.1:*')
@@ -236,7 +237,7 @@ describe('libzmq', () => {
   })
 
   it('4.3.4 keeps connections to a PAIR that has a peer, if they say something, as long as the socket lives', async function () {
-    if (!KNOWN) return this.skip()
+    if (!KNOWN) return skipWithout(this, 'an unpatched libzmq 4.3.4')
     const first = new Pair({ context, linger: 0 })
     using server = new Pair({ context, linger: 0 })
     const address = await server.bind('tcp://127.0.0.1:*')
@@ -273,7 +274,7 @@ describe('libzmq', () => {
   })
 
   it('4.3.4 answers a PING without a time to live with bytes of messages before', async function () {
-    if (!KNOWN) return this.skip()
+    if (!KNOWN) return skipWithout(this, 'an unpatched libzmq 4.3.4')
     using server = new Pull({ context, linger: 0 })
     const peer = await peerTo(await server.bind('tcp://127.0.0.1:*'), 'PUSH')
     peer.write(zmtp.frame('a message of 24 letters.'))

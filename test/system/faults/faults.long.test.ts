@@ -1,3 +1,4 @@
+import { skipWithout } from '../../helpers/skip.ts'
 import { faults } from './all.ts'
 import { Impossible } from './fault.ts'
 import { endPeers } from './peer.ts'
@@ -11,8 +12,7 @@ describe('what is promised holds when', () => {
         await run({ long: false })
       } catch (error) {
         if (!(error instanceof Impossible)) throw error
-        if (this.test) this.test.title = `${name} (not made: ${error.message})`
-        this.skip()
+        skipWithout(this, `a way to cause the fault (${error.message})`)
       }
     })
   }

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { addonOrigin } from '../../../src/raw/library/addon.ts'
 import { runChild } from '../../helpers/child.ts'
+import { skipWithout } from '../../helpers/skip.ts'
 
 async function run(program: string): Promise<unknown> {
   const { code, signal, stdout, stderr } = await runChild('test/system/threads/children/threads.ts', {
@@ -35,7 +36,7 @@ describe('Worker threads', () => {
   })
 
   it('get no handle for the address of a socket that another thread has', async function () {
-    if (addonOrigin() === null) this.skip()
+    if (addonOrigin() === null) skipWithout(this, 'the addon')
     const code = 'ERR_CZMQ_THREAD'
     assert.deepEqual(await run('wrapping'), [code, code, code, null, 'from a worker'])
   })
@@ -45,22 +46,24 @@ describe('Worker threads', () => {
   })
 
   it('leave nothing when they are terminated, whatever they have', async function () {
-    if (addonOrigin() === null) this.skip()
+    if (addonOrigin() === null) skipWithout(this, 'the addon')
     assert.equal(await run('terminated'), false)
   })
 
   it('leave nothing of the context that they share with workers of their own', async function () {
-    if (addonOrigin() === null) this.skip()
+    if (addonOrigin() === null) skipWithout(this, 'the addon')
     assert.equal(await run('nested'), false)
   })
 
   it('may be terminated while they bind functions, and leave no stack of koffi', async function () {
-    if (addonOrigin() === null || process.platform === 'darwin') this.skip()
+    if (addonOrigin() === null || process.platform === 'darwin')
+      skipWithout(this, 'the addon on Linux or Windows')
     assert.equal(await run('binding'), true)
   })
 
   it('may be terminated while they load koffi, before any other thread has', async function () {
-    if (addonOrigin() === null || process.platform === 'darwin') this.skip()
+    if (addonOrigin() === null || process.platform === 'darwin')
+      skipWithout(this, 'the addon on Linux or Windows')
     assert.equal(await run('loading'), 'round trip')
   })
 

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { inspect } from 'node:util'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { freePort } from '../../../../test/helpers/port.ts'
+import { skipWithout } from '../../../../test/helpers/skip.ts'
 import {
   type Device,
   type DeviceOptions,
@@ -202,7 +203,7 @@ describeWith('sshd', HAS_SSHD, 'a device behind other hosts', () => {
   })
 
   it('may be a router with telnet, behind two hosts', async function () {
-    if (!HAS_FRR) this.skip()
+    if (!HAS_FRR) skipWithout(this, 'frr')
     const [first, second, router] = [await passwords(), await sshd(), await startRouter()]
     started.push(router)
     const host = through([

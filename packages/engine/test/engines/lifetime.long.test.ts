@@ -6,6 +6,7 @@ import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
+import { skipWithout } from '../../../../test/helpers/skip.ts'
 import { type AnyFunction, type Engine, Engines, module, python, type StartOptions } from '../../src/index.ts'
 import { machines, until } from '../hosts/machines.ts'
 import { all, numbers } from '../items.ts'
@@ -125,7 +126,7 @@ describeWith('python3', HAS_PYTHON, 'the life of engines', () => {
       })
 
       it('polls for results and for tasks with spin', async function () {
-        if (availableParallelism() === 1) this.skip()
+        if (availableParallelism() === 1) skipWithout(this, 'a second CPU core')
         const engine = (await start({ language, spin: 10_000 })).at(0) as Engine
         const immediates = () =>
           process.getActiveResourcesInfo().filter((name) => name === 'Immediate').length

@@ -1,6 +1,7 @@
 import { deepEqual, equal, rejects } from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
+import { skipWithout } from '../../../../test/helpers/skip.ts'
 import { type Engine, Engines, python, Table } from '../../src/index.ts'
 import { hasPackage } from '../started.ts'
 
@@ -151,7 +152,8 @@ describeWith('pandas', hasPackage('pandas'), 'tables and pandas', () => {
 
   // Debian 12 has neither polars nor, by default, pydantic
   it('come from polars, and models from pydantic, if these are installed', async function () {
-    if (spawnSync('python3', ['-c', 'import polars, pydantic']).status !== 0) this.skip()
+    if (spawnSync('python3', ['-c', 'import polars, pydantic']).status !== 0)
+      skipWithout(this, 'polars and pydantic')
     await engine.execute(
       'import datetime as dt, polars as pl, pydantic\nclass Model(pydantic.BaseModel):\n  day: dt.date',
     )

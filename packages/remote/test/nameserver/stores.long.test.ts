@@ -10,6 +10,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
+import { skipWithout } from '../../../../test/helpers/skip.ts'
 import {
   Context,
   EtcdStore,
@@ -258,7 +259,7 @@ describe('the store in a journal', () => {
   it('says when the disk is full, has lost nothing then, and goes on when there is room', async function () {
     const script = `mkdir ${folder()}/disk && mount -t tmpfs -o size=64k tmpfs ${folder()}/disk && exec "$@"`
     const isRoot = spawnSync('unshare', ['-m', 'sh', '-c', script, 'sh', 'true']).status === 0
-    if (!isRoot) this.skip()
+    if (!isRoot) skipWithout(this, 'root')
     spawnSync('rmdir', [`${folder()}/disk`])
     const child = spawnSync(
       'unshare',

@@ -3,11 +3,14 @@ import { execFileSync } from 'node:child_process'
 import { closeSync, openSync } from 'node:fs'
 import { open } from 'node:fs/promises'
 import { join } from 'node:path'
+import { itIf } from '../../../../test/helpers/skip.ts'
 import { freshFolder } from '../helpers/folder.ts'
 import { opened } from '../helpers/opened.ts'
 
-const withFifos =
-  process.platform === 'linux' && !process.versions.bun && !process.versions.deno ? it : it.skip
+const withFifos = itIf(
+  'Node.js on Linux',
+  process.platform === 'linux' && !process.versions.bun && !process.versions.deno,
+)
 
 /** Runs a function while all threads of Node's pool wait for a writer of a FIFO. */
 async function withBlockedPool(fifo: string, body: () => Promise<void>): Promise<void> {

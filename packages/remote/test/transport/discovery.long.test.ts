@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { Beacon, Certificate } from 'czmq'
 import { freePort } from '../../../../test/helpers/port.ts'
+import { skipWithout } from '../../../../test/helpers/skip.ts'
 import {
   ConfigurationError,
   type ContextOptions,
@@ -128,7 +129,7 @@ describe('nameservers in a network that is cut', () => {
   const programs: Program[] = []
   before(function () {
     network = Network.make()
-    if (!network) this.skip()
+    if (!network) skipWithout(this, 'network namespaces')
     for (const each of ['a', 'b'] as const) {
       const [file, ...args] = network.on(each)
       execFileSync(file, [...args, 'ip', 'link', 'set', 'lo', 'up'])

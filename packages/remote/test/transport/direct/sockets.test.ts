@@ -6,6 +6,7 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { Worker } from 'node:worker_threads'
 import { Dealer, Router, context as shared } from 'czmq'
 import fc from 'fast-check'
+import { describeIf } from '../../../../../test/helpers/skip.ts'
 import {
   asBuffers,
   bytesOf,
@@ -39,7 +40,7 @@ const MESSAGES = [
   Array<string>(9000).fill('many frames'),
   ['last'],
 ]
-const suite = hasDirectSockets ? describe : describe.skip
+const suite = describeIf('the addon', hasDirectSockets)
 
 /** Waits without letting the event loop run. */
 function busyUntil(condition: () => boolean): void {

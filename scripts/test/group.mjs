@@ -1,0 +1,158 @@
+// Runs test files in one mocha process, and kills it if a test blocks.
+
+import { spawn } from 'node:child_process'
+import { existsSync, mkdirSync, mkdtempSync, rmSync, statSync } from 'node:fs'
+import { join, relative, resolve } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { compile, ROOT } from './compile.mjs'
+import { configuration } from './files.mjs'
+import { addResults, EMPTY_RESULT, judge } from './judge.mjs'
+import { printLine } from './output.mjs'
+import { describeThreads, lowerPriority } from './processes.mjs'
+import { readReport } from './report.mjs'
+
+/** @typedef {import('./judge.mjs').Result} Result */
+/** @typedef {{ hooks: string, files: string[], loader: string[] }} Tests */
+
+/**
+ * @typedef {object} Settings
+ * @property {string[]} options for mocha
+ * @property {import('./output.mjs').Progress} [progress] without it, mocha writes directly to stdout
+ * @property {boolean} [verbose] whether mocha's output is printed when the process has exited
+ */
+
+/** Compiled tests are inside the repository, so that they find its packages. */
+const FOLDER = join(ROOT, 'build/tests')
+const LOADER = pathToFileURL(join(import.meta.dirname, 'loader.mjs')).href
+const HOOKS = join(ROOT, 'test/helpers/hooks.ts')
+const CHECK_INTERVAL_MS = 2000
+/** Mocha cannot time out a test that blocks. Its process is killed this long after the timeout. */
+const KILL_DELAY_MS = 5000
+/** The number of last lines that are shown of a process that crashed or hung. */
+const TAIL_LINE_COUNT = 60
+
+/**
+ * If the process dies in one file, the files after it run in a new process.
+ *
+ * @param {import('./files.mjs').Job} job
+ * @param {Settings} settings
+ * @returns {Promise<Result>}
+ */
+export async function runGroup(job, settings) {
+  const { result, remaining } = await runProcess(job, settings)
+  if (remaining.length === 0) return result
+  return addResults(result, await runGroup({ ...job, files: remaining }, settings))
+}
+
+/**
+ * @param {import('./files.mjs').Job} job
+ * @param {Settings} settings
+ * @returns {Promise<{ result: Result, remaining: string[] }>}
+ */
+async function runProcess({ files, nice }, settings) {
+  mkdirSync(FOLDER, { recursive: true })
+  const folder = mkdtempSync(join(FOLDER, 'run-'))
+  try {
+    const tests = await compileTests(files, folder)
+    const reportFile = join(folder, 'report.jsonl')
+    const command = commandLine(tests, settings.options)
+    const { ending, output } = await runToEnd(command, reportFile, { ...settings, nice })
+    const report = readReport(reportFile)
+    settings.progress?.update(reportFile, report)
+    const result = judge(ending, report)
+    if (settings.verbose) printLine(output)
+    else if (result.problems.length > 0 && output !== '')
+      printLine(output.split('\n').slice(-TAIL_LINE_COUNT).join('\n'))
+    const sourceOf = (/** @type {string} */ file) => files[tests.files.indexOf(file)] ?? relative(ROOT, file)
+    const times = Object.fromEntries(Object.entries(result.times).map(([file, ms]) => [sourceOf(file), ms]))
+    const current = report.ended ? -1 : tests.files.indexOf(report.file ?? '')
+    return { result: { ...result, times }, remaining: current === -1 ? [] : files.slice(current + 1) }
+  } catch (error) {
+    const reason = error instanceof Error ? error.message : String(error)
+    const problems = [`mocha: ${files.join(', ')} cannot be compiled: ${reason}`]
+    return { result: { ...EMPTY_RESULT, failed: 1, problems }, remaining: [] }
+  } finally {
+    rmSync(folder, { recursive: true, force: true })
+  }
+}
+
+/**
+ * Bundles the tests for plain Node: with tsx, a process needs four seconds of CPU time before its first test.
+ * Coverage is measured on the sources. Modules that tests load while they run are still TypeScript.
+ *
+ * @param {string[]} files
+ * @param {string} folder for the bundles
+ * @returns {Promise<Tests>}
+ */
+async function compileTests(files, folder) {
+  const paths = files.map((file) => resolve(file))
+  if (process.env.NODE_V8_COVERAGE) return { hooks: HOOKS, files: paths, loader: ['--import=tsx'] }
+  const entryPoints = [HOOKS, ...paths]
+  const { outputs } = await compile({ entryPoints, outbase: ROOT, outdir: folder, splitting: true })
+  const [hooks = '', ...compiled] = entryPoints.map((entry) => outputs.get(entry) ?? '')
+  return { hooks, files: compiled, loader: [`--import=${LOADER}`, '--enable-source-maps'] }
+}
+
+/**
+ * Passes the options of .mocharc.json as arguments. Mocha itself would add the configured files to the given
+ * ones, and would run the tests in a grandchild.
+ *
+ * @param {Tests} tests
+ * @param {string[]} options
+ * @returns {string[]}
+ */
+function commandLine({ hooks, files, loader }, options) {
+  const hasTimeout = options.some((option) => /^(--timeouts?|-t)(=|$)/.test(option))
+  return [
+    ...loader,
+    '--expose-gc',
+    'node_modules/mocha/bin/mocha.js',
+    '--no-config',
+    '--fail-zero',
+    ...(hasTimeout ? [] : [`--timeout=${configuration().timeout}`]),
+    `--require=${hooks}`,
+    ...['--reporter', 'scripts/test/reporter.cjs'],
+    ...options,
+    ...files,
+  ]
+}
+
+/**
+ * @param {string[]} command
+ * @param {string} reportFile
+ * @param {Settings & { nice: number | undefined }} settings
+ * @returns {Promise<{ ending: import('./judge.mjs').Ending, output: string }>}
+ */
+function runToEnd(command, reportFile, { progress, nice }) {
+  return new Promise((resolve, reject) => {
+    const env = { ...process.env, CZMQ_TEST_REPORT: reportFile }
+    const target = progress ? 'pipe' : 'inherit'
+    const child = spawn(process.execPath, command, { stdio: ['inherit', target, target], env })
+    lowerPriority(child, nice)
+    const startedAt = Date.now()
+    /** @type {Buffer[]} */
+    const chunks = []
+    for (const stream of [child.stdout, child.stderr]) stream?.on('data', (chunk) => chunks.push(chunk))
+    /** @type {{ killedAfter?: number }} */
+    const hang = {}
+    const timer = setInterval(() => {
+      const changedAt = existsSync(reportFile) ? statSync(reportFile).mtimeMs : startedAt
+      const report = readReport(reportFile)
+      progress?.update(reportFile, report)
+      const timeout = (report.running === null ? undefined : report.timeout) ?? configuration().timeout
+      if (timeout === 0 || Date.now() - changedAt < timeout + KILL_DELAY_MS) return
+      hang.killedAfter = timeout
+      chunks.push(Buffer.from(describeThreads(child)))
+      child.kill('SIGKILL')
+    }, CHECK_INTERVAL_MS)
+    child.on('error', reject)
+    child.on('exit', () => {
+      clearInterval(timer)
+      // Processes that the tests left behind may keep the pipes open
+      setTimeout(() => [child.stdout, child.stderr].map((pipe) => pipe?.destroy()), KILL_DELAY_MS).unref()
+    })
+    child.on('close', (status, signal) => {
+      resolve({ ending: { status, signal, ...hang }, output: Buffer.concat(chunks).toString() })
+    })
+  })
+}

@@ -1,0 +1,79 @@
+// What a run prints: its progress, and at the end skipped tests, failures and counts.
+
+/** @typedef {import('./judge.mjs').Result} Result */
+
+/** Milliseconds between two lines of progress. A terminal gets one line, which is overwritten. */
+const PROGRESS_INTERVAL_MS = process.stdout.isTTY ? 0 : 15_000
+const SLOWEST_FILE_COUNT = 10
+const CLEAR_LINE = process.stdout.isTTY ? '\r\x1b[K' : ''
+
+/** Prints the sum of the reports of several processes. */
+export class Progress {
+  /** @type {Map<string, import('./report.mjs').Report>} */
+  #reports = new Map()
+  #start = performance.now()
+  #printedAt = this.#start
+  #fileCount
+
+  /** @param {number} fileCount */
+  constructor(fileCount) {
+    this.#fileCount = fileCount
+  }
+
+  /**
+   * @param {string} key identifies the process
+   * @param {import('./report.mjs').Report} report
+   */
+  update(key, report) {
+    for (const failure of report.failures.slice(this.#reports.get(key)?.failures.length))
+      printLine(`✖ ${failure.split('\n')[0]}`)
+    this.#reports.set(key, report)
+    if (performance.now() - this.#printedAt >= PROGRESS_INTERVAL_MS) this.#print()
+  }
+
+  #print() {
+    this.#printedAt = performance.now()
+    const reports = [...this.#reports.values()]
+    const files = reports.flatMap(({ times }) => Object.keys(times)).length
+    const tests = reports.reduce((sum, { passed, failures }) => sum + passed + failures.length, 0)
+    const seconds = Math.round((this.#printedAt - this.#start) / 1000)
+    const line = `${seconds} s: ${files} of ${this.#fileCount} files, ${tests} tests`
+    process.stdout.write(`${CLEAR_LINE}${line}${process.stdout.isTTY ? '' : '\n'}`)
+  }
+}
+
+/**
+ * Prints a line in place of the line of progress.
+ *
+ * @param {string} text
+ */
+export function printLine(text) {
+  console.log(`${CLEAR_LINE}${text}`)
+}
+
+/** @param {Result} result */
+export function showSlowest({ times }) {
+  const files = Object.entries(times).sort(([, one], [, other]) => other - one)
+  const lines = files.slice(0, SLOWEST_FILE_COUNT).map(([file, ms]) => `${(ms / 1000).toFixed(1)} s  ${file}`)
+  printLine(['slowest files:', ...lines].join('\n  '))
+}
+
+/** @param {Result} result */
+export function showSkips({ skips }) {
+  const needs = new Set(skips.map(({ need }) => need))
+  for (const need of [...needs].sort()) {
+    const titles = new Set(skips.filter((skip) => skip.need === need).map(({ title }) => title))
+    printLine([need === null ? 'skipped:' : `skipped without ${need}:`, ...titles].join('\n  '))
+  }
+}
+
+/** @param {Pick<Result, 'failures' | 'problems'>} result */
+export function showFailures({ failures, problems }) {
+  for (const failure of failures) printLine(`\nfailed: ${failure}\n`)
+  for (const problem of problems) console.error(problem)
+}
+
+/** @param {{ passed: number, failed: number, skipped: number }} counts */
+export function summaryLine({ passed, failed, skipped }) {
+  return `${passed} passed, ${failed} failed${skipped > 0 ? `, ${skipped} skipped` : ''}`
+}

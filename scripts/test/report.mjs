@@ -1,0 +1,45 @@
+// Reads the file that reporter.cjs writes.
+
+import { existsSync, readFileSync } from 'node:fs'
+
+/** @typedef {{ need: string | null, title: string }} Skip a skipped test, or the suite that was skipped with it */
+
+/**
+ * @typedef {object} Report
+ * @property {number} passed
+ * @property {string[]} failures the title and error of each failed test
+ * @property {Skip[]} skips an entry for each skipped test
+ * @property {Record<string, number>} times milliseconds by file, including hooks
+ * @property {string | null} running the full title of the current test or hook
+ * @property {number} [timeout] its timeout in milliseconds; 0 means none
+ * @property {string} [file] the current file
+ * @property {boolean} ended whether the last test has finished
+ * @property {string} [leftover] what kept the process alive after that
+ */
+
+/** @typedef {Partial<Report> & { failure?: string, skip?: Skip, elapsed?: number }} Change a line of the file */
+
+/**
+ * @param {string} path
+ * @returns {Report}
+ */
+export function readReport(path) {
+  /** @type {Report} */
+  const report = { passed: 0, failures: [], skips: [], times: {}, running: null, ended: false }
+  // A last line without a newline is incomplete
+  const lines = existsSync(path) ? readFileSync(path, 'utf8').split('\n').slice(0, -1) : []
+  for (const line of lines) applyChange(report, JSON.parse(line))
+  return report
+}
+
+/**
+ * @param {Report} report
+ * @param {Change} change
+ */
+function applyChange(report, { failure, skip, elapsed, ...fields }) {
+  Object.assign(report, fields)
+  if (failure !== undefined) report.failures.push(failure)
+  if (skip !== undefined) report.skips.push(skip)
+  const { file = '', times } = report
+  if (elapsed !== undefined) times[file] = (times[file] ?? 0) + elapsed
+}

@@ -178,6 +178,11 @@ export function markAsHandleWrapper(object: object): void {
   handleWrappers.add(object)
 }
 
+/** Whether an object is a handle, or has one as its property `handle`. */
+export function holdsCObject(value: object): boolean {
+  return stateOf(value) !== undefined || handleWrappers.has(value)
+}
+
 /** Returns advice for an error message if the value is an asynchronous socket or a similar wrapper. */
 function wrapperHint(value: unknown): string {
   const hasHandle = typeof value === 'object' && value !== null && handleWrappers.has(value)

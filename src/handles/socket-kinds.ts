@@ -20,7 +20,7 @@ export type Zmonitor = Handle<'zmonitor'>
 /** A node of a gossip network. It is itself a socket, from which you receive its updates. */
 export type Zgossip = Handle<'zgossip'>
 
-/** An actor written in C. It is itself a socket, through which you communicate with it. */
+/** An actor that runs a function of the program, or one written in C. It is itself a socket, through which you communicate with it. */
 export type Zactor = Handle<'zactor'>
 
 /** Any handle that can send and receive. */

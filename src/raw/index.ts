@@ -4,9 +4,28 @@ import { bindLibc, isLibc, type LibcFunctions } from './binding/libc.ts'
 import { bindComposed, type ComposedFunctions, isComposed } from './compat/index.ts'
 import type { NativeFunctions } from './generated/index.ts'
 import { type DataSymbols, dataProperty, dataSymbols } from './library/data-symbols.ts'
+import type { Pointer } from './types.ts'
 
 /** Every function of libczmq and libzmq, and those of CZMQ 2 and 3 that libczmq 4 dropped. */
-export interface CFunctions extends NativeFunctions, ComposedFunctions, LibcFunctions, DataSymbols {}
+export interface CFunctions extends NativeFunctions, ComposedFunctions, LibcFunctions, DataSymbols {
+  /**
+   * C: `zactor_t *zactor_new(zactor_fn task, void *args)`; fresh; blocks until the task has signalled. A JavaScript task is a
+   * function or a URL, as for `zactor.new`, and gets a pointer to its pipe.
+   */
+  zactor_new<Args = null>(
+    task: ((pipe: Pointer<'zsock_t'>, args: Args) => unknown) | URL,
+    args: Args,
+  ): Pointer<'zactor_t'>
+  /** Starts an actor written in C, for example `C.zactor_new(C.zproxy, null)`. */
+  zactor_new(...args: Parameters<NativeFunctions['zactor_new']>): Pointer<'zactor_t'>
+  /**
+   * C: `void zactor_set_destructor(zactor_t *self, zactor_destructor_fn destructor)`; draft. The destructor can be JavaScript
+   * if the task is.
+   */
+  zactor_set_destructor(self: Pointer<'zactor_t'>, destructor: (self: Pointer<'zactor_t'>) => unknown): void
+  /** Sets a destructor written in C. */
+  zactor_set_destructor(...args: Parameters<NativeFunctions['zactor_set_destructor']>): void
+}
 
 /**
  * The unchecked functions, for the modules of this package, which check their own arguments. Programs get the

@@ -6,12 +6,10 @@ import { type AnySocket, type Zsock, zsockKind } from '../handles/socket-kinds.t
 import { SNDHWM } from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
 import { sendBytes } from '../raw/io/messages.ts'
+import { signalFrame, signalStatusOf } from '../raw/io/signal-frame.ts'
 import type { Pointer } from '../raw/types.ts'
 import { receiveFrames } from './frames.ts'
 import { zsockPointer } from './pointer.ts'
-
-/** A signal is one frame of 8 bytes in the byte order of the machine; the status is the lowest byte. */
-const MAGIC = 0x7766554433221100n
 
 /**
  * Sends a signal, for which the peer waits with {@link wait}. Blocks while the high-water mark is reached.
@@ -23,9 +21,8 @@ const MAGIC = 0x7766554433221100n
  */
 export function signal(dest: AnySocket, status: number): void {
   const socket = socketOf(dest, 'dest')
-  const frame = BigInt64Array.of(MAGIC + BigInt(integer('status', status, 0, 255)))
-  if (sendBytes(socket, new Uint8Array(frame.buffer), 8, 0) === -1)
-    throw transferFailure('zsock_signal', socket)
+  const frame = signalFrame(integer('status', status, 0, 255))
+  if (sendBytes(socket, frame, frame.length, 0) === -1) throw transferFailure('zsock_signal', socket)
 }
 
 /**
@@ -40,16 +37,9 @@ export function wait(source: AnySocket): number {
   for (;;) {
     const frames = receiveFrames(socket)
     if (frames === null) throw transferFailure('zsock_wait', socket)
-    const status = statusOf(frames)
+    const status = signalStatusOf(frames)
     if (status !== null) return status
   }
-}
-
-function statusOf(frames: Buffer[]): number | null {
-  const [frame] = frames
-  if (frames.length !== 1 || frame?.length !== 8) return null
-  const [value = 0n] = new BigInt64Array(new Uint8Array(frame).buffer)
-  return (value & ~0xffn) === MAGIC ? Number(value & 0xffn) : null
 }
 
 /**

@@ -6,7 +6,7 @@ import { compiledPath } from '../helpers/compiled.ts'
 
 const page = readFileSync(join(import.meta.dirname, '../../docs/guide/threads.md'), 'utf8')
 const programs = [...page.matchAll(/```js\n(.*?)```/gs)].map(([, text = '']) => text)
-const SAYINGS = ['done by a worker\n', 'done by a worker\n', 'ERR_INVALID_ARG_TYPE\n']
+const SAYINGS = ['echo: hello\n', 'done by a worker\n', 'done by a worker\n', 'ERR_INVALID_ARG_TYPE\n']
 
 describe('the page about threads', () => {
   SAYINGS.forEach((saying, index) => {

@@ -44,6 +44,7 @@ const sources: BuildOptions = {
 /** Programs of worker threads that the package starts: beside the bundle, as in the package. */
 const OWN_PROGRAMS = {
   'src/zap-agent': 'src/zap-agent/main.ts',
+  'src/actor-program': 'src/actor-program/main.ts',
   'src/agent-program': 'src/raw/agent/agent-program.ts',
 }
 

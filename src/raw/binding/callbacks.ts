@@ -31,6 +31,11 @@ export function rememberAddress(name: string, callable: Callable): void {
   addresses.set(callable, () => library().address(name) as Pointer)
 }
 
+/** Whether a function is one of the library's, which has an address. */
+export function isNativeFunction(callable: Callable): boolean {
+  return addresses.has(callable)
+}
+
 /** Records that `callable` has the same C address as `other`. */
 export function aliasAddress(callable: Callable, other: Callable): void {
   const address = addresses.get(other)

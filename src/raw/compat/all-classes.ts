@@ -11,6 +11,7 @@ import { zproxy } from './zproxy.ts'
 import { zsocket } from './zsocket.ts'
 import { zsocketOptions } from './zsocket-options.ts'
 import { zsockopt } from './zsockopt.ts'
+import { zthread } from './zthread.ts'
 
 const compositions: Record<string, CompatFunction> = {
   ...zctx,
@@ -22,6 +23,7 @@ const compositions: Record<string, CompatFunction> = {
   ...zcertstore,
   ...zproxy,
   ...zmonitor,
+  ...zthread,
   ...vaLists,
 }
 

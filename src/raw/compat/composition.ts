@@ -6,6 +6,8 @@ export interface CompatFunction {
   prototype: string
   /** Always use `compose`, even if the library exports the function: for example, if koffi cannot call it. */
   alwaysCompose?: true
+  /** `compose` checks its arguments itself, because the prototype cannot describe them. */
+  checksArguments?: true
   variadic?: VariadicKind
   /** The implementation to use if the library does not export the function. */
   compose: Callable

@@ -12,6 +12,7 @@ import type { ZproxyCompatFunctions } from './zproxy.ts'
 import { type ZsocketFunctions, zsocket } from './zsocket.ts'
 import type { ZsocketOptionFunctions } from './zsocket-option-functions.ts'
 import type { ZsockoptFunctions } from './zsockopt.ts'
+import type { ZthreadFunctions } from './zthread.ts'
 
 /**
  * Functions of CZMQ 2 and 3 that libczmq 4 does not export, built from the functions that it does export. If
@@ -31,6 +32,7 @@ export interface ComposedFunctions
     ZcertstoreCompatFunctions,
     ZproxyCompatFunctions,
     ZmonitorCompatFunctions,
+    ZthreadFunctions,
     VaListFunctions {}
 
 /** Functions of libzmq, `zsock` and `zsys` are not composed, except those with a `va_list`. */

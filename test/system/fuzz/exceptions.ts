@@ -2,6 +2,9 @@
 
 /** Not called at all. */
 export const LEFT_OUT: Readonly<Record<string, string>> = {
+  'zactor.new': 'starts a thread that runs any function it is given',
+  'zthread.new': 'starts a thread that runs any function it is given',
+  'zthread.fork': 'starts a thread that runs any function it is given',
   'new CzmqError':
     'an Error of JavaScript: what cannot be text is the engine’s TypeError, as for every Error',
   'Certificate#Symbol(nodejs.util.inspect.custom)': 'node:util calls it, with a function that it has itself',

@@ -83,7 +83,9 @@ describe('what is tried', () => {
   })
 
   it('has an object of each namespace and class', () => {
-    const missing = [...namespaces().keys()].filter((name) => !(name in handles) && name !== 'zactor')
+    const missing = [...namespaces().keys()].filter(
+      (name) => !(name in handles) && !['zactor', 'zthread'].includes(name),
+    )
     assert.deepEqual(missing, [])
     const unknown = [...classes()].filter(([name, each]) => !(name in objects) && !isSocketClass(each))
     assert.deepEqual(

@@ -107,12 +107,14 @@ function note(index: number, text: string): void {
 
 /** Those of the headers and ours, as far as the library has them. */
 async function names(): Promise<string[]> {
-  const [{ classes }, { composedNames }] = await Promise.all([
+  const [{ classes }, { composedNames, compositionOf }] = await Promise.all([
     import('../../../src/raw/generated/index.ts'),
     import('../../../src/raw/compat/index.ts'),
   ])
   const all = [...Object.values(classes).flatMap((each) => Object.keys(each.prototypes)), ...composedNames()]
-  return [...new Set(all)].filter((name) => name in C && name.includes(task.only ?? '')).sort()
+  // The argument of a task can be any value
+  const checked = [...new Set(all)].filter((name) => !compositionOf(name)?.checksArguments)
+  return checked.filter((name) => name in C && name.includes(task.only ?? '')).sort()
 }
 
 const all = await names()

@@ -1,0 +1,101 @@
+// The program of a thread that runs a task; raw/threads/actor-thread.ts starts it. It imports the package as every
+// program does, so that it has the same handles as the task's module.
+
+import { inspect } from 'node:util'
+import { workerData } from 'node:worker_threads'
+import {
+  C,
+  CzmqError,
+  type Pointer,
+  type Zsock,
+  type Zsocket,
+  zctx,
+  zmq,
+  zsock,
+  zsocket,
+  zsys,
+} from '../index.ts'
+import {
+  type ActorData,
+  type ContextSettings,
+  FAILURE_STATUS,
+  FLAG,
+  hasFlag,
+  printFailure,
+  setFlag,
+} from '../raw/threads/actor-link.ts'
+import { writeOutputDirectly } from './output.ts'
+import { adviceFor, loadTask } from './task.ts'
+
+const { task, args, starter, api, endpoint, context, flags, unthrownFailures, port } = workerData as ActorData
+let pipe: Zsock | Zsocket | undefined
+
+writeOutputDirectly()
+process.on('uncaughtException', fail)
+// This listener runs before the package closes the sockets
+process.prependListener('exit', signalEnd)
+run().then(() => process.exit(0), fail)
+
+async function run(): Promise<void> {
+  try {
+    if (endpoint) pipe = context ? connectForkPipe(endpoint, context) : connectActorPipe(endpoint)
+  } finally {
+    // With its first handle, the package has added the listener that closes the sockets. This one runs after it
+    process.on('exit', () => setFlag(flags, FLAG.ended))
+  }
+  const call = await loadTask(task)
+  const [ownContext, ownPipe] = [pipe?.owner, pipe].map((each) => (api === 'pointers' ? each?.pointer : each))
+  const parameters = {
+    zactor_new: [ownPipe, args],
+    zthread_fork: [args, ownContext, ownPipe],
+    zthread_new: [args],
+  }
+  setFlag(flags, FLAG.loaded)
+  await call(...parameters[starter])
+}
+
+function connectActorPipe(address: string): Zsock {
+  const socket = zsock.new(zmq.PAIR)
+  zsock.setSndhwm(socket, zsys.pipehwm())
+  zsock.setRcvhwm(socket, zsys.pipehwm())
+  zsock.connect(socket, address)
+  return socket
+}
+
+/** Creates the shadow context, and connects a socket of it. */
+function connectForkPipe(address: string, settings: ContextSettings): Zsocket {
+  const shadow = zctx.shadowZmqCtx(settings.underlying as Pointer)
+  zctx.setLinger(shadow, settings.linger)
+  zctx.setPipehwm(shadow, settings.pipehwm)
+  zctx.setSndhwm(shadow, settings.sndhwm)
+  zctx.setRcvhwm(shadow, settings.rcvhwm)
+  const socket = zsocket.new(shadow, zmq.PAIR)
+  zsocket.setSndhwm(socket, settings.pipehwm)
+  zsocket.setRcvhwm(socket, settings.pipehwm)
+  zsocket.connect(socket, address)
+  return socket
+}
+
+/** `ETERM` is not a failure: it is how a context tells its threads to end. */
+function fail(error: unknown): never {
+  if (error instanceof CzmqError && error.code === 'ETERM') process.exit(0)
+  report(inspect(error) + adviceFor(task, error))
+  process.exit(1)
+}
+
+/** Passes a failure to the caller. After the start, it is also printed at once, because the caller may block. */
+function report(description: string): void {
+  if (hasFlag(flags, FLAG.failed)) return
+  port.postMessage(description)
+  Atomics.add(unthrownFailures, 0, 1)
+  setFlag(flags, FLAG.failed)
+  if (!setFlag(flags, FLAG.settled)) printFailure(description)
+}
+
+/** Sends CZMQ's last signal of an actor. A forked thread sends it only after a failure, to wake its caller. */
+function signalEnd(code: number): void {
+  if (code !== 0) report(`it exited with code ${code}`)
+  if (!pipe || pipe.destroyed || (starter !== 'zactor_new' && code === 0)) return
+  C.zsock_set_sndtimeo(pipe.pointer, 0)
+  C.zsock_signal(pipe.pointer, code === 0 ? 0 : FAILURE_STATUS)
+}

@@ -1,0 +1,55 @@
+// Turns the source or the URL of a task into a function.
+
+import * as czmq from '../index.ts'
+import type { ActorData } from '../raw/threads/actor-link.ts'
+
+type Task = (...args: unknown[]) => unknown
+
+/** The exports that a function sees only as properties of `czmq`, because they have the name of a global. */
+const GLOBAL_NAMES = ['Proxy', 'Request']
+
+/** Compiles or imports a task. */
+export async function loadTask(task: ActorData['task']): Promise<Task> {
+  return 'url' in task ? importTask(new URL(task.url)) : compileTask(task.source)
+}
+
+async function importTask(url: URL): Promise<Task> {
+  const name = decodeURIComponent(url.hash.slice(1)) || 'default'
+  url.hash = ''
+  const found: unknown = (await import(url.href))[name]
+  if (typeof found !== 'function') throw new TypeError(`${url} exports no function '${name}'`)
+  return found as Task
+}
+
+function compileTask(source: string): Task {
+  const exported = Object.entries(czmq).filter(([name]) => name !== 'default' && !GLOBAL_NAMES.includes(name))
+  // TypeScript, esbuild and Babel give the import these names in CommonJS modules, and tsx adds calls to `__name`
+  const generated = { czmq_1: czmq, import_czmq: czmq, _czmq: czmq, __name: (value: unknown) => value }
+  const scope = { ...Object.fromEntries(exported), ...generated, czmq }
+  const evaluate = (expression: string): Task =>
+    new Function(...Object.keys(scope), `'use strict'; return ${expression}`)(...Object.values(scope))
+  try {
+    return evaluate(`(${source}\n)`)
+  } catch (error) {
+    try {
+      // The source of a method is not an expression
+      return evaluate(`Object.values({ ${source}\n})[0]`)
+    } catch {
+      throw error
+    }
+  }
+}
+
+/** Returns a line of advice if an error may be due to passing a function as source; otherwise an empty string. */
+export function adviceFor(task: ActorData['task'], error: unknown): string {
+  if ('url' in task) return ''
+  if (
+    error instanceof ReferenceError ||
+    (error instanceof SyntaxError && task.source.includes('import.meta'))
+  )
+    return "\nAn actor's function sees only globals and the exports of czmq. Pass values as args, or pass the URL of a module."
+  const name = GLOBAL_NAMES.find((each) => task.source.includes(`new ${each}(`))
+  return name
+    ? `\nIn an actor's function, ${name} is the global. For the class of czmq, write czmq.${name}.`
+    : ''
+}

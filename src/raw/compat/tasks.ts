@@ -1,0 +1,112 @@
+// `zactor` and `zthread` with a function of the program, for `C` and for the namespaces.
+
+import { randomUUID } from 'node:crypto'
+import { CzmqError, errnoName } from '../../common/errors.ts'
+import { allocate, free } from '../binding/memory.ts'
+import { native } from '../binding/native.ts'
+import { PAIR, RCVHWM, SNDHWM } from '../generated/constants.ts'
+import { writeInteger } from '../io/socket-option-access.ts'
+import { lastErrno } from '../library/errno.ts'
+import { koffi } from '../library/koffi.ts'
+import { library } from '../library/library.ts'
+import type { TaskCall } from '../threads/actor-link.ts'
+import { ActorThread } from '../threads/actor-thread.ts'
+import { closeZsock, openZsock } from '../threads/worker-cleanup.ts'
+import { cast, type Pointer } from '../types.ts'
+import { contextOf } from './zctx.ts'
+
+/** A function or a URL, its argument, and whether it gets handles or pointers. */
+export interface TaskStart extends Pick<TaskCall, 'args' | 'api'> {
+  task: unknown
+}
+
+/** An actor that runs a function of the program. */
+export interface TaskActor {
+  readonly thread: ActorThread
+  readonly pipe: Pointer<'zsock_t'>
+  /** Set by `zactor_set_destructor`. It is called instead of sending "$TERM". */
+  destructor?: (self: Pointer<'zactor_t'>) => unknown
+}
+
+/** The tag by which CZMQ recognises a `zactor_t`. It differs between versions. */
+const ZACTOR_TAGS = [0xcafe0005n, 0x0005cafen]
+/** A `zactor_t` has three words: the tag, the pipe and the destructor. */
+const ZACTOR_WORDS = 3
+
+const actors = new Map<Pointer, TaskActor>()
+
+/** Starts an actor, and blocks until it has sent its first signal. Fresh. */
+export function startActor({ task, ...call }: TaskStart): Pointer<'zactor_t'> {
+  const pipe = openZsock(PAIR)
+  const self = cast<'zactor_t'>(allocate(8 * ZACTOR_WORDS))
+  try {
+    initialiseZactor(self, pipe)
+    const socket = native.zsock_resolve(pipe) as Pointer
+    const endpoint = bindPipe(socket, Number(native.zsys_pipehwm()))
+    const thread = new ActorThread(task, { ...call, starter: 'zactor_new', endpoint }, socket)
+    actors.set(self, { thread, pipe })
+    return self
+  } catch (error) {
+    closeZsock(pipe)
+    free(self)
+    throw error
+  }
+}
+
+/** Writes a `zactor_t`, so that every function of CZMQ that takes a socket accepts the actor. */
+function initialiseZactor(self: Pointer, pipe: Pointer): void {
+  // CZMQ requires a destructor, and this function has no effect
+  const destructor = library().address('zactor_is')
+  for (const tag of ZACTOR_TAGS) {
+    koffi.encode(self, 'uintptr_t', [tag, pipe, destructor], ZACTOR_WORDS)
+    if (native.zactor_is(self)) return
+  }
+  throw new CzmqError('ERR_CZMQ_ACTOR', `The zactor_t of ${library().path} has an unknown layout`)
+}
+
+/** Returns the actor at an address; undefined for an actor written in C. */
+export function taskActorAt(self: Pointer): TaskActor | undefined {
+  return actors.get(self)
+}
+
+/** Stops and frees an actor of either kind. Takes it. */
+export function destroyActor(self: Pointer<'zactor_t'>, reason: 'asked' | 'collected' | 'exit'): void {
+  const actor = actors.get(self)
+  if (!actor) {
+    native.zactor_destroy([self])
+    return
+  }
+  const socket = native.zsock_resolve(actor.pipe) as Pointer
+  try {
+    actor.destructor?.(self)
+    if (actor.destructor) actor.thread.join(socket)
+    else actor.thread.stop(socket, reason)
+  } finally {
+    actors.delete(self)
+    closeZsock(actor.pipe)
+    free(self)
+  }
+}
+
+/** Starts a thread with a shadow of a context. `pipe`, a new PAIR socket of that context, becomes the caller's end of its pipe. */
+export function forkThread(self: Pointer, pipe: Pointer, { task, ...call }: TaskStart): void {
+  const { underlying, linger, pipehwm, sndhwm, rcvhwm } = contextOf(self)
+  // The sockets of a context without a linger keep libzmq's default
+  const context = { underlying: underlying as bigint, linger: linger ?? -1, pipehwm, sndhwm, rcvhwm }
+  new ActorThread(task, { ...call, starter: 'zthread_fork', endpoint: bindPipe(pipe, pipehwm), context })
+}
+
+/** Starts a thread without a pipe. */
+export function startThread({ task, ...call }: TaskStart): void {
+  new ActorThread(task, { ...call, starter: 'zthread_new' })
+}
+
+/** Binds the caller's end of a pipe, and returns its endpoint. */
+function bindPipe(socket: Pointer, highWaterMark: number): string {
+  const endpoint = `inproc://czmq.actor.${randomUUID()}`
+  for (const option of [SNDHWM, RCVHWM]) writeInteger(socket, option, highWaterMark)
+  if (native.zmq_bind(socket, endpoint) === 0) return endpoint
+  const errno = lastErrno()
+  const code = errnoName(errno)
+  throw new CzmqError(code, `${code}: the pipe of a thread cannot be bound`, { errno, syscall: 'zmq_bind' })
+}

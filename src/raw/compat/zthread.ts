@@ -1,0 +1,100 @@
+import { invalidType, invalidValue } from '../../common/errors.ts'
+import { declarationOf } from '../binding/bind.ts'
+import { isNativeFunction } from '../binding/callbacks.ts'
+import type { Callable, Declaration } from '../binding/declaration.ts'
+import { native } from '../binding/native.ts'
+import { withArgumentChecks } from '../binding/parameters.ts'
+import { PAIR } from '../generated/constants.ts'
+import type { Pointer, Ref } from '../types.ts'
+import type { CompatFunction } from './composition.ts'
+import { destroyActor, forkThread, startActor, startThread, type TaskStart, taskActorAt } from './tasks.ts'
+import { zsocket } from './zsocket.ts'
+
+/** The threads of CZMQ 2 and 3. A task is a function or a URL, as for `zactor.new`, and gets pointers. */
+export interface ZthreadFunctions {
+  /** C: `int zthread_new(zthread_detached_fn *thread_fn, void *args)`; blocks until the task is loaded. */
+  zthread_new<Args = null>(thread_fn: ((args: Args) => unknown) | URL, args: Args): number
+  /**
+   * C: `void *zthread_fork(zctx_t *ctx, zthread_attached_fn *thread_fn, void *args)`; blocks until the task is loaded.
+   * Returns the caller's end of the pipe, which belongs to `ctx`.
+   */
+  zthread_fork<Args = null>(
+    ctx: Pointer<'zctx_t'>,
+    thread_fn: ((args: Args, ctx: Pointer<'zctx_t'>, pipe: Pointer<'void'>) => unknown) | URL,
+    args: Args,
+  ): Pointer<'void'> | null
+}
+
+function isTask(value: unknown): boolean {
+  return value instanceof URL || (typeof value === 'function' && !isNativeFunction(value as Callable))
+}
+
+function taskStart(task: unknown, [args = null, ...surplus]: unknown[]): TaskStart {
+  if (!isTask(task)) throw invalidType('task', 'a JavaScript function or a URL', task)
+  if (surplus.length > 0)
+    throw invalidValue('args', 'must be the last argument; pass several values as an array')
+  return { task, args, api: 'pointers' }
+}
+
+/** Calls the library's own function, with the checks of `C`. */
+function callNative(name: 'zactor_new' | 'zactor_set_destructor', args: unknown[]): unknown {
+  return withArgumentChecks(declarationOf(name) as Declaration, native[name])(...args)
+}
+
+function newActor(task: unknown, ...rest: unknown[]): unknown {
+  return isTask(task) ? startActor(taskStart(task, rest)) : callNative('zactor_new', [task, ...rest])
+}
+
+function setDestructor(self: Pointer, destructor: unknown, ...rest: unknown[]): void {
+  const actor = taskActorAt(self)
+  if (!actor) callNative('zactor_set_destructor', [self, destructor, ...rest])
+  else if (typeof destructor === 'function') actor.destructor = destructor as Callable
+  else throw invalidType('destructor', 'a function', destructor)
+}
+
+function destroy(ref: Ref<Pointer<'zactor_t'>>): void {
+  const [self] = ref
+  if (!self) return
+  const actor = taskActorAt(self)
+  ref[0] = null
+  destroyActor(self, 'asked')
+  actor?.thread.throwIfFailed()
+}
+
+function newThread(task: unknown, ...rest: unknown[]): number {
+  startThread(taskStart(task, rest))
+  return 0
+}
+
+function fork(ctx: unknown, task: unknown, ...rest: unknown[]): Pointer | null {
+  if (typeof ctx !== 'bigint') throw invalidType('ctx', 'a pointer of C, which is a bigint', ctx)
+  const start = taskStart(task, rest)
+  const pipe = zsocket.zsocket_new.compose(ctx, PAIR) as Pointer | null
+  try {
+    if (pipe) forkThread(ctx as Pointer, pipe, start)
+    return pipe
+  } catch (error) {
+    zsocket.zsocket_destroy.compose(ctx, pipe)
+    throw error
+  }
+}
+
+function takingTask(prototype: string, compose: Callable): CompatFunction {
+  return { prototype, compose, alwaysCompose: true, checksArguments: true }
+}
+
+/** `zthread`, and the functions of `zactor` that differ for a function of the program. */
+export const zthread: Record<string, CompatFunction> = {
+  zthread_new: takingTask('int zthread_new(void * thread_fn, void * null_args)', newThread),
+  zthread_fork: takingTask('void * zthread_fork(void * ctx, void * thread_fn, void * null_args)', fork),
+  zactor_new: takingTask('void * zactor_new(void * task, void * null_memory_args)', newActor),
+  zactor_set_destructor: takingTask(
+    'void zactor_set_destructor(void * self, void * destructor)',
+    setDestructor,
+  ),
+  zactor_destroy: {
+    prototype: 'void zactor_destroy(_Inout_ void ** self_p)',
+    alwaysCompose: true,
+    compose: destroy,
+  },
+}

@@ -1,0 +1,219 @@
+// A function of the program that runs in a worker thread, as the thread that started it sees it. The other side is
+// src/actor-program.
+
+import { constants as system } from 'node:os'
+import { inspect } from 'node:util'
+import { MessageChannel, type MessagePort, receiveMessageOnPort, workerData } from 'node:worker_threads'
+import { CzmqError, invalidType, invalidValue } from '../../common/errors.ts'
+import { monotonicTime } from '../../common/timers.ts'
+import { POLLIN } from '../generated/constants.ts'
+import { TIME_SLICE_MS } from '../io/interruptible.ts'
+import { poll } from '../io/poll.ts'
+import { signalStatusOf } from '../io/signal-frame.ts'
+import { isCtrlCPending, isSignalled } from '../io/signals.ts'
+import { hasRoomForWorker } from '../system/headroom.ts'
+import type { Pointer } from '../types.ts'
+import {
+  type ActorData,
+  FAILURE_STATUS,
+  FLAG,
+  hasFlag,
+  printFailure,
+  setFlag,
+  type TaskCall,
+  writeFully,
+} from './actor-link.ts'
+import { receiveMultipart, sendMultipart } from './agent-link.ts'
+import { ProgramThread } from './launch.ts'
+
+/** The time after which a wait prints a warning and can be interrupted. Process exit waits this long for all actors together. */
+const WARNING_DELAY_MS = 3000
+/** The same for the start of a thread, which is slow on a busy machine. */
+const LOADING_WARNING_DELAY_MS = 15_000
+/** The interval at which a wait reads the flags, before the warning. */
+const FLAG_INTERVAL_MS = 2
+
+/** The data of this thread, if it is an actor itself. */
+const ownData = (workerData as Partial<ActorData> | null)?.isCzmqActor ? (workerData as ActorData) : null
+const unthrownFailures = ownData?.unthrownFailures ?? new Int32Array(new SharedArrayBuffer(4))
+let isWatchingExit = false
+let exitDeadline: number | undefined
+
+interface Wait {
+  /** Completes the warning "waiting for an actor that …". */
+  problem: string
+  isDone: () => boolean
+  /** A message on this socket makes the wait call `isDone` at once. */
+  pipe?: Pointer
+  warningDelay?: number
+  deadline?: number
+}
+
+/** The thread of an actor, or of `zthread`. */
+export class ActorThread {
+  readonly #thread: ProgramThread
+  readonly #flags = new Int32Array(new SharedArrayBuffer(4 * Object.keys(FLAG).length))
+  readonly #port: MessagePort
+  #failure: string | undefined
+  #hasThrown = false
+
+  /**
+   * Starts the thread. Blocks until the task is loaded, and with `pipe` until the task has sent a signal.
+   *
+   * @throws {@link CzmqError} `ERR_CZMQ_ACTOR` if the task fails before that, `EAGAIN` if no thread can start, `EINTR`.
+   */
+  constructor(task: unknown, call: TaskCall, pipe?: Pointer) {
+    const { port1, port2: port } = new MessageChannel()
+    const shared = { flags: this.#flags, unthrownFailures, port }
+    this.#port = port1
+    this.#thread = launch({ ...call, ...shared, task: describeTask(task), isCzmqActor: true })
+    this.#thread.worker.on('error', (error) => this.#noteLostThread(inspect(error)))
+    watchExit()
+    if (!this.#waitUntilLoaded() || (pipe && !this.#waitForSignal(pipe))) this.#abortStart()
+    if (!setFlag(this.#flags, FLAG.settled)) printFailure(this.#readFailure())
+  }
+
+  /** Sends "$TERM". Unless the actor was garbage-collected, blocks until it has ended and closed its sockets. */
+  stop(pipe: Pointer, reason: 'asked' | 'collected' | 'exit'): void {
+    let isSent = sendMultipart(pipe, ['$TERM'])
+    if (reason === 'collected') return
+    if (reason === 'exit') exitDeadline ??= monotonicTime() + WARNING_DELAY_MS
+    const isDone = () => {
+      if (!isSent) isSent = sendMultipart(pipe, ['$TERM'])
+      return discardMessage(pipe)
+    }
+    this.#wait({
+      problem: 'has not returned after "$TERM"',
+      isDone,
+      pipe,
+      deadline: exitDeadline ?? Infinity,
+    })
+    if (reason !== 'exit') return
+    if (!this.#hasEnded()) warn('an actor has not returned after "$TERM", and is terminated')
+    failProcess()
+  }
+
+  /** Blocks until the actor has ended and closed its sockets. */
+  join(pipe: Pointer): void {
+    this.#wait({ problem: 'its destructor has not stopped', isDone: () => discardMessage(pipe), pipe })
+  }
+
+  /** @throws {@link CzmqError} `ERR_CZMQ_ACTOR`, once, if the actor has failed. */
+  throwIfFailed(): void {
+    if (this.#hasThrown || !hasFlag(this.#flags, FLAG.failed)) return
+    this.#hasThrown = true
+    Atomics.sub(unthrownFailures, 0, 1)
+    throw new CzmqError('ERR_CZMQ_ACTOR', `An actor has failed: ${this.#readFailure()}`)
+  }
+
+  #waitUntilLoaded(): boolean {
+    const isDone = () => hasFlag(this.#flags, FLAG.loaded)
+    return this.#wait({ problem: 'has not loaded its task', isDone, warningDelay: LOADING_WARNING_DELAY_MS })
+  }
+
+  /** Discards the messages before the signal, as CZMQ does. */
+  #waitForSignal(pipe: Pointer): boolean {
+    const isDone = () => {
+      const frames = receiveMultipart(pipe)
+      const status = frames && signalStatusOf(frames)
+      return status !== null && !(status === FAILURE_STATUS && hasFlag(this.#flags, FLAG.failed))
+    }
+    return this.#wait({ problem: 'has not called zsock_signal on its pipe', isDone, pipe })
+  }
+
+  #abortStart(): never {
+    this.throwIfFailed()
+    if (this.#hasEnded()) throw new CzmqError('ERR_CZMQ_ACTOR', 'An actor has ended before it was ready')
+    void this.#thread.worker.terminate()
+    throw new CzmqError('EINTR', 'EINTR: a signal has interrupted the start of an actor', {
+      errno: system.errno.EINTR,
+    })
+  }
+
+  /** Returns the last result of `isDone`. It is false if the actor has ended, at the deadline, and after a signal. */
+  #wait({ problem, isDone, pipe, warningDelay = WARNING_DELAY_MS, deadline = Infinity }: Wait): boolean {
+    const items = pipe ? [{ socket: pipe, fd: 0, events: POLLIN, revents: 0 }] : []
+    const warningTime = monotonicTime() + warningDelay
+    let [isLate, isInterrupted] = [false, false]
+    while (!isDone()) {
+      const hasEnded = this.#hasEnded()
+      const ready = poll(items, hasEnded ? 0 : isLate ? TIME_SLICE_MS : FLAG_INTERVAL_MS)
+      if (hasEnded && ready <= 0) return isDone()
+      isInterrupted ||= (ready === -1 && isSignalled()) || isCtrlCPending()
+      const now = monotonicTime()
+      if (now >= deadline || (isLate && isInterrupted)) return false
+      if (isLate || now < warningTime) continue
+      isLate = true
+      warn(`waiting for an actor that ${problem}`)
+    }
+    return true
+  }
+
+  #hasEnded(): boolean {
+    const isGone = this.#thread.ended
+    if (hasFlag(this.#flags, FLAG.ended)) return true
+    if (isGone) this.#noteLostThread('its thread has ended unexpectedly')
+    return isGone
+  }
+
+  /** Records a failure that the thread could not report, for example because it ran out of memory. */
+  #noteLostThread(description: string): void {
+    if (!setFlag(this.#flags, FLAG.failed)) return
+    this.#failure = description
+    Atomics.add(unthrownFailures, 0, 1)
+    if (!setFlag(this.#flags, FLAG.settled)) printFailure(description)
+  }
+
+  #readFailure(): string {
+    this.#failure ??= String(receiveMessageOnPort(this.#port)?.message)
+    return this.#failure
+  }
+}
+
+function describeTask(task: unknown): ActorData['task'] {
+  if (task instanceof URL) return { url: task.href }
+  if (typeof task !== 'function') throw invalidType('task', 'a function or a URL', task)
+  const source = Function.prototype.toString.call(task)
+  if (/\{\s*\[native code\]\s*\}$/.test(source))
+    throw invalidValue('task', 'is a bound or built-in function, whose source cannot be passed to a thread')
+  return { source }
+}
+
+function launch(data: ActorData): ProgramThread {
+  if (ownData && !hasFlag(ownData.flags, FLAG.loaded))
+    throw new CzmqError(
+      'ERR_CZMQ_ACTOR',
+      "An actor's module starts actors when it is imported. Start them only if isMainThread is true",
+    )
+  if (!hasRoomForWorker()) throw new CzmqError('EAGAIN', 'EAGAIN: no thread can be started for an actor')
+  // A module may need the loaders of this process. But with --input-type, Node cannot run a file
+  const inheritsOptions =
+    'url' in data.task && !process.execArgv.some((each) => each.startsWith('--input-type'))
+  try {
+    const options = { workerData: data, transferList: [data.port], name: 'czmq actor' }
+    return new ProgramThread('actor-program', { ...options, inheritsOptions })
+  } catch (error) {
+    if ((error as Error).name !== 'DataCloneError') throw error
+    throw invalidValue('args', `cannot be copied to another thread: ${(error as Error).message}`)
+  }
+}
+
+/** Always returns false, so that a wait continues. */
+function discardMessage(pipe: Pointer): false {
+  receiveMultipart(pipe)
+  return false
+}
+
+function warn(text: string): void {
+  writeFully(2, Buffer.from(`czmq: ${text}.\n`))
+}
+
+function watchExit(): void {
+  if (!isWatchingExit) process.once('exit', failProcess)
+  isWatchingExit = true
+}
+
+/** Makes the exit code 1 if an actor has failed, and no call has thrown its error. */
+function failProcess(): void {
+  if (!ownData && !Number(process.exitCode) && Atomics.load(unthrownFailures, 0) > 0) process.exitCode = 1
+}

@@ -1,0 +1,123 @@
+import assert from 'node:assert/strict'
+import { C } from '../../src/index.ts'
+import { type Outcome, runCode } from '../helpers/child.ts'
+
+/** Runs a program in which `attempt` prints the code and the message of an error. */
+async function run(body: string): Promise<Outcome> {
+  return runCode(`
+    import { C, zactor, zctx, zsock, zstr, zthread } from '$src/index.ts'
+    const attempt = (call) => { try { call() } catch (error) { console.log(error.code, error.message) } }
+    const moduleOf = (text) => 'data:text/javascript,' + encodeURIComponent(text)
+    ${body}`)
+}
+
+describe('the start of a task', () => {
+  it('throws an error from loading or from before the signal, and does not print it', async () => {
+    const { code, stdout, stderr } = await run(`
+      const outer = 1
+      const recursive = moduleOf('import { zthread } from "$src/index.ts"; zthread.new(() => 0)')
+      attempt(() => zactor.new(() => outer))
+      attempt(() => zactor.new(() => process.exit(3)))
+      attempt(() => zactor.new(() => new Request()))
+      attempt(() => zthread.fork(zctx.new(), new URL(moduleOf('export {}') + '#absent')))
+      attempt(() => zthread.new(new URL(recursive)))`)
+    assert.equal(code, 0)
+    assert.doesNotMatch(stderr, /has failed/)
+    const [, ...errors] = stdout.split(/^ERR_CZMQ_ACTOR An actor has failed: /m)
+    const expected = [
+      /outer is not defined.*sees only globals/s,
+      /exited with code 3/,
+      /write czmq\.Request/,
+      /exports no function 'absent'/,
+      /starts actors when it is imported/,
+    ]
+    assert.equal(errors.length, expected.length)
+    for (const [index, each] of expected.entries()) assert.match(errors[index] ?? '', each)
+  })
+
+  it('accepts a method, the export of a module, and the threads of C', async () => {
+    const { code, stdout } = await run(`
+      const tasks = { greet(pipe) { zsock.signal(pipe, 255); zstr.send(pipe, 'method') } }
+      console.log(zstr.recv(zactor.new(tasks.greet)))
+      const url = moduleOf('import { C } from "$src/index.ts"; export const task = (args, ctx, pipe) => C.zstr_send(pipe, args + typeof ctx)')
+      const context = C.zctx_new()
+      console.log(C.zstr_recv(C.zthread_fork(context, new URL(url + '#task'), 'export ')))
+      C.zctx_destroy([context])
+      const sink = zsock.newPull('inproc://sink')
+      console.log(C.zthread_new((args) => zstr.send(zsock.newPush('inproc://sink'), String(args)), null), zstr.recv(sink))`)
+    assert.deepEqual({ code, stdout }, { code: 0, stdout: 'method\nexport bigint\n0 null\n' })
+  })
+})
+
+describe('a task that fails later', () => {
+  const FAILING = `(pipe) => { zsock.signal(pipe, 0); zstr.recv(pipe); throw new Error('too late') }`
+
+  it('prints its error and signals 255, and destroy throws the error', async () => {
+    const { code, stdout, stderr } = await run(`
+      const actor = zactor.new(${FAILING})
+      zstr.send(actor, 'go')
+      console.log(zsock.wait(actor))
+      attempt(() => zactor.destroy(actor))
+      attempt(() => zactor.destroy(actor))`)
+    assert.equal(code, 0)
+    assert.match(stdout, /^255\nERR_CZMQ_ACTOR An actor has failed: Error: too late\n(\s+at .*\n)+$/)
+    assert.equal(stderr.match(/czmq: an actor has failed: Error: too late/g)?.length, 1)
+  })
+
+  for (const [where, body] of [
+    ['at exit', `zactor.new(${FAILING})`],
+    ['in a forked thread', `zstr.recv(zthread.fork(zctx.new(), () => { throw new Error('too late') }))`],
+    ['in the actor of an actor', `zactor.destroy(zactor.new(() => { zactor.new(${FAILING}).destroy() }))`],
+  ] as const)
+    it(`makes the exit code 1 if it fails ${where}`, async () => {
+      const { code, stderr } = await run(body)
+      assert.equal(code, 1)
+      assert.equal(stderr.match(/czmq: an actor has failed: Error: too late/g)?.length, 1)
+    })
+})
+
+describe('the end of a task', () => {
+  it('closes its sockets before destroy returns', async () => {
+    // CZMQ allows this call only while no socket is open
+    const { code, stderr } = await run(`
+      zactor.destroy(zactor.new((pipe) => { zsock.newPull('inproc://name'); zsock.signal(pipe, 0); zstr.recv(pipe) }))
+      C.zsys_set_max_sockets(0)`)
+    assert.equal(code, 0, stderr)
+  })
+
+  it('is brought about by process exit, whatever it waits for', async () => {
+    const { code, stdout, stderr } = await run(`
+      zactor.new((pipe) => { zsock.signal(pipe, 0); for (;;) zstr.recv(pipe) })
+      zactor.new((pipe) => { zsock.signal(pipe, 0); console.log(zstr.recv(pipe)) })
+      zthread.fork(zctx.global(), (_, context, pipe) => { for (;;) zstr.recv(pipe) })
+      zthread.new(() => { zstr.recv(zsock.newPull('inproc://silent')) })`)
+    assert.deepEqual({ code, stdout }, { code: 0, stdout: '$TERM\n' })
+    assert.match(stderr, /^czmq: an actor has not returned after "\$TERM", and is terminated\.\n$/m)
+    assert.doesNotMatch(stderr, /dangling/)
+  })
+
+  it('is left to the destructor of zactor_set_destructor', async function () {
+    if (!('zactor_set_destructor' in C)) this.skip()
+    const { code, stdout } = await run(`
+      const actor = C.zactor_new((pipe) => { C.zsock_signal(pipe, 0); console.log(C.zstr_recv(pipe)) }, null)
+      C.zactor_set_destructor(actor, (self) => { C.zstr_send(self, 'goodbye'); C.zsock_wait(self) })
+      C.zactor_destroy([actor])
+      console.log('destroyed')`)
+    assert.deepEqual({ code, stdout }, { code: 0, stdout: 'goodbye\ndestroyed\n' })
+  })
+
+  it('is not waited for after a signal, once the warning is printed', async function () {
+    if (process.platform === 'win32') this.skip()
+    const { stdout, stderr } = await runCode(
+      `import { zactor, zsock, zstr } from '$src/index.ts'
+      process.on('SIGINT', () => {})
+      const actor = zactor.new((pipe) => { zsock.signal(pipe, 0); for (;;) zstr.recv(pipe) })
+      console.log('destroying')
+      zactor.destroy(actor)
+      console.log('interrupted')`,
+      { interrupt: 'SIGINT' },
+    )
+    assert.equal(stdout, 'destroying\ninterrupted\n')
+    assert.match(stderr, /waiting for an actor that has not returned after "\$TERM"/)
+  })
+})

@@ -158,6 +158,20 @@ describeWith('python3', HAS_PYTHON, 'children of a Python engine', () => {
     assert.equal(await engine.evaluate('pid > 0'), true)
   })
 
+  it("cause Python's warning about threads only if a task has started one", async () => {
+    const engine = await start()
+    await engine.execute(`
+import os, sys, threading, warnings
+def warns():
+    with warnings.catch_warnings(record=True) as caught:
+        warnings.simplefilter('always')
+        os.waitpid(os.fork() or os._exit(0), 0)
+    return len(caught) > 0`)
+    assert.equal(await engine.evaluate('warns()'), false)
+    await engine.execute('threading.Thread(target=threading.Event().wait, daemon=True).start()')
+    assert.equal(await engine.evaluate('warns()'), await engine.evaluate('sys.version_info >= (3, 12)'))
+  })
+
   it('can be those of multiprocessing', async () => {
     const engine = await start()
     await engine.execute('import multiprocessing as m\ndef square(x): return x * x')

@@ -13,6 +13,7 @@ from types import ModuleType
 
 from . import state
 from .engine import Engine
+from .forks import watch_forks
 from .namespace import Namespace
 from .output import Output
 from .protocol import (
@@ -116,6 +117,7 @@ def start(options: dict[str, str]) -> None:
     stdout.reconfigure(line_buffering=True)  # it stays sys.__stdout__
     state.engine.outputs = sys.stdout, sys.stderr = Output('stdout', 1), Output('stderr', 2)
     os.register_at_fork(after_in_child=state.engine.forked)
+    watch_forks()
     state.engine.writer.send(READY, 0, write_json(about()))
     state.engine.tell_memory(perf_counter())
     receive = Reader(io.BufferedReader(source, 1 << 18)).receive

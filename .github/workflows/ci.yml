@@ -1,6 +1,6 @@
 # The whole check on hosted machines. This workflow has never run. What the jobs linux-x64, runtimes and memory do, and most of what
-# natives and packages do, has run on a development machine; docs/guide/installing.md says what ran on which system. Hosted machines set CI=true:
-# tests that are skipped elsewhere without tmux, Chromium, etcd, NATS, sshd or Python's numpy and zmq fail then.
+# natives and packages do, has run on a development machine; docs/guide/installing.md says what ran on which system. Hosted machines set CI=true,
+# so tests fail without the programs that .ci/install installs.
 name: ci
 
 on:
@@ -23,10 +23,13 @@ jobs:
       matrix:
         node: [20, 22, 24]
     steps:
-      - run: >
-          apt-get update && apt-get install -y --no-install-recommends ca-certificates git tmux chromium etcd-server
-          nats-server openssh-server python3-numpy python3-zmq busybox-static frr frr-pythontools
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
       - uses: actions/checkout@v4
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - run: .ci/install >> "$GITHUB_ENV"
       - uses: actions/setup-node@v4
         with:
           node-version: ${{ matrix.node }}
@@ -36,6 +39,26 @@ jobs:
       - run: npm run test:native -- --brief
       - run: npm run docs
       - run: npm run test:docs
+
+  # The commands of the README, on systems that have only Node. Tests of missing programs are skipped
+  bare:
+    runs-on: ubuntu-24.04
+    container:
+      image: ${{ matrix.image }}
+      options: --privileged --init
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { image: 'debian:12', node: 20 }
+          - { image: 'debian:13', node: 24 }
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: ${{ matrix.node }}
+      - run: npm start
+      - run: CI=false npm test
 
   runtimes:
     runs-on: ubuntu-24.04
@@ -124,10 +147,13 @@ jobs:
       # As for linux-x64
       options: --privileged --init
     steps:
-      - run: >
-          apt-get update && apt-get install -y --no-install-recommends ca-certificates git tmux chromium etcd-server
-          nats-server openssh-server python3-numpy python3-zmq busybox-static frr frr-pythontools
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
       - uses: actions/checkout@v4
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - run: .ci/install >> "$GITHUB_ENV"
       - uses: actions/setup-node@v4
         with:
           node-version: 22

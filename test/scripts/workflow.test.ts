@@ -20,6 +20,14 @@ describe('the workflow of hosted machines', () => {
     for (const each of whole) assert.match(each, /^ +options: --privileged --init$/m)
   })
 
+  it('installs the same programs as .ci/run in each job in which a test fails without them', () => {
+    assert.match(read('.ci/run'), /\$\(\.ci\/install\)/)
+    for (const [name, { steps }] of Object.entries(jobs)) {
+      const commands = steps.map(({ run }) => run)
+      if (commands.includes('npm test')) assert(commands.includes('.ci/install >> "$GITHUB_ENV"'), name)
+    }
+  })
+
   it('runs only scripts that package.json has', () => {
     const { scripts } = JSON.parse(read('package.json')) as { scripts: Record<string, string> }
     const lines = Object.values(jobs).flatMap(({ steps }) => steps.map(({ run = '' }) => run))

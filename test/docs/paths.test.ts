@@ -1,22 +1,8 @@
 import assert from 'node:assert/strict'
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { join, posix } from 'node:path'
 import { anchorsOf } from './blocks.ts'
-
-const ROOT = join(import.meta.dirname, '../..')
-const FOLDERS = [
-  '.ci',
-  '.github',
-  'benchmark',
-  'docs',
-  'examples',
-  'native',
-  'packages',
-  'scripts',
-  'src',
-  'test',
-]
-const NOT_SOURCES = /^(?:node_modules|dist(?:\.\w+)?|build|LICENSES|__pycache__)$/
+import { FOLDERS, files, markdownFiles as pages, ROOT } from './files.ts'
 
 const PATH = /^[\w@./-]+$/
 const SOURCE = /\.(?:c|h|json|md|mjs|py|ts)$/
@@ -24,17 +10,6 @@ const SOURCE = /\.(?:c|h|json|md|mjs|py|ts)$/
 const BUILT = /\.node$|\.d\.ts$/
 /** These pages name sources by the end of their paths. On other pages, such names are the reader's own files. */
 const FOR_CONTRIBUTORS = /^(?:ARCHITECTURE|CONTRIBUTING|docs\/internals\/)/
-
-const files = [...readdirSync(ROOT), ...FOLDERS.flatMap(filesBelow)]
-const pages = files.filter((file) => file.endsWith('.md'))
-
-function filesBelow(folder: string): string[] {
-  return readdirSync(join(ROOT, folder), { withFileTypes: true })
-    .filter(({ name }) => !NOT_SOURCES.test(name))
-    .flatMap((entry) =>
-      entry.isDirectory() ? filesBelow(`${folder}/${entry.name}`) : `${folder}/${entry.name}`,
-    )
-}
 
 /** A page without its code blocks. */
 function proseOf(page: string): string {

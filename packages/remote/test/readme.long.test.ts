@@ -78,8 +78,8 @@ describe('the manual of @czmq/remote', () => {
     })))
 
   it('shows requests by curl', async function () {
-    const [, block = ''] = /<!-- curl -->\n```\n(.*?)```/s.exec(manual) ?? []
-    const requests = [...block.matchAll(/^\$ curl (.*)\n(.*)$/gm)]
+    const [, block = ''] = /<!-- curl -->\n(.*?)<!--/s.exec(manual) ?? []
+    const requests = [...block.matchAll(/^curl (.*)\n```\n\n```text\n(.*)$/gm)]
     assert(requests.length > 0)
     if (spawnSync('curl', ['--version']).error) skipWithout(this, 'curl')
     const names = run('nameserver', 'tcp://127.0.0.1:*')
@@ -104,10 +104,10 @@ describe('the manual of @czmq/remote', () => {
   })
 
   it('shows the same with certificates', async () => {
-    const [, block = ''] = /<!-- secured -->\n```\n(.*?)```/s.exec(manual) ?? []
+    const [, block = ''] = /<!-- secured -->\n(.*?)<!--/s.exec(manual) ?? []
     const file = (name: string = ''): string => join(folder(), name)
     const keys: string[] = []
-    for (const [, name] of block.matchAll(/^\$ npx --no-install czmq-remote keygen (\S+)$/gm)) {
+    for (const [, name] of block.matchAll(/^npx --no-install czmq-remote keygen (\S+)$/gm)) {
       const stdout = new PassThrough({ encoding: 'utf8' })
       const streams = { stdin: process.stdin, stdout, stderr: process.stderr, env: {} }
       const { signal } = new AbortController()
@@ -116,7 +116,7 @@ describe('the manual of @czmq/remote', () => {
     }
     /** What follows the name of an example, with the address and the key that there are. */
     const argsOf = (name: string, address: string): string[] => {
-      const line = new RegExp(`^\\$ npx tsx examples/${name}\\.ts '?(\\S+?)'? (\\S+)$`, 'm')
+      const line = new RegExp(`^npx tsx examples/${name}\\.ts '?(\\S+?)'? (\\S+)$`, 'm')
       const [, place = '', certificate] = line.exec(block) ?? []
       const there = place.replace('tcp://127.0.0.1:2012', () => address).replace('<key>', () => keys[0] ?? '')
       return [there, file(certificate)]

@@ -468,14 +468,12 @@ describe('the command czmq-remote', () => {
 
   it('does what its page shows', async () => {
     const page = readFileSync(join(import.meta.dirname, '../../docs/shell.md'), 'utf8')
-    const [, text = ''] = /<!-- shell -->\n```\n(.*?)```/s.exec(page) ?? []
-    const commands = text.split(/^\$ czmq-remote /m).slice(1)
+    const commands = [...page.matchAll(/^```sh\nczmq-remote (.*)\n```\n\n```text\n([^`]*)```$/gm)]
     assert(commands.length > 5)
     // Where its page has the usual port the tests have a free one
     const ports = (output: string): string => output.replace(/:\d{4,5}\b/g, ':PORT')
     let names = 'tcp://127.0.0.1:*'
-    for (const each of commands) {
-      const [line = '', ...output] = each.split('\n')
+    for (const [, line = '', output = ''] of commands) {
       const given = line.replace('tcp://127.0.0.1:2012', names).replace(/ &$/, '')
       const args = [...given.matchAll(/'([^']*)'|(\S+)/g)].map(([, quoted, plain]) => quoted ?? plain ?? '')
       const env = args[0] === 'ns' ? { CZMQ_REMOTE_ADDRESS: names } : { CZMQ_REMOTE_NAMESERVER: names }
@@ -483,7 +481,7 @@ describe('the command czmq-remote', () => {
       running.push(made)
       if (line.endsWith(' &')) await made.address()
       else await made.ended
-      assert.equal(ports(made.out + made.err), ports(output.join('\n')), line)
+      assert.equal(ports(made.out + made.err), ports(output), line)
       if (args[0] === 'ns') names = await made.address()
     }
   })

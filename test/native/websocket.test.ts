@@ -3,21 +3,23 @@ import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { request } from 'node:http'
 import { connect } from 'node:net'
-import { curveKeyPair, Dealer, Pull, Router } from '../../src/index.ts'
+import { curveKeyPair, Dealer, Pull, Router, Subscriber, XPublisher } from '../../src/index.ts'
 import { describePatched } from '../helpers/patched.ts'
+import { keysOf } from '../security/authentication.ts'
 
 /** The key and its digest are the example of RFC 6455. */
 const KEY = 'dGhlIHNhbXBsZSBub25jZQ=='
 const ACCEPTED = 's3pPLMBiTxaQ9kYGzzhZRbK+xOo='
 
 /** Resolves to the response's digest of the key, or to null if the server refuses. */
-function upgrade(endpoint: string, connection: string): Promise<unknown> {
+function upgrade(endpoint: string, connection: string, more = {}): Promise<unknown> {
   const headers = {
     Connection: connection,
     Upgrade: 'websocket',
     'Sec-WebSocket-Version': '13',
     'Sec-WebSocket-Protocol': 'ZWS2.0',
     'Sec-WebSocket-Key': KEY,
+    ...more,
   }
   return new Promise((resolve) => {
     request(endpoint.replace('ws:', 'http:'), { headers, agent: false })
@@ -37,6 +39,32 @@ describePatched('ws:// of the native packages', () => {
     for (const each of ['keep-alive, Upgrade', 'upgrade,keep-alive', 'Upgrade'])
       assert.equal(await upgrade(endpoint, each), ACCEPTED, each)
     for (const each of ['keep-alive', 'upgraded']) assert.equal(await upgrade(endpoint, each), null, each)
+  })
+
+  it('accepts long headers that it does not need, and white space in lists', async () => {
+    using server = new Pull()
+    const endpoint = await server.bind('ws://127.0.0.1:*')
+    const long = 'x'.repeat(20_000)
+    const accepted = [
+      { Authorization: `Bearer ${long}`, Cookie: long, Referer: long },
+      { 'Sec-WebSocket-Protocol': 'chat,\t ZWS2.0 , other', 'Sec-WebSocket-Key': `\t${KEY} ` },
+      { Upgrade: 'h2c, WebSocket' },
+    ]
+    for (const each of accepted) assert.equal(await upgrade(endpoint, 'Upgrade', each), ACCEPTED)
+    assert.equal(await upgrade(endpoint, 'Upgrade', { 'Sec-WebSocket-Key': 'x'.repeat(2049) }), null)
+  })
+
+  it('passes subscriptions with CURVE', async () => {
+    const { server, client } = keysOf().options
+    using publisher = new XPublisher({ linger: 0, receiveTimeout: 10_000, ...server })
+    using subscriber = new Subscriber({ linger: 0, receiveTimeout: 10_000, ...client })
+    subscriber.subscribe('news')
+    subscriber.connect(await publisher.bind('ws://127.0.0.1:*'))
+    assert.equal(String(await publisher.receive()), '\x01news')
+    await publisher.sendMany(['sport', 'news'])
+    assert.equal(String(await subscriber.receive()), 'news')
+    subscriber.unsubscribe('news')
+    assert.equal(String(await publisher.receive()), '\0news')
   })
 
   it('lets no peer bypass authentication', async () => {

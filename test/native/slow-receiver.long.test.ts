@@ -1,0 +1,125 @@
+import assert from 'node:assert/strict'
+import { once } from 'node:events'
+import { connect } from 'node:net'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { Dealer, liveHandles, Pull, Push } from '../../src/index.ts'
+import { describePatched } from '../helpers/patched.ts'
+import { eventually, keysOf } from '../security/authentication.ts'
+import { closeAll, open, upTo } from '../sockets/ends.ts'
+import * as zmtp from '../system/attacks/zmtp.ts'
+
+const TIMEOUT_MS = 1500
+const HEARTBEATS = { heartbeatInterval: 100, heartbeatTimeout: TIMEOUT_MS, heartbeatTimeToLive: TIMEOUT_MS }
+const SIDES = { receiver: [HEARTBEATS, {}], sender: [{}, HEARTBEATS], both: [HEARTBEATS, HEARTBEATS] }
+const SMALL_QUEUE = { receiveHighWaterMark: 4 }
+const TASKS = upTo(300).map((index) => String(index).padEnd(1000))
+const HANDSHAKE = Buffer.concat([zmtp.greeting('NULL'), zmtp.command('READY', zmtp.metadata('DEALER'))])
+
+function nextEvent(socket: Pull | Dealer, type: 'handshake' | 'disconnect'): Promise<unknown> {
+  return new Promise((resolve) => socket.events.once(type, resolve))
+}
+
+async function receiveTasks(socket: Pull | Dealer, count: number): Promise<string[]> {
+  const received: string[] = []
+  while (received.length < count) received.push(String(await socket.receive({ timeout: 10_000 })))
+  return received
+}
+
+/** Returns how often the connection ended while the receiver was behind. */
+async function countDisconnects(receiver: Pull, sender: Push, address: string): Promise<number> {
+  let disconnects = 0
+  sender.events.on('disconnect', () => disconnects++)
+  receiver.connect(await sender.bind(address))
+  await sender.sendMany(TASKS)
+  await sleep(TIMEOUT_MS * 1.5)
+  assert.deepEqual(await receiveTasks(receiver, TASKS.length), TASKS)
+  await sender.send('end')
+  assert.deepEqual(await receiveTasks(receiver, 1), ['end'])
+  return disconnects
+}
+
+async function connectPeer(socket: Dealer) {
+  const { port } = new URL(await socket.bind('tcp://127.0.0.1:*'))
+  const peer = connect(Number(port), '127.0.0.1').setNoDelay().resume()
+  const connected = nextEvent(socket, 'handshake')
+  peer.write(HANDSHAKE)
+  await connected
+  return peer
+}
+
+describePatched('a receiver of the native packages that is behind', () => {
+  afterEach(async () => {
+    closeAll()
+    // Monitors end after their sockets
+    await eventually(() => liveHandles() === 0)
+  })
+
+  it('keeps its connection and its backlog, whichever side has heartbeats', async () => {
+    const cases = Object.entries(SIDES).flatMap(([side, [own, peer]]) =>
+      ['tcp', 'ws'].flatMap((transport) =>
+        [{ server: {}, client: {} }, keysOf().options].map(async ({ server, client }) => {
+          const receiver = open(new Pull({ ...SMALL_QUEUE, ...own, ...client }))
+          const sender = open(new Push({ ...peer, ...server }))
+          const disconnects = await countDisconnects(receiver, sender, `${transport}://127.0.0.1:*`)
+          assert.equal(disconnects, 0, `${side}, ${transport}, ${sender.securityMechanism}`)
+        }),
+      ),
+    )
+    await Promise.all(cases)
+  })
+
+  it('receives a frame that takes longer than the timeout', async () => {
+    const receiver = open(new Dealer(HEARTBEATS))
+    const peer = await connectPeer(receiver)
+    const text = 'x'.repeat(20)
+    for (const byte of zmtp.frame(text)) {
+      peer.write(Buffer.of(byte))
+      await sleep(TIMEOUT_MS / 15)
+    }
+    assert.deepEqual(await receiveTasks(receiver, 1), [text])
+    peer.destroy()
+  })
+
+  it('disconnects a silent peer once it has caught up', async () => {
+    const receiver = open(new Dealer({ ...SMALL_QUEUE, ...HEARTBEATS }))
+    const peer = await connectPeer(receiver)
+    const closed = once(peer, 'close')
+    peer.write(Buffer.concat(TASKS.slice(0, 20).map((task) => zmtp.frame(task))))
+    assert.deepEqual(await receiveTasks(receiver, 20), TASKS.slice(0, 20))
+    await closed
+  })
+
+  for (const address of ['tcp://127.0.0.1:*', 'ipc://*']) {
+    it(`reads the system's buffer after the sender at ${address} has closed`, async function () {
+      // Other systems discard the buffer after a reset
+      if (process.platform !== 'linux') this.skip()
+      const receiver = open(new Pull({ ...SMALL_QUEUE, heartbeatInterval: 300, heartbeatTimeout: 30_000 }))
+      const sender = open(new Push())
+      receiver.connect(await sender.bind(address))
+      const tasks = TASKS.slice(0, 30)
+      await sender.sendMany(tasks)
+      sender.close()
+      // Time for a PING, which resets the connection
+      await sleep(700)
+      assert.deepEqual(await receiveTasks(receiver, tasks.length), tasks)
+    })
+  }
+
+  it('reads on after it has reconnected with a full queue', async () => {
+    const receiver = open(new Pull(SMALL_QUEUE))
+    const sender = open(new Push())
+    const address = await sender.bind('tcp://127.0.0.1:*')
+    receiver.connect(address)
+    await sender.sendMany(TASKS.slice(0, 4))
+    const disconnected = nextEvent(receiver, 'disconnect')
+    sender.close()
+    await disconnected
+    const reconnected = nextEvent(receiver, 'handshake')
+    const successor = open(new Push())
+    await successor.bind(address)
+    await reconnected
+    assert.deepEqual(await receiveTasks(receiver, 4), TASKS.slice(0, 4))
+    await successor.send('end')
+    assert.deepEqual(await receiveTasks(receiver, 1), ['end'])
+  })
+})

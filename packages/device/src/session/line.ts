@@ -1,3 +1,5 @@
+import { StoredText } from './stored-text.ts'
+
 /** No terminal is wider, so the cursor cannot move further to the right. */
 const WIDEST = 1000
 /** The cursor cannot go back further than this. It keeps the time for a line linear, whatever its length. */
@@ -8,7 +10,7 @@ export class Line {
   /** Everything that was written, in the order of arrival, if the cursor has gone back. Otherwise null. */
   written: string | null = null
   /** What the cursor cannot reach any more. */
-  #fixed = ''
+  #fixed: StoredText | null = null
   #text = ''
   #column = 0
   /** Where a carriage return leads. A terminal shows a pager behind a wrapped line in a row of its own. */
@@ -41,7 +43,7 @@ export class Line {
     const pager = this.#pager
     const text = pager === null ? this.#text : this.#text.slice(0, pager.start) + this.#text.slice(pager.end)
     // Blanks at the end have been written over something else
-    return this.#fixed + (this.written === null ? text : text.trimEnd())
+    return (this.#fixed?.pieces.join('') ?? '') + (this.written === null ? text : text.trimEnd())
   }
 
   write(text: string): void {
@@ -112,8 +114,10 @@ export class Line {
       this.#column -= end - start
       this.#pager = null
     }
-    const length = Math.max(0, this.#column - REACH)
-    this.#fixed += this.#text.slice(0, length)
+    const reach = Math.max(0, this.#column - REACH)
+    const length = /[\udc00-\udfff]/.test(this.#text[reach] ?? '') ? reach + 1 : reach
+    this.#fixed ??= new StoredText()
+    this.#fixed.append(this.#text.slice(0, length))
     this.#text = this.#text.slice(length)
     this.#column -= length
     this.#margin = 0

@@ -1,5 +1,6 @@
 import { clean, isLineBreak, SEQUENCE, unfinishedAt } from './escapes.ts'
 import { Line } from './line.ts'
+import { StoredText } from './stored-text.ts'
 
 /** What is not written to the screen as it is. */
 const CONTROL = new RegExp(String.raw`\r?\n|[\r\x00\x07\x08]|${SEQUENCE}`, 'g')
@@ -30,7 +31,7 @@ export class Screen {
   length = 0
   /** How many lines have ended. */
   count = 0
-  #older: string[] = []
+  #older = new StoredText()
   #recent: string[] = []
   /** Of recent lines that ended with the cursor inside them, the part before it, by their numbers. */
   #cut = new Map<number, string>()
@@ -104,14 +105,14 @@ export class Screen {
     this.#row = null
     this.#rowOfLine = null
     this.#recent.push(shown)
-    if (this.#recent.length >= 2 * RECENT) this.#older.push(this.#recent.splice(0, RECENT).join('\n'))
+    if (this.#recent.length >= 2 * RECENT) this.#older.append(this.#recent.splice(0, RECENT).join('\n'))
     this.#watcher?.(shown, written, this.count)
     this.count++
   }
 
   /** Begins anew. */
   clear(watcher: Watcher | null = null): void {
-    this.#older = []
+    this.#older = new StoredText()
     this.#recent = []
     this.#cut.clear()
     this.#line = new Line()
@@ -153,7 +154,7 @@ export class Screen {
 
   /** All lines. The last one has no end, and may be empty. */
   get lines(): string[] {
-    return [...this.#older.flatMap((each) => each.split('\n')), ...this.#recent, this.#line.shown]
+    return [...this.#older.pieces.flatMap((each) => each.split('\n')), ...this.#recent, this.#line.shown]
   }
 
   /** The last lines, at most a few hundred. */

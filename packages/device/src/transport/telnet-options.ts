@@ -6,15 +6,18 @@ const [IS, SEND] = [0, 1] as const
 const SIZE = [1, 254, 0, 200] as const
 /** A subnegotiation that has no end after so many bytes is given up. */
 const LONGEST = 65_536
+const NOTHING = Buffer.alloc(0)
 
 /** Tells the text of a telnet connection from its negotiation, however they are cut into pieces. */
 export class TelnetDecoder {
-  #rest: Buffer = Buffer.alloc(0)
+  #rest: Buffer = NOTHING
   /** What has been agreed, so that nothing is confirmed twice. */
   readonly #agreed = new Set<string>()
 
   /** The text in these bytes, and what has to be replied. */
-  decode(bytes: Uint8Array): { text: Buffer; reply: Buffer } {
+  decode(received: Uint8Array): { text: Buffer; reply: Buffer } {
+    const bytes = Buffer.from(received.buffer, received.byteOffset, received.byteLength)
+    if (this.#rest.length === 0 && !bytes.includes(IAC)) return { text: bytes, reply: NOTHING }
     const input = Buffer.concat([this.#rest, bytes])
     const text: Buffer[] = []
     const reply: number[] = []

@@ -8,6 +8,7 @@ import { czmqDevice } from './bed/command.ts'
 import { type FileServer, HAS_FILE_SERVER, startFileServer } from './bed/file-server.ts'
 import { HAS_FRR, startRouter } from './bed/frr.ts'
 import { type PasswordServer, startPasswordServer } from './bed/passwords.ts'
+import { describeNeeding, SSH_LOGIN } from './bed/programs.ts'
 
 const ROOT = join(import.meta.dirname, '..')
 const BUILD = join(ROOT, '../../build')
@@ -38,7 +39,7 @@ const printed: Readonly<Record<string, RegExp>> = {
   answers: /^Overwrite \(y\/n\)\? y\ny\n$/,
 }
 
-describe('the documents of @czmq/device', () => {
+describeNeeding(SSH_LOGIN, 'the documents of @czmq/device', () => {
   let server: PasswordServer
   let router: Awaited<ReturnType<typeof startRouter>> | undefined
   let files: FileServer | undefined

@@ -6,9 +6,12 @@ import { join } from 'node:path'
 import { freePort } from '../../../../test/helpers/port.ts'
 import type { Place } from '../../src/index.ts'
 import { testFolder } from './folder.ts'
+import { hasProgram } from './programs.ts'
 
 const PROGRAM = '/usr/sbin/sshd'
-export const HAS_SSHD: boolean = existsSync(PROGRAM)
+/** With OpenSSH's client and its tools, and with `script` for the password server that the same tests use. */
+export const HAS_SSHD: boolean =
+  existsSync(PROGRAM) && ['ssh', 'ssh-keygen', 'ssh-agent', 'ssh-add', 'script'].every(hasProgram)
 
 /** An sshd of our own user on 127.0.0.1, which lets in one key. */
 export interface Sshd {

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { type Box, startBox } from '../bed/box.ts'
 import { czmqDevice } from '../bed/command.ts'
 import { testFolder } from '../bed/folder.ts'
+import { itNeeding } from '../bed/programs.ts'
 
 describe('czmq-device record', () => {
   const folder = testFolder()
@@ -27,7 +28,7 @@ describe('czmq-device record', () => {
     deepEqual([played.out, played.code], [out, 0])
   })
 
-  it('runs what is typed, and answers questions', async () => {
+  itNeeding(['script'], 'runs what is typed, and answers questions', async () => {
     const args = ['record', join(folder.path, 'typed'), ...host(), '--answer', 'sure\\?=yes', '-t', '20s']
     const typed = [
       ['127.0.0.1> ', 'version\r'],

@@ -6,8 +6,9 @@ import { type Box, startBox } from '../bed/box.ts'
 import { czmqDevice } from '../bed/command.ts'
 import { testFolder } from '../bed/folder.ts'
 import { type PasswordServer, startPasswordServer } from '../bed/passwords.ts'
+import { describeNeeding, SSH_LOGIN } from '../bed/programs.ts'
 
-describe('czmq-device run', () => {
+describeNeeding(SSH_LOGIN, 'czmq-device run', () => {
   const folder = testFolder()
   const [hosts, config] = ['hosts.csv', 'ssh.conf'].map((name) => join(folder.path, name)) as [string, string]
   const env = { GATE_PASSWORD: 'lovelace' }

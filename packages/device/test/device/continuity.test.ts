@@ -1,5 +1,6 @@
 import { equal, rejects } from 'node:assert/strict'
 import { device } from '../../src/index.ts'
+import { itNeeding } from '../bed/programs.ts'
 import { fixed, withScript } from '../bed/scripted.ts'
 
 const router = fixed('r1>', {}, { enable: 'r1#', configure: 'r1(config)#', end: 'r1#' })
@@ -24,7 +25,7 @@ describe('after a session has ended', () => {
         await host('show clock')
       }))
 
-  it("a shell's directory is restored, or reported as lost", async () => {
+  itNeeding(['script'], "a shell's directory is restored, or reported as lost", async () => {
     await using host = device('local:///bin/sh')
     await host('cd /usr')
     await host.enter('exec')

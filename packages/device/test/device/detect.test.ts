@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { device } from '../../src/index.ts'
 import { testFolder } from '../bed/folder.ts'
+import { itNeeding } from '../bed/programs.ts'
 import { fixed, together, withScript } from '../bed/scripted.ts'
 
 const IOS = 'Cisco IOS Software, C2960 Software, Version 15.0(2)'
@@ -29,7 +30,7 @@ describe('detect names the driver, with commands that read:', () => {
     }),
   )
 
-  it('a shell', async () => {
+  itNeeding(['script'], 'a shell', async () => {
     await using host = device({ url: 'local:///bin/sh', driver: 'autodetect' })
     equal(await host.detect(), 'linux')
     equal((await host.run('false')).status, 1)

@@ -7,6 +7,7 @@ import { type BoxOptions, startBox, type Talk } from '../bed/box.ts'
 import { testFolder } from '../bed/folder.ts'
 import { HAS_FRR, startRouter } from '../bed/frr.ts'
 import { startPasswordServer } from '../bed/passwords.ts'
+import { itNeeding, SSH_LOGIN } from '../bed/programs.ts'
 
 const { path, remove } = testFolder()
 const started: { stop(): Promise<void> }[] = []
@@ -92,7 +93,7 @@ describe('the events of a device', () => {
     match(output, /the password is <password>$/)
   })
 
-  it('show the usual prompt of a shell', async () => {
+  itNeeding(SSH_LOGIN, 'show the usual prompt of a shell', async () => {
     const { port } = await begun(startPasswordServer())
     const place = { url: `ssh://ada:lovelace@127.0.0.1:${port}`, knownHosts: join(path, 'known') }
     const host = at({ ...place, identity: '/dev/null' })
@@ -220,7 +221,7 @@ describe('a transcript of a device', () => {
     })
   })
 
-  it('is one of a shell, too', async () => {
+  itNeeding(SSH_LOGIN, 'is one of a shell, too', async () => {
     const { port } = await begun(startPasswordServer())
     const file = join(path, 'shell.txt')
     const host = at({

@@ -5,6 +5,7 @@ import { ConnectionRefused, Inventory, secret } from '../../src/index.ts'
 import { type Box, startBox } from '../bed/box.ts'
 import { testFolder } from '../bed/folder.ts'
 import { type PasswordServer, startPasswordServer } from '../bed/passwords.ts'
+import { itNeeding, SSH_LOGIN } from '../bed/programs.ts'
 
 describe('Inventory.poll', () => {
   const folder = testFolder()
@@ -27,22 +28,26 @@ describe('Inventory.poll', () => {
       })),
     )
 
-  it('never asks a device twice at once, in one session that ends with the loop', async () => {
-    const password = secret('lovelace')
-    const knownHosts = join(folder.path, 'known_hosts')
-    const inventory = Inventory.of([{ url: `ssh://ada@127.0.0.1:${server.port}`, password, knownHosts }])
-    const lock = join(folder.path, 'lock')
-    const replies: boolean[] = []
-    for await (const { value } of inventory.poll(`mkdir ${lock} && sleep 0.12 && rmdir ${lock}`, {
-      every: 50,
-    })) {
-      replies.push(value?.ok === true)
-      if (replies.length === 4) break
-    }
-    deepEqual(replies, [true, true, true, true])
-    equal(server.attempts.length, 1)
-    await server.left()
-  })
+  itNeeding(
+    SSH_LOGIN,
+    'never asks a device twice at once, in one session that ends with the loop',
+    async () => {
+      const password = secret('lovelace')
+      const knownHosts = join(folder.path, 'known_hosts')
+      const inventory = Inventory.of([{ url: `ssh://ada@127.0.0.1:${server.port}`, password, knownHosts }])
+      const lock = join(folder.path, 'lock')
+      const replies: boolean[] = []
+      for await (const { value } of inventory.poll(`mkdir ${lock} && sleep 0.12 && rmdir ${lock}`, {
+        every: 50,
+      })) {
+        replies.push(value?.ok === true)
+        if (replies.length === 4) break
+      }
+      deepEqual(replies, [true, true, true, true])
+      equal(server.attempts.length, 1)
+      await server.left()
+    },
+  )
 
   it('tries devices that fail again, and goes on with the others', async () => {
     const away = `telnet://127.0.0.1:${await freePort('tcp')}`

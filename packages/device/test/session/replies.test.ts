@@ -1,5 +1,6 @@
 import { deepEqual, equal, rejects } from 'node:assert/strict'
 import { device, secret } from '../../src/index.ts'
+import { itNeeding } from '../bed/programs.ts'
 import { type Console, fixed, type Script, together, withScript } from '../bed/scripted.ts'
 
 const EVENT = '%OSPF-5-ADJCHG: Process 1, Nbr 192.0.2.7 on Vlan4 from FULL to DOWN, Dead timer expired'
@@ -104,7 +105,7 @@ describe('a reply', () => {
     })
   })
 
-  it('is not ended by that prompt in a shell', async () => {
+  itNeeding(['script'], 'is not ended by that prompt in a shell', async () => {
     await using host = device('local:///bin/bash --norc')
     equal(
       await host('read -s -n 1 -p "Sure? " key; echo "<$key>"', { answers: [[/Sure\? $/, 'y']] }).then(

@@ -1,9 +1,9 @@
 import { deepEqual, equal } from 'node:assert/strict'
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
+import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { device } from '../../src/index.ts'
 import { testFolder } from '../bed/folder.ts'
+import { describeNeeding } from '../bed/programs.ts'
 
 const FISH = '.config/fish/config.fish'
 /** Shells with a startup file. */
@@ -28,7 +28,7 @@ const commands: readonly [command: string, text: string, status: number][] = [
 ]
 
 for (const [shell, title, file, text] of shells)
-  describeWith(shell, existsSync(`/usr/bin/${shell}`), `${shell} with ${title}`, () => {
+  describeNeeding([shell, 'script'], `${shell} with ${title}`, () => {
     it('has outputs and exit statuses without a driver, also in its transcript', async () => {
       const { path, remove } = testFolder()
       // Without this folder, fish reads all manual pages in the background

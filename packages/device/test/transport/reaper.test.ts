@@ -5,6 +5,7 @@ import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { testFolder } from '../bed/folder.ts'
 import { startPasswordServer } from '../bed/passwords.ts'
+import { describeNeeding, SSH_LOGIN } from '../bed/programs.ts'
 
 const LOADER = new URL('../../../../scripts/test/loader.mjs', import.meta.url).href
 const PROGRAM = `import { device } from ${JSON.stringify(join(import.meta.dirname, '../../src/index.ts'))}
@@ -13,7 +14,7 @@ await device({ url, knownHosts, identity: knownHosts }).open()
 console.log('open')
 setInterval(() => {}, 1000)`
 
-describe('a program that is killed', () => {
+describeNeeding(SSH_LOGIN, 'a program that is killed', () => {
   for (const signal of ['SIGINT', 'SIGKILL'] as const)
     it(`leaves no session and no file behind: ${signal}`, async () => {
       const { path, remove } = testFolder()

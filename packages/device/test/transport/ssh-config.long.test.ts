@@ -12,6 +12,7 @@ import { resolveConfig } from '../../src/transport/ssh-resolve.ts'
 import { userConfig } from '../../src/transport/ssh-user-config.ts'
 import { testFolder } from '../bed/folder.ts'
 import { type PasswordOptions, startPasswordServer } from '../bed/passwords.ts'
+import { itNeeding } from '../bed/programs.ts'
 import { HAS_SSHD, type Sshd, startSshd } from '../bed/sshd.ts'
 
 async function echo(place: Place): Promise<string> {
@@ -141,7 +142,7 @@ for (const transport of ['openssh', 'ssh2'] as const)
       await rejects(echo({ ...sshd.place, transport, sshConfig }), { name: 'NegotiationFailed' })
     })
 
-    it('accepts a DSA key with legacy, or says which client does', async () => {
+    itNeeding(['openssl'], 'accepts a DSA key with legacy, or says which client does', async () => {
       const { privateKey } = generateKeyPairSync('dsa', { modulusLength: 1024, divisorLength: 160 })
       const hostKey = execFileSync('openssl', ['dsa'], {
         input: privateKey.export({ type: 'pkcs8', format: 'pem' }),

@@ -2,114 +2,123 @@ import { deepEqual, equal, match, rejects } from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { freePort } from '../../../../test/helpers/port.ts'
 import { type Device, device, type Place, type Target } from '../../src/index.ts'
 import { type BoxOptions, startBox } from '../bed/box.ts'
 import { testFolder } from '../bed/folder.ts'
 import { startPasswordServer } from '../bed/passwords.ts'
+import { describeNeeding, SSH_LOGIN } from '../bed/programs.ts'
 import { startSshd } from '../bed/sshd.ts'
-import { HAS_BUSYBOX, startTelnetd } from '../bed/telnetd.ts'
+import { startTelnetd } from '../bed/telnetd.ts'
 import { startTerminalServer } from '../bed/terminal-server.ts'
 
-describeWith('busybox', HAS_BUSYBOX, 'a device that is reached from the shell of another host', () => {
-  const { path, remove } = testFolder()
-  const started: { stop(): Promise<void> }[] = []
-  const opened: Device[] = []
-  const programs = `${path}:${process.env.PATH}`
-  before(() => {
-    const find = (name: string) => execFileSync('which', [name], { encoding: 'utf8' }).trim()
-    symlinkSync(find('busybox'), join(path, 'telnet'))
-    // ssh finds its files by the user and not by HOME: those of whoever runs the tests are left alone
-    const none = join(path, 'none')
-    const options = `-F none -o UserKnownHostsFile=${path}/hop_hosts -o IdentityFile=${none} -o IdentityAgent=none`
-    writeFileSync(join(path, 'ssh'), `#!/bin/sh\nexec ${find('ssh')} ${options} "$@"\n`, { mode: 0o700 })
-  })
-  afterEach(async () => {
-    await Promise.all(opened.splice(0).map((each) => each.close()))
-    await Promise.all(started.splice(0).map((each) => each.stop()))
-  })
-  after(remove)
-
-  const run = async <Server extends { stop(): Promise<void> }>(server: Promise<Server>): Promise<Server> => {
-    started.push(await server)
-    return server
-  }
-  const through = (...targets: Target[]): Device => {
-    const made = device(targets)
-    opened.push(made)
-    return made
-  }
-  const ssh = (port: number, more: Partial<Place> = {}): Place => ({
-    url: `ssh://ada:lovelace@127.0.0.1:${port}`,
-    knownHosts: join(path, 'known_hosts'),
-    identity: join(path, 'none'),
-    ...more,
-  })
-  /** A shell that knows telnet. */
-  const gate = () => run(startTelnetd(`#!/bin/sh\nPATH=${programs} PS1='gate$ ' exec busybox sh\n`))
-
-  it('may be telnet behind telnet', async () => {
-    const [hop, target] = [await gate(), await run(startTelnetd())]
-    const host = through(`telnet://127.0.0.1:${hop.port}`, `telnet://ada:lovelace@127.0.0.1:${target.port}`)
-    equal(await host('echo a'), 'a')
-    equal((await host.run('sh -c "exit 42"')).status, 42)
-    equal(host.reached, `ada@127.0.0.1:${target.port}`)
-    await host.run('exit')
-    equal(host.mode, null)
-    equal(await host('echo b'), 'b')
-  })
-
-  it('may be behind a device without a shell, whose own prompt is never taken for that of the next one', async () => {
-    const hop = await run(startTerminalServer('gate>'))
-    const login = { user: 'ada', password: 'lovelace' }
-    const box = await run(startBox({ prompt: 'sw1#', login }))
-    const host = through(`telnet://127.0.0.1:${hop.port}`, `telnet://ada:lovelace@127.0.0.1:${box.port}`)
-    match(await host('version'), /^Version 1/)
-    const port = await freePort('tcp')
-    await rejects(through(`telnet://127.0.0.1:${hop.port}`, `telnet://127.0.0.1:${port}`)('version'), {
-      name: 'ConnectionRefused',
-      hop: `127.0.0.1:${port}`,
-      message: /cannot be reached from 127\.0\.0\.1:\d+: % Connection refused by remote host$/,
+describeNeeding(
+  [...SSH_LOGIN, 'busybox', 'which'],
+  'a device that is reached from the shell of another host',
+  () => {
+    const { path, remove } = testFolder()
+    const started: { stop(): Promise<void> }[] = []
+    const opened: Device[] = []
+    const programs = `${path}:${process.env.PATH}`
+    before(() => {
+      const find = (name: string) => execFileSync('which', [name], { encoding: 'utf8' }).trim()
+      symlinkSync(find('busybox'), join(path, 'telnet'))
+      // ssh finds its files by the user and not by HOME: those of whoever runs the tests are left alone
+      const none = join(path, 'none')
+      const options = `-F none -o UserKnownHostsFile=${path}/hop_hosts -o IdentityFile=${none} -o IdentityAgent=none`
+      writeFileSync(join(path, 'ssh'), `#!/bin/sh\nexec ${find('ssh')} ${options} "$@"\n`, { mode: 0o700 })
     })
-    deepEqual(hop.typed, ['', `telnet 127.0.0.1 ${box.port}`, '', `telnet 127.0.0.1 ${port}`])
-  })
+    afterEach(async () => {
+      await Promise.all(opened.splice(0).map((each) => each.close()))
+      await Promise.all(started.splice(0).map((each) => each.stop()))
+    })
+    after(remove)
 
-  it('gets no command if it ends the session in the login, and neither does the hop', async () => {
-    const hop = await run(startTerminalServer('gate>'))
-    const greet: BoxOptions['greet'] = async ({ ask, say, end }) => {
-      await ask('Password: ')
-      say('% Bad passwords\r\n')
-      end()
-      // No prompt follows
-      await new Promise(() => {})
+    const run = async <Server extends { stop(): Promise<void> }>(
+      server: Promise<Server>,
+    ): Promise<Server> => {
+      started.push(await server)
+      return server
     }
-    const box = await run(startBox({ prompt: 'sw1#', greet }))
-    const host = through(`telnet://127.0.0.1:${hop.port}`, `telnet://:lovelace@127.0.0.1:${box.port}`)
-    await rejects(host('reload'), { name: 'AuthenticationFailed', hop: `127.0.0.1:${box.port}` })
-    deepEqual(hop.typed, ['', `telnet 127.0.0.1 ${box.port}`])
-  })
+    const through = (...targets: Target[]): Device => {
+      const made = device(targets)
+      opened.push(made)
+      return made
+    }
+    const ssh = (port: number, more: Partial<Place> = {}): Place => ({
+      url: `ssh://ada:lovelace@127.0.0.1:${port}`,
+      knownHosts: join(path, 'known_hosts'),
+      identity: join(path, 'none'),
+      ...more,
+    })
+    /** A shell that knows telnet. */
+    const gate = () => run(startTelnetd(`#!/bin/sh\nPATH=${programs} PS1='gate$ ' exec busybox sh\n`))
 
-  it('may be behind ssh, if the hop says so', async () => {
-    const hop = await run(startPasswordServer({ programs }))
-    const target = await run(startPasswordServer({ password: 'byron' }))
-    const next = `ssh://ada:byron@127.0.0.1:${target.port}`
-    const host = through(ssh(hop.port, { onward: 'shell' }), next)
-    equal(await host('echo a'), 'a')
-    deepEqual([hop.forwarded, target.attempts], [[], ['byron']])
-    match(readFileSync(join(path, 'hop_hosts'), 'utf8'), new RegExp(`^\\[127\\.0\\.0\\.1\\]:${target.port} `))
-    const wrong = through(ssh(hop.port, { onward: 'shell' }), next.replace('byron', 'wrong'))
-    await rejects(wrong('id'), { name: 'AuthenticationFailed', hop: `ada@127.0.0.1:${target.port}` })
-    deepEqual(target.attempts, ['byron', 'wrong'])
-  })
+    it('may be telnet behind telnet', async () => {
+      const [hop, target] = [await gate(), await run(startTelnetd())]
+      const host = through(`telnet://127.0.0.1:${hop.port}`, `telnet://ada:lovelace@127.0.0.1:${target.port}`)
+      equal(await host('echo a'), 'a')
+      equal((await host.run('sh -c "exit 42"')).status, 42)
+      equal(host.reached, `ada@127.0.0.1:${target.port}`)
+      await host.run('exit')
+      equal(host.mode, null)
+      equal(await host('echo b'), 'b')
+    })
 
-  it('has to have the host key that was given for it', async () => {
-    const [hop, target] = [await run(startPasswordServer({ programs })), await run(startSshd())]
-    const to = (hostKey: NonNullable<Place['hostKey']>) =>
-      through(ssh(hop.port, { onward: 'shell' }), { url: `ada@127.0.0.1:${target.port}`, hostKey })
-    // The right key lets the login go on, to a password that is missing
-    await rejects(to(`SHA256:${'A'.repeat(43)}`)('id'), { name: 'HostKeyRefused' })
-    await rejects(to('known')('id'), { name: 'HostKeyRefused' })
-    await rejects(to(`SHA256:${target.fingerprint}`)('id'), { name: 'SecretMissing' })
-  })
-})
+    it('may be behind a device without a shell, whose own prompt is never taken for that of the next one', async () => {
+      const hop = await run(startTerminalServer('gate>'))
+      const login = { user: 'ada', password: 'lovelace' }
+      const box = await run(startBox({ prompt: 'sw1#', login }))
+      const host = through(`telnet://127.0.0.1:${hop.port}`, `telnet://ada:lovelace@127.0.0.1:${box.port}`)
+      match(await host('version'), /^Version 1/)
+      const port = await freePort('tcp')
+      await rejects(through(`telnet://127.0.0.1:${hop.port}`, `telnet://127.0.0.1:${port}`)('version'), {
+        name: 'ConnectionRefused',
+        hop: `127.0.0.1:${port}`,
+        message: /cannot be reached from 127\.0\.0\.1:\d+: % Connection refused by remote host$/,
+      })
+      deepEqual(hop.typed, ['', `telnet 127.0.0.1 ${box.port}`, '', `telnet 127.0.0.1 ${port}`])
+    })
+
+    it('gets no command if it ends the session in the login, and neither does the hop', async () => {
+      const hop = await run(startTerminalServer('gate>'))
+      const greet: BoxOptions['greet'] = async ({ ask, say, end }) => {
+        await ask('Password: ')
+        say('% Bad passwords\r\n')
+        end()
+        // No prompt follows
+        await new Promise(() => {})
+      }
+      const box = await run(startBox({ prompt: 'sw1#', greet }))
+      const host = through(`telnet://127.0.0.1:${hop.port}`, `telnet://:lovelace@127.0.0.1:${box.port}`)
+      await rejects(host('reload'), { name: 'AuthenticationFailed', hop: `127.0.0.1:${box.port}` })
+      deepEqual(hop.typed, ['', `telnet 127.0.0.1 ${box.port}`])
+    })
+
+    it('may be behind ssh, if the hop says so', async () => {
+      const hop = await run(startPasswordServer({ programs }))
+      const target = await run(startPasswordServer({ password: 'byron' }))
+      const next = `ssh://ada:byron@127.0.0.1:${target.port}`
+      const host = through(ssh(hop.port, { onward: 'shell' }), next)
+      equal(await host('echo a'), 'a')
+      deepEqual([hop.forwarded, target.attempts], [[], ['byron']])
+      match(
+        readFileSync(join(path, 'hop_hosts'), 'utf8'),
+        new RegExp(`^\\[127\\.0\\.0\\.1\\]:${target.port} `),
+      )
+      const wrong = through(ssh(hop.port, { onward: 'shell' }), next.replace('byron', 'wrong'))
+      await rejects(wrong('id'), { name: 'AuthenticationFailed', hop: `ada@127.0.0.1:${target.port}` })
+      deepEqual(target.attempts, ['byron', 'wrong'])
+    })
+
+    it('has to have the host key that was given for it', async () => {
+      const [hop, target] = [await run(startPasswordServer({ programs })), await run(startSshd())]
+      const to = (hostKey: NonNullable<Place['hostKey']>) =>
+        through(ssh(hop.port, { onward: 'shell' }), { url: `ada@127.0.0.1:${target.port}`, hostKey })
+      // The right key lets the login go on, to a password that is missing
+      await rejects(to(`SHA256:${'A'.repeat(43)}`)('id'), { name: 'HostKeyRefused' })
+      await rejects(to('known')('id'), { name: 'HostKeyRefused' })
+      await rejects(to(`SHA256:${target.fingerprint}`)('id'), { name: 'SecretMissing' })
+    })
+  },
+)

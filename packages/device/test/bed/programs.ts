@@ -1,0 +1,31 @@
+import assert from 'node:assert/strict'
+import { existsSync } from 'node:fs'
+import { delimiter, join } from 'node:path'
+import { describeWith } from '../../../../test/helpers/describe-with.ts'
+
+/** What a login to the password server needs: the client, and a terminal for the server's shell. */
+export const SSH_LOGIN: readonly string[] = ['ssh', 'script']
+
+/** Whether a program is in PATH. `script` has to be that of util-linux, so it counts only on Linux. */
+export function hasProgram(name: string): boolean {
+  if (name === 'script' && process.platform !== 'linux') return false
+  return (process.env.PATH ?? '').split(delimiter).some((folder) => existsSync(join(folder, name)))
+}
+
+/** `describeWith` for programs in PATH. */
+export function describeNeeding(
+  programs: readonly string[],
+  title: string,
+  body: (this: Mocha.Suite) => void,
+): void {
+  const missing = programs.filter((name) => !hasProgram(name))
+  describeWith(missing.join(' or '), missing.length === 0, title, body)
+}
+
+/** The same for one test. */
+export function itNeeding(programs: readonly string[], title: string, test: Mocha.AsyncFunc): void {
+  const missing = programs.filter((name) => !hasProgram(name))
+  const reason = `there is no ${missing.join(' or ')}`
+  if (missing.length === 0) it(title, test)
+  else it(`${title}: ${reason}`, process.env.CI === 'true' ? () => assert.fail(reason) : undefined)
+}

@@ -103,6 +103,22 @@ suite('a direct connection', () => {
     assert.ok(early > late + 100 && early <= performance.now() - start, `${early} and ${late} ms`)
   })
 
+  it('delivers one batch in each event loop iteration, even if its listener calls receive', async () => {
+    const count = 5000
+    const messages = Array.from({ length: count }, () => encodeParts(['x'.repeat(100)], 3)).flat()
+    let [received, nested] = [0, 0]
+    await new Promise<void>((resolve, reject) => {
+      const connect = serve({}, (_text, _waited, connection) => {
+        const before = ++received
+        if (before === 1) connection.receive()
+        nested += received - before
+        if (received === count) resolve()
+      })
+      connect(Buffer.concat([DEALER.opening, ...messages])).catch(reject)
+    })
+    assert.equal(nested, 0)
+  })
+
   it('is accepted without a pause after an error of another peer, but not after one of the process', () => {
     const { ECONNABORTED, EPROTO, EMFILE, ENOMEM } = constants.errno
     assert.deepEqual([ECONNABORTED, EPROTO, EMFILE, ENOMEM].map(isOfOnePeer), [true, true, false, false])

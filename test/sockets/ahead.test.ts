@@ -14,6 +14,14 @@ import * as types from '../../src/sockets/objects/index.ts'
 import { closeAll, codeOf, freeAddress, join, open, upTo } from './ends.ts'
 
 const SUBSCRIBE = 6
+const UNSUBSCRIBE = 7
+
+/** Subscribes by option numbers, as subclasses for zeromq.js do. */
+class NumberedSubscriber extends Subscriber {
+  set(option: number, topic: string): void {
+    this.setStringOption(option, topic)
+  }
+}
 
 /** Answers those who subscribe itself. */
 class Manual extends XPublisher {
@@ -40,6 +48,18 @@ describe('messages that were taken from libzmq before they are received', () => 
     subscriber.subscribe('c')
     for (const expected of ['b1,more', 'a2,more', 'b2,more'])
       assert.equal(String(await subscriber.receive()), expected)
+  })
+
+  it('are filtered by subscriptions that were set as options', async () => {
+    const publisher = open(new Publisher())
+    const subscriber = open(new NumberedSubscriber({ receiveTimeout: 30_000 }))
+    const address = await publisher.bind(freeAddress('inproc'))
+    for (const topic of ['a', 'b']) subscriber.set(SUBSCRIBE, topic)
+    subscriber.connect(address)
+    for (const each of ['a1', 'a2', 'b1']) await publisher.send(each)
+    assert.equal(String(await subscriber.receive()), 'a1')
+    subscriber.set(UNSUBSCRIBE, 'a')
+    assert.equal(String(await subscriber.receive()), 'b1')
   })
 
   it('are those that are still wanted where a subscription is inverted or made twice', async () => {

@@ -20,7 +20,7 @@ for (const way of ['addon', 'poll']) {
         tooLarge: ['EMSGSIZE', [100_000]],
         parts: ['EMSGSIZE', ['a', 'b', '']],
         largeParts: ['EMSGSIZE', [100_000, 3]],
-        afterPrefetch: [['one'], 3, ['EMSGSIZE', ['three parts', '', 'x']], 4],
+        afterPrefetch: [['one'], 3, ['EMSGSIZE', ['three parts', '', 'x']], 8],
         detached: ['EMSGSIZE', ['data']],
         timeout: 'EAGAIN',
         closed: 'EBADF',

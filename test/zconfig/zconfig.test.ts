@@ -264,6 +264,14 @@ describe('zconfig', () => {
     })
   })
 
+  it('does not walk through the siblings of the item at which it starts', () => {
+    using(zconfig.strLoad(MALAMUTE), (root) => {
+      const names = (path: string) => [...zconfig.walk(at(root, path))].map(({ item }) => zconfig.name(item))
+      assert.deepEqual(names('malamute/endpoint'), ['endpoint'])
+      assert.equal(names('malamute').at(-1), 'STREAM3')
+    })
+  })
+
   it('may be changed while somebody walks through it', () => {
     const root = zconfig.strLoad(NODES)
     const seen: string[] = []

@@ -47,7 +47,7 @@ const parts = await refused(['a', 'b', ''])
 const largeParts = await refused([Buffer.alloc(100_000), 'abc'])
 
 // The last has come when all have, so that the first receive takes them all from libzmq
-await push.sendMany(['one', 'two', ['three parts', '', 'x'], 'four'])
+await push.sendMany(['one', 'two', ['three parts', '', 'x'], 'it fits!'])
 const first = await pull.receive()
 const afterPrefetch = [
   first.map(String),

@@ -19,11 +19,18 @@ const SECRET = /_secret$/
  * exist is empty. Of two files with the same key the first by name counts.
  *
  * @param report - Told about each file that is not a certificate or cannot be read; it is skipped.
+ * @param reportMissing - Is called instead for what does not exist: the directory, the target of a link, or a file that
+ *   was removed during reading.
  */
-export function readCertificates(directory: string, report: ReportFile = () => {}): Map<string, Metadata> {
+export function readCertificates(
+  directory: string,
+  report: ReportFile = () => {},
+  reportMissing: ReportFile = () => {},
+): Map<string, Metadata> {
   const certificates = new Map<string, Metadata>()
-  for (const path of certificateFiles(directory, report)) {
-    const found = attempt(() => readCertificate(path), path, report)
+  const reportAny = withMissing(report, reportMissing)
+  for (const path of publicFiles(directory, reportAny)) {
+    const found = attempt(() => readCertificate(path), path, reportAny)
     if (found && !certificates.has(found.publicKey)) certificates.set(found.publicKey, found.metadata)
   }
   return certificates
@@ -31,6 +38,10 @@ export function readCertificates(directory: string, report: ReportFile = () => {
 
 /** The paths of the files that can be certificates, sorted. */
 export function certificateFiles(directory: string, report: ReportFile = () => {}): string[] {
+  return publicFiles(directory, withMissing(report))
+}
+
+function publicFiles(directory: string, report: ReportFile): string[] {
   return visibleFiles(directory, report).filter((path) => !SECRET.test(path))
 }
 
@@ -55,7 +66,7 @@ let unsettled = 0
  * @param report - Told about each directory that cannot be read.
  */
 export function directoryState(directory: string, report: ReportFile = () => {}): string {
-  return visibleFiles(directory, report).map(fileState).join('\n')
+  return visibleFiles(directory, withMissing(report)).map(fileState).join('\n')
 }
 
 /** What cannot be looked at, such as a link to itself, must not hide the others. */
@@ -70,12 +81,17 @@ function fileState(path: string): string {
   return `${path} ${found.ino} ${found.size} ${found.mtimeNs} ${found.ctimeNs}${doubt}`
 }
 
-/** What does not exist is no failure: it may have been removed this moment. */
+/** Reports what does not exist separately, because it may have been removed this moment. */
+function withMissing(report: ReportFile, reportMissing: ReportFile = () => {}): ReportFile {
+  return (path, error) =>
+    ((error as NodeJS.ErrnoException).code === 'ENOENT' ? reportMissing : report)(path, error)
+}
+
 function attempt<Result>(read: () => Result, path: string, report: ReportFile): Result | null {
   try {
     return read()
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') report(path, error as Error)
+    report(path, error as Error)
     return null
   }
 }

@@ -2,7 +2,7 @@ import { closeSync, constants, fstatSync, openSync, readFileSync, type Stats } f
 import { boundedText, flag } from '../common/arguments.ts'
 import { CzmqError, type ErrorCode, errnoOf, invalidType, invalidValue } from '../common/errors.ts'
 import { platform } from '../common/platform.ts'
-import { decodeText } from '../common/text.ts'
+import { decodeText, normalizeText } from '../common/text.ts'
 import { isKey, mayHoldKey } from './curve-keys.ts'
 import { type CertificateContent, parseCertificate } from './text.ts'
 
@@ -56,6 +56,23 @@ function keyAlone(content: Uint8Array): string | null {
     return isKey(text) ? text : null
   } catch {
     return null
+  }
+}
+
+/** The top-level names in a certificate. */
+const SECTIONS = ['metadata', 'curve']
+
+/**
+ * Whether an invalid file could be a certificate that is damaged or half-written: after its comments, it ends
+ * or begins a section. Also true if the file cannot be read.
+ */
+export function resemblesCertificate(path: string): boolean {
+  try {
+    const lines = normalizeText(readSmallFile(path).content).toString().split('\n')
+    const first = lines.map((each) => each.trim()).find((each) => each !== '' && !/^[#\0]/.test(each)) ?? ''
+    return SECTIONS.some((each) => each.startsWith(first.replace(/\s*#.*/, '')))
+  } catch {
+    return true
   }
 }
 
@@ -176,8 +193,10 @@ export function requireSmallFile(status: Stats): void {
   if (status.size > LARGEST) throw withCode('EFBIG')
 }
 
-/** What is wrong with files that the system would read. */
+/** Why a file cannot be used, by the code of the error. */
 const REASONS: { [Code in ErrorCode]?: string } = {
+  ENOENT: ': the file or its directory does not exist',
+  EACCES: ': permission denied',
   EISDIR: ': it is a directory',
   EINVAL: ': it is not a regular file',
   EFBIG: ': it has more than 64 KiB',

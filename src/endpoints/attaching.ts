@@ -8,6 +8,7 @@ import type { AnyHandle } from '../handles/handle.ts'
 import { restoreBindErrno } from '../raw/io/bind-errno.ts'
 import { withIpv6 } from '../raw/io/ipv6.ts'
 import { takeOwnership } from '../raw/io/ownership-command.ts'
+import { noteRole } from '../raw/threads/zap-servers.ts'
 import type { Pointer } from '../raw/types.ts'
 import { ignoresConnect, rememberAddress } from './attached-addresses.ts'
 import { rememberBoundEndpoint } from './bound-endpoints.ts'
@@ -34,6 +35,7 @@ export function checkedBind<Result>(
 ): { result: Result; endpoint: string } {
   checkBindable(socket, address)
   waitUntilFreeSync(address)
+  noteRole(socket, address, 'binds')
   const result = withIpv6(socket, address, () => withWireLimit(socket, bind))
   takeOwnership(socket, address)
   handOverFd(socket)
@@ -61,6 +63,7 @@ export function bindFailure(syscall: string, socket: Pointer, address: string, t
 /** Connects a socket by calling `connect`, which must throw if it fails. */
 export function checkedConnect({ handle, socket }: Attachable, address: string, connect: () => void): void {
   refuseConnect(socket, address)
+  noteRole(socket, address, 'connects')
   withIpv6(socket, address, () => withWireLimit(socket, connect))
   noteConnected(socket)
   if (ignoresConnect(handle, socket, address)) return

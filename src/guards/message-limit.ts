@@ -19,8 +19,8 @@ import {
 } from '../raw/generated/constants.ts'
 import { readInt64, readInteger, writeInt64 } from '../raw/io/socket-option-access.ts'
 import { preserveErrno } from '../raw/library/errno.ts'
+import { isServer } from '../raw/threads/zap-servers.ts'
 import type { Pointer } from '../raw/types.ts'
-import { isServer } from './server-authentication.ts'
 
 /**
  * The limit of `maxMessageSize`. libzmq compares it with the frames on the wire: those of the handshake, and encrypted ones.

@@ -283,6 +283,11 @@ export function invalidateBorrowed(handle: AnyHandle): void {
   if (state && state.pointer !== null) detach(state, 'destroyed')
 }
 
+/** Returns the libzmq sockets of the open handles that belong to `owner`. */
+export function ownedSockets(owner: AnyHandle): Pointer[] {
+  return [...(stateOf(owner)?.children ?? [])].flatMap(({ socket }) => socket ?? [])
+}
+
 /** Runs `watcher` just before the object is destroyed. Returns a function that removes it. */
 export function onDestroy(handle: AnyHandle, watcher: () => void): () => void {
   const state = stateOf(handle)

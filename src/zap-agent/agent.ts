@@ -1,17 +1,19 @@
 import { C } from '../raw/index.ts'
 import type { LentSocket } from '../raw/threads/thread-end.ts'
 import type { AgentCommand, AgentLink, KeySource, PasswordSource } from '../raw/threads/zap-agent.ts'
+import { serverName } from '../raw/threads/zap-servers.ts'
+import { isPrivateDomain } from '../zap/domains.ts'
 import { type AllowedKeys, ANY_KEY, KeyDirectory, KeyMap } from '../zap/keys.ts'
-import type { DecisionReply, DecisionReport, Warn } from '../zap/link.ts'
+import type { DecisionReply, DecisionReport, HandlerScope, Warn } from '../zap/link.ts'
 import { PasswordFile } from '../zap/password-file.ts'
 import { type PasswordChecker, PasswordMap } from '../zap/passwords.ts'
 import { Policy } from '../zap/policy.ts'
-import { encodeReply, FAILED, REFUSED, TRY_LATER, type Verdict, type ZapStatus } from '../zap/reply.ts'
+import { encodeReply, REFUSED, TRY_LATER, type Verdict, type ZapStatus } from '../zap/reply.ts'
 import { isMalformed, parseRequest, type ZapRequest } from '../zap/request.ts'
-import { TemporaryFailure } from '../zap/temporary-failure.ts'
 import { RateLimit } from './limits.ts'
 import { Link } from './link.ts'
 import { ZapSocket } from './socket.ts'
+import { Startup } from './startup.ts'
 
 /** A request about which somebody was asked. */
 interface Pending {
@@ -22,26 +24,45 @@ interface Pending {
 
 const COUNTER = { 200: 'accepted', 300: 'later', 400: 'refused', 500: 'failed' } as const
 const DEFAULT_PENDING = 1000
+const MAX_QUIET_DOMAINS = 10_000
+const NO_KEYS_WARNING =
+  'A server of curveServer temporarily refuses all clients, because the current authenticator has no keys for it. ' +
+  'Call authenticator.curve(clients, { domain: socket.zapDomain })'
+/**
+ * Replaces the empty frame before a reply with status 300. Unpatched, libzmq leaves that connection open until
+ * the handshake times out. After an invalid reply it closes the connection at once, and the client retries.
+ */
+const CLOSING_DELIMITER = Buffer.from('close')
 
 /** Answers libzmq's questions about the clients of one context. */
 export class Agent {
   readonly #policy = new Policy()
   readonly #link: Link
   readonly #warn: Warn
+  readonly #boundServers: ReadonlySet<string>
+  readonly #startup = new Startup()
   #socket: ZapSocket | null = null
   #verbose = false
   #leaving = false
   /** Milliseconds to wait for an answer; null when nobody is asked. */
   #timeout: number | null = null
+  /** Milliseconds to wait for the handler of a CURVE server, by its domain. */
+  readonly #serverTimeouts = new Map<string, number>()
+  /** Domains without keys that need no warning: it was given, or their socket is closed. */
+  readonly #quietDomains = new Set<string>()
   #mostPending = DEFAULT_PENDING
   #rate = new RateLimit(Number.POSITIVE_INFINITY)
   readonly #pending = new Map<number, Pending>()
   #questions = 0
   #batchId = 0
 
-  /** @param warn - Told about files that keep somebody out. */
-  constructor(link: AgentLink | null, warn: Warn) {
+  /**
+   * @param warn - Reports what keeps clients from connecting.
+   * @param boundServers - The servers whose connections may be closed. One that connects would not reconnect.
+   */
+  constructor(link: AgentLink | null, warn: Warn, boundServers: ReadonlySet<string>) {
     this.#warn = warn
+    this.#boundServers = boundServers
     this.#link = new Link(link, (answer) => this.#answered(answer))
   }
 
@@ -53,8 +74,11 @@ export class Agent {
     })
   }
 
-  obey(command: Exclude<AgentCommand, { do: 'open' }>): void {
+  obey(command: Exclude<AgentCommand, { do: 'open' | 'role' }>): void {
     switch (command.do) {
+      case 'started':
+        this.#startup.end()
+        break
       case 'close':
         this.#close()
         break
@@ -69,12 +93,24 @@ export class Agent {
         break
       case 'curve':
         this.#policy.keys.set(command.domain, keysFrom(command.source, this.#warn))
+        this.#policy.awaitedDomains.delete(command.domain)
         break
       case 'verbose':
         this.#verbose = command.verbose
         break
       case 'ask':
         this.#timeout = command.timeout
+        break
+      case 'server':
+        this.#policy.awaitedDomains.add(command.domain)
+        if (command.timeout === null) this.#serverTimeouts.delete(command.domain)
+        else this.#serverTimeouts.set(command.domain, command.timeout)
+        break
+      case 'retire':
+        this.#policy.keys.set(command.domain, null)
+        this.#serverTimeouts.delete(command.domain)
+        this.#policy.awaitedDomains.delete(command.domain)
+        this.#silence(command.domain)
         break
       case 'limit':
         this.#mostPending = command.pending
@@ -86,13 +122,14 @@ export class Agent {
   #close(): void {
     this.#timeout = null
     this.#leaving = true
+    this.#startup.end()
     this.#socket?.leave()
     for (const question of [...this.#pending.keys()]) this.#answered({ question, verdict: TRY_LATER })
     this.#socket?.close()
     this.#link.close()
   }
 
-  /** Whatever goes wrong with one request, the client stays out and the next one is served. */
+  /** Whatever goes wrong with one request, the client is temporarily refused and the next one is served. */
   #take(envelope: Buffer[], frames: Buffer[]): void {
     const parsed = parseRequest(frames)
     if (isMalformed(parsed)) {
@@ -101,10 +138,16 @@ export class Agent {
       return
     }
     try {
-      this.#consider(envelope, parsed)
+      if (!this.#awaitsSettings(parsed)) this.#consider(envelope, parsed)
+      else if (!this.#startup.defer(() => this.#take(envelope, frames))) this.#limited(envelope, parsed)
     } catch (error) {
-      this.#reply(envelope, parsed, error instanceof TemporaryFailure ? TRY_LATER : FAILED)
+      this.#warn(`The authenticator failed, so a client was temporarily refused: ${String(error)}`)
+      this.#reply(envelope, parsed, TRY_LATER)
     }
+  }
+
+  #awaitsSettings(request: ZapRequest): boolean {
+    return !this.#startup.ended && this.#policy.isUnconfiguredFor(request)
   }
 
   #consider(envelope: Buffer[], request: ZapRequest): void {
@@ -113,10 +156,41 @@ export class Agent {
       return
     }
     const verdict = this.#leaving ? TRY_LATER : this.#policy.decide(request, this.#batchId)
-    const passes = verdict.status === 200 || this.#policy.isUnconfiguredFor(request)
-    if (this.#timeout === null || !passes) this.#reply(envelope, request, verdict)
+    const timeouts = this.#handlerTimeouts(request, verdict)
+    if (timeouts.size === 0) this.#replyAlone(envelope, request, verdict)
     else if (this.#pending.size >= this.#mostPending) this.#limited(envelope, request)
-    else this.#ask(envelope, request, verdict, this.#timeout)
+    else this.#ask(envelope, request, verdict, timeouts)
+  }
+
+  /**
+   * Returns the handlers that decide on a request, and the timeout of each. If the mechanism is not configured,
+   * the shared handler decides instead, except in a private domain.
+   */
+  #handlerTimeouts(request: ZapRequest, { status }: Verdict): Map<HandlerScope, number> {
+    const { domain, credentials } = request
+    const timeouts = new Map<HandlerScope, number>()
+    const isUndecided =
+      this.#timeout !== null && !isPrivateDomain(domain) && this.#policy.isUnconfiguredFor(request)
+    if (status !== 200 && !isUndecided) return timeouts
+    if (this.#timeout !== null) timeouts.set('shared', this.#timeout)
+    const serverTimeout = credentials.mechanism === 'CURVE' ? this.#serverTimeouts.get(domain) : undefined
+    if (serverTimeout !== undefined) timeouts.set('server', serverTimeout)
+    return timeouts
+  }
+
+  #replyAlone(envelope: Buffer[], request: ZapRequest, verdict: Verdict): void {
+    const lacksKeys = verdict.status === 300 && !this.#leaving && this.#policy.isUnconfiguredFor(request)
+    if (lacksKeys && !this.#quietDomains.has(request.domain)) {
+      this.#silence(request.domain)
+      this.#warn(NO_KEYS_WARNING)
+    }
+    this.#reply(envelope, request, verdict)
+  }
+
+  #silence(domain: string): void {
+    this.#quietDomains.add(domain)
+    const [oldest = ''] = this.#quietDomains
+    if (this.#quietDomains.size > MAX_QUIET_DOMAINS) this.#quietDomains.delete(oldest)
   }
 
   #limited(envelope: Buffer[], request: ZapRequest): void {
@@ -124,11 +198,17 @@ export class Agent {
     this.#reply(envelope, request, TRY_LATER)
   }
 
-  #ask(envelope: Buffer[], request: ZapRequest, verdict: Verdict, timeout: number): void {
+  #ask(
+    envelope: Buffer[],
+    request: ZapRequest,
+    verdict: Verdict,
+    timeouts: ReadonlyMap<HandlerScope, number>,
+  ): void {
+    const timeout = Math.max(...timeouts.values())
     const question = ++this.#questions
     const timer = setTimeout(() => this.#answered({ question, verdict: TRY_LATER }), timeout)
     this.#pending.set(question, { envelope, request, timer })
-    this.#link.ask({ question, request, verdict })
+    this.#link.ask({ question, request, verdict, handlers: [...timeouts.keys()] })
   }
 
   #answered({ question, verdict }: DecisionReply): void {
@@ -142,7 +222,10 @@ export class Agent {
   #reply(envelope: Buffer[], request: ZapRequest, verdict: Verdict, question: number | null = null): void {
     // First, so that nobody can see a client that was not counted
     this.#link.count(COUNTER[verdict.status])
-    this.#socket?.send([...envelope, ...encodeReply(request.requestId, verdict)])
+    const server = serverName({ mechanism: request.credentials.mechanism, domain: request.domain })
+    const closes = verdict.status === 300 && this.#boundServers.has(server)
+    const route = closes ? envelope.with(-1, CLOSING_DELIMITER) : envelope
+    this.#socket?.send([...route, ...encodeReply(request.requestId, verdict)])
     this.#link.tell(() => ({ ...told(request, verdict), question }))
     if (this.#verbose) log(request, verdict)
   }

@@ -17,6 +17,8 @@ import { Agent } from './agent.ts'
 const EINVAL = 22
 const EBADF = 9
 const agents = new Map<number, Agent>()
+/** The servers whose connections were all accepted by a listener. */
+const boundServers = new Set<string>()
 
 // The thread may be ended while it closes an agent, and must not bind functions then
 bindMessages()
@@ -46,6 +48,7 @@ function attempt(id: number, command: AgentCommand): number {
 
 function carryOut(id: number, command: AgentCommand): number {
   if (command.do === 'open') return open(id, command)
+  if (command.do === 'role') return setRole(command)
   const agent = agents.get(id)
   if (!agent) return EBADF
   if (command.do === 'close') agents.delete(id)
@@ -53,8 +56,15 @@ function carryOut(id: number, command: AgentCommand): number {
   return 0
 }
 
-function open(id: number, { lent, link }: AgentCommand & { do: 'open' }): number {
-  const agent = new Agent(link, warn)
+function setRole({ server, role }: AgentCommand & { do: 'role' }): number {
+  if (role === 'binds') boundServers.add(server)
+  else boundServers.delete(server)
+  return 0
+}
+
+function open(id: number, { lent, link, settings }: AgentCommand & { do: 'open' }): number {
+  const agent = new Agent(link, warn, boundServers)
+  for (const each of settings) agent.obey(each)
   agent.open(lent)
   agents.set(id, agent)
   return 0

@@ -1,15 +1,17 @@
+import { existsSync } from 'node:fs'
 import { directoryState, readCertificates } from '../certificates/directory.ts'
+import { resemblesCertificate } from '../certificates/file.ts'
 import type { Metadata } from '../certificates/metadata.ts'
 import type { Warn } from './link.ts'
-import { isTransient, TemporaryFailure } from './temporary-failure.ts'
 
 /** The allowed CURVE clients. */
 export interface AllowedKeys {
+  /** Whether all keys were known in the last {@link lookup}. If not, a key that was not found may be allowed. */
+  readonly isComplete: boolean
   /**
    * Returns the metadata of a key (40 characters of Z85); null if the key is not allowed.
    *
    * @param batchId - Identifies a batch of requests, all of which arrived before the first was examined.
-   * @throws TemporaryFailure
    */
   lookup(publicKey: string, batchId: number): Metadata | null
 }
@@ -17,10 +19,11 @@ export interface AllowedKeys {
 const NO_METADATA: Metadata = new Map()
 
 /** Allows every client that knows the server's key. */
-export const ANY_KEY: AllowedKeys = { lookup: () => NO_METADATA }
+export const ANY_KEY: AllowedKeys = { isComplete: true, lookup: () => NO_METADATA }
 
 /** Keys in memory. */
 export class KeyMap implements AllowedKeys {
+  readonly isComplete = true
   readonly #keys: ReadonlyMap<string, Metadata>
 
   constructor(keys: ReadonlyMap<string, Metadata>) {
@@ -32,27 +35,41 @@ export class KeyMap implements AllowedKeys {
   }
 }
 
+/** The codes of errors that say that a file is not a certificate, and not that it could not be read. */
+const OTHER_FILE_CODES = new Set<unknown>(['EISDIR', 'EINVAL', 'EFBIG'])
+/** The codes of errors that persist until the file changes. After any other, the directory is read again. */
+const LASTING_CODES = new Set<unknown>([...OTHER_FILE_CODES, 'EBADMSG', 'EACCES', 'ELOOP'])
+
+/** A file or directory that was skipped. */
+interface Problem {
+  readonly path: string
+  readonly error: NodeJS.ErrnoException
+}
+
 /**
  * The certificates in a directory and its subdirectories. They are read again when a file is added, removed
  * or changed, so a client whose certificate is removed can no longer connect. Invalid files are skipped, with
- * a warning that names them. While the directory is missing, no client is accepted.
+ * a warning that names them. The keys are incomplete while anything that could hold a certificate is missing,
+ * unreadable or damaged.
  */
 export class KeyDirectory implements AllowedKeys {
   readonly #path: string
   #fingerprint: string | null = null
   #keys: ReadonlyMap<string, Metadata> = new Map()
+  #isComplete = false
   #lastBatchId = Number.NaN
   readonly #warn: Warn
-  #reportedProblems: ReadonlySet<string> = new Set()
+  #reportedWarnings: ReadonlySet<string> = new Set()
 
   constructor(path: string, warn: Warn) {
     this.#path = path
     this.#warn = warn
-    try {
-      this.#refresh()
-    } catch {
-      // The first lookup tries again
-    }
+    // A directory may be created after it was configured, so its absence matters only to a client
+    if (existsSync(path)) this.#refresh()
+  }
+
+  get isComplete(): boolean {
+    return this.#isComplete
   }
 
   lookup(publicKey: string, batchId: number): Metadata | null {
@@ -63,28 +80,38 @@ export class KeyDirectory implements AllowedKeys {
 
   /**
    * Reads the certificates if the directory has changed. Its state is recorded first, so that changes during
-   * reading are noticed next time. A missing directory or a temporary failure also causes another read.
+   * reading are noticed next time.
    */
   #refresh(): void {
-    const passing: Error[] = []
-    const problems = new Set<string>()
-    const report = (_path: string, error: Error) => {
-      if (isTransient(error)) passing.push(error)
-      else problems.add(error.message)
-    }
+    const problems: Problem[] = []
+    const report = (path: string, error: Error) => problems.push({ path, error })
     const state = directoryState(this.#path, report)
-    if (state !== this.#fingerprint) {
-      this.#keys = readCertificates(this.#path, report)
-      this.#warnOfNewProblems(problems)
-    }
-    this.#fingerprint = state === '' || passing.length > 0 ? null : state
-    if (passing.length > 0) throw new TemporaryFailure()
+    if (state === this.#fingerprint && problems.length === 0) return
+    const isListed = problems.length === 0
+    problems.length = 0
+    this.#keys = readCertificates(this.#path, report, report)
+    const isLasting = problems.every(({ error }) => LASTING_CODES.has(error.code))
+    this.#fingerprint = state !== '' && isListed && isLasting ? state : null
+    const gaps = new Set(problems.filter(mayHideKey))
+    this.#isComplete = gaps.size === 0
+    this.#warnIfNew(problems.map((each) => this.#describe(each) + (gaps.has(each) ? CONSEQUENCE : '')))
+  }
+
+  #describe({ path, error }: Problem): string {
+    if (path !== this.#path) return `A client's certificate was skipped: ${error.message}`
+    return `The directory of clients '${path}' ${error.code === 'ENOENT' ? 'does not exist' : `cannot be read (${error.code})`}`
   }
 
   /** Warns of each problem once, and again only if it returns after being fixed. */
-  #warnOfNewProblems(problems: ReadonlySet<string>): void {
-    for (const each of problems)
-      if (!this.#reportedProblems.has(each)) this.#warn(`A client's certificate was skipped: ${each}`)
-    this.#reportedProblems = problems
+  #warnIfNew(warnings: readonly string[]): void {
+    for (const each of warnings) if (!this.#reportedWarnings.has(each)) this.#warn(each)
+    this.#reportedWarnings = new Set(warnings)
   }
+}
+
+const CONSEQUENCE = '. Until that is fixed, unknown clients are temporarily refused, and retry'
+
+/** Whether a skipped file could be the certificate of a client. */
+function mayHideKey({ path, error }: Problem): boolean {
+  return error.code === 'EBADMSG' ? resemblesCertificate(path) : !OTHER_FILE_CODES.has(error.code)
 }

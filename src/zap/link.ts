@@ -10,7 +10,12 @@ export interface DecisionRequest {
   readonly request: ZapRequest
   /** The agent's own verdict. */
   readonly verdict: Verdict
+  /** The handlers that must all accept the client, in this order. */
+  readonly handlers: readonly HandlerScope[]
 }
+
+/** The handler of the whole authenticator, or that of the request's server. */
+export type HandlerScope = 'shared' | 'server'
 
 /** The program's reply to a {@link DecisionRequest}. */
 export interface DecisionReply {

@@ -1,5 +1,5 @@
 import { createHash, type Hash } from 'node:crypto'
-import { closeSync, fstatSync, openSync, readFileSync, type Stats, statSync } from 'node:fs'
+import { type BigIntStats, closeSync, fstatSync, openSync, readFileSync, type Stats, statSync } from 'node:fs'
 import { READ, requireHidden } from '../certificates/file.ts'
 import { CzmqError } from '../common/errors.ts'
 import { normalizeText } from '../common/text.ts'
@@ -8,7 +8,6 @@ import type { PasswordFileSource } from '../raw/threads/zap-agent.ts'
 import type { Warn } from './link.ts'
 import { LineProblems, type PasswordTable, readPasswordLines } from './password-lines.ts'
 import { type PasswordChecker, passwordMatches } from './passwords.ts'
-import { isTransient, TemporaryFailure } from './temporary-failure.ts'
 
 /** The name for a password file's secrets in error messages. */
 export const SECRETS_DESCRIPTION = 'the passwords'
@@ -17,6 +16,8 @@ export const SECRETS_DESCRIPTION = 'the passwords'
 const MAX_FILE_SIZE = 2 ** 30
 /** For this many milliseconds after a change, a file can change again without getting a new timestamp. */
 const TIMESTAMP_RESOLUTION_MS = 100
+/** For this many milliseconds after a change, a file without a final line break may be half-written. */
+const WRITING_MS = 2000
 const LF = 0x0a
 
 /**
@@ -29,20 +30,19 @@ export class PasswordFile implements PasswordChecker {
   #fingerprint: string | null = null
   #lines = new ParsedLines()
   #reportedProblem = ''
+  /** The time of the file's last change; null while the file cannot be read. */
+  #changedAt: number | null = null
 
   constructor(source: PasswordFileSource, warn: Warn) {
     this.#source = source
     this.#warn = warn
     // Deferred, because a file with a million users would block the caller for a second
-    setImmediate(() => this.#preload())
+    setImmediate(() => this.#refresh())
   }
 
-  #preload(): void {
-    try {
-      this.#refresh()
-    } catch {
-      // The first client's request tries again
-    }
+  get isComplete(): boolean {
+    if (this.#changedAt === null) return false
+    return this.#lines.hasFinalNewline || Math.abs(Date.now() - this.#changedAt) >= WRITING_MS
   }
 
   accepts(username: Uint8Array, password: Uint8Array): boolean {
@@ -56,15 +56,17 @@ export class PasswordFile implements PasswordChecker {
    */
   #refresh(): void {
     try {
-      const state = fingerprintOf(this.#source.file)
+      const stats = statSync(this.#source.file, { bigint: true })
+      const state = fingerprintOf(stats)
       if (state !== null && state === this.#fingerprint) return
       this.#fingerprint = state
+      this.#changedAt = Number(stats.ctimeMs)
       this.#lines = this.#lines.update(normalizeText(readRegularFile(this.#source)))
       this.#warnIfNew(String(this.#lines.problems), ', ')
     } catch (error) {
       this.#fingerprint = null
       this.#lines = new ParsedLines()
-      if (isTransient(error)) throw new TemporaryFailure()
+      this.#changedAt = null
       this.#warnIfNew(`no user can connect: ${(error as Error).message}`, ': ')
     }
   }
@@ -90,6 +92,10 @@ class ParsedLines {
   /** Whether the last line ends with a line break. If not, that line may still change. */
   #endsWithNewline = false
 
+  get hasFinalNewline(): boolean {
+    return this.#endsWithNewline && this.#size > 0
+  }
+
   /** Returns the parsed lines for the file's new content. */
   update(content: Buffer): ParsedLines {
     const seen = createHash('sha256').update(content.subarray(0, this.#size))
@@ -112,8 +118,7 @@ class ParsedLines {
 /**
  * Returns a string that changes whenever the file changes; null if the last change is too recent to be sure.
  */
-function fingerprintOf(path: string): string | null {
-  const { ino, size, mtimeNs, ctimeNs, ctimeMs } = statSync(path, { bigint: true })
+function fingerprintOf({ ino, size, mtimeNs, ctimeNs, ctimeMs }: BigIntStats): string | null {
   if (Math.abs(Date.now() - Number(ctimeMs)) < TIMESTAMP_RESOLUTION_MS) return null
   return `${ino} ${size} ${mtimeNs} ${ctimeNs}`
 }

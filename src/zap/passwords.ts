@@ -3,12 +3,14 @@ import { digest, type PasswordTable } from './password-lines.ts'
 
 /** The allowed PLAIN users. */
 export interface PasswordChecker {
-  /** @throws TemporaryFailure */
+  /** Whether all users were known in the last call of {@link accepts}. If not, a mismatch proves nothing. */
+  readonly isComplete: boolean
   accepts(username: Uint8Array, password: Uint8Array): boolean
 }
 
 /** Passwords in memory. */
 export class PasswordMap implements PasswordChecker {
+  readonly isComplete = true
   readonly #table: PasswordTable
 
   constructor(passwords: ReadonlyMap<string, string>) {

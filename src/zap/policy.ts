@@ -2,31 +2,31 @@ import { AddressSet } from './addresses.ts'
 import { DomainMap, isPrivateDomain } from './domains.ts'
 import type { AllowedKeys } from './keys.ts'
 import type { PasswordChecker } from './passwords.ts'
-import { accepted, REFUSED, type Verdict } from './reply.ts'
+import { accepted, REFUSED, TRY_LATER, type Verdict } from './reply.ts'
 import type { ZapRequest } from './request.ts'
 
 /**
  * The access control of one context. The address is checked first: if any addresses are allowed, only those
  * pass and the denied list is ignored. Then the mechanism decides: NULL and GSSAPI pass, while PLAIN and
- * CURVE must have been configured.
+ * CURVE must have been configured. A client is rejected only if it is known not to be allowed; otherwise it
+ * is temporarily refused, because libzmq never connects again after a rejection.
  */
 export class Policy {
   readonly allowed: AddressSet = new AddressSet()
   readonly denied: AddressSet = new AddressSet()
   readonly passwords: DomainMap<PasswordChecker> = new DomainMap<PasswordChecker>()
   readonly keys: DomainMap<AllowedKeys> = new DomainMap<AllowedKeys>()
+  /** The domains of servers whose keys this agent has not been given yet. */
+  readonly awaitedDomains: Set<string> = new Set()
 
   /** Decides on a request; see {@link AllowedKeys} for `batchId`. */
   decide(request: ZapRequest, batchId: number): Verdict {
     return this.#allowsAddress(request.address) ? this.#decideByMechanism(request, batchId) : REFUSED
   }
 
-  /**
-   * Whether the request's address passes, but its mechanism (PLAIN or CURVE) has not been configured yet. A
-   * private domain always counts as configured, if only in an earlier authenticator.
-   */
+  /** Whether the request's address passes, but its mechanism (PLAIN or CURVE) has not been configured. */
   isUnconfiguredFor({ address, domain, credentials: { mechanism } }: ZapRequest): boolean {
-    if (!this.#allowsAddress(address) || isPrivateDomain(domain)) return false
+    if (!this.#allowsAddress(address)) return false
     if (mechanism === 'PLAIN') return this.passwords.get(domain) === null
     return mechanism === 'CURVE' && this.keys.get(domain) === null
   }
@@ -42,17 +42,25 @@ export class Policy {
       case 'GSSAPI':
         return accepted(textOf(credentials.principal))
       case 'PLAIN':
-        return this.passwords.get(domain)?.accepts(credentials.username, credentials.password)
-          ? accepted(textOf(credentials.username))
-          : REFUSED
+        return this.#decideByPassword(domain, credentials.username, credentials.password)
       case 'CURVE':
         return this.#decideByKey(domain, credentials.publicKey, batchId)
     }
   }
 
+  #decideByPassword(domain: string, username: Uint8Array, password: Uint8Array): Verdict {
+    const passwords = this.passwords.get(domain)
+    if (passwords?.accepts(username, password)) return accepted(textOf(username))
+    return passwords?.isComplete === false ? TRY_LATER : REFUSED
+  }
+
+  /** A private domain has no keys if its socket is closing, or if they were given to an earlier agent. */
   #decideByKey(domain: string, publicKey: string, batchId: number): Verdict {
-    const metadata = this.keys.get(domain)?.lookup(publicKey, batchId)
-    return metadata ? accepted(publicKey, metadata) : REFUSED
+    const keys = this.keys.get(domain)
+    if (!keys) return isPrivateDomain(domain) || this.awaitedDomains.has(domain) ? TRY_LATER : REFUSED
+    const metadata = keys.lookup(publicKey, batchId)
+    if (metadata) return accepted(publicKey, metadata)
+    return keys.isComplete ? REFUSED : TRY_LATER
   }
 }
 

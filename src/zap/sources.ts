@@ -8,6 +8,7 @@ import { text } from '../common/arguments.ts'
 import { invalidType, invalidValue } from '../common/errors.ts'
 import { fileFailure } from '../common/files.ts'
 import type { KeySource, PasswordFileSource, PasswordSource } from '../raw/threads/zap-agent.ts'
+import { parseRange } from './addresses.ts'
 import { requirePasswordFile, SECRETS_DESCRIPTION } from './password-file.ts'
 
 /** The allowed PLAIN users: a file with `user=password` lines, or passwords by user name. */
@@ -83,8 +84,10 @@ export function keySource(name: string, value: unknown): KeySource {
     refuseKeyAsPath(name, value, 'give an array of public keys')
     return { directory: absolutePath(name, value) }
   }
+  refusePromise(name, value)
   const keys = new Map<string, ReadonlyMap<string, string>>()
   for (const each of checkIterable(name, value)) {
+    refusePromise(name, each)
     if (typeof each === 'string') keys.set(checkPublicKey(name, each), new Map())
     else if (typeof each === 'object' && each !== null) addClient(name, each as Partial<KnownClient>, keys)
     else throw invalidType(name, 'public keys, or objects that have one', each)
@@ -117,6 +120,14 @@ function addClient(
   keys.set(checkPublicKey(name, key), known)
 }
 
+/** Validates an IP address or range, and returns it. */
+export function checkRange(address: unknown): string {
+  const checked = text('address', address)
+  if (!parseRange(checked))
+    throw invalidValue('address', "must be an IP address or a range like '10.0.0.0/8', without an interface")
+  return checked
+}
+
 /** Validates a public key in Z85, and returns it. */
 export function checkPublicKey(name: string, value: unknown): string {
   if (typeof value !== 'string' || !isKey(value))
@@ -124,6 +135,11 @@ export function checkPublicKey(name: string, value: unknown): string {
   if (!mayBePublic(value))
     throw invalidValue(name, 'must have public keys; one of them is invalid, perhaps a secret key')
   return value
+}
+
+/** Refuses a promise, such as the result of `Certificate.load` without `await`. */
+export function refusePromise(name: string, value: unknown): void {
+  if (types.isPromise(value)) throw invalidValue(name, 'cannot be, or contain, a promise; await it first')
 }
 
 /** Refuses a path that looks like a key and does not exist, because later errors would print it. */

@@ -13,14 +13,14 @@
  * zctx.destroy(context)
  * ```
  */
-import { boundedText, flag, text } from '../common/arguments.ts'
+import { boundedText, flag } from '../common/arguments.ts'
 import { invalidType, invalidValue } from '../common/errors.ts'
 import { destroyHandle, pointerOf } from '../handles/handle.ts'
 import { agentOf } from '../raw/compat/zauth.ts'
 import type { ZapAgent } from '../raw/threads/zap-agent.ts'
-import { parseRange } from '../zap/addresses.ts'
 import {
   type Clients,
+  checkRange,
   keySource,
   type PasswordOptions,
   type Passwords,
@@ -48,7 +48,8 @@ function agent(self: Zauth): ZapAgent {
 
 /**
  * Starts authentication for a context; each context can have one. By default, NULL clients are accepted, and PLAIN and CURVE
- * clients are rejected. Blocks until its thread has started: about 50 ms the first time, less than 1 ms later. Fresh.
+ * clients are rejected. Configure it before you yield to the event loop: until then, for at most a second, such clients wait.
+ * Blocks until its thread has started: about 50 ms the first time, less than 1 ms later. Fresh.
  *
  * C: `zauth_new`
  * @throws {@link CzmqError} `EADDRINUSE` when the context has an authentication already, here or in another thread;
@@ -78,7 +79,7 @@ export function destroy(self: Zauth): void {
  * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`.
  */
 export function allow(self: Zauth, address: string): void {
-  agent(self).execute({ do: 'allow', address: range(address) })
+  agent(self).execute({ do: 'allow', address: checkRange(address) })
 }
 
 /**
@@ -89,14 +90,7 @@ export function allow(self: Zauth, address: string): void {
  * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`.
  */
 export function deny(self: Zauth, address: string): void {
-  agent(self).execute({ do: 'deny', address: range(address) })
-}
-
-function range(address: unknown): string {
-  const checked = text('address', address)
-  if (!parseRange(checked))
-    throw invalidValue('address', "must be an IP address or a range like '10.0.0.0/8', without an interface")
-  return checked
+  agent(self).execute({ do: 'deny', address: checkRange(address) })
 }
 
 /**
@@ -105,7 +99,7 @@ function range(address: unknown): string {
  * C: `zauth_configure_plain`
  * @param domain - The ZAP domain of the sockets that this is for; `'*'` or `''` for all that have none of their own here.
  * @param passwords - Passwords by user name, or a file with `user=password` lines, which is reloaded when it changes. While
- *   the file does not exist, all users are rejected.
+ *   the file cannot be read, all users are temporarily refused.
  * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`: also for an option that does not exist.
  * @throws {@link CzmqError} `ERR_CZMQ_EXPOSED` with `refuseExposed`.
  */
@@ -135,7 +129,8 @@ function passwordOptions(value: unknown): PasswordOptions {
  * C: `zauth_configure_curve`
  * @param domain - As for {@link configurePlain}.
  * @param location - {@link CURVE_ALLOW_ANY}; a directory of certificates, which is reloaded when it changes; or a store,
- *   clients or public keys, which are copied. While a directory does not exist, all clients are rejected.
+ *   clients or public keys, which are copied. While a directory cannot be read, all clients are temporarily
+ *   refused.
  * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`.
  */
 export function configureCurve(self: Zauth, domain: string, location: Clients | Zcertstore): void {

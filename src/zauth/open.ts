@@ -2,7 +2,7 @@ import { failure } from '../guards/failure.ts'
 import { adopt, onDestroy, pointerOf } from '../handles/handle.ts'
 import { globalZctx } from '../handles/socket-kinds.ts'
 import { newZauth } from '../raw/compat/zauth.ts'
-import type { AgentLink } from '../raw/threads/zap-agent.ts'
+import type { AgentSetup } from '../raw/threads/zap-agent.ts'
 import { type Zctx, zctxKind } from '../zctx/kind.ts'
 import { type Zauth, zauthKind } from './kind.ts'
 
@@ -14,9 +14,9 @@ const byContext = new WeakMap<Zctx, Zauth>()
 const global = new Set<Zauth>()
 
 /** The authentication of a context. Fresh. */
-export function open(context: Zctx, link: AgentLink | null = null): Zauth {
+export function open(context: Zctx, setup?: AgentSetup): Zauth {
   const owner = pointerOf(zctxKind, context, 'context')
-  const pointer = newZauth(owner, link)
+  const pointer = newZauth(owner, setup)
   if (!pointer) throw failure('zauth_new')
   const self = adopt(zauthKind, pointer, context)
   if (owner === globalZctx()) keep(self)

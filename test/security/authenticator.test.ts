@@ -207,16 +207,16 @@ describe('an authenticator', () => {
         () => {
           throw new Error('boom')
         },
-        'failed',
+        'later',
       ],
-      ['a rejection', async () => Promise.reject(new Error('boom')), 'failed'],
-      ['nothing', () => undefined, 'failed'],
-      ['a status that does not exist', () => ({ status: 201 }), 'failed'],
-      ['a misspelt user', () => ({ status: 200, userID: 'bob' }), 'failed'],
-      ['a user with NUL', () => ({ status: 200, userId: 'a\0b' }), 'failed'],
-      ['metadata with a bad name', () => ({ status: 200, metadata: { 'a b': 'c' } }), 'failed'],
-      ['metadata with a bad value', () => ({ status: 200, metadata: { a: 1 } }), 'failed'],
-      ['more metadata than fits', () => ({ status: 200, metadata: { a: 'x'.repeat(70_000) } }), 'failed'],
+      ['a rejection', async () => Promise.reject(new Error('boom')), 'later'],
+      ['nothing', () => undefined, 'later'],
+      ['a status that does not exist', () => ({ status: 201 }), 'later'],
+      ['a misspelt user', () => ({ status: 200, userID: 'bob' }), 'later'],
+      ['a user with NUL', () => ({ status: 200, userId: 'a\0b' }), 'later'],
+      ['metadata with a bad name', () => ({ status: 200, metadata: { 'a b': 'c' } }), 'later'],
+      ['metadata with a bad value', () => ({ status: 200, metadata: { a: 1 } }), 'later'],
+      ['more metadata than fits', () => ({ status: 200, metadata: { a: 'x'.repeat(70_000) } }), 'later'],
     ] as const) {
       it(`keeps the client out over ${what}`, async () => {
         make().use(handler as never)
@@ -328,7 +328,7 @@ describe('an authenticator', () => {
     const decisions = authenticator[Symbol.asyncIterator]()
     await tell({})
     const { value } = await decisions.next()
-    assert.equal(value?.status, 500)
+    assert.equal(value?.status, 300)
     assert.equal(value?.error, error)
     await decisions.return?.()
   })

@@ -183,7 +183,7 @@ describe('a server and a client of CURVE', () => {
     const later = new Authenticator({ context, curve: '*' }).use(() => ({ status: 200 }))
     await serve('*')
     connect(address, { certificate: stranger })
-    await eventually(() => later.counters.refused > 0)
+    await eventually(() => later.counters.later > 0)
     assert.equal(later.counters.accepted, 0)
     later.curve([known], { domain: server.zapDomain ?? '' })
     assert.deepEqual(await nameOf(server, connect(address), 'Name'), ['Jürgen'])

@@ -1,6 +1,6 @@
 import { allocate, free } from '../binding/memory.ts'
 import { setErrno } from '../library/errno.ts'
-import { type AgentLink, openAgent, type ZapAgent } from '../threads/zap-agent.ts'
+import { type AgentSetup, openAgent, type ZapAgent } from '../threads/zap-agent.ts'
 import { cast, type Pointer, type Ref, type Variadic } from '../types.ts'
 import type { CompatFunction } from './composition.ts'
 import { contextOf, startContext } from './zctx.ts'
@@ -58,11 +58,11 @@ function authenticationOf(self: Pointer): Authentication {
   return found
 }
 
-/** As `zauth_new`, with a link to its agent. */
-export function newZauth(ctx: Pointer, link: AgentLink | null = null): Pointer<'zauth_t'> | null {
+/** As `zauth_new`, with a link to its agent and its first settings. */
+export function newZauth(ctx: Pointer, setup?: AgentSetup): Pointer<'zauth_t'> | null {
   const context = contextOf(ctx)
   const underlying = startContext(context)
-  const agent = underlying ? openAgent(underlying, link) : EMFILE
+  const agent = underlying ? openAgent(underlying, setup) : EMFILE
   if (typeof agent === 'number') {
     setErrno(agent)
     return null

@@ -6,6 +6,7 @@ import { inheritMessageLimit } from '../io/context-limit.ts'
 import { poll } from '../io/poll.ts'
 import { hasSpareDescriptors } from '../system/headroom.ts'
 import { openSocket } from '../threads/worker-cleanup.ts'
+import { noteRole } from '../threads/zap-servers.ts'
 import type { Pointer, Variadic } from '../types.ts'
 import type { CompatFunction } from './composition.ts'
 import { closeSocket, contextOf, startContext } from './zctx.ts'
@@ -97,6 +98,7 @@ function setInteger(socket: Pointer, option: number, value: number): void {
 
 function bind(socket: Pointer, endpoint: string): number {
   if (!hasSpareDescriptors()) return -1
+  noteRole(socket, endpoint, 'binds')
   if (endpoint.endsWith(':*')) return bindDynamic(socket, endpoint.slice(0, -1))
   if (native.zmq_bind(socket, endpoint) !== 0) return -1
   return Number.parseInt(endpoint.slice(endpoint.lastIndexOf(':') + 1), 10) || 0
@@ -110,6 +112,11 @@ function bindDynamic(socket: Pointer, prefix: string): number {
     if (errnoName(native.zmq_errno()) !== 'EADDRINUSE') return -1
   }
   return -1
+}
+
+function connect(socket: Pointer, endpoint: string): number {
+  noteRole(socket, endpoint, 'connects')
+  return native.zmq_connect(socket, endpoint)
 }
 
 function isReadable(socket: Pointer, msecs: number): boolean {
@@ -153,7 +160,7 @@ export const zsocket: Record<keyof ZsocketFunctions, CompatFunction> = {
     prototype: 'int zsocket_connect(void * socket, const char * format, ...)',
     variadic: 'format',
     compose: (socket: Pointer, format: string, ...args: Variadic[]) =>
-      native.zmq_connect(socket, formatString(format, args)),
+      connect(socket, formatString(format, args)),
   },
   zsocket_disconnect: {
     prototype: 'int zsocket_disconnect(void * socket, const char * format, ...)',

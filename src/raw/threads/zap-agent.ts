@@ -1,11 +1,14 @@
 import type { MessagePort } from 'node:worker_threads'
 import { CzmqError } from '../../common/errors.ts'
+import { setImmediate } from '../../common/timers.ts'
+import { isPatched } from '../io/libzmq-build.ts'
 import { lastErrno } from '../library/errno.ts'
 import { hasRoomForWorker } from '../system/headroom.ts'
 import type { Pointer } from '../types.ts'
 import { ProgramThread } from './launch.ts'
 import type { LentSocket } from './thread-end.ts'
 import { ZapEndpoint } from './zap-endpoint.ts'
+import { type ServerRole, watchRoles } from './zap-servers.ts'
 
 /**
  * This thread's side of the agent that replies to libzmq's authentication requests (ZAP, RFC 27). One worker
@@ -33,8 +36,17 @@ export type KeySource =
 
 /** A command for an agent. */
 export type AgentCommand =
-  | { do: 'open'; lent: LentSocket; link: AgentLink | null }
+  /** The settings apply before the first request is decided. */
+  | { do: 'open'; lent: LentSocket; link: AgentLink | null; settings: readonly AgentSetting[] }
+  /** The event loop iteration that opened the agent has ended. */
+  | { do: 'started' }
   | { do: 'close' }
+  /** For all agents of the worker: a server of `zap-servers.ts` has a new role. */
+  | { do: 'role'; server: string; role: ServerRole | null }
+  | AgentSetting
+
+/** A command that changes how an agent decides. */
+export type AgentSetting =
   | { do: 'allow' | 'deny'; address: string }
   | { do: 'plain'; domain: string; source: PasswordSource }
   | { do: 'curve'; domain: string; source: KeySource }
@@ -44,7 +56,17 @@ export type AgentCommand =
    * milliseconds; null stops forwarding.
    */
   | { do: 'ask'; timeout: number | null }
+  /** Announces the domain of a `curveServer`, before its keys. `timeout` is as for `ask`, for its handler. */
+  | { do: 'server'; domain: string; timeout: number | null }
+  /** Removes the CURVE settings of a private domain whose socket was closed. */
+  | { do: 'retire'; domain: string }
   | { do: 'limit'; pending: number; rate: number }
+
+/** What an agent starts with. */
+export interface AgentSetup {
+  readonly link: AgentLink | null
+  readonly settings: readonly AgentSetting[]
+}
 
 /** The channels from an agent to the code that opened it, apart from the replies to commands. */
 export interface AgentLink {
@@ -109,11 +131,25 @@ class AgentWorker {
   #hasWarned = false
 
   constructor() {
-    this.#thread.worker.on('message', ({ warning }: AgentWarning) => warn(warning))
+    this.#thread.worker.on('message', ({ warning }: AgentWarning) => warnOfAuthentication(warning))
     // Listening to messages would keep the process alive
     this.#thread.worker.unref()
     this.#thread.worker.on('error', (error) => this.#onThreadEnd(error))
     this.#thread.worker.on('exit', (code) => this.#onThreadEnd(new Error(`exit code ${code}`)))
+    // A patched libzmq closes the connection of a temporarily refused client by itself
+    if (isPatched()) return
+    for (const [server, role] of watchRoles((server, role) => this.#sendRole(server, role)))
+      this.post(0, { do: 'role', server, role })
+  }
+
+  /** Waits for a new role to apply, because the socket's first request could overtake it. */
+  #sendRole(server: string, role: ServerRole | null): void {
+    try {
+      if (role === null) this.post(0, { do: 'role', server, role })
+      else if (!this.ended) this.execute(0, { do: 'role', server, role })
+    } catch {
+      // A thread that has ended is reported by its own warning, and accepts no client
+    }
   }
 
   get ended(): boolean {
@@ -169,12 +205,14 @@ class AgentWorker {
     this.#hasWarned = true
     if (agentWorker === this) agentWorker = undefined
     this.#closeAbandoned()
-    warn(`The authentication thread has ended: ${String(reason)}`)
+    warnOfAuthentication(`The authentication thread has ended: ${String(reason)}`)
   }
 }
 
-function warn(message: string): void {
-  process.emitWarning(message, { type: 'CzmqWarning', code: 'CZMQ_AUTHENTICATION' })
+/** Emits a warning with the code `CZMQ_AUTHENTICATION`. */
+export function warnOfAuthentication(message: string, options?: ErrorOptions): void {
+  const warning = new Error(message, options)
+  process.emitWarning(Object.assign(warning, { name: 'CzmqWarning', code: 'CZMQ_AUTHENTICATION' }))
 }
 
 /**
@@ -253,7 +291,10 @@ export class ZapAgent {
  *
  * @throws {@link CzmqError} `EPIPE` when its thread ends while it starts, `ETIMEDOUT`.
  */
-export function openAgent(context: Pointer, link: AgentLink | null = null): ZapAgent | number {
+export function openAgent(
+  context: Pointer,
+  setup: AgentSetup = { link: null, settings: [] },
+): ZapAgent | number {
   if (agentWorker?.ended) agentWorker = undefined
   if (!agentWorker && !hasRoomForWorker()) return lastErrno()
   // Start the thread first: if Node refuses it, an open endpoint would keep the context from terminating
@@ -261,7 +302,7 @@ export function openAgent(context: Pointer, link: AgentLink | null = null): ZapA
   const endpoint = ZapEndpoint.open(context)
   if (typeof endpoint === 'number') return endpoint
   const id = ++lastAgentId
-  const errno = sendOpen(agentWorker, id, endpoint, link)
+  const errno = sendOpen(agentWorker, id, endpoint, setup)
   if (errno === 0) return new ZapAgent(agentWorker, id, endpoint)
   endpoint.close()
   return errno
@@ -270,9 +311,15 @@ export function openAgent(context: Pointer, link: AgentLink | null = null): ZapA
 /**
  * Sends the command `open`. If that throws, the agent is abandoned, so that it does not keep the endpoint.
  */
-function sendOpen(host: AgentWorker, id: number, endpoint: ZapEndpoint, link: AgentLink | null): number {
+function sendOpen(
+  host: AgentWorker,
+  id: number,
+  endpoint: ZapEndpoint,
+  { link, settings }: AgentSetup,
+): number {
   try {
-    return host.execute(id, { do: 'open', lent: endpoint.lent, link }, link ? [link.port] : [])
+    setImmediate(() => host.post(id, { do: 'started' }))
+    return host.execute(id, { do: 'open', lent: endpoint.lent, link, settings }, link ? [link.port] : [])
   } catch (error) {
     host.abandon(id, endpoint)
     throw error

@@ -1,14 +1,20 @@
 import { MessageChannel, type MessagePort } from 'node:worker_threads'
 import { type AgentLink, CREDIT_INDEX, newCounters } from '../../raw/threads/zap-agent.ts'
 import type { AgentMessage, DecisionReply, DecisionReport, DecisionRequest } from '../../zap/link.ts'
-import { FAILED } from '../../zap/reply.ts'
+import { TRY_LATER, type Verdict } from '../../zap/reply.ts'
 import type { Decision } from './decisions.ts'
 import { Decisions } from './decisions.ts'
-import { type AuthenticationRequest, requestFrom } from './request.ts'
+import { HandlerErrors } from './handler-errors.ts'
+import { type AuthenticationRequest, requestFrom, userIdOf } from './request.ts'
 import { type Ruling, verdictFrom } from './ruling.ts'
 
 /** Decides on a request that has passed the address lists and the configuration. */
 export type Handler = (request: AuthenticationRequest) => Ruling | Promise<Ruling>
+
+/** The handlers of single servers. */
+interface ServerHandlers {
+  handlerOf(domain: string): Handler | null
+}
 
 /** How many decisions the agent may tell before it may go on, and after how many it may. */
 const MOST_UNHEARD = 4096
@@ -26,11 +32,14 @@ export class AgentPort {
   readonly #readers = new Set<Decisions>()
   /** Errors of handlers, until their decisions are told. */
   readonly #errors = new Map<number, unknown>()
+  readonly #handlerErrors = new HandlerErrors()
+  readonly #serverHandlers: ServerHandlers | null
   #handler: Handler | null = null
   #told = 0
   #ended = false
 
-  constructor() {
+  constructor(serverHandlers: ServerHandlers | null = null) {
+    this.#serverHandlers = serverHandlers
     const { port1, port2 } = new MessageChannel()
     const counters = newCounters()
     this.link = { port: port2, counters }
@@ -90,15 +99,28 @@ export class AgentPort {
   }
 
   /** What a handler throws is no secret of the program, but it is the client that must not learn of it. */
-  async #answer({ question, request, verdict }: DecisionRequest): Promise<void> {
+  async #answer(asked: DecisionRequest): Promise<void> {
+    const { question } = asked
     try {
-      if (!this.#handler) throw new Error('nobody decides')
-      const ruling = await this.#handler(requestFrom(request, verdict))
-      this.#send({ question, verdict: verdictFrom(ruling, request, verdict) })
+      this.#send({ question, verdict: await this.#decide(asked) })
     } catch (error) {
       this.#keep(question, error)
-      this.#send({ question, verdict: FAILED })
+      this.#send({ question, verdict: TRY_LATER })
+      this.#handlerErrors.report(error)
     }
+  }
+
+  /** Calls the handlers until one does not accept the client. Each sees the identity that the previous one has set. */
+  async #decide({ request, verdict: initial, handlers }: DecisionRequest): Promise<Verdict> {
+    let verdict = { ...initial, userId: userIdOf(request.credentials) }
+    for (const scope of handlers) {
+      const handler = scope === 'shared' ? this.#handler : this.#serverHandlers?.handlerOf(request.domain)
+      // It was removed after the agent had asked
+      if (!handler) return TRY_LATER
+      verdict = verdictFrom(await handler(requestFrom(request, verdict)), verdict)
+      if (verdict.status !== 200) break
+    }
+    return verdict
   }
 
   /** Only the latest: decisions for which the time was over have been told already, and those that are missed never are. */

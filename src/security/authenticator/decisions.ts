@@ -5,7 +5,7 @@ import type { Mechanism } from './request.ts'
 
 /** The decision on a client. It contains neither passwords nor secret keys. */
 export interface Decision {
-  /** 200: accepted; 300: temporarily refused; 400: rejected; 500: rejected because the authenticator itself failed. */
+  /** 200: accepted; 300: temporarily refused; 400: rejected; 500: rejected by a handler, as an internal error. */
   readonly status: ZapStatus
   /** A word for people. */
   readonly text: string

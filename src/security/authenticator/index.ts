@@ -1,29 +1,31 @@
 import { AsyncResource } from 'node:async_hooks'
-import { flag, integer } from '../../common/arguments.ts'
+import { integer } from '../../common/arguments.ts'
 import { invalidType } from '../../common/errors.ts'
 import { ioBackend } from '../../event-loop/index.ts'
 import { onDestroy } from '../../handles/handle.ts'
 import { agentOf } from '../../raw/compat/zauth.ts'
-import { type AgentCommand, COUNTERS } from '../../raw/threads/zap-agent.ts'
+import { type AgentCommand, COUNTERS, warnOfAuthentication } from '../../raw/threads/zap-agent.ts'
 import { type Context, contextFrom } from '../../sockets/context/index.ts'
-import { type Passwords, passwordSource } from '../../zap/sources.ts'
+import { ALL_DOMAINS } from '../../zap/domains.ts'
+import type { Passwords } from '../../zap/sources.ts'
 import { allow, deny, type Zauth } from '../../zauth/index.ts'
 import { open } from '../../zauth/open.ts'
 import { AgentPort, type Handler } from './agent-port.ts'
 import { type CurveClients, curveSource } from './clients.ts'
+import { initialCommands, limitCommand, plainCommand } from './commands.ts'
 import type { Decision } from './decisions.ts'
 import {
   type AuthenticationCounters,
   type AuthenticationLimits,
   type AuthenticatorOptions,
   checkNames,
+  DEFAULT_HANDLER_TIMEOUT_MS,
   type DomainOptions,
   domainFrom,
   type PlainOptions,
-  several,
-  someOf,
   type UseOptions,
 } from './options.ts'
+import { openServers, serverDomainsOf } from './server-domains.ts'
 
 export type { ZapStatus } from '../../zap/reply.ts'
 export type { Handler as AuthenticationHandler } from './agent-port.ts'
@@ -50,11 +52,14 @@ export type { Ruling } from './ruling.ts'
 /** The open authenticator of each context. */
 const byContext = new WeakMap<Context, Authenticator>()
 
-const TIMEOUT = 5000
 const LONGEST_TIMEOUT = 2 ** 31 - 1
-const PENDING = 1000
-const MOST = 1_000_000
 const OPTIONS = ['context', 'domain', 'allow', 'deny', 'plain', 'curve', 'limits']
+const REPLACED_HANDLER_WARNING =
+  'authenticator.use has replaced the handler of all servers in this context, not only of one. ' +
+  'To decide for one server, pass the option handler to curveServer'
+const NO_EFFECT_WARNING =
+  'authenticator.curve has no effect on any open server, because each socket of curveServer has its own setting. ' +
+  'Call authenticator.curve(clients, { domain: socket.zapDomain })'
 
 /**
  * Decides which clients may connect to the sockets of a context. It authenticates PLAIN, CURVE and GSSAPI clients, and NULL
@@ -75,14 +80,17 @@ const OPTIONS = ['context', 'domain', 'allow', 'deny', 'plain', 'curve', 'limits
  * ```
  */
 export class Authenticator {
-  readonly #port: AgentPort = new AgentPort()
+  readonly #port: AgentPort
   readonly #context: Context
   readonly #domain: string
+  readonly #warnings = new Set<string>()
+  #handler: Handler | null = null
   /** The handle, for use with `zauth`. */
   readonly handle: Zauth
 
   /**
-   * Starts an authenticator, and blocks until its thread runs: about 50 ms for the first one.
+   * Starts an authenticator, and blocks until its thread runs: about 50 ms for the first one. The options apply from the first
+   * client on.
    *
    * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`.
    * @throws {@link CzmqError} `EADDRINUSE` when the context has one already, here or in another thread; `EMFILE`, `ETERM`.
@@ -91,32 +99,23 @@ export class Authenticator {
     checkNames('options', options, OPTIONS)
     this.#context = contextFrom(options.context)
     this.#domain = domainFrom('options.domain', options.domain)
+    const commands = initialCommands(options, this.#domain)
+    const domains = serverDomainsOf(this.#context)
+    const port = new AgentPort(domains)
     try {
       // Its thread needs it, too, and could not say what is wrong
       ioBackend()
-      this.handle = open(this.#context.handle, this.#port.link)
+      const settings = [...domains.serverCommands(), ...commands]
+      this.handle = open(this.#context.handle, { link: port.link, settings })
     } catch (error) {
-      this.#port.close()
+      port.close()
       throw error
     }
-    const port = this.#port
-    onDestroy(this.handle, () => port.close())
+    this.#port = port
+    onDestroy(this.handle, port.close.bind(port))
     byContext.set(this.#context, this)
-    this.#configure(options)
-  }
-
-  /** A mistake in the options leaves no authenticator behind. */
-  #configure({ allow, deny, plain, curve, limits }: AuthenticatorOptions): void {
-    try {
-      for (const each of someOf('options.allow', allow)) this.allow(each)
-      for (const each of several('options.deny', deny)) this.deny(each)
-      if (plain !== undefined) this.plain(plain)
-      if (curve !== undefined) this.curve(curve)
-      if (limits !== undefined) this.limit(limits)
-    } catch (error) {
-      this.close()
-      throw error
-    }
+    domains.agent = agentOf(this.handle.pointer)
+    for (const each of commands) if (each.do === 'curve') domains.noteSource(each.domain, each.source)
   }
 
   /** The context whose clients it authenticates. */
@@ -167,20 +166,17 @@ export class Authenticator {
    *   accept clients.
    * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`; {@link CzmqError} `ERR_CZMQ_DESTROYED`,
    *   `ERR_CZMQ_EXPOSED` when every user of the system can read or change the file, `ENOENT`, `EACCES`, `EISDIR`, `EINVAL` for
-   *   a pipe or a device, `EFBIG` for more than 1 GiB. If that happens later, no user is accepted, and a warning
+   *   a pipe or a device, `EFBIG` for more than 1 GiB. If that happens later, all users are temporarily refused, and a warning
    *   (`process.on('warning')`) says why. Another warning lists lines whose users may be unable to log in.
    */
   plain(passwords: Passwords | null, options: PlainOptions = {}): void {
-    checkNames('options', options, ['domain', 'allowExposed'])
-    const { domain, allowExposed = false } = options
-    const refuseExposed = flag('options.allowExposed', allowExposed) === 0
-    const source = passwords === null ? null : passwordSource(passwords, { refuseExposed })
-    this.#order({ do: 'plain', domain: domainFrom('options.domain', domain, this.#domain), source })
+    this.#order(plainCommand(passwords, options, this.#domain))
   }
 
   /**
    * Sets the clients that may connect with CURVE, replacing the previous setting for the domain. By default, all are rejected.
-   * The application receives the client's public key as `'User-Id'`, and the metadata of its certificate.
+   * The application receives the client's public key as `'User-Id'`, and the metadata of its certificate. For a socket of
+   * `curveServer`, pass `{ domain: socket.zapDomain }`; a call that misses all open servers causes a warning.
    *
    * C: `zauth_configure_curve`
    * @param clients - `'*'` for any client that knows the server's public key; a directory of certificates (a path or a store),
@@ -190,22 +186,40 @@ export class Authenticator {
    */
   curve(clients: CurveClients | null, options: DomainOptions = {}): void {
     const source = clients === null ? null : curveSource('clients', clients)
-    this.#order({ do: 'curve', domain: this.#domainOf(options), source })
+    const domain = this.#domainOf(options)
+    this.#order({ do: 'curve', domain, source })
+    const domains = serverDomainsOf(this.#context)
+    domains.noteSource(domain, source)
+    // A domain that is named may be meant for a later socket
+    const isDefault = domain === ALL_DOMAINS || options.domain === undefined
+    if (isDefault && domains.isBypassed(domain, openServers(this.#context))) this.#warnOnce(NO_EFFECT_WARNING)
   }
 
   /**
    * Sets a handler that decides on clients that have passed the address lists and the configuration. It also decides on PLAIN
-   * and CURVE clients whose domain has no configuration. If it throws or returns an invalid decision, the client is rejected
-   * (500). It runs on this thread: while the thread is blocked, clients wait, up to the timeout. `null` removes the handler.
+   * and CURVE clients whose domain has no configuration. If it throws or returns an invalid decision, the client is
+   * temporarily refused (300), with a warning. It runs on this thread: while the thread is blocked, clients wait, up to the
+   * timeout. `null` removes the handler.
+   *
+   * There is one such handler for **all** sockets of the context, so replacing it causes a warning if several servers are
+   * open. The option `handler` of `curveServer` decides for one server, and is called if this handler accepts the client.
    *
    * @throws TypeError `ERR_INVALID_ARG_TYPE`, RangeError `ERR_OUT_OF_RANGE`; {@link CzmqError} `ERR_CZMQ_DESTROYED`.
    */
   use(handler: Handler | null, options: UseOptions = {}): this {
     if (handler !== null && typeof handler !== 'function') throw invalidType('handler', 'a function', handler)
     checkNames('options', options, ['timeout'])
-    const timeout = integer('options.timeout', options.timeout ?? TIMEOUT, 1, LONGEST_TIMEOUT)
+    const timeout = integer(
+      'options.timeout',
+      options.timeout ?? DEFAULT_HANDLER_TIMEOUT_MS,
+      1,
+      LONGEST_TIMEOUT,
+    )
     this.#port.handler = handler && AsyncResource.bind(handler)
     this.#order({ do: 'ask', timeout: handler && timeout })
+    const replaces = this.#handler !== null && this.#handler !== handler
+    if (replaces && openServers(this.#context).length > 1) this.#warnOnce(REPLACED_HANDLER_WARNING)
+    this.#handler = handler
     return this
   }
 
@@ -215,10 +229,7 @@ export class Authenticator {
    * @throws TypeError `ERR_INVALID_ARG_TYPE`, RangeError `ERR_OUT_OF_RANGE`; {@link CzmqError} `ERR_CZMQ_DESTROYED`.
    */
   limit(limits: AuthenticationLimits): void {
-    checkNames('limits', limits, ['pending', 'rate'])
-    const pending = integer('limits.pending', limits.pending ?? PENDING, 1, MOST)
-    const rate = limits.rate === undefined ? Infinity : integer('limits.rate', limits.rate, 1, MOST)
-    this.#order({ do: 'limit', pending, rate })
+    this.#order(limitCommand(limits))
   }
 
   /** Yields all future decisions until the authenticator is closed. The iteration keeps the process alive. */
@@ -230,6 +241,11 @@ export class Authenticator {
 
   #order(command: AgentCommand): void {
     agentOf(this.handle.pointer).execute(command)
+  }
+
+  #warnOnce(message: string): void {
+    if (!this.#warnings.has(message)) warnOfAuthentication(message)
+    this.#warnings.add(message)
   }
 
   #domainOf(options: DomainOptions): string {

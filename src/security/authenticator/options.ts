@@ -5,6 +5,9 @@ import { ALL_DOMAINS } from '../../zap/domains.ts'
 import type { Passwords } from '../../zap/sources.ts'
 import type { CurveClients } from './clients.ts'
 
+/** The default time in milliseconds to wait for a handler. */
+export const DEFAULT_HANDLER_TIMEOUT_MS = 5000
+
 /** Limits on authentication requests. Clients beyond a limit are temporarily refused (300), and their sockets retry. */
 export interface AuthenticationLimits {
   /** The maximum number of concurrent handler calls. Default: 1000. */
@@ -37,8 +40,8 @@ export interface AuthenticatorOptions {
 /** Selects the sockets that a setting applies to. */
 export interface DomainOptions {
   /**
-   * The ZAP domain of the sockets. Default: all domains without a setting of their own, except those that `curveServer`
-   * creates.
+   * The ZAP domain of the sockets. Default: all domains without a setting of their own, which excludes every socket of
+   * `curveServer`: pass its `zapDomain`.
    */
   domain?: string | undefined
 }
@@ -62,11 +65,11 @@ export interface UseOptions {
 export interface AuthenticationCounters {
   /** Accepted (200). */
   readonly accepted: number
-  /** Temporarily refused (300): because of a limit, by the handler's decision, or because the handler timed out. */
+  /** Temporarily refused (300): by a limit or a handler, or because a handler failed or the allowed clients were unknown. */
   readonly later: number
   /** Rejected (400). */
   readonly refused: number
-  /** Rejected because the handler failed (500). */
+  /** Rejected by a handler with status 500. */
   readonly failed: number
   /** Malformed requests, which cannot have been sent by libzmq. */
   readonly malformed: number

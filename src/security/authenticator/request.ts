@@ -65,7 +65,7 @@ export function requestFrom(request: ZapRequest, verdict: Verdict): Authenticati
       address,
       routingId: Buffer.from(routingId),
       accepted: verdict.status === 200,
-      userId: userIdOf(credentials),
+      userId: verdict.userId,
       metadata: Object.fromEntries(verdict.metadata),
       ...shown,
     },

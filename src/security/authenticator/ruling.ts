@@ -3,13 +3,11 @@ import type { Metadata } from '../../certificates/metadata.ts'
 import { text } from '../../common/arguments.ts'
 import { invalidType, invalidValue } from '../../common/errors.ts'
 import { FAILED, metadataProblem, REFUSED, TRY_LATER, type Verdict, type ZapStatus } from '../../zap/reply.ts'
-import type { ZapRequest } from '../../zap/request.ts'
 import { checkNames } from './options.ts'
-import { userIdOf } from './request.ts'
 
 /** What a handler decides. */
 export interface Ruling {
-  /** 200 accepts the client, 300 refuses it temporarily, 400 rejects it, and 500 reports an internal error. */
+  /** 200 accepts the client, 300 refuses it temporarily, 400 rejects it, and 500 rejects it as an internal error. A rejected client does not retry. */
   readonly status: ZapStatus
   /** The `'User-Id'` of the client's messages. Default: the `userId` of the request. */
   readonly userId?: string | undefined
@@ -29,13 +27,13 @@ const LONGEST_USER_ID = 65_535
 /**
  * The reply that a ruling means.
  *
- * @throws TypeError For what cannot be sent: then the client stays out.
+ * @throws TypeError For what cannot be sent: then the client is temporarily refused.
  */
-export function verdictFrom(ruling: unknown, { credentials }: ZapRequest, before: Verdict): Verdict {
+export function verdictFrom(ruling: unknown, before: Verdict): Verdict {
   if (typeof ruling !== 'object' || ruling === null)
     throw invalidType('decision', 'an object with a status', ruling)
   checkNames('decision', ruling, ['status', 'userId', 'metadata', 'text'])
-  const { status, userId = userIdOf(credentials), metadata, text: words } = ruling as Partial<Ruling>
+  const { status, userId = before.userId, metadata, text: words } = ruling as Partial<Ruling>
   if (status !== 200 && status !== 300 && status !== 400 && status !== 500)
     throw invalidValue('decision.status', 'must be 200, 300, 400 or 500')
   return {

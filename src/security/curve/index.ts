@@ -2,10 +2,10 @@ import { readdirSync } from 'node:fs'
 import { fileFailure } from '../../certificates/file.ts'
 import { CzmqError, invalidType, invalidValue } from '../../common/errors.ts'
 import { onDestroy } from '../../handles/handle.ts'
-import { agentOf } from '../../raw/compat/zauth.ts'
-import { MECHANISM } from '../../raw/generated/constants.ts'
+import { LINGER, MECHANISM } from '../../raw/generated/constants.ts'
 import { C } from '../../raw/index.ts'
 import { readInteger } from '../../raw/io/socket-option-access.ts'
+import type { KeySource } from '../../raw/threads/zap-agent.ts'
 import type { Socket } from '../../sockets/base/socket.ts'
 import { internals, isSocket } from '../../sockets/base/socket.ts'
 import { closedError } from '../../sockets/io/waiting.ts'
@@ -13,7 +13,8 @@ import type { SecurityOptions } from '../../sockets/options/security.ts'
 import { ALL_DOMAINS, newPrivateDomain } from '../../zap/domains.ts'
 import { curveKeypair } from '../../zmq/curve.ts'
 import { type CurveClients, curveSource } from '../authenticator/clients.ts'
-import { Authenticator, authenticatorOf } from '../authenticator/index.ts'
+import { type AuthenticationHandler, Authenticator, authenticatorOf } from '../authenticator/index.ts'
+import { openServers, type ServerSettings, serverDomainsOf } from '../authenticator/server-domains.ts'
 import { CertificateStore } from '../certificate-store/index.ts'
 import { type Identity, identityFrom, type ServerKey, serverKeyFrom } from './keys.ts'
 
@@ -28,6 +29,12 @@ export interface CurveServerOptions {
    * store), which is reloaded when it changes; or a list of certificates or public keys, which is copied.
    */
   allow: CurveClients
+  /**
+   * Decides on each client that `allow` accepts, for this server only. If it throws, returns an invalid decision or takes more
+   * than 5 s, the client is temporarily refused and retries. If the authenticator has a handler, too
+   * ({@link Authenticator.use}), that one is called first, both must accept the client, and the longer timeout applies.
+   */
+  handler?: AuthenticationHandler | undefined
 }
 
 /** Options of {@link curveClient}. */
@@ -43,10 +50,10 @@ type SecureSocket = Socket & SecurityOptions
 /**
  * Makes a socket a CURVE server: connections are encrypted, and only allowed clients are accepted. Call it before `bind` and
  * `connect`. Messages carry the client's public key as `'User-Id'`, and the metadata of its certificate. If the authenticator
- * is closed, all new clients are rejected until you configure another one with `curve(…, { domain: socket.zapDomain })`.
+ * is closed, no new client is accepted until you configure another one with `curve(…, { domain: socket.zapDomain })`.
  * `docs/guide/security.md` explains each step, and why a client may be rejected.
  *
- * @returns The authenticator of the socket's context, which is made if there is none.
+ * @returns The authenticator of the socket's context, which is made if there is none. All servers of the context share it.
  * @example
  * ```ts
  * const certificate = Certificate.generate()
@@ -58,21 +65,25 @@ type SecureSocket = Socket & SecurityOptions
  * client.connect(address)
  * ```
  * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`: also for a certificate without a secret key, keys that
- *   do not belong together, and a socket that uses a mechanism already.
+ *   do not belong together, a socket that uses a mechanism already, and a `zapDomain` in which another open CURVE server has
+ *   a different `allow` or `handler`.
  * @throws {@link CzmqError} `ENOTSUP` when libzmq was built without CURVE; `EBUSY` when the socket is bound or connected,
  *   `EBADF` when it is closed; `ERR_CZMQ_EXPOSED` when every user of the system can read the secret key, `ENOENT`, `EACCES`,
  *   `EBADMSG`, … for files; `EADDRINUSE` when something else authenticates in the context.
  */
 export function curveServer(socket: Socket, options: CurveServerOptions): Authenticator {
-  const { certificate, allow } = optionsOf(options, ['certificate', 'allow'])
+  const { certificate, allow, handler } = optionsOf(options, ['certificate', 'allow', 'handler'])
   const secure = fresh(socket)
   if (secure.zapDomain === ALL_DOMAINS)
     throw invalidValue('socket', `has the ZAP domain '${ALL_DOMAINS}', which is reserved to mean all domains`)
   const { secretKey } = identityFrom('options.certificate', certificate)
-  checkAllowed(allow)
+  if (handler !== undefined && typeof handler !== 'function')
+    throw invalidType('options.handler', 'a function', handler)
+  const settings = { source: checkAllowed(allow), handler: handler ?? null }
+  refuseSharedDomain(secure, settings)
   const authenticator = authenticatorOf(socket.context) ?? new Authenticator({ context: socket.context })
-  const domain = secure.zapDomain ?? ownDomain(secure, authenticator)
-  authenticator.curve(allow, { domain })
+  const domain = secure.zapDomain ?? ownDomain(secure)
+  serverDomainsOf(socket.context).configure(domain, settings)
   secure.zapDomain = domain
   secure.zapEnforceDomain = true
   secure.curveSecretKey = secretKey
@@ -125,33 +136,45 @@ function fresh(socket: unknown): SecureSocket {
   return socket as SecureSocket
 }
 
+/** Settings belong to a domain, so these would also apply to its other sockets. */
+function refuseSharedDomain({ context, zapDomain }: SecureSocket, settings: ServerSettings): void {
+  if (zapDomain === null) return
+  const option = serverDomainsOf(context).changedOption(zapDomain, settings)
+  if (option === null) return
+  if (openServers(context).some(({ mechanism, domain }) => mechanism === 'CURVE' && domain === zapDomain))
+    throw invalidValue(
+      `options.${option}`,
+      `differs from that of another open socket with the zapDomain ${JSON.stringify(zapDomain)}, and would apply to both; give this socket another zapDomain, or none`,
+    )
+}
+
 /** A directory that cannot be read is a mistake here, where somebody can be told. */
-function checkAllowed(allow: unknown): void {
+function checkAllowed(allow: unknown): KeySource {
   if (allow === undefined || allow === null)
     throw invalidType('options.allow', "'*', the path of a directory, or an iterable of clients", allow)
   const source = curveSource('options.allow', allow)
-  if (source === null || source === 'any' || !('directory' in source)) return
+  if (source === null || source === 'any' || !('directory' in source)) return source
   try {
     readdirSync(source.directory)
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException
     if (code !== 'ENOENT') throw fileFailure(error as NodeJS.ErrnoException, source.directory)
     // A store makes its directory itself, with the first certificate
-    if (allow instanceof CertificateStore) return
+    if (allow instanceof CertificateStore) return source
     const message = `ENOENT: the directory '${source.directory}' of options.allow does not exist`
     throw new CzmqError('ENOENT', message, { errno: 2, cause: error })
   }
+  return source
 }
 
 /**
  * A domain for this socket alone, as long as it lives. Once its authenticator is closed nobody comes in: not even whom
  * another one lets in to all domains.
  */
-function ownDomain(socket: Socket, authenticator: Authenticator): string {
+function ownDomain(socket: Socket): string {
   const domain = newPrivateDomain()
-  const agent = agentOf(authenticator.handle.pointer)
-  onDestroy(internals(socket).core.handle, () => {
-    agent.post({ do: 'curve', domain, source: null })
-  })
+  const domains = serverDomainsOf(socket.context)
+  const { handle, pointer } = internals(socket).core
+  onDestroy(handle, () => domains.release(domain, readInteger(pointer, LINGER)))
   return domain
 }

@@ -5,7 +5,7 @@ import { certificatePath, loadCertificate, readPublicKey, SECRET } from '../../c
 import type { CertificateContent } from '../../certificates/text.ts'
 import { sizeOf } from '../../common/arguments.ts'
 import { CzmqError, invalidType, invalidValue } from '../../common/errors.ts'
-import { refuseKeyAsPath } from '../../zap/sources.ts'
+import { refuseKeyAsPath, refusePromise } from '../../zap/sources.ts'
 import { curvePublic } from '../../zmq/curve.ts'
 
 /** A public and a secret key, each as 40 characters of Z85. A `Certificate` has this shape. */
@@ -35,6 +35,7 @@ export type ServerKey = string | Uint8Array | PublicKey
 
 /** Both keys of one end. No key is in any error. */
 export function identityFrom(name: string, value: unknown): { publicKey: string; secretKey: string } {
+  refusePromise(name, value)
   const { publicKey, secretKey } = keyPairFrom(name, value)
   if (secretKey === null || secretKey === undefined)
     throw invalidValue(name, 'has no secret key: it is a public certificate')
@@ -60,6 +61,7 @@ function keyPairFrom(name: string, value: unknown): Partial<KeyPair> {
 
 /** The public key of a server. No key is in any error. */
 export function serverKeyFrom(name: string, value: unknown): string {
+  refusePromise(name, value)
   if (types.isUint8Array(value)) return publicOf(name, bytesToKey(name, value))
   // A path can look like a key: '/tmp/ironhouse-Ab12Cd/server-for-clients' does
   if (typeof value === 'string')

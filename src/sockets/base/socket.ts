@@ -43,6 +43,8 @@ export interface Internals {
   readonly sender: Sender
   /** The number of endpoints that the socket is bound or connected to. */
   endpointCount: number
+  /** The number of calls of `bind` and `connect` so far. */
+  attachCalls: number
   /** Whether the socket was ever bound or connected to an `inproc://` endpoint. */
   usesInproc: boolean
   /** The socket's latest `Observer`; null until `events` is first used. */
@@ -122,6 +124,7 @@ export abstract class Socket {
       receiver: new Receiver(core),
       sender: new Sender(core),
       endpointCount: 0,
+      attachCalls: 0,
       usesInproc: false,
       observer: null,
     }
@@ -230,6 +233,7 @@ export abstract class Socket {
    */
   async bind(address: string): Promise<string> {
     const checked = endpoint('address', address)
+    this.#internals.attachCalls++
     const free = waitUntilFreeAsync(checked)
     if (free) await free
     const numeric = hasHostName(checked) ? await lookUpHost(checked, this.ipv6) : null
@@ -241,6 +245,7 @@ export abstract class Socket {
   /** Like {@link bind}, but throws instead of rejecting, and blocks if this thread has just released the port. */
   bindSync(address: string): string {
     const checked = endpoint('address', address)
+    this.#internals.attachCalls++
     return this.#bind(checked, withNumericHost(this.#requireOpen().pointer, checked))
   }
 
@@ -292,6 +297,7 @@ export abstract class Socket {
     const checked = endpoint('address', address)
     const core = this.#requireOpen()
     const { handle, pointer: socket } = core
+    this.#internals.attachCalls++
     checkedConnect({ handle, socket }, checked, () => {
       this.#monitorEarly(checked)
       if (C.zmq_connect(socket, checked) === -1)

@@ -1,3 +1,4 @@
+import { setImmediate } from '../../common/timers.ts'
 import { REP, REQ } from '../../raw/generated/constants.ts'
 import type { Pointer } from '../../raw/types.ts'
 import { internals, Socket } from '../base/socket.ts'
@@ -95,9 +96,22 @@ function assign(socket: Socket, name: string, property: OptionProperty, value: u
   adapt(socket, property)
   if (typeof value === 'string' || value instanceof Uint8Array)
     subscriptionsChanged(socket, property.option.number, [value])
-  if (!property.appliesImmediately && internals(socket).endpointCount > 0) {
-    process.emitWarning(`The socket option ${name} will not take effect until the next connect or bind`)
+  if (!property.appliesImmediately && internals(socket).endpointCount > 0) warnOfLateOption(socket, name)
+}
+
+/** The options that a program changes on purpose before a further `bind` or `connect`. */
+const KEY_OPTIONS = ['curvePublicKey', 'curveSecretKey', 'curveServerKey']
+
+/** Warns at once, as zeromq.js does; for a key, only if no `bind` or `connect` follows. */
+function warnOfLateOption(socket: Socket, name: string): void {
+  const state = internals(socket)
+  const { attachCalls } = state
+  const warn = (): void => {
+    if (state.attachCalls === attachCalls)
+      process.emitWarning(`The socket option ${name} will not take effect until the next connect or bind`)
   }
+  if (KEY_OPTIONS.includes(name)) setImmediate(warn)
+  else warn()
 }
 
 function remember(socket: Socket, property: OptionProperty, value: OptionValue): void {

@@ -62,6 +62,8 @@ function eventOf(type: EventType, value: number, address: string): Event {
     case 'connect:retry':
       return { type, address, interval: value }
     case 'handshake:error:protocol':
+      // That is how the authenticator's status 300 arrives: see CLOSING_DELIMITER in src/zap-agent/agent.ts
+      if (value === zmq.PROTOCOL_ERROR_ZAP_UNSPECIFIED) return eventOf('handshake:error:auth', 300, address)
       return { type, address, error: protocolError(value) }
     case 'handshake:error:auth':
       return { type, address, error: authError(value) }

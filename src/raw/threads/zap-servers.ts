@@ -1,0 +1,84 @@
+import {
+  CURVE,
+  CURVE_SERVER,
+  GSSAPI,
+  GSSAPI_SERVER,
+  MECHANISM,
+  PLAIN,
+  PLAIN_SERVER,
+  ZAP_DOMAIN,
+} from '../generated/constants.ts'
+import { readBytes, readInteger } from '../io/socket-option-access.ts'
+import type { Pointer } from '../types.ts'
+
+/**
+ * The sockets of this thread that authenticate their peers, and whether they bind or connect. A ZAP request
+ * does not reveal that, and the agent may close a connection only if its server has accepted it.
+ */
+
+/** All that a ZAP request reveals about its socket. */
+export interface ZapServer {
+  readonly mechanism: string
+  readonly domain: string
+}
+
+/** `'connects'` if any socket with this mechanism and domain has ever connected. */
+export type ServerRole = 'binds' | 'connects'
+
+/** Is called with a {@link serverName} and its new role; null if the server is forgotten. */
+export type RoleListener = (server: string, role: ServerRole | null) => void
+
+/** The name of each mechanism, and the option that makes a socket its server. */
+const MECHANISMS: Readonly<Record<number, { name: string; option: number }>> = {
+  [PLAIN]: { name: 'PLAIN', option: PLAIN_SERVER },
+  [CURVE]: { name: 'CURVE', option: CURVE_SERVER },
+  [GSSAPI]: { name: 'GSSAPI', option: GSSAPI_SERVER },
+}
+
+/** A role outlives its socket, because a closed socket still connects while it lingers. */
+const roles = new Map<string, ServerRole>()
+let listener: RoleListener | undefined
+
+/** Whether the socket is the end that authenticates its peers. Without a mechanism, both ends do. */
+export function isServer(socket: Pointer): boolean {
+  const mechanism = MECHANISMS[readInteger(socket, MECHANISM) ?? 0]
+  return mechanism === undefined || readInteger(socket, mechanism.option) !== 0
+}
+
+/** Returns the mechanism and domain of a socket; null if it sends no ZAP requests. */
+export function zapServerOf(socket: Pointer): ZapServer | null {
+  if (!isServer(socket)) return null
+  const mechanism = MECHANISMS[readInteger(socket, MECHANISM) ?? 0]?.name ?? 'NULL'
+  const domain = readBytes(socket, ZAP_DOMAIN)?.subarray(0, -1).toString() ?? ''
+  return mechanism === 'NULL' && domain === '' ? null : { mechanism, domain }
+}
+
+/** Returns a string that identifies a server. */
+export function serverName({ mechanism, domain }: ZapServer): string {
+  return `${mechanism} ${domain}`
+}
+
+/** Records that a socket is about to bind or connect. */
+export function noteRole(socket: Pointer, address: string, role: ServerRole): void {
+  const server = address.startsWith('inproc://') ? null : zapServerOf(socket)
+  if (!server) return
+  const name = serverName(server)
+  const known = roles.get(name)
+  if (known === role || known === 'connects') return
+  roles.set(name, role)
+  listener?.(name, role)
+}
+
+/** Forgets a server whose domain is never used again. Returns its role. */
+export function forgetRole(server: ZapServer): ServerRole | undefined {
+  const name = serverName(server)
+  const role = roles.get(name)
+  if (roles.delete(name)) listener?.(name, null)
+  return role
+}
+
+/** Replaces the listener for changes, and returns the current roles. */
+export function watchRoles(next: RoleListener): ReadonlyMap<string, ServerRole> {
+  listener = next
+  return roles
+}

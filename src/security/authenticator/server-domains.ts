@@ -1,0 +1,112 @@
+import { AsyncResource } from 'node:async_hooks'
+import { isDeepStrictEqual } from 'node:util'
+import { ownedSockets } from '../../handles/handle.ts'
+import type { AgentSetting, KeySource, ZapAgent } from '../../raw/threads/zap-agent.ts'
+import { forgetRole, type ZapServer, zapServerOf } from '../../raw/threads/zap-servers.ts'
+import type { Context } from '../../sockets/context/index.ts'
+import { ALL_DOMAINS, isPrivateDomain } from '../../zap/domains.ts'
+import type { Handler } from './agent-port.ts'
+import { DEFAULT_HANDLER_TIMEOUT_MS } from './options.ts'
+
+/** The settings of one `curveServer` call. */
+export interface ServerSettings {
+  readonly source: KeySource
+  readonly handler: Handler | null
+}
+
+/** A server's handler as it was passed, and bound to the asynchronous context of that call. */
+interface ServerHandler {
+  readonly original: Handler
+  readonly bound: Handler
+}
+
+/** The maximum number of closed servers that keep their settings because they may still linger. */
+const MAX_LINGERING = 1000
+
+const byContext = new WeakMap<Context, ServerDomains>()
+
+/**
+ * The CURVE settings of a context's ZAP domains. They outlive its authenticator, so that the next one cannot
+ * bypass a server's handler. It does not refer to the context, because open ports keep it alive.
+ */
+export class ServerDomains {
+  /** The agent of the latest authenticator. */
+  agent: ZapAgent | null = null
+  /** The allowed clients, by domain. */
+  readonly #sources = new Map<string, KeySource>()
+  /** The domains that `curveServer` has configured, and their handlers. */
+  readonly #handlers = new Map<string, ServerHandler | null>()
+  readonly #lingering: string[] = []
+
+  /** Returns the handler of the server in a domain. */
+  handlerOf(domain: string): Handler | null {
+    return this.#handlers.get(domain)?.bound ?? null
+  }
+
+  /** Returns the commands that announce the servers and their handlers to a new agent. */
+  serverCommands(): AgentSetting[] {
+    return [...this.#handlers.keys()].map((domain) => this.#serverCommand(domain))
+  }
+
+  #serverCommand(domain: string): AgentSetting {
+    return { do: 'server', domain, timeout: this.handlerOf(domain) && DEFAULT_HANDLER_TIMEOUT_MS }
+  }
+
+  /** Records the allowed clients that an agent has been given. */
+  noteSource(domain: string, source: KeySource): void {
+    if (source === null) this.#sources.delete(domain)
+    else this.#sources.set(domain, source)
+  }
+
+  /** Returns the option of `curveServer` that would change access to the sockets of a domain, if any. */
+  changedOption(domain: string, { source, handler }: ServerSettings): 'allow' | 'handler' | null {
+    const current = this.#sources.get(domain) ?? this.#sources.get(ALL_DOMAINS)
+    if (current !== undefined && !isDeepStrictEqual(current, source)) return 'allow'
+    return (this.#handlers.get(domain)?.original ?? null) === handler ? null : 'handler'
+  }
+
+  /** Whether `curveServer` has configured some of these servers, and a setting for `domain` reaches none of them. */
+  isBypassed(domain: string, servers: readonly ZapServer[]): boolean {
+    const domains = servers.filter(({ mechanism }) => mechanism === 'CURVE').map((each) => each.domain)
+    const fallsBack = (each: string) => each === '' || !(this.#sources.has(each) || isPrivateDomain(each))
+    const isReached = (each: string) => each === domain || (domain === ALL_DOMAINS && fallsBack(each))
+    return domains.some((each) => this.#handlers.has(each)) && !domains.some(isReached)
+  }
+
+  /** Configures a server's domain. The handler is first, so that no client is accepted without it. */
+  configure(domain: string, { source, handler }: ServerSettings): void {
+    this.#handlers.set(domain, handler && { original: handler, bound: AsyncResource.bind(handler) })
+    this.agent?.execute(this.#serverCommand(domain))
+    this.agent?.execute({ do: 'curve', domain, source })
+    this.noteSource(domain, source)
+  }
+
+  /**
+   * Removes the settings of a private domain whose socket is being closed. A socket that connects keeps them,
+   * because it still authenticates peers while it delivers its queue.
+   */
+  release(domain: string, linger: number | null): void {
+    const connects = forgetRole({ mechanism: 'CURVE', domain }) === 'connects'
+    if (connects && linger !== 0) this.#lingering.push(domain)
+    else this.#retire(domain)
+    for (const each of this.#lingering.splice(0, this.#lingering.length - MAX_LINGERING)) this.#retire(each)
+  }
+
+  #retire(domain: string): void {
+    this.#sources.delete(domain)
+    this.#handlers.delete(domain)
+    this.agent?.post({ do: 'retire', domain })
+  }
+}
+
+/** Returns the settings of a context's domains. */
+export function serverDomainsOf(context: Context): ServerDomains {
+  const domains = byContext.get(context) ?? new ServerDomains()
+  byContext.set(context, domains)
+  return domains
+}
+
+/** Returns the open sockets of a context that authenticate their peers. */
+export function openServers(context: Context): ZapServer[] {
+  return ownedSockets(context.handle).flatMap((socket) => zapServerOf(socket) ?? [])
+}

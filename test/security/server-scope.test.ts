@@ -1,0 +1,190 @@
+import assert from 'node:assert/strict'
+import {
+  type AuthenticationHandler,
+  Authenticator,
+  type Certificate,
+  curveServer,
+  types,
+} from '../../src/index.ts'
+import { ada, assertGreeted, greet, guest, Scene, service, statusAt } from './scene.ts'
+
+const only =
+  (...known: Certificate[]): AuthenticationHandler =>
+  ({ userId }) => ({ status: known.some(({ publicKey }) => publicKey === userId) ? 200 : 400 })
+
+describe('the settings of a CURVE server', () => {
+  let scene: Scene
+  beforeEach(() => {
+    scene = new Scene()
+  })
+  afterEach(() => scene.close())
+
+  const statuses = (address: string): Promise<number[]> =>
+    Promise.all([ada, guest].map((each) => statusAt(scene.connect(address, each))))
+
+  describe('with a handler', () => {
+    it('apply to that server only', async () => {
+      const admins = await scene.serve({ allow: '*', handler: only(ada) })
+      const guests = await scene.serve({ allow: '*', handler: only(guest) })
+      const open = await scene.serve({ allow: '*' })
+      assert.deepEqual(await statuses(admins.address), [200, 400])
+      assert.deepEqual(await statuses(guests.address), [400, 200])
+      assert.deepEqual(await statuses(open.address), [200, 200])
+    })
+
+    it('accept no client that allow rejects', async () => {
+      const { address } = await scene.serve({ allow: [ada], handler: () => ({ status: 200 }) })
+      assert.deepEqual(await statuses(address), [200, 400])
+    })
+
+    it('accept a client only if the shared handler does, too', async () => {
+      const { address, authenticator } = await scene.serve({ allow: '*', handler: only(ada) })
+      authenticator.use(only(ada, guest))
+      assert.deepEqual(await statuses(address), [200, 400])
+      authenticator.use(only(guest))
+      assert.deepEqual(await statuses(address), [400, 400])
+    })
+
+    it('add to the identity that the shared handler has set', async () => {
+      const { server, address, authenticator } = await scene.serve({
+        allow: '*',
+        handler: ({ userId, metadata }) => ({
+          status: 200,
+          metadata: { Seen: `${userId} ${metadata.Group}` },
+        }),
+      })
+      authenticator.use(() => ({ status: 200, userId: 'ada', metadata: { Group: 'staff' } }))
+      scene.connect(address, ada)
+      using message = await types.Message.recv(server, { timeout: 30_000 })
+      const found = ['User-Id', 'Group', 'Seen'].map((name) => message.metadata(name))
+      assert.deepEqual(found, ['ada', 'staff', 'ada staff'])
+    })
+
+    it('keep the handler under the next authenticator', async () => {
+      const { server, address, authenticator } = await scene.serve({ allow: '*', handler: only(ada) })
+      authenticator.close()
+      new Authenticator({ context: scene.context, curve: '*', domain: server.zapDomain ?? '' })
+      assert.deepEqual(await statuses(address), [200, 400])
+    })
+
+    it('do not open a PLAIN server of the same domain', async () => {
+      await scene.serve({ allow: '*', handler: () => ({ status: 200 }) }, { zapDomain: 'shop' })
+      const address = await scene.pull({ zapDomain: 'shop', plainServer: true }).bind('tcp://127.0.0.1:*')
+      const client = greet(scene.push({ plainUsername: 'ada', plainPassword: 'any' }), address)
+      assert.equal(await statusAt(client), 400)
+    })
+
+    it('are refused if the handler is not a function', async () => {
+      await assert.rejects(scene.serve({ allow: '*', handler: null as never }), {
+        code: 'ERR_INVALID_ARG_TYPE',
+      })
+    })
+  })
+
+  describe('in a shared domain', () => {
+    const shop = { zapDomain: 'shop' }
+    const conflict = {
+      code: 'ERR_INVALID_ARG_VALUE',
+      message: /another open socket with the zapDomain "shop"/,
+    }
+
+    it('are refused if they differ, and change nothing', async () => {
+      const { address } = await scene.serve({ allow: [ada] }, shop)
+      const second = scene.pull(shop)
+      for (const other of [{ allow: '*' }, { allow: [ada, guest] }, { allow: [ada], handler: only(ada) }])
+        assert.throws(() => curveServer(second, { certificate: service, ...other }), conflict)
+      assert.equal(second.curveServer, false)
+      assert.deepEqual(await statuses(address), [200, 400])
+    })
+
+    it("are refused if they would remove another server's handler", async () => {
+      await scene.serve({ allow: '*', handler: only(ada) }, shop)
+      await assert.rejects(scene.serve({ allow: '*' }, shop), conflict)
+    })
+
+    it('are refused if they would restore a key that was removed', async () => {
+      const { authenticator } = await scene.serve({ allow: [ada, guest] }, shop)
+      authenticator.curve([ada], { domain: 'shop' })
+      await assert.rejects(scene.serve({ allow: [ada, guest] }, shop), conflict)
+    })
+
+    it('are refused if they would open a server that was set up by its options', async () => {
+      new Authenticator({ context: scene.context, curve: [ada] })
+      scene.pull({ ...shop, curveServer: true, curveSecretKey: service.secretKey })
+      await assert.rejects(scene.serve({ allow: '*' }, shop), conflict)
+    })
+
+    it('may be the same in another form', async () => {
+      const handler = only(ada)
+      await scene.serve({ allow: [ada, guest], handler }, shop)
+      const allow = new Set([guest.publicKey, ada.publicKey]).values()
+      assert.deepEqual(await statuses((await scene.serve({ allow, handler }, shop)).address), [200, 400])
+    })
+
+    it('may differ once the other socket is closed', async () => {
+      const { server } = await scene.serve({ allow: [ada], handler: only(ada) }, shop)
+      server.close()
+      assert.deepEqual(await statuses((await scene.serve({ allow: [guest] }, shop)).address), [400, 200])
+    })
+  })
+
+  describe('on the shared authenticator', () => {
+    it('warn once if use replaces the handler of several servers', async () => {
+      const { authenticator } = await scene.serve({ allow: '*' })
+      authenticator.use(only(guest)).use(only(ada))
+      assert.deepEqual(await scene.messages(), [])
+      await scene.serve({ allow: '*' })
+      authenticator.use(only(ada, guest)).use(null)
+      assert.match(
+        (await scene.messages()).join('\n'),
+        /^authenticator\.use has replaced .* option handler .*$/,
+      )
+    })
+
+    it('warn once if curve reaches no server', async () => {
+      const { server, address, authenticator } = await scene.serve({ allow: [guest] })
+      authenticator.curve([ada, guest], { domain: server.zapDomain ?? '' })
+      authenticator.curve([ada], { domain: 'later' })
+      assert.deepEqual(await scene.messages(), [])
+      authenticator.curve([ada])
+      authenticator.curve([ada])
+      assert.match((await scene.messages()).join('\n'), /^authenticator\.curve has no effect .*zapDomain.*$/)
+      assert.deepEqual(await statuses(address), [200, 200])
+    })
+
+    it('do not warn if curve reaches a server without a setting of its own', async () => {
+      const { authenticator } = await scene.serve({ allow: '*' })
+      scene.pull({ curveServer: true, curveSecretKey: service.secretKey })
+      authenticator.curve([ada])
+      assert.deepEqual(await scene.messages(), [])
+    })
+  })
+
+  it('warn of a changed key only if no bind or connect follows', async () => {
+    const { server } = await scene.serve({ allow: '*' })
+    server.curveSecretKey = guest.secretKey
+    const address = await server.bind('tcp://127.0.0.1:*')
+    const keys = {
+      curveServerKey: guest.publicKey,
+      curvePublicKey: ada.publicKey,
+      curveSecretKey: ada.secretKey,
+    }
+    greet(scene.push(keys), address)
+    await assertGreeted(server)
+    assert.deepEqual(await scene.messages(), [])
+    server.curveSecretKey = service.secretKey
+    await scene.warning(/curveSecretKey will not take effect/)
+  })
+
+  it('name a missing await, and a missing file', () => {
+    const promise = Promise.resolve(service) as never
+    for (const options of [
+      { certificate: promise, allow: '*' },
+      { certificate: service, allow: promise },
+      { certificate: service, allow: [promise] },
+    ])
+      assert.throws(() => curveServer(scene.pull(), options), /a promise; await it first/)
+    const missing = { certificate: 'keys/absent', allow: '*' }
+    assert.throws(() => curveServer(scene.pull(), missing), /ENOENT: 'keys\/absent' .* does not exist/)
+  })
+})

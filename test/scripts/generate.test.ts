@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
+import { toBaseline } from '../../scripts/generate/raw/baseline.ts'
 import { emit } from '../../scripts/generate/raw/emit.ts'
 import { type Headers, readHeaders } from '../../scripts/generate/raw/headers.ts'
 import { koffiPrototype } from '../../scripts/generate/raw/koffi-types.ts'
@@ -271,7 +272,7 @@ describe('the review of the notes', () => {
   })
 
   it('is content with the notes that there are', () => {
-    assert.deepEqual(reviewNotes(readHeaders(), notes), [])
+    assert.deepEqual(reviewNotes(toBaseline(readHeaders()), notes), [])
   })
 })
 
@@ -281,6 +282,16 @@ describe('the generated files', () => {
     assert.deepEqual([...files.keys()].sort(), ['callbacks.ts', 'constants.ts', 'index.ts', 'zthing.ts'])
     assert.match(files.get('zthing.ts') ?? '', /zthing_one: 'int zthing_one\(int a\)'/)
     assert.match(files.get('constants.ts') ?? '', /export const ONE = 1/)
+  })
+
+  it('are the same for libzmq 4.3.4 and 4.3.5', () => {
+    const older = '#define ZMQ_VERSION_PATCH 4\n#define ZMQ_RECONNECT_STOP_AFTER_DISCONNECT 0x3\n'
+    const newer = `#define ZMQ_VERSION_PATCH 5
+      #define ZMQ_RECONNECT_STOP_AFTER_DISCONNECT 0x4
+      #define ZMQ_BUSY_POLL 113
+      #define ZMQ_NORM_MODE 117
+      CZMQ_EXPORT int zmq_ppoll (void *items_, int nitems_, long timeout_, const void *sigmask_);`
+    assert.deepEqual(emit(toBaseline(read(newer)), {}), emit(read(older), {}))
   })
 
   it('are the committed ones', async () => {

@@ -9,6 +9,7 @@
  */
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { toBaseline } from './baseline.ts'
 import { emit } from './emit.ts'
 import { readHeaders } from './headers.ts'
 import { notes } from './notes.ts'
@@ -35,7 +36,7 @@ function differences(files: Map<string, string>): string[] {
 }
 
 function main(): void {
-  const headers = readHeaders()
+  const headers = toBaseline(readHeaders())
   const files = emit(headers, notes)
   const problems = reviewNotes(headers, notes)
   if (process.argv.includes('--check')) problems.push(...differences(files))

@@ -1,31 +1,84 @@
 //  What JavaScript cannot find out about signals, or do with them.
 //
-//      signalled ()        true if JavaScript listeners of a signal are still to be called, or if a handler other than libuv's may
-//                          have run
-//      wasAskedToEnd ()    true if a listener for SIGINT or SIGTERM has received its signal
-//      resetSignals ()     lets SIGHUP, SIGINT and SIGTERM end the process
+//      signalled (wanted)          true if JavaScript listeners of a signal are still to be called, or if a handler other
+//                                  than libuv's may have run; bit N of `wanted` selects signal N
+//      catchInterrupts (flags)     sets the two C variables at these addresses on SIGINT and SIGTERM; null undoes that
+//      interruptCount ()           how often that has happened
+//      wasAskedToEnd ()            true if a listener for SIGINT or SIGTERM has received its signal
+//      resetSignals ()             lets SIGHUP, SIGINT and SIGTERM end the process
 
 #include "../addon.h"
 #include "../system/system.h"
 
+typedef struct {
+    uint32_t wanted;
+    bool found;
+} search_t;
+
 static void
-s_look (uv_handle_t *handle, void *found)
+s_look (uv_handle_t *handle, void *argument)
 {
-    if (handle->type == UV_SIGNAL && system_is_pending ((const uv_signal_t *) handle))
-        *(bool *) found = true;
+    search_t *search = (search_t *) argument;
+    const uv_signal_t *signal = (const uv_signal_t *) handle;
+    if (handle->type == UV_SIGNAL && system_is_pending (signal) && (signal->signum > 31 || (search->wanted >> signal->signum) & 1))
+        search->found = true;
 }
 
 //  libuv's internal watcher for child processes that exit is not among the handles, so it does not count.
 static napi_value
 s_signalled (napi_env env, napi_callback_info info)
 {
-    (void) info;
-    bool found = system_has_own_handler ();
+    size_t count = 1;
+    search_t search = { 0, system_has_own_handler () };
     uv_loop_t *loop;
-    napi_value answer;
+    napi_value argument, answer;
+    CHECK (napi_get_cb_info (env, info, &count, &argument, NULL, NULL));
+    CHECK (napi_get_value_uint32 (env, argument, &search.wanted));
     CHECK (napi_get_uv_event_loop (env, &loop));
-    uv_walk (loop, s_look, &found);
-    CHECK (napi_get_boolean (env, found, &answer));
+    uv_walk (loop, s_look, &search);
+    CHECK (napi_get_boolean (env, search.found, &answer));
+    return answer;
+}
+
+static volatile int *s_flags [2];
+static volatile uint32_t s_interrupt_count;
+
+//  Runs in a signal handler.
+static void
+s_on_interrupt (void)
+{
+    s_interrupt_count = s_interrupt_count + 1;
+    *s_flags [0] = 1;
+    *s_flags [1] = 1;
+}
+
+static napi_value
+s_catch_interrupts (napi_env env, napi_callback_info info)
+{
+    size_t count = 1, length = 0;
+    napi_value argument;
+    napi_typedarray_type type;
+    bool has_flags;
+    uint64_t *addresses;
+    CHECK (napi_get_cb_info (env, info, &count, &argument, NULL, NULL));
+    CHECK (napi_is_typedarray (env, argument, &has_flags));
+    if (has_flags) {
+        CHECK (napi_get_typedarray_info (env, argument, &type, &length, (void **) &addresses, NULL, NULL));
+        if (type != napi_biguint64_array || length != 2 || !addresses [0] || !addresses [1])
+            return addon_throw (env, "catchInterrupts was called with other arguments");
+        for (size_t index = 0; index < length; index++)
+            s_flags [index] = (volatile int *) (uintptr_t) addresses [index];
+    }
+    system_observe_interrupts (has_flags? s_on_interrupt: NULL);
+    return NULL;
+}
+
+static napi_value
+s_get_interrupt_count (napi_env env, napi_callback_info info)
+{
+    (void) info;
+    napi_value answer;
+    CHECK (napi_create_uint32 (env, s_interrupt_count, &answer));
     return answer;
 }
 
@@ -62,6 +115,8 @@ s_reset_signals (napi_env env, napi_callback_info info)
 
 const export_t signals_exports [] = {
     { "signalled", s_signalled },
+    { "catchInterrupts", s_catch_interrupts },
+    { "interruptCount", s_get_interrupt_count },
     { "wasAskedToEnd", s_was_asked_to_end },
     { "resetSignals", s_reset_signals },
     { NULL, NULL }

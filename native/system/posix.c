@@ -61,6 +61,46 @@ system_reset_signals (void)
     signal (SIGTERM, handler);
 }
 
+static void (*volatile s_observer) (void);
+static struct sigaction s_on_sigint, s_on_sigterm;      //  The handlers that s_observe has replaced
+
+static void
+s_observe (int number, siginfo_t *info, void *context)
+{
+    void (*observer) (void) = s_observer;
+    if (observer)
+        observer ();
+    const struct sigaction *next = number == SIGINT? &s_on_sigint: &s_on_sigterm;
+    if (next->sa_flags & SA_SIGINFO)
+        next->sa_sigaction (number, info, context);
+    else
+    if (next->sa_handler != SIG_DFL && next->sa_handler != SIG_IGN)
+        next->sa_handler (number);
+}
+
+static void
+s_wrap_handler (int number, struct sigaction *next)
+{
+    struct sigaction action;
+    if (sigaction (number, NULL, &action) != 0 || action.sa_sigaction == s_observe)
+        return;
+    *next = action;
+    action.sa_sigaction = s_observe;
+    action.sa_flags |= SA_SIGINFO;
+    sigaction (number, &action, NULL);
+}
+
+//  libuv removes the wrapper together with the last listener.
+void
+system_observe_interrupts (void (*function) (void))
+{
+    s_observer = function;
+    if (function) {
+        s_wrap_handler (SIGINT, &s_on_sigint);
+        s_wrap_handler (SIGTERM, &s_on_sigterm);
+    }
+}
+
 bool
 system_was_caught (const uv_signal_t *signal)
 {

@@ -30,6 +30,11 @@ void
 void
     system_reset_signals (void);
 
+//  Calls `function` in the handlers of SIGINT and SIGTERM, before libuv's own handlers, which must be installed.
+//  NULL undoes that.
+void
+    system_observe_interrupts (void (*function) (void));
+
 //  Whether listeners of the signal are still to be called.
 bool
     system_is_pending (const uv_signal_t *signal);

@@ -65,6 +65,26 @@ system_reset_signals (void)
     SetConsoleCtrlHandler (s_end_process, TRUE);
 }
 
+static void (*volatile s_observer) (void);
+
+static BOOL WINAPI
+s_observe (DWORD event)
+{
+    void (*observer) (void) = s_observer;
+    if (observer && event == CTRL_C_EVENT)
+        observer ();
+    return FALSE;
+}
+
+void
+system_observe_interrupts (void (*function) (void))
+{
+    SetConsoleCtrlHandler (s_observe, FALSE);
+    s_observer = function;
+    if (function)
+        SetConsoleCtrlHandler (s_observe, TRUE);
+}
+
 bool
 system_is_pending (const uv_signal_t *signal)
 {

@@ -3,7 +3,8 @@ import type { Callable } from './binding/declaration.ts'
 import { bindLibc, isLibc, type LibcFunctions } from './binding/libc.ts'
 import { bindComposed, type ComposedFunctions, isComposed } from './compat/index.ts'
 import type { NativeFunctions } from './generated/index.ts'
-import { type DataSymbols, dataProperty, dataSymbols } from './library/data-symbols.ts'
+import { interruptProperty } from './io/interrupts.ts'
+import { type DataSymbols, dataSymbols } from './library/data-symbols.ts'
 import type { Pointer } from './types.ts'
 
 /** Every function of libczmq and libzmq, and those of CZMQ 2 and 3 that libczmq 4 dropped. */
@@ -35,7 +36,7 @@ export interface CFunctions extends NativeFunctions, ComposedFunctions, LibcFunc
 export const C: CFunctions = Object.create(
   new Proxy({}, { get: bindOnAccess, has: isAvailable }),
 ) as CFunctions
-for (const name of dataSymbols) Object.defineProperty(C, name, dataProperty(name))
+for (const name of dataSymbols) Object.defineProperty(C, name, interruptProperty(name))
 
 /** Runs once per name, because the bound function is stored as an own property of `C`. */
 function bindOnAccess(_: object, name: string | symbol): Callable | undefined {

@@ -11,13 +11,14 @@
  * ```
  */
 
+import { constants } from 'node:os'
 import { flag, milliseconds } from '../common/arguments.ts'
 import { invalidValue } from '../common/errors.ts'
 import { adopt, destroyHandle, type Handle, onDestroy, pointerOf, socketOf } from '../handles/handle.ts'
 import type { AnySocket } from '../handles/socket-kinds.ts'
 import { C } from '../raw/index.ts'
 import { waitInterruptibly } from '../raw/io/interruptible.ts'
-import { isCtrlCPending } from '../raw/io/signals.ts'
+import { lastErrno } from '../raw/library/errno.ts'
 import { cast, type Pointer } from '../raw/types.ts'
 import { type Zpoller, zpollerKind } from './kind.ts'
 import { checkPollable, Readers } from './readers.ts'
@@ -112,7 +113,8 @@ export function wait(self: Zpoller, timeout: number): AnySocket | null {
     throw invalidValue('timeout', 'must not be -1 for a poller without readers')
   const waitFor = (slice: number) => C.zpoller_wait(poller, slice)
   const socket = waitInterruptibly(checked, waitFor, (found) => found === null && C.zpoller_expired(poller))
-  mine.wasInterrupted = socket === null && (isCtrlCPending() || !C.zpoller_expired(poller))
+  mine.wasInterrupted =
+    socket === null && (lastErrno() === constants.errno.EINTR || !C.zpoller_expired(poller))
   return socket && mine.get(socket)
 }
 

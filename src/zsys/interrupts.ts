@@ -1,5 +1,6 @@
 import { flag } from '../common/arguments.ts'
 import { C } from '../raw/index.ts'
+import { catchInterrupts as startCatching } from '../raw/io/interrupts.ts'
 
 /**
  * Whether CZMQ was interrupted: by {@link setInterrupted}, or by a signal after {@link catchInterrupts}.
@@ -22,19 +23,16 @@ export function setInterrupted(interrupted: boolean): void {
 }
 
 /**
- * Makes Ctrl-C (SIGINT) and SIGTERM interrupt CZMQ instead of killing the process, for programs that check {@link interrupted}
- * or wait with `zpoller`. It uses Node's signal listeners, so it works only in the main thread, and takes effect between C
- * calls.
+ * Makes Ctrl-C (SIGINT) and SIGTERM set {@link interrupted} instead of killing the process. The flag is set at once, also
+ * while the program blocks, and the signal ends the call that is waiting. If no call is waiting, it ends the next wait of a
+ * namespace, unless the program has read the flag by then. In a worker thread, this function does nothing.
+ *
+ * Signal listeners are still called. Without the addon, a program that has listeners for these signals gets the flag only
+ * when the event loop runs.
  *
  * C: `zsys_catch_interrupts`
- * @returns A function that removes the listeners. It does not reset {@link interrupted}.
+ * @returns A function that undoes this call. It does not reset {@link interrupted}.
  */
 export function catchInterrupts(): () => void {
-  const stop = () => setInterrupted(true)
-  for (const signal of SIGNALS) process.on(signal, stop)
-  return () => {
-    for (const signal of SIGNALS) process.off(signal, stop)
-  }
+  return startCatching()
 }
-
-const SIGNALS = ['SIGINT', 'SIGTERM'] as const

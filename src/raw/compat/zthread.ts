@@ -5,6 +5,7 @@ import type { Callable, Declaration } from '../binding/declaration.ts'
 import { native } from '../binding/native.ts'
 import { withArgumentChecks } from '../binding/parameters.ts'
 import { PAIR } from '../generated/constants.ts'
+import { withNodeSignalsBlocked } from '../io/signals.ts'
 import type { Pointer, Ref } from '../types.ts'
 import type { CompatFunction } from './composition.ts'
 import { destroyActor, forkThread, startActor, startThread, type TaskStart, taskActorAt } from './tasks.ts'
@@ -42,7 +43,8 @@ function callNative(name: 'zactor_new' | 'zactor_set_destructor', args: unknown[
 }
 
 function newActor(task: unknown, ...rest: unknown[]): unknown {
-  return isTask(task) ? startActor(taskStart(task, rest)) : callNative('zactor_new', [task, ...rest])
+  if (isTask(task)) return startActor(taskStart(task, rest))
+  return withNodeSignalsBlocked(() => callNative('zactor_new', [task, ...rest]))
 }
 
 function setDestructor(self: Pointer, destructor: unknown, ...rest: unknown[]): void {

@@ -8,6 +8,7 @@ import { DONTWAIT } from '../generated/constants.ts'
 import { lastErrno, setErrno } from '../library/errno.ts'
 import { library } from '../library/library.ts'
 import type { Pointer } from '../types.ts'
+import { hasUnseenInterrupt, markInterruptSeen } from './interrupts.ts'
 import { isCtrlCPending, isSignalled } from './signals.ts'
 
 /**
@@ -18,8 +19,8 @@ import { isCtrlCPending, isSignalled } from './signals.ts'
  * Ctrl-C between them.
  *
  * Signals without a listener also interrupt calls: a profiler sends a thousand per second, and a child
- * process sends one when it exits. The call is then retried. Its timeout restarts at the first such signal,
- * because reading the clock before each call would take as long as receiving a message.
+ * process sends one when it exits. The call is then retried. A socket's timeout restarts at the first such
+ * signal, because reading the clock before each call would take as long as receiving a message.
  */
 
 /**
@@ -30,6 +31,11 @@ export const TIME_SLICE_MS = 50
 export const isInterruptible: boolean = isMainThread && !platform.isWindows
 const MAX_BLOCKING_MS = isInterruptible ? Number.POSITIVE_INFINITY : TIME_SLICE_MS
 const { EAGAIN, EINTR } = system.errno
+
+/** Whether the next wait may be a single C call. After an interrupt that the program has not seen, it ends at once. */
+export function mayBlock(): boolean {
+  return isInterruptible && !hasUnseenInterrupt()
+}
 
 interface BoundFunctions {
   get: Callable
@@ -65,12 +71,13 @@ export function bindInterruptible(): void {
  */
 export function interruptible(call: Callable, socketAt: number, option: number): Callable {
   const now = retryOnEintr(call)
-  const isToWait = isInterruptible ? shouldRetry : wouldBlock
   return (...args) => {
     const flags = args.at(-1) as number
     if (flags & DONTWAIT) return now(...args)
-    const result: unknown = isInterruptible ? call(...args) : now(...args.slice(0, -1), flags | DONTWAIT)
-    return isToWait(result) ? callInSlices(() => call(...args), args[socketAt] as Pointer, option) : result
+    const blocks = mayBlock()
+    const result: unknown = blocks ? call(...args) : now(...args.slice(0, -1), flags | DONTWAIT)
+    const isToWait = blocks ? shouldRetry(result) : wouldBlock(result)
+    return isToWait ? callInSlices(() => call(...args), args[socketAt] as Pointer, option) : result
   }
 }
 
@@ -81,7 +88,7 @@ export function interruptible(call: Callable, socketAt: number, option: number):
  * @param option - The socket's timeout: `RCVTIMEO` or `SNDTIMEO`.
  */
 export function callInterruptibly<Result>(call: () => Result, socket: Pointer, option: number): Result {
-  if (!isInterruptible) return callInSlices(call, socket, option)
+  if (!mayBlock()) return callInSlices(call, socket, option)
   const result = call()
   return shouldRetry(result) ? callInSlices(call, socket, option) : result
 }
@@ -98,43 +105,43 @@ export function waitInterruptibly<Result>(
   wait: (milliseconds: number) => Result,
   isNothing: (result: Result) => boolean,
 ): Result {
-  if (isInterruptible) {
+  const deadline = deadlineIn(milliseconds)
+  for (;;) {
+    const isComplete = mayBlock()
+    const slice = sliceUntil(deadline)
     // A wait that times out does not change errno
     setErrno(0)
-    const result = wait(milliseconds)
-    if (!shouldRetry(result)) return result
+    const result = wait(slice)
+    if (!shouldRetry(result) && (isComplete || !isNothing(result) || !mayWaitUntil(deadline))) return result
   }
-  const deadline = deadlineIn(milliseconds)
-  let result: Result
-  do {
-    result = wait(sliceUntil(deadline))
-  } while (shouldRetry(result) || (!isInterruptible && isNothing(result) && mayWaitUntil(deadline)))
-  return result
 }
 
-/** Whether to wait for another slice. After Ctrl-C, returns false and sets errno to EINTR. */
-function mayWaitUntil(deadline: number): boolean {
-  if (!isCtrlCPending()) return monotonicTime() < deadline
+/** Whether to wait for another slice. After an interrupt, returns false and sets errno to EINTR. */
+export function mayWaitUntil(deadline: number): boolean {
+  if (!hasUnseenInterrupt() && !isCtrlCPending()) return monotonicTime() < deadline
+  markInterruptSeen()
   setErrno(EINTR)
   return false
 }
 
 function deadlineIn(milliseconds: number): number {
+  if (milliseconds === 0) return 0
   return milliseconds < 0 ? Number.POSITIVE_INFINITY : monotonicTime() + milliseconds
 }
 
 /** Returns the timeout of the next slice; -1 means no limit. */
 function sliceUntil(deadline: number): number {
-  const slice = Math.min(MAX_BLOCKING_MS, deadline - monotonicTime())
-  return slice === Number.POSITIVE_INFINITY ? -1 : Math.ceil(Math.max(0, slice))
+  if (deadline === 0 || hasUnseenInterrupt()) return 0
+  if (deadline === Number.POSITIVE_INFINITY) return isInterruptible ? -1 : TIME_SLICE_MS
+  return Math.ceil(Math.max(0, Math.min(MAX_BLOCKING_MS, deadline - monotonicTime())))
 }
 
-function wouldBlock(result: unknown): boolean {
+export function wouldBlock(result: unknown): boolean {
   return (result === -1 || result === null) && lastErrno() === EAGAIN
 }
 
 /** Whether a call failed only because of a signal without a listener. */
-function shouldRetry(result: unknown): boolean {
+export function shouldRetry(result: unknown): boolean {
   if ((result !== -1 && result !== null && result !== false) || lastErrno() !== EINTR) return false
   const signalled = isSignalled()
   setErrno(signalled ? EINTR : 0)
@@ -142,7 +149,7 @@ function shouldRetry(result: unknown): boolean {
 }
 
 /** Repeats a blocking call with a short socket timeout, until the socket's original timeout has expired. */
-function callInSlices<Result>(attempt: () => Result, socket: Pointer, option: number): Result {
+export function callInSlices<Result>(attempt: () => Result, socket: Pointer, option: number): Result {
   const timeout = timeoutOf(socket, option)
   const deadline = deadlineIn(timeout)
   let result: Result
@@ -156,12 +163,16 @@ function callInSlices<Result>(attempt: () => Result, socket: Pointer, option: nu
   return result
 }
 
-function timeoutOf(socket: Pointer, option: number): number {
-  const value = new Int32Array(1)
-  cFunctions().get(socket, option, value, BigUint64Array.of(4n))
-  return value[0] ?? -1
+const timeoutCell = new Int32Array(1)
+const sizeCell = new BigUint64Array(1)
+
+/** Reads `RCVTIMEO` or `SNDTIMEO`; 0 if the socket cannot be used. */
+export function timeoutOf(socket: Pointer, option: number): number {
+  sizeCell[0] = 4n
+  return cFunctions().get(socket, option, timeoutCell, sizeCell) === 0 ? (timeoutCell[0] ?? 0) : 0
 }
 
 function setTimeoutOf(socket: Pointer, option: number, value: number): void {
-  cFunctions().set(socket, option, Int32Array.of(value), 4)
+  timeoutCell[0] = value
+  cFunctions().set(socket, option, timeoutCell, 4)
 }

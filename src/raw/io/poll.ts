@@ -13,18 +13,20 @@ const ITEM_SIZE = platform.isWindows ? 24 : 16
 const PROTOTYPE = 'int zmq_poll(void * items, int nitems, long timeout)'
 let zmqPoll: Callable | undefined
 
+/** The items as C reads them. One buffer is enough, because `zmq_poll` calls no JavaScript. */
+let memory = new DataView(new ArrayBuffer(0))
+
 /**
- * Like `C.zmq_poll`, but copies the items into a buffer. Writing into JavaScript objects at the end of the
- * call would crash a worker that was terminated while it waited.
+ * Calls `zmq_poll` with a copy of the items, and then writes their `revents`. koffi would replace the items
+ * with new objects, and would crash a worker that was terminated while it waited.
  */
 export function poll(items: readonly PollItem[], timeout: number): number {
   zmqPoll ??= withEintrRetry('zmq_poll', library().handle.func(PROTOTYPE) as Callable)
-  const memory = Buffer.alloc(items.length * ITEM_SIZE)
-  for (const [index, each] of items.entries()) writePollItem(each, memory.subarray(index * ITEM_SIZE))
+  const size = Math.max(items.length, 1) * ITEM_SIZE
+  if (memory.byteLength < size) memory = new DataView(new ArrayBuffer(2 * size))
+  items.forEach(writePollItem)
   const ready = zmqPoll(memory, items.length, timeout) as number
-  items.forEach((each, index) => {
-    each.revents = memory.readInt16LE(index * ITEM_SIZE + REVENTS_OFFSET)
-  })
+  items.forEach(readEvents)
   return ready
 }
 
@@ -38,8 +40,14 @@ export function openFilesLimit(): number {
   return Number(limits[0])
 }
 
-function writePollItem({ socket, fd, events }: PollItem, memory: Buffer): void {
-  memory.writeBigUInt64LE(socket ?? 0n, 0)
-  memory.writeInt32LE(fd, 8)
-  memory.writeInt16LE(events, EVENTS_OFFSET)
+function writePollItem({ socket, fd, events }: PollItem, index: number): void {
+  const start = index * ITEM_SIZE
+  memory.setBigUint64(start, socket ?? 0n, true)
+  memory.setInt32(start + 8, Number(fd ?? 0), true)
+  memory.setInt16(start + EVENTS_OFFSET, Number(events), true)
+  memory.setInt16(start + REVENTS_OFFSET, 0, true)
+}
+
+function readEvents(item: PollItem, index: number): void {
+  item.revents = memory.getInt16(index * ITEM_SIZE + REVENTS_OFFSET, true)
 }

@@ -1,25 +1,79 @@
+import { constants as system } from 'node:os'
 import { platform } from '../../common/platform.ts'
-import { addon } from '../library/addon.ts'
+import type { Callable } from '../binding/declaration.ts'
 import { dataProperty } from '../library/data-symbols.ts'
-
-const interrupted = dataProperty('zsys_interrupted')
+import { preserveErrno } from '../library/errno.ts'
+import { library } from '../library/library.ts'
+import { hasUnseenInterrupt, isIdleInterruptListener, markInterruptSeen, signalAddon } from './interrupts.ts'
 
 /**
- * Whether the signal that interrupted a call concerns the program: it has a listener, or CZMQ's own handler
- * ran. Without the addon the signal is unknown, so any signal listener counts, except one for SIGWINCH, which
- * Node installs for the terminal size.
+ * Distinguishes the signals that a program has asked for from those that Node handles on its own: for child
+ * processes, for the size of the terminal, and for the profiler.
+ */
+
+const interrupted = dataProperty('zsys_interrupted')
+const NODE_SIGNALS = ['SIGCHLD', 'SIGWINCH', 'SIGPROF'] as const
+/** The names of Node's listeners that update the size of the terminal. */
+const RESIZE_LISTENER = /^refreshStd(out|err)OnSigWinch$/
+
+/**
+ * Whether the signal that interrupted a call concerns the program: it has a listener, or it has set the
+ * interrupt flags. Without the addon the signal is unknown, so any signal listener counts.
  */
 export function isSignalled(): boolean {
-  if (interrupted.get?.() !== 0) return true
-  const found = process.env.CZMQ_EVENT_LOOP === 'poll' ? null : addon()
-  return found ? found.signalled() : process.eventNames().some(isRelevantSignal)
+  if (hasUnseenInterrupt()) {
+    markInterruptSeen()
+    return true
+  }
+  const found = signalAddon()
+  return found ? found.signalled(wantedSignals()) : interrupted.get?.() !== 0 || wantedSignals() !== 0
 }
 
 /** Whether a Ctrl-C listener is waiting to run on Windows, where Ctrl-C does not interrupt C calls. */
 export function isCtrlCPending(): boolean {
-  return platform.isWindows && addon()?.signalled() === true
+  return platform.isWindows && (hasUnseenInterrupt() || signalAddon()?.signalled(wantedSignals()) === true)
 }
 
-function isRelevantSignal(name: string | symbol): boolean {
-  return typeof name === 'string' && /^SIG(?!WINCH$)/.test(name)
+/** Returns the signals for which the program has listeners; bit N stands for signal N. */
+function wantedSignals(): number {
+  let wanted = 0
+  for (const name of process.eventNames()) {
+    const number = system.signals[name as NodeJS.Signals]
+    if (number !== undefined && isWanted(name as NodeJS.Signals)) wanted |= 1 << number
+  }
+  return wanted >>> 0
+}
+
+function isWanted(signal: NodeJS.Signals): boolean {
+  const isOwn = (listener: Callable) =>
+    !isIdleInterruptListener(listener) && !RESIZE_LISTENER.test(listener.name)
+  return process.listeners(signal).some(isOwn)
+}
+
+/** Enough for a `sigset_t` on every platform. */
+const SIGNAL_SET_BYTES = 128
+let maskFunctions: { add: Callable; change: Callable } | undefined
+
+/**
+ * Runs a C call that cannot be repeated after an interruption. Meanwhile, the signals that the program has
+ * not asked for are blocked in this thread.
+ */
+export function withNodeSignalsBlocked<Result>(call: () => Result): Result {
+  if (platform.isWindows) return call()
+  maskFunctions ??= {
+    add: library().libc.func('int sigaddset(void *, int)'),
+    change: library().libc.func('int pthread_sigmask(int, void *, void *)'),
+  }
+  const { add, change } = maskFunctions
+  const { SIG_SETMASK } = platform.constants
+  const before = Buffer.alloc(SIGNAL_SET_BYTES)
+  change(SIG_SETMASK, null, before)
+  const blocked = Buffer.from(before)
+  for (const each of NODE_SIGNALS) if (!isWanted(each)) add(blocked, system.signals[each])
+  change(SIG_SETMASK, blocked, null)
+  try {
+    return call()
+  } finally {
+    preserveErrno(() => change(SIG_SETMASK, before, null))
+  }
 }

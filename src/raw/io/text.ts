@@ -5,7 +5,7 @@ import { addon } from '../library/addon.ts'
 import type { Addon } from '../library/addon-interface.ts'
 import { setErrno } from '../library/errno.ts'
 import type { Pointer } from '../types.ts'
-import { isInterruptible } from './interruptible.ts'
+import { mayBlock } from './interruptible.ts'
 import { frameTooLongError, receiveText as receiveByKoffi, sendText as sendByKoffi } from './messages.ts'
 import { isSignalled } from './signals.ts'
 
@@ -57,16 +57,18 @@ function createFunctions(socket: Pointer): SocketFunctions | null {
 }
 
 /** Workers and Windows must wait in time slices (interruptible.ts), so the addon must not block there. */
-const BLOCKING_FLAGS = isInterruptible ? 0 : DONTWAIT
+function blockingFlags(): number {
+  return mayBlock() ? 0 : DONTWAIT
+}
 
 /** Sends one frame; -1 when it failed, and errno says why. `text` must not contain NUL. */
 export function sendText(socket: Pointer, text: string, flags: number): number {
   const line = functionsFor(socket)
   if (line === null) return sendByKoffi(socket, text, flags)
-  const how = flags | BLOCKING_FLAGS
+  const how = flags | blockingFlags()
   const errno = how === 0 ? line.sendWithoutFlags(text) : line.send(text, how)
   if (errno === undefined) return 0
-  if (shouldRetry(errno, flags)) return sendByKoffi(socket, text, flags)
+  if (shouldRetry(errno, flags, how)) return sendByKoffi(socket, text, flags)
   setErrno(errno)
   return -1
 }
@@ -77,11 +79,12 @@ export function sendText(socket: Pointer, text: string, flags: number): number {
  * @throws {@link CzmqError} `EMSGSIZE` for a frame that no string can hold; the frame is in its `frames`.
  */
 export function receiveText(socket: Pointer, flags: number): string | null {
-  const result = functionsFor(socket)?.receive(flags | BLOCKING_FLAGS)
+  const how = flags | blockingFlags()
+  const result = functionsFor(socket)?.receive(how)
   if (typeof result === 'string') return result
   if (result === undefined) return receiveByKoffi(socket, flags)
   if (typeof result !== 'number') return decodeFrame(result)
-  if (shouldRetry(-result, flags)) return receiveByKoffi(socket, flags)
+  if (shouldRetry(-result, flags, how)) return receiveByKoffi(socket, flags)
   setErrno(-result)
   return null
 }
@@ -90,9 +93,9 @@ export function receiveText(socket: Pointer, flags: number): string | null {
  * Whether to retry through koffi: this thread must wait in time slices, or a signal without a listener
  * interrupted the call.
  */
-function shouldRetry(errno: number, flags: number): boolean {
-  if (isInterruptible) return errno === system.errno.EINTR && !isSignalled()
-  return (flags & DONTWAIT) === 0 && errno === system.errno.EAGAIN
+function shouldRetry(errno: number, flags: number, usedFlags: number): boolean {
+  if (usedFlags === flags) return errno === system.errno.EINTR && !isSignalled()
+  return errno === system.errno.EAGAIN
 }
 
 function decodeFrame(frame: Buffer): string {

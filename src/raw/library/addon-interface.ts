@@ -102,8 +102,13 @@ export interface Addon {
   isElsewhere: (address: bigint) => boolean
   /**
    * Whether the listeners of a signal are still to be called, or a handler other than Node's may have run.
+   * Bit N of `wanted` selects signal N.
    */
-  signalled: () => boolean
+  signalled: (wanted: number) => boolean
+  /** Sets the two C variables at these addresses in the handlers of SIGINT and SIGTERM; null undoes that. */
+  catchInterrupts: (flags: BigUint64Array | null) => void
+  /** Returns how often the handlers have set the variables of {@link catchInterrupts}. */
+  interruptCount: () => number
   /** Whether a listener for SIGINT or SIGTERM has received its signal. */
   wasAskedToEnd: () => boolean
   /** Lets SIGHUP, SIGINT and SIGTERM end the process, even if it is the first one of a container. */

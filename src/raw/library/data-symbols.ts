@@ -13,7 +13,11 @@ export const dataSymbols = ['zsys_interrupted', 'zctx_interrupted'] as const
 
 /** Returns a property descriptor that reads or writes the C variable on every access. */
 export function dataProperty(name: keyof DataSymbols): PropertyDescriptor {
-  const address = () => library().address(name) as unknown as bigint
+  let cachedAddress: bigint | null = null
+  const address = () => {
+    cachedAddress ??= library().address(name)
+    return cachedAddress
+  }
   return {
     enumerable: true,
     get: () => koffi.decode(address(), 'int') as number,

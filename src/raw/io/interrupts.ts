@@ -1,0 +1,121 @@
+import { isMainThread } from 'node:worker_threads'
+import { native } from '../binding/native.ts'
+import { addon } from '../library/addon.ts'
+import type { Addon } from '../library/addon-interface.ts'
+import { type DataSymbols, dataProperty, dataSymbols } from '../library/data-symbols.ts'
+import { library } from '../library/library.ts'
+
+/**
+ * Lets SIGINT and SIGTERM set CZMQ's interrupt flags. A Node listener cannot do that, because it never runs
+ * in a program that blocks. So the addon sets them in the signal handler, and then calls libuv's handler.
+ * Without the addon, CZMQ's own handler replaces libuv's, unless the program has listeners of its own.
+ */
+
+const SIGNALS: readonly (string | symbol)[] = ['SIGINT', 'SIGTERM']
+
+interface Handler {
+  /** Returns the number of signals that have set the flags. */
+  count: () => number
+  remove: () => void
+}
+
+let handler: Handler | null = null
+let catcherCount = 0
+/** The handler's count when the program last learnt of a signal. */
+let seenCount = 0
+/** The handler's count that the listener has accounted for. */
+let listenedCount = 0
+
+/** Returns the addon, unless `CZMQ_EVENT_LOOP` excludes it. */
+export function signalAddon(): Addon | null {
+  return process.env.CZMQ_EVENT_LOOP === 'poll' ? null : addon()
+}
+
+/** Starts to catch SIGINT and SIGTERM. Returns a function that undoes this call. */
+export function catchInterrupts(): () => void {
+  let isCatching = isMainThread
+  if (isCatching && catcherCount++ === 0) install()
+  return () => {
+    if (isCatching && --catcherCount === 0) uninstall()
+    isCatching = false
+  }
+}
+
+function install(): void {
+  const found = signalAddon()
+  for (const signal of SIGNALS) process.on(signal, onInterrupt)
+  handler = found ? installAddonHandler(found) : installCzmqHandler()
+  markInterruptSeen()
+  listenedCount = seenCount
+}
+
+function uninstall(): void {
+  removeHandler()
+  for (const signal of SIGNALS) process.off(signal, onInterrupt)
+}
+
+function removeHandler(): void {
+  handler?.remove()
+  handler = null
+}
+
+function installAddonHandler(found: Addon): Handler {
+  found.catchInterrupts(BigUint64Array.from(dataSymbols, (name) => library().address(name) ?? 0n))
+  return { count: found.interruptCount, remove: () => found.catchInterrupts(null) }
+}
+
+function installCzmqHandler(): Handler | null {
+  if (process.env.ZSYS_SIGHANDLER === 'false') return null
+  if (SIGNALS.some((signal) => process.listenerCount(signal) > 1)) return null
+  // zsys_catch_interrupts does nothing after zsys_handler_set(NULL), until any handler has been set
+  native.zsys_handler_set(library().address('zmq_errno'))
+  native.zsys_catch_interrupts()
+  const onNewListener = (name: string | symbol) => SIGNALS.includes(name) && removeHandler()
+  process.on('newListener', onNewListener)
+  const remove = () => {
+    process.off('newListener', onNewListener)
+    native.zsys_handler_reset()
+  }
+  return { count: dataProperty('zsys_interrupted').get as () => number, remove }
+}
+
+const flags = dataSymbols.map(interruptProperty)
+
+/** Sets the flags, unless the handler has done so: the program may have cleared them since. */
+function onInterrupt(): void {
+  if (handler && listenedCount < handler.count()) listenedCount++
+  else for (const each of flags) each.set?.(1)
+  markInterruptSeen()
+}
+
+/** Whether a signal listener is the one that {@link catchInterrupts} has added, and has nothing to do. */
+export function isIdleInterruptListener(listener: unknown): boolean {
+  return listener === onInterrupt && handler !== null
+}
+
+/** Whether a signal has set the flags, and has neither ended a wait nor been seen in a flag by the program. */
+export function hasUnseenInterrupt(): boolean {
+  return handler !== null && handler.count() > seenCount
+}
+
+/** Records that the program knows of all signals so far. */
+export function markInterruptSeen(): void {
+  seenCount = handler?.count() ?? 0
+}
+
+/** Returns the property of `C` for an interrupt flag. */
+export function interruptProperty(name: keyof DataSymbols): PropertyDescriptor {
+  const { get, set } = dataProperty(name)
+  return {
+    enumerable: true,
+    get: () => {
+      const value = get?.() as number
+      if (value !== 0) markInterruptSeen()
+      return value
+    },
+    set: (value: number) => {
+      set?.(value)
+      markInterruptSeen()
+    },
+  }
+}

@@ -1,0 +1,81 @@
+import type { Callable } from '../binding/declaration.ts'
+import { native } from '../binding/native.ts'
+import { IO_THREADS } from '../generated/constants.ts'
+import { isInterruptible, mayWaitUntil, shouldRetry, TIME_SLICE_MS, wouldBlock } from '../io/interruptible.ts'
+import { catchInterrupts } from '../io/interrupts.ts'
+import { withNodeSignalsBlocked } from '../io/signals.ts'
+import { startTerminating } from '../threads/context-end.ts'
+import type { Pointer } from '../types.ts'
+import { runLoop } from './loop.ts'
+import { proxyInSlices } from './proxy.ts'
+import { SOCKET_WAITS } from './sockets.ts'
+import { pollItems, sleep, withTimeout } from './timeouts.ts'
+
+/**
+ * Makes the functions of `C` wait as they do in a C program. There, only the program's own signals end a
+ * wait, and a waiting thread does not prevent process exit. io/interruptible.ts explains how Node differs.
+ */
+
+type Wrap = (call: Callable) => Callable
+
+const blockingSignals: Wrap =
+  (call) =>
+  (...args) =>
+    withNodeSignalsBlocked(() => call(...args))
+
+/** libzmq's proxy loses its state and the current message at any signal, and cannot wait in time slices. */
+const proxy = (inSlices: Callable): Wrap => (isInterruptible ? blockingSignals : () => inSlices)
+
+const terminateContext: Wrap = (call) => (context: Pointer) => {
+  const isValid = native.zmq_ctx_get(context, IO_THREADS) !== -1
+  const hasEnded = isValid && !isInterruptible ? startTerminating(context) : null
+  if (hasEnded) {
+    while (!hasEnded(TIME_SLICE_MS)) if (!mayWaitUntil(Number.POSITIVE_INFINITY)) return -1
+    return 0
+  }
+  for (;;) {
+    const result: unknown = call(context)
+    if (!shouldRetry(result)) return result
+  }
+}
+
+let stopCatching: (() => void) | null = null
+
+const startCatching: Wrap = () => () => {
+  if (process.env.ZSYS_SIGHANDLER !== 'false') stopCatching ??= catchInterrupts()
+}
+
+const afterCatching: Wrap =
+  (call) =>
+  (...args) => {
+    stopCatching?.()
+    stopCatching = null
+    call(...args)
+  }
+
+const OTHER_WAITS: Readonly<Record<string, Wrap>> = {
+  zmq_poll: () => pollItems,
+  zmq_poller_wait: (call) => withTimeout(call, wouldBlock),
+  zmq_poller_wait_all: (call) => withTimeout(call, wouldBlock),
+  zpoller_wait: (call) => withTimeout(call, (reader, [self]) => !reader && native.zpoller_expired(self)),
+  zsocket_poll: (call) => withTimeout(call, (isReadable) => !isReadable),
+  zclock_sleep: () => sleep,
+  zmq_sleep: () => (seconds: number) => sleep(Number(seconds) * 1000),
+  zloop_start: (call) => (loop) => runLoop(loop, call),
+  zmq_proxy: proxy(proxyInSlices),
+  zmq_proxy_steerable: proxy(proxyInSlices),
+  zmq_device: proxy((_type, frontend, backend) => proxyInSlices(frontend, backend)),
+  zactor_destroy: blockingSignals,
+  zmq_ctx_term: terminateContext,
+  zmq_ctx_destroy: terminateContext,
+  zmq_term: terminateContext,
+  zsys_catch_interrupts: startCatching,
+  zsys_handler_set: afterCatching,
+  zsys_handler_reset: afterCatching,
+}
+
+/** Wraps a function if it can wait, or if it changes which signals end a wait. */
+export function withWaiting(name: string, call: Callable): Callable {
+  const wrap = SOCKET_WAITS[name] ?? OTHER_WAITS[name]
+  return wrap ? wrap(call) : call
+}

@@ -1,0 +1,75 @@
+import { constants as system } from 'node:os'
+import type { Callable } from '../binding/declaration.ts'
+import { countOf, hasKnownLayout, readField, writeField } from '../binding/loop-fields.ts'
+import { native } from '../binding/native.ts'
+import { isInterruptible, mayWaitUntil, shouldRetry, TIME_SLICE_MS } from '../io/interruptible.ts'
+import { markInterruptSeen } from '../io/interrupts.ts'
+import { lastErrno, preserveErrno, setErrno } from '../library/errno.ts'
+import { library } from '../library/library.ts'
+import type { Pointer } from '../types.ts'
+
+/**
+ * `zloop_start` returns at any signal, and has no timeout. So it is started again after a signal without a
+ * listener, and in a worker a timer ends it after each time slice. Neither may be visible to the program: the
+ * timer takes no id and does not count for the limit, and a loop that has returned is no longer marked as
+ * terminated, which would change `zloop_timer_end`.
+ */
+
+const SLICE_TIMER_ID = -2
+
+/** Runs a loop until a handler, an interrupt or the end of a context stops it. */
+export function runLoop(loop: Pointer<'zloop_t'>, start: Callable): number {
+  if (!hasKnownLayout()) return start(loop) as number
+  const wasTerminated = readField(loop, 'terminated')
+  markInterruptSeen()
+  for (;;) {
+    const result = isInterruptible ? runUntilSignal(loop, start) : runSlice(loop, start)
+    if (result !== null) return result
+    writeField(loop, 'terminated', wasTerminated)
+  }
+}
+
+/** Returns the loop's result, or null if it must be started again. */
+function runUntilSignal(loop: Pointer<'zloop_t'>, start: Callable): number | null {
+  setErrno(0)
+  const result = start(loop) as number
+  return result === 0 && lastErrno() === system.errno.EINTR && shouldRetry(-1) ? null : result
+}
+
+function runSlice(loop: Pointer<'zloop_t'>, start: Callable): number | null {
+  addSliceTimer(loop)
+  let result: number | null
+  let hasExpired = false
+  try {
+    result = runUntilSignal(loop, start)
+  } finally {
+    preserveErrno(() => {
+      hasExpired = removeSliceTimer(loop)
+    })
+  }
+  if (result !== -1 || !hasExpired) return result
+  return mayWaitUntil(Number.POSITIVE_INFINITY) ? null : 0
+}
+
+function addSliceTimer(loop: Pointer<'zloop_t'>): void {
+  const lastId = readField(loop, 'lastTimerId')
+  changeTimerLimit(loop, 1)
+  writeField(loop, 'lastTimerId', SLICE_TIMER_ID - 1)
+  // The handler must be in C, because a terminated worker runs no JavaScript. This function returns -1 for
+  // any object that is not a set of timers
+  native.zloop_timer(loop, TIME_SLICE_MS, 1, library().address('zmq_timers_timeout') as Pointer, null)
+  writeField(loop, 'lastTimerId', lastId)
+}
+
+/** Returns whether the timer had expired, and so was removed by the loop. */
+function removeSliceTimer(loop: Pointer<'zloop_t'>): boolean {
+  const count = countOf(loop, 'timers')
+  native.zloop_timer_end(loop, SLICE_TIMER_ID)
+  changeTimerLimit(loop, -1)
+  return countOf(loop, 'timers') === count
+}
+
+function changeTimerLimit(loop: Pointer<'zloop_t'>, change: number): void {
+  const limit = Number(readField(loop, 'maxTimers'))
+  if (limit > 0 && limit < Number.MAX_SAFE_INTEGER) writeField(loop, 'maxTimers', Math.max(1, limit + change))
+}

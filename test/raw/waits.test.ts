@@ -1,0 +1,88 @@
+import assert from 'node:assert/strict'
+import { type Outcome, runChild, runCode } from '../helpers/child.ts'
+
+const describePosix = process.platform === 'win32' ? describe.skip : describe
+
+function assertPrinted({ stdout, stderr, code }: Outcome, expected: unknown): void {
+  assert.deepEqual({ stderr, code }, { stderr: '', code: 0 })
+  assert.deepEqual(JSON.parse(stdout), expected)
+}
+
+describe('the waits of C', () => {
+  const RESULTS = {
+    zstr_recv: 'null EAGAIN',
+    zmsg_recv: 'null EAGAIN',
+    zstr_recvx: '-1 EAGAIN',
+    zmq_recv: '-1 EAGAIN',
+    zsock_wait: '-1 EAGAIN',
+    zstr_sendx: '-1 EAGAIN',
+    zmq_send: '-1 EAGAIN',
+    zmq_poll: '0',
+    zpoller_wait: 'null true',
+    zsocket_poll: 'false',
+    zclock_sleep: 'undefined',
+    zloop_start: '-1 1,2,3 3',
+    'a signal for zstr_recvx': '-1 next',
+    'out of turn': '-1 EFSM',
+    timeouts: '70 70',
+  }
+
+  it('last as long as in C, also in a worker and under a profiler; a waiting worker can be terminated', async () => {
+    assertPrinted(await runChild('test/raw/children/waits.ts'), {
+      main: RESULTS,
+      worker: RESULTS,
+      proxy: ['request,1', 'request,1', 'reply', '1,8,1,5,1,5,1,8', 'held', 0],
+      terminated: 7,
+    })
+  })
+})
+
+for (const [title, env] of [
+  ['with the addon', {}],
+  ['without the addon', { CZMQ_EVENT_LOOP: 'poll' }],
+] as const) {
+  describePosix(`zsys.catchInterrupts ${title}`, () => {
+    it('sets the flag while the program blocks, and ends the next wait', async () => {
+      const program = `
+        import { spawn } from 'node:child_process'
+        import { C, zctx, zmq, zpoller, zsock, zstr, zsys } from '$src/index.ts'
+        const socket = zsock.new(zmq.PULL)
+        const interrupt = (signal) => {
+          zsys.setInterrupted(false)
+          process.kill(process.pid, signal)
+        }
+        const seen = []
+        const undo = zsys.catchInterrupts()
+        interrupt('SIGINT')
+        seen.push(zsys.interrupted(), zctx.interrupted(), C.zctx_interrupted)
+        interrupt('SIGTERM')
+        seen.push(zstr.recv(socket))
+        interrupt('SIGINT')
+        seen.push(zmq.poll([zmq.pollitem({ socket })], -1))
+        interrupt('SIGINT')
+        seen.push(zpoller.wait(zpoller.new(socket), -1))
+
+        zsys.setInterrupted(false)
+        zsock.setRcvtimeo(socket, 100)
+        spawn('true')
+        seen.push(C.zstr_recv(socket.pointer), C.zmq_errno() === constants.errno.EAGAIN)
+        await setImmediate()
+        seen.push(zsys.interrupted())
+
+        undo()
+        C.zsys_catch_interrupts()
+        const listened = once(process, 'SIGINT')
+        const alive = setInterval(() => undefined, 1000)
+        interrupt('SIGINT')
+        await listened
+        clearInterval(alive)
+        seen.push(zsys.interrupted())
+        console.log(JSON.stringify(seen))`
+      const imports = `import { once } from 'node:events'
+        import { constants } from 'node:os'
+        import { setImmediate } from 'node:timers/promises'`
+      const outcome = await runCode(`${imports}${program}`, { env })
+      assertPrinted(outcome, [true, true, 1, null, 0, null, null, true, false, true])
+    })
+  })
+}

@@ -25,6 +25,14 @@ describePatched('the library of the native packages', () => {
     assert.equal(String(await receiver.receive({ timeout: 5000 })), 'late')
   })
 
+  it('announces its heartbeat timeout within the smallest maxMessageSize of a peer', async () => {
+    using receiver = new Pull({ maxMessageSize: 26 })
+    using sender = new Push({ linger: 0, heartbeatInterval: 2 ** 31 - 1 })
+    sender.connect(await receiver.bind('tcp://127.0.0.1:*'))
+    await sender.send('first')
+    assert.equal(String(await receiver.receive({ timeout: 10_000 })), 'first')
+  })
+
   it('takes a high-water mark while peers disconnect', async () => {
     using receiver = new Pull()
     const endpoint = await receiver.bind('tcp://127.0.0.1:*')

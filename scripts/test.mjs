@@ -2,7 +2,7 @@
 //
 //   node scripts/test.mjs [--long | --mocha-only] [--verbose] [test files and options for mocha]
 //
-// With --long, the files *.long.test.ts are run, without it all others. With --mocha-only all files are run, with neither set-up nor checks.
+// With --long, the files *.long.test.ts are run, without it all others. With --mocha-only all files are run, after a build, without checks.
 
 import { spawnSync } from 'node:child_process'
 import { runChecks } from './test/checks.mjs'
@@ -15,7 +15,7 @@ process.exitCode = await main(process.argv.slice(2))
 /** @param {string[]} args */
 async function main(args) {
   const [first = ''] = args
-  if (first !== '--mocha-only' && !setUp()) return giveUp()
+  if (!setUp(first === '--mocha-only' ? 'build' : 'test')) return giveUp()
   omitExtraCertificates()
   if (first === '--mocha-only') return show(await runMocha(args.slice(1)))
   const extent = first === '--long' ? 'long' : 'quick'
@@ -24,8 +24,9 @@ async function main(args) {
   return show({ ...tests, failed: tests.failed + checks.length, failures: [...tests.failures, ...checks] })
 }
 
-function setUp() {
-  return spawnSync(process.execPath, ['scripts/setup.mjs', 'test'], { stdio: 'inherit' }).status === 0
+/** @param {string} profile */
+function setUp(profile) {
+  return spawnSync(process.execPath, ['scripts/setup.mjs', profile], { stdio: 'inherit' }).status === 0
 }
 
 /** @param {import('./test/judge.mjs').Result} result */

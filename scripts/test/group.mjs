@@ -125,7 +125,7 @@ function commandLine({ hooks, files, loader }, options) {
  */
 function runToEnd(command, reportFile, { progress, nice }) {
   return new Promise((resolve, reject) => {
-    const env = { ...process.env, CZMQ_TEST_REPORT: reportFile }
+    const env = { ...process.env, CZMQ_TEST_REPORT: reportFile, CZMQ_TEST_BUILT: 'true' }
     const target = progress ? 'pipe' : 'inherit'
     const child = spawn(process.execPath, command, { stdio: ['inherit', target, target], env })
     lowerPriority(child, nice)

@@ -7,6 +7,7 @@ import {
   renameSync,
   rmSync,
   statSync,
+  symlinkSync,
   writeFileSync,
 } from 'node:fs'
 import { createRequire } from 'node:module'
@@ -54,7 +55,11 @@ const OWN_PROGRAMS = {
  */
 const MAIN_SOURCES = { 'src/index': 'src/index.ts', 'src/raw/index': 'src/raw/index.ts' }
 
-const outputs: { main?: string; all?: string } = {}
+/** The runner has built the package. Programs that need only its public API start fastest with that build. */
+const isBuilt = process.env.CZMQ_TEST_BUILT === 'true'
+
+const ENTRIES = { built: {}, main: MAIN_SOURCES, all: undefined }
+const outputs: Partial<Record<keyof typeof ENTRIES, string>> = {}
 
 /**
  * The path of a compiled file, for example of `src/index.ts`; compiles everything unless it has been. Where tests run that were compiled
@@ -65,10 +70,14 @@ export function compiledPath(file: string, together: readonly string[] = [file])
 }
 
 function folderFor(files: readonly string[]): string {
-  const isMain = sourcesNamedBy(files).every((each) => Object.values(MAIN_SOURCES).includes(each))
-  const bundle = isMain ? 'main' : 'all'
-  outputs[bundle] ??= compileAll([], isMain ? MAIN_SOURCES : undefined)
+  const bundle = chooseBundle(sourcesNamedBy(files))
+  outputs[bundle] ??= compileAll([], ENTRIES[bundle])
   return outputs[bundle]
+}
+
+function chooseBundle(imported: string[]): keyof typeof ENTRIES {
+  if (isBuilt && imported.every((each) => each === 'src/index.ts')) return 'built'
+  return imported.every((each) => Object.values(MAIN_SOURCES).includes(each)) ? 'main' : 'all'
 }
 
 /** Compiles some tests, too, for a system that has no tsx; returns the folder. */
@@ -107,12 +116,14 @@ function compileAll(tests: readonly string[], only?: Record<string, string>): st
   const files = FOLDERS.flatMap(filesIn)
   const isCompiled = (file: File) => isNoTest(file) || tests.includes(file[0])
   const compiled = files.filter(isCompiled)
-  const entryPoints = { ...OWN_PROGRAMS, ...(only ?? importedSources(files, isCompiled)) }
+  const isLinked = only === ENTRIES.built
+  const entryPoints = isLinked ? {} : { ...OWN_PROGRAMS, ...(only ?? importedSources(files, isCompiled)) }
   const folder = join(COMPILED, digest([version, programs, sources, entryPoints, compiled]))
   if (existsSync(folder)) return folder
   removeOld()
   const unfinished = `${folder}.${process.pid}`
-  buildSync({ ...sources, entryPoints, outdir: unfinished })
+  if (isLinked) linkPackage(unfinished)
+  else buildSync({ ...sources, entryPoints, outdir: unfinished })
   const { outputFiles = [] } = buildSync({
     ...programs,
     absWorkingDir: ROOT,
@@ -133,6 +144,11 @@ function compileAll(tests: readonly string[], only?: Record<string, string>): st
     rmSync(unfinished, { recursive: true })
   }
   return folder
+}
+
+function linkPackage(folder: string): void {
+  mkdirSync(join(folder, 'src'), { recursive: true })
+  symlinkSync(join(ROOT, 'dist/index.js'), join(folder, 'src/index.js'))
 }
 
 type File = [name: string, source: string]

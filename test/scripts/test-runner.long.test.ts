@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { groupsOf, jobsOf, testFiles } from '../../scripts/test/files.mjs'
@@ -183,10 +183,12 @@ describe('the processes of a run', () => {
 describe('a program of a test', () => {
   const folderOf = (...files: string[]): string => dirname(compiledPath('src/index.ts', files))
 
-  it('gets the small bundle of the sources, unless one of its files needs more', () => {
-    const [small, large] = [folderOf('src/index.ts'), folderOf('src/index.ts', 'src/zmsg/index.ts')]
-    assert.notEqual(small, large)
-    assert.equal(folderOf('test/helpers/children/exit.ts'), small)
+  it('gets the built package, or the smallest bundle that has all sources it imports', () => {
+    const [built, small] = [folderOf('src/index.ts'), folderOf('src/index.ts', 'src/raw/index.ts')]
+    const large = folderOf('src/index.ts', 'src/zmsg/index.ts')
+    assert.equal(new Set([built, small, large]).size, 3)
+    assert.equal(realpathSync(join(built, 'index.js')), realpathSync('dist/index.js'))
+    assert.equal(folderOf('test/sockets/children/receive-into.ts'), built)
     assert.equal(folderOf('test/helpers/children/exit.ts', 'test/zmsg/attack.ts'), large)
   })
 })

@@ -17,7 +17,7 @@ import { writeEntries } from './entries.mjs'
 import { ownPackages } from './own-packages.mjs'
 
 /** @typedef {import('../setup/machine.mjs').Machine} Machine */
-/** @typedef {{ title: string, sources: string, config: string, output: string, inputs: string[], bundle?: string, manifest?: string }} Target */
+/** @typedef {{ title: string, sources: string, config: string, output: string, inputs: string[], bundlers?: string[][], manifest?: string }} Target */
 
 const common = ['package.json', 'package-lock.json', 'tsconfig.json', 'tsconfig.build.json', 'src']
 
@@ -38,7 +38,7 @@ const targets = [
     config: 'tsconfig.build.json',
     output: 'dist',
     inputs: [...common, bundling, entries],
-    bundle: 'scripts/compile/bundle/main.mjs',
+    bundlers: [[`${bundling}/main.mjs`]],
     manifest: 'package.json',
   },
   {
@@ -55,8 +55,8 @@ const targets = [
     config: `${folder}/tsconfig.build.json`,
     output: `${folder}/dist`,
     // They are compiled against the packages before them.
-    inputs: [...common, ...ownPackages.slice(0, index + 1).flatMap(inputsOf), entries],
-    ...(bundle && { bundle }),
+    inputs: [...common, ...ownPackages.slice(0, index + 1).flatMap(inputsOf), bundling, entries],
+    bundlers: [[`${bundling}/package.mjs`, folder], ...(bundle ? [[bundle]] : [])],
     manifest: `${folder}/package.json`,
   })),
 ]
@@ -127,7 +127,7 @@ function compile(machine, target, folder) {
   const types = target.manifest ? ['--declarationDir', join(folder, 'types')] : []
   // Types are checked by `npm test`; checking them here would double the time of a build
   const steps = [[compiler, '-p', target.config, '--noCheck', '--outDir', folder, ...types]]
-  if (target.bundle) steps.push([join(machine.project, target.bundle), folder])
+  for (const bundler of target.bundlers ?? []) steps.push([...bundler, folder])
   for (const step of steps) {
     const outcome = run(machine, process.execPath, step)
     if (outcome.ok) continue

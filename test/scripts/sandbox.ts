@@ -69,7 +69,8 @@ export function installPackages({ write }: Sandbox): void {
   write('node_modules/typescript/package.json', '{}')
   write('node_modules/typescript-7/bin/tsc', compiler)
   // The real bundler needs the real sources
-  for (const name of ['bundle/main', 'engine-runtime', 'page']) write(`scripts/compile/${name}.mjs`, '')
+  for (const name of ['bundle/main', 'bundle/package', 'engine-runtime', 'page'])
+    write(`scripts/compile/${name}.mjs`, '')
   write('node_modules/.package-lock.json', lockFile({ 'node_modules/typescript': lockEntry }))
 }
 

@@ -16,7 +16,11 @@ const require = createRequire(import.meta.url)
 export const builtins = {
   name: 'builtins',
   setup(build) {
-    build.onResolve({ filter: /^node:/ }, ({ path }) => ({ path, namespace: 'builtin', sideEffects: false }))
+    build.onResolve({ filter: /^node:/ }, ({ path, kind }) =>
+      kind === 'dynamic-import'
+        ? { path, external: true }
+        : { path, namespace: 'builtin', sideEffects: false },
+    )
     build.onLoad({ filter: /./, namespace: 'builtin' }, ({ path }) => ({
       contents: [
         `const all = /* @__PURE__ */ (() => process.getBuiltinModule('${path}'))()`,
@@ -27,7 +31,7 @@ export const builtins = {
   },
 }
 
-/** These take 6 ms together, so they are loaded by the first call. Their classes can be constructed, but not extended. */
+/** These take 6 ms together, so they are loaded by the first call. Their classes cannot be extended. */
 const SLOW_TO_LOAD = ['node:crypto', 'node:dgram', 'node:net']
 
 /**
@@ -39,7 +43,9 @@ function builtinMember(path, name) {
   const member = `process.getBuiltinModule('${path}').${name}`
   const { value } = Object.getOwnPropertyDescriptor(require(path), name) ?? {}
   if (typeof value !== 'function' && name !== 'BlockList') return member
-  return `function (...args) { return new.target ? new (${member})(...args) : ${member}(...args) }`
+  const call = `function (...args) { return new.target ? new (${member})(...args) : ${member}(...args) }`
+  if (!/^[A-Z]/.test(name)) return call
+  return `Object.defineProperty(${call}, Symbol.hasInstance, { value: (each) => each instanceof ${member} })`
 }
 
 /**

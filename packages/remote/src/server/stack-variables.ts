@@ -49,7 +49,10 @@ class Watcher {
     this.#isDebugged = isDebugged
     this.#forgetting = setInterval(() => this.#forgetPrinted(), FORGET_PRINTED).unref()
     // In the bundle of a program there is no telling the library's functions from others
-    const own = /^(.*\/)server\/stack-variables\.[jt]s$/.exec(String(import.meta.url))?.[1] ?? 'node:'
+    const own =
+      /^(.*\/)(?:server\/stack-variables\.ts|(?<=\/dist\/)bundle\/[\w-]+\.js)$/.exec(
+        String(import.meta.url),
+      )?.[1] ?? 'node:'
     session.on('Debugger.scriptParsed', ({ params: { scriptId, url } }) => {
       if (url.startsWith('node:') || url.startsWith(own)) this.#inner.add(scriptId)
     })

@@ -1,0 +1,91 @@
+// Bundles a package: `node scripts/compile/bundle/package.mjs PACKAGE FOLDER`. Node takes about 0.5 ms for
+// each module that it loads, and each package has over a hundred. What a source imports with `import()` gets a
+// file of its own, which is loaded on first use.
+
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { basename, dirname, join, posix, relative } from 'node:path'
+import { build } from 'esbuild'
+import { builtins } from './modules.mjs'
+
+/** All code is in this folder, so `import.meta.url` is as deep in `dist` as that of a source in `src/cli`. */
+const CODE_FOLDER = 'bundle'
+
+const [source = '', folder = ''] = process.argv.slice(2)
+/** @type {{ exports: Record<string, { import?: { default: string } }>, bin: Record<string, string> }} */
+const manifest = JSON.parse(readFileSync(join(source, 'package.json'), 'utf8'))
+const libraries = Object.values(manifest.exports).flatMap((each) => each.import?.default ?? [])
+const commands = Object.values(manifest.bin)
+
+const { outputFiles, metafile } = await build({
+  entryPoints: [...libraries, ...commands].map((path) =>
+    join(source, path.replace(/dist(.*)js$/, 'src$1ts')),
+  ),
+  outdir: join(folder, CODE_FOLDER),
+  entryNames: '[name]',
+  bundle: true,
+  splitting: true,
+  packages: 'external',
+  external: ['#page'],
+  platform: 'node',
+  format: 'esm',
+  target: 'node20',
+  sourcemap: true,
+  sourcesContent: false,
+  plugins: [builtins],
+  metafile: true,
+  write: false,
+  logLevel: 'warning',
+})
+
+for (const input of Object.keys(metafile.inputs)) checkDepth(input)
+for (const { path, text } of outputFiles) write(path, path.endsWith('.js') ? restoreClassNames(text) : text)
+for (const path of libraries) writeEntry(path, (file) => `export * from '${file}'\n`)
+for (const path of commands) writeEntry(path, (file) => `#!/usr/bin/env node\nimport '${file}'\n`)
+
+/** @param {string} input */
+function checkDepth(input) {
+  if (!input.startsWith(source) || posix.relative(source, input).split('/').length === 3) return
+  if (/new URL\('\.[^']*', import\.meta\.url\)/.test(readFileSync(input, 'utf8').replace(/^\s*\*.*/gm, '')))
+    throw new Error(`${input} finds a file by import.meta.url, so it must be exactly one folder below src`)
+}
+
+/**
+ * Errors, inspection and stack traces show the names of classes. esbuild calls a class `_Name` if it refers to
+ * itself, and `Name2` if the name is taken. Its option `keepNames` would slow down each function that creates
+ * a closure, so this renames only classes, and keeps all lines in their places.
+ *
+ * @param {string} text
+ */
+function restoreClassNames(text) {
+  const declarations = /^var ([A-Z]\w*?)(\d?) = class (?:_\w+ )?(?:extends .* )?\{$/gm
+  return text.replace(declarations, (line, name, suffix) => {
+    const isRenamed = suffix !== '' && !isClassInSource(name + suffix)
+    if (!isRenamed && !line.includes('class _')) return line
+    return `${line} static { Object.defineProperty(this, "name", { value: "${name}${isRenamed ? '' : suffix}" }); }`
+  })
+}
+
+/** @param {string} name */
+function isClassInSource(name) {
+  const sources = Object.keys(metafile.inputs).filter((input) => input.startsWith(source))
+  return sources.some((input) => new RegExp(`\\bclass ${name}\\b`).test(readFileSync(input, 'utf8')))
+}
+
+/**
+ * @param {string} path as in package.json
+ * @param {(file: string) => string} textOf gets the relative path of the entry's code
+ */
+function writeEntry(path, textOf) {
+  const entry = join(folder, relative('dist', path))
+  const code = relative(dirname(entry), join(folder, CODE_FOLDER, basename(path)))
+  write(entry, textOf(code.startsWith('.') ? code : `./${code}`))
+}
+
+/**
+ * @param {string} path
+ * @param {string} text
+ */
+function write(path, text) {
+  mkdirSync(dirname(path), { recursive: true })
+  writeFileSync(path, text, { mode: text.startsWith('#!') ? 0o755 : 0o644 })
+}

@@ -1,0 +1,28 @@
+// What setup installs if it may. Tests that need it are skipped for a user who has to do without.
+
+import { spawnSync } from 'node:child_process'
+import { library } from '../../src/index.ts'
+
+const results = new Map<string, boolean>()
+
+function canInclude(header: string): boolean {
+  const input = `#include <${header}>\n`
+  const result = results.get(header) ?? spawnSync('cc', ['-M', '-xc', '-'], { input }).status === 0
+  results.set(header, result)
+  return result
+}
+
+/** Returns whether C programs can be compiled. */
+export function hasCompiler(): boolean {
+  return canInclude('stdio.h')
+}
+
+/** Returns whether C programs that use CZMQ can be compiled. */
+export function hasCzmqHeaders(): boolean {
+  return canInclude('czmq.h')
+}
+
+export const hasAddon: boolean = library.addon !== null
+
+/** The values of CZMQ_EVENT_LOOP that work here. */
+export const EVENT_LOOPS: readonly ('addon' | 'poll')[] = hasAddon ? ['addon', 'poll'] : ['poll']

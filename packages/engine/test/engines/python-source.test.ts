@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import fc from 'fast-check'
-import { type Engine, module, python, type StartOptions } from '../../src/index.ts'
+import { type Engine, Engines, module, python, type StartOptions } from '../../src/index.ts'
 import { knownFunction } from '../../src/tasks/source.ts'
 import { describeEngines } from '../started.ts'
 
@@ -16,10 +16,33 @@ describeEngines('source in Python', options, (engines) => {
   const run = (source: string, ...args: unknown[]) => engines().run(python<Loose>(source), ...args)
   before(() => engine().set({ ten: 10 }))
 
+  it('has classes whose pickles load wherever the source has run, and advises module() elsewhere', async () => {
+    const source = 'import pickle\nclass Box: pass\ndef dump(): return pickle.dumps(Box())'
+    const [pickled, load] = [
+      await run(source),
+      python<Loose>('lambda data: type(__import__("pickle").loads(data)).__name__'),
+    ]
+    await using other = await Engines.start(options)
+    await rejects(
+      other.run(load, pickled),
+      /a python\(\) source that this engine has not run.* use module\(\)/,
+    )
+    await other.run(python<Loose>(source))
+    equal(await other.run(load, pickled), 'Box')
+  })
+
   // Each runs once complete in itself, and once with a variable of the engine
   const sources: Record<string, string> = {
     'global names at its top':
       'level = 1\ndef raise_it():\n  global level\n  level = TEN\ndef f():\n  raise_it()\n  return level',
+    'a ClassVar in a dataclass':
+      'from __future__ import annotations\nfrom dataclasses import dataclass\nfrom typing import ClassVar\n@dataclass\nclass Box:\n  all: ClassVar[list] = []\n  size: int\ndef f(): return Box(TEN).size',
+    'imports that eval sees':
+      'import math\ndef f(x=1): return eval("[math.isqrt(100) for _ in [x]][0] * TEN // 10")',
+    'imports that exec sees':
+      'import math\ndef f():\n  found = []\n  exec("found.append(math.floor(TEN))")\n  return found[0]',
+    'a comprehension whose variable has the same name':
+      'others = [ten for ten in (1, 2)]\ndef f(): return TEN',
     'import *': 'from operator import *\ndef f(): return mul(TEN, 1)',
     'import from __future__':
       '"""Doc."""\nfrom __future__ import annotations\ndef f(x: Unknown = TEN): return x',

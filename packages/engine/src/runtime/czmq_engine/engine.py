@@ -212,6 +212,12 @@ class Engine:
         self.tasks[task.number] = task
         self.task_of(task.number)
 
+    def enter_stream(self, task: Task) -> None:
+        """Makes the current context that of a stream. With one thread, `current` already knows its task."""
+
+    def share_context(self) -> None:
+        """Gives the current context variables to all later tasks. With one thread, they have them already."""
+
     def control(self, kind: float, number: float) -> None:
         """Does what the program wants at once. It is called by another thread than that of the tasks."""
         if kind == INTERRUPT:

@@ -8,6 +8,7 @@ import sys
 from itertools import islice
 
 from .protocol import SAFE, SerializationError
+from .sources import SOURCE_PREFIX
 from .state import how_to_install
 
 TYPE_CHECKING = False
@@ -88,6 +89,11 @@ def import_advice(module: str) -> str:
     name = module.partition('.')[0]
     if name in sys.modules:
         return ''
+    if name.startswith(SOURCE_PREFIX):
+        return (
+            '. It is the module of a python() source that this engine has not run. '
+            'Define classes whose objects are pickled in a file, and use module()'
+        )
     by_url = 'give module() the URL of its file'
     nearby = [path for folder in ('*', '..', '../*') for path in glob(f'{folder}/{escape(name)}.py')]
     if nearby:

@@ -25,7 +25,7 @@ def watch_forks() -> None:
         # Adding it again moves it before the filters that tasks have added since
         warnings.filterwarnings('ignore', message, DeprecationWarning)
         if count_threads() > OWN_THREADS:
-            del warnings.filters[0]  # type: ignore[attr-defined]
+            del warnings.filters[0]
 
     # Some versions warn before the second hook. Others warn after it, when OpenBLAS has stopped its threads
     os.register_at_fork(before=update_filter, after_in_parent=update_filter)

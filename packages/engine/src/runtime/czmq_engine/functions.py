@@ -10,7 +10,7 @@ from . import state
 from .decoding import Kwargs, decode
 from .modules import follow, load
 from .protocol import LOADED, parse
-from .sources import dedented
+from .sources import SOURCE_PREFIX, dedented
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -30,7 +30,6 @@ class Functions:
         self.ready: dict[float, Callable[..., Any]] = {}
         # A source runs once, however it is used. With the name of its module
         self.by_source: OrderedDict[str, tuple[Any, str]] = OrderedDict()
-        self.count = 0
         self.lock = threading.RLock()
 
     def define(self, number: float, body: str, frames: list) -> None:
@@ -81,7 +80,7 @@ class Functions:
         except SyntaxError:
             code = None
         if code is None:
-            return self.run_as_module(dedented(source))
+            return self.run_as_module(source)
         value = eval(code, space.variables)
         if not callable(value):
             raise TypeError(
@@ -89,12 +88,15 @@ class Functions:
             )
         return value, ''
 
-    def run_as_module(self, text: str) -> tuple[Any, str]:
+    def run_as_module(self, source: str) -> tuple[Any, str]:
+        from hashlib import sha256
+
         from .source_module import new_module, remove_module, run_source
 
-        space = self.namespace
-        self.count += 1
-        module = new_module(f'czmq_source_{self.count}', text, space.source_folder())
+        space, text = self.namespace, dedented(source)
+        # The same in all engines, because pickles contain it
+        name = SOURCE_PREFIX + sha256(source.encode(errors='backslashreplace')).hexdigest()[:16]
+        module = new_module(name, text, space.source_folder())
         try:
             return run_source(text, space.sources.name(text), module, space.variables), module.__name__
         except BaseException:
@@ -111,6 +113,8 @@ def adapted(function: Callable[..., Any], use: str, args: list) -> Callable[...,
         return function(*own, *args, **own_named, **named)
 
     def spread(item: Any = None, **_: Any) -> Any:
+        if type(item) is tuple:
+            item = list(item)
         if type(item) is not list:
             raise TypeError('Each item of starmap must be an array of arguments')
         own_named = item.pop() if item and type(item[-1]) is Kwargs else {}
@@ -118,9 +122,10 @@ def adapted(function: Callable[..., Any], use: str, args: list) -> Callable[...,
 
     def setup() -> None:
         engine.settled(with_arguments())
+        engine.share_context()
 
     def stream(key: str, /, *own: Any, **own_named: Any) -> None:
-        engine.streams.open(key, engine.settled(function(*own, **own_named)))
+        engine.streams.open(key, lambda: function(*own, **own_named))
 
     uses: dict[str, Callable[..., Any]] = {
         'map': with_arguments,

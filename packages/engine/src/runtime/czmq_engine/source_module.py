@@ -29,7 +29,7 @@ def run_source(text: str, file: str, module: ModuleType, variables: dict[str, An
     if not defined:
         raise TypeError('python() needs an expression that is a function, or source with a def or class')
     compile(tree, file, 'exec', dont_inherit=True)  # raises what is wrong with it as a file
-    table = symtable.symtable(text, file, 'exec')
+    table = symbols_of(text, file)
     own = {each.get_name() for each in table.get_symbols() if each.is_assigned() or each.is_imported()}
     own -= {name for each in tree.body if isinstance(each, ast.Global) for name in each.names}
     if uses_variables(tree, set(global_names(table)) - own, variables):
@@ -41,6 +41,13 @@ def run_source(text: str, file: str, module: ModuleType, variables: dict[str, An
     return getattr(module, defined[-1])
 
 
+def symbols_of(text: str, file: str) -> symtable.SymbolTable:
+    """Since Python 3.12, the variable of a comprehension is listed in the scope around it; that of a generator is not."""
+    if sys.version_info >= (3, 12):
+        text = ast.unparse(Generators().visit(ast.parse(text, file)))
+    return symtable.symtable(text, file, 'exec')
+
+
 def global_names(table: symtable.SymbolTable) -> Iterator[str]:
     yield from (each.get_name() for each in table.get_symbols() if each.is_global())
     for child in table.get_children():
@@ -50,7 +57,7 @@ def global_names(table: symtable.SymbolTable) -> Iterator[str]:
 def uses_variables(tree: ast.Module, free: set[str], variables: dict[str, Any]) -> bool:
     """Returns whether the source needs the engine's variables. `free` are the globals that it does not bind."""
     body = [each for each in tree.body if not isinstance(each, (ast.Import, ast.ImportFrom))]
-    # A lone function has no globals of its own to look for
+    # A lone function may look for variables at run time
     if len(body) == 1 and free & {'globals', 'eval', 'exec'}:
         return True
     if any(isinstance(each, ast.alias) and each.name == '*' for each in ast.walk(tree)):
@@ -76,22 +83,63 @@ def check_globals(table: symtable.SymbolTable, own: set[str], hidden: set[str]) 
 
 def run_enclosed(tree: Any, file: str, module: ModuleType, own: set[str], variables: dict[str, Any]) -> None:
     futures = [each for each in tree.body if getattr(each, 'module', None) == '__future__']
-    body = [
-        each if isinstance(each, ast.Global) else Nonlocals(own).visit(each)
-        for each in tree.body
-        if each not in futures
-    ]
-    outer: Any = ast.parse('def define(__name__, __file__, __locals__): return __locals__()').body[0]
-    outer.body[:0] = body
+    # dataclasses resolves annotations in the module of a class, while the class is being defined
+    for node in ast.walk(tree):
+        if isinstance(node, ast.ClassDef):
+            first = 0 if ast.get_docstring(node) is None else 1
+            node.body[first:first] = ast.parse(f'__module__ = {module.__name__!r}').body
+    parameters: dict[str, Any] = {
+        '__name__': module.__name__,
+        '__file__': module.__file__,
+        '__locals__': locals,
+    }
+    parameters['__publish__'] = vars(module).update
+    for name in {'eval', 'exec'} - set(variables):
+        parameters[name] = with_source_names(getattr(builtins, name), module, variables)
+    outer: Any = ast.parse(f'def define({", ".join(parameters)}): pass').body[0]
+    for each in tree.body:
+        if each not in futures:
+            statement = each if isinstance(each, ast.Global) else Nonlocals(own).visit(each)
+            outer.body += [statement, *ast.parse('__publish__(__locals__())').body]
     tree.body = [*futures, outer]
     made: dict[str, Any] = {}
     exec(compile(ast.fix_missing_locations(tree), file, 'exec', dont_inherit=True), variables, made)
-    vars(module).update(made['define'](module.__name__, module.__file__, locals))
+    made['define'](**parameters)
     for value in vars(module).values():
         name = getattr(value, '__qualname__', '') if callable(value) else ''
         if isinstance(name, str) and name.startswith('define.<locals>.'):  # so pickle finds it
             with suppress(AttributeError):
                 value.__qualname__, value.__module__ = name[len('define.<locals>.') :], module.__name__
+
+
+def with_source_names(builtin: Any, module: ModuleType, variables: dict[str, Any]) -> Any:
+    """Returns an `eval` or `exec` that sees the names at the top of the source, besides the engine's variables."""
+
+    def run(code: Any, globals: Any = None, locals: Any = None, **options: Any) -> Any:
+        if globals is not None:
+            return builtin(code, globals, locals, **options)
+        own = {name: value for name, value in vars(module).items() if not name.startswith('__')}
+        before = {**variables, **own}
+        scope = dict(before)
+        try:
+            return builtin(code, scope, sys._getframe(1).f_locals if locals is None else locals, **options)
+        finally:
+            variables.update(
+                {name: value for name, value in scope.items() if before.get(name, scope) is not value}
+            )
+
+    return run
+
+
+class Generators(ast.NodeTransformer):
+    """Replaces comprehensions by generator expressions with the same names."""
+
+    def visit(self, node: Any) -> Any:
+        node = self.generic_visit(node)
+        if isinstance(node, ast.DictComp):
+            return ast.GeneratorExp(ast.Tuple([node.key, node.value], ast.Load()), node.generators)
+        is_comprehension = isinstance(node, (ast.ListComp, ast.SetComp))
+        return ast.GeneratorExp(node.elt, node.generators) if is_comprehension else node
 
 
 class StarImports(ast.NodeTransformer):

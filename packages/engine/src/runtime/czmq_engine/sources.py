@@ -9,6 +9,7 @@ if TYPE_CHECKING:
     from typing import Any
 
 
+SOURCE_PREFIX = 'czmq_source_'  # of the modules of python()
 AWAIT = 0x2000  # ast.PyCF_ALLOW_TOP_LEVEL_AWAIT
 COROUTINE = 0x80  # inspect.CO_COROUTINE
 

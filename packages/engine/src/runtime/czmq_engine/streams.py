@@ -6,12 +6,13 @@ from time import perf_counter
 
 from . import state
 from .protocol import ITEM, SerializationError
-from .tasks import Task
 from .values import encode
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from typing import Any
+    from typing import Any, Callable
+
+    from .stream_task import StreamTask
 
 # Limits of one request: items, bytes and seconds
 MOST_ITEMS, MOST_BYTES, LONGEST = 32, 1_000_000, 0.005
@@ -19,31 +20,69 @@ END = object()
 
 
 class Streams:
-    def __init__(self) -> None:
-        # A generator is the same task throughout, though each request has another number
-        self.open_streams: dict[str, tuple[Any, Task]] = {}
+    """The open streams by their keys. Each runs in a context of its own."""
 
-    def open(self, key: str, source: Any) -> None:
+    def __init__(self) -> None:
+        self.open_streams: dict[str, Stream] = {}
+
+    def open(self, key: str, make: Callable[[], Any]) -> None:
+        stream = Stream()
+        try:
+            stream.context.run(stream.open, make)
+        except BaseException:
+            stream.end()
+            raise
+        self.open_streams[key] = stream
+
+    def pull(self, key: str) -> bool:
+        """Sends the next items. Returns whether the generator has ended."""
+        stream = self.open_streams[key]
+        state.engine.resume(stream.task)
+        has_ended = stream.context.run(stream.pull)
+        if has_ended:
+            self.open_streams.pop(key).end()
+        return has_ended
+
+    def close(self, key: str) -> None:
+        stream = self.open_streams.pop(key, None)
+        if stream is None:
+            return
+        state.engine.resume(stream.task)
+        try:
+            stream.context.run(stream.close)
+        finally:
+            stream.end()
+
+
+class Stream:
+    def __init__(self) -> None:
+        from contextvars import copy_context
+
+        self.context = copy_context()
+        # A generator is the same task throughout, though each request has another number
+        self.task = state.engine.task_of(state.engine.running())
+        self.steps: Any = None
+        self.asyncio_task: StreamTask | None = None
+
+    def open(self, make: Callable[[], Any]) -> None:
+        state.engine.enter_stream(self.task)
+        source = make()
+        if hasattr(type(source), '__await__'):
+            source = self.wait_for(source)
         if hasattr(source, '__aiter__'):
-            steps = source.__aiter__()
+            self.steps = source.__aiter__()
         elif hasattr(source, '__iter__') and not isinstance(source, (str, bytes, dict)):
-            steps = iter(source)
+            self.steps = iter(source)
         else:
             raise TypeError(
                 f'stream() needs a generator, but the function returned a value of type {type(source).__name__}'
             )
-        self.open_streams[key] = steps, state.engine.task_of(state.engine.running())
 
-    def pull(self, key: str) -> bool:
-        """Sends the next items. Returns whether the generator has ended."""
-        engine = state.engine
-        steps, task = self.open_streams[key]
-        engine.resume(task)
+    def pull(self) -> bool:
         end, size = perf_counter() + LONGEST, 0
         for _ in range(MOST_ITEMS):
-            item = next_item(steps)
+            item = self.next_item()
             if item is END:
-                del self.open_streams[key]
                 return True
             frames: list = []
             try:
@@ -51,28 +90,34 @@ class Streams:
             except SerializationError as error:
                 error.value = 'item'
                 raise
-            engine.send(ITEM, task.number, text, frames)
+            state.engine.send(ITEM, self.task.number, text, frames)
             size += len(text) + sum(map(len, frames))
             if size >= MOST_BYTES or perf_counter() >= end:
                 break
         return False
 
-    def close(self, key: str) -> None:
-        if key not in self.open_streams:
-            return
-        steps, task = self.open_streams.pop(key)
-        state.engine.resume(task)
-        task.signal.event.set()
-        if hasattr(steps, 'aclose'):
-            state.engine.settle(steps.aclose())
-        elif hasattr(steps, 'close'):
-            steps.close()
+    def next_item(self) -> Any:
+        if not hasattr(self.steps, '__anext__'):
+            return next(self.steps, END)
+        try:
+            return self.wait_for(self.steps.__anext__())
+        except StopAsyncIteration:
+            return END
 
+    def close(self) -> None:
+        self.task.signal.event.set()
+        if hasattr(self.steps, 'aclose'):
+            self.wait_for(self.steps.aclose(), is_closing=True)
+        elif hasattr(self.steps, 'close'):
+            self.steps.close()
 
-def next_item(steps: Any) -> Any:
-    if not hasattr(steps, '__anext__'):
-        return next(steps, END)
-    try:
-        return state.engine.settle(steps.__anext__())
-    except StopAsyncIteration:
-        return END
+    def wait_for(self, awaitable: Any, *, is_closing: bool = False) -> Any:
+        if self.asyncio_task is None:
+            from .stream_task import StreamTask
+
+            self.asyncio_task = StreamTask()
+        return state.engine.settle(self.asyncio_task.run(awaitable, is_closing))
+
+    def end(self) -> None:
+        if self.asyncio_task:
+            self.asyncio_task.end()

@@ -8,6 +8,7 @@ from .engine import Engine, outcome
 from .interrupts import ThreadInterrupts
 from .namespace import Namespace
 from .protocol import DEFINE
+from .stream_threads import StreamThreads
 from .wire import new_queue
 
 TYPE_CHECKING = False
@@ -16,6 +17,7 @@ if TYPE_CHECKING:
     from typing import Any, Callable
 
     from .protocol import Message
+    from .tasks import Task
 
 
 class ThreadedEngine(Engine):
@@ -27,25 +29,48 @@ class ThreadedEngine(Engine):
         super().__init__(writer, namespace)
         self.interrupts = ThreadInterrupts()
         self.number: Any = ContextVar('task', default=0.0)  # coroutines and asyncio.to_thread take it along
+        self.stream: Any = ContextVar('stream', default=None)  # its task, whose number changes
+        self.prepared: Any = ContextVar('prepared', default=None)  # the shared context that a thread has got
+        self.shared: Any = None
+        self.stream_threads = StreamThreads(self.handle, self.streams.open_streams.__contains__)
         self.threads = threads
         self.looping = threading.Event()
 
     def running(self) -> float:
-        return self.number.get()
+        task = self.stream.get()
+        return task.number if task else self.number.get()
+
+    def enter_stream(self, task: Task) -> None:
+        self.stream.set(task)
+
+    def share_context(self) -> None:
+        from contextvars import copy_context
+
+        self.shared = copy_context()
 
     def serve(self, receive: Callable[[], Message]) -> None:
         messages: SimpleQueue[Message] = new_queue()
         threading.Thread(target=self.run_loop, daemon=True).start()
         for _ in range(self.threads):
-            threading.Thread(target=super().serve, args=(messages.get,), daemon=True).start()
+            threading.Thread(target=self.take, args=(messages,), daemon=True).start()
         while True:
             message = receive()
             if message[0] == DEFINE:  # before any thread needs it
+                self.stream_threads.define(message[1], message[2])
                 self.handle(*message)
             else:
                 messages.put(message)
 
+    def take(self, messages: SimpleQueue[Message]) -> None:
+        while not self.is_abandoned:
+            self.stream_threads.dispatch(messages.get())
+
     def work(self, kind: float, number: float, body: str, frames: list) -> None:
+        shared = self.shared
+        if self.prepared.get() is not shared:
+            for variable, value in shared.items():
+                variable.set(value)
+            self.prepared.set(shared)
         self.number.set(number)
         super().work(kind, number, body, frames)
 

@@ -1,0 +1,85 @@
+import { deepEqual, equal, rejects } from 'node:assert/strict'
+import { skipWithout } from '../../../../test/helpers/skip.ts'
+import { python } from '../../src/index.ts'
+import { all, numbers } from '../items.ts'
+import { describeEngines } from '../started.ts'
+
+type Loose = (...args: unknown[]) => unknown
+
+const setup = python<Loose>('import decimal\ndef prepare(): decimal.setcontext(decimal.Context(prec=7))')
+const precision = python<Loose>('import decimal\ndef precision(*_): return decimal.getcontext().prec')
+
+for (const concurrency of [1, 4])
+  describeEngines(
+    `Python generators with concurrency ${concurrency}`,
+    { language: 'python', count: 1, concurrency, setup },
+    (engines) => {
+      for (const [kind, place] of [
+        ['def', 'threading.current_thread()'],
+        ['async def', 'asyncio.current_task()'],
+      ])
+        it(`stay in one place and context, also beside other work (${kind})`, async () => {
+          const steps = python<Loose>(`
+import asyncio, decimal, threading
+${kind} steps(digits):
+    first = ${place}
+    with decimal.localcontext() as context:
+        context.prec = digits
+        for _ in range(200):
+            yield [${place} is first, decimal.getcontext().prec]`)
+          const [one, other] = [engines().stream(steps, 3), engines().stream(steps, 5)]
+          for (const _ of numbers(100)) {
+            deepEqual(
+              [(await one.next()).value, (await other.next()).value],
+              [
+                [true, 3],
+                [true, 5],
+              ],
+            )
+            equal(await engines().run(precision), 7)
+          }
+          await one.return?.()
+          equal((await all(other)).length, 100)
+        })
+
+      it('can use and close a sqlite3 connection', async () => {
+        const rows = python<Loose>(`
+import contextlib, sqlite3
+def rows():
+    with contextlib.closing(sqlite3.connect(':memory:')) as database:
+        yield from database.execute('with recursive n(i) as (select 1 union all select i + 1 from n) select i from n')`)
+        for await (const row of engines().stream(rows)) if (String(row) === '300') break
+      })
+
+      it('get a cancellation of their task at their next await', async () => {
+        const slow = python<Loose>(`
+import asyncio
+async def slow():
+    asyncio.get_running_loop().call_soon(asyncio.current_task().cancel)
+    try:
+        for item in range(100):
+            yield item
+        await asyncio.sleep(100)
+    except asyncio.CancelledError:
+        yield 'cancelled'`)
+        equal((await all(engines().stream(slow))).at(-1), 'cancelled')
+      })
+
+      it('are ended by asyncio.timeout', async function () {
+        if (!(await engines().run(python<Loose>('lambda: hasattr(__import__("asyncio"), "timeout")'))))
+          skipWithout(this, 'Python 3.11')
+        const late = python<Loose>(`
+import asyncio
+async def late():
+    async with asyncio.timeout(0.02):
+        while True:
+            yield 1
+            await asyncio.sleep(0)`)
+        await rejects(all(engines().stream(late)), { type: 'TimeoutError' })
+      })
+
+      it('have the context variables of setup, as all tasks do', async () => {
+        deepEqual(new Set(await engines().map(precision, numbers(20)).toArray()), new Set([7]))
+      })
+    },
+  )

@@ -69,8 +69,15 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
   #own: Own = newOwn()
   #options: TaskOptions = {}
 
-  /** @param engines of other containers, which still own them */
+  /**
+   * @param engines of other containers, which still own them
+   * @throws TypeError if these are not engines
+   */
   constructor(engines: Iterable<Engine> = []) {
+    if (!(Symbol.iterator in Object(engines)))
+      throw new TypeError(
+        'new Engines() takes engines that are running. To start some, use await Engines.start(options)',
+      )
     this.add(engines)
   }
 
@@ -162,6 +169,11 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
   adopt(engines: readonly Engine[]): void {
     this.#own.started.push(...engines)
     this.add(engines)
+  }
+
+  /** @internal A queue of tasks for these engines that gives them no work in advance, and the options of `with`. */
+  newQueue(): { queue: TaskQueue; options: TaskOptions } {
+    return { queue: new TaskQueue(this.#own.pool, 0), options: this.#options }
   }
 
   /** Adds engines, which immediately take part in running work. */

@@ -1,7 +1,7 @@
 // The engines of one link: each gets what is for it, from its start to its end.
 
 import type { Link } from '../links/link.ts'
-import { ANSWERS, type DeathBody, type Incoming, KIND, PROTOCOL, type ReadyBody } from '../message/message.ts'
+import { ANSWERS, type DeathBody, type Incoming, KIND, type ReadyBody, SINCE } from '../message/message.ts'
 import { EngineQueue, type QueueSettings } from '../schedule/engine-queue.ts'
 import { olderHost } from '../schedule/task-error.ts'
 import { type Output, Printing } from './printing.ts'
@@ -47,6 +47,12 @@ export class LinkEngines {
     })
   }
 
+  /** Gives the engine with the first number the messages of the process with the second one, too. */
+  addSuccessor(number: number, successor: number): void {
+    const member = this.#members.get(number)
+    if (member !== undefined) this.#members.set(successor, member)
+  }
+
   receive(message: Incoming): void {
     const member = this.#members.get(message.engine)
     if (member === undefined) return
@@ -71,15 +77,17 @@ export class LinkEngines {
     }
   }
 
-  #ended({ printing, engineQueue }: Member, { engine }: Incoming): void {
-    printing?.end()
-    if (engineQueue?.isGone) this.#members.delete(engine)
+  #ended({ printing, engineQueue }: Member, { engine, frames }: Incoming): void {
+    if (engine === engineQueue?.number) printing?.end()
+    if ((JSON.parse(String(frames[0])) as DeathBody).final) this.#members.delete(engine)
   }
 }
 
 async function prepared(engineQueue: EngineQueue, settings: QueueSettings): Promise<EngineQueue> {
   const feature = (['setup', 'maxTasks', 'maxMemory'] as const).find((name) => settings[name] !== undefined)
-  if (feature !== undefined && engineQueue.protocol < PROTOCOL) throw olderHost(engineQueue.name, feature)
+  if (feature !== undefined && engineQueue.protocol < SINCE.uses) throw olderHost(engineQueue.name, feature)
+  const binding = settings.setup?.uses.binding
+  if (binding && engineQueue.protocol < binding.protocol) throw olderHost(engineQueue.name, binding.feature)
   await engineQueue.start()
   return engineQueue
 }

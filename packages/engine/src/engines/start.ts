@@ -155,9 +155,13 @@ export async function startEngines(
   const linkEngines = new LinkEngines(output)
   const link = connect((message) => linkEngines.receive(message))
   const engines = Array.from({ length: count }, () => link.start(own))
-  const ready = engines.map((engine) =>
-    linkEngines.join(link, engine, language, { concurrency, setup, maxTasks, maxMemory, spin }),
-  )
+  const startSuccessor = (engine: number): number => {
+    const successor = link.start({ ...own, isSuccessor: true })
+    linkEngines.addSuccessor(engine, successor)
+    return successor
+  }
+  const settings = { concurrency, setup, maxTasks, maxMemory, spin, startSuccessor }
+  const ready = engines.map((engine) => linkEngines.join(link, engine, language, settings))
   try {
     return await Promise.all(ready)
   } catch (error) {

@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs'
 import { homedir } from 'node:os'
-import { isAbsolute, join, resolve } from 'node:path'
+import { dirname, isAbsolute, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { inheritedFlags } from './node-flags.ts'
 import type { EngineOptions } from './options.ts'
@@ -38,11 +38,12 @@ export function commandFor(options: EngineOptions, files: string): Command {
  */
 export function runtime(name: string): string {
   const here: string | undefined = import.meta.url
-  // Bundles in the form of CommonJS do not know where they are
-  const path = here === undefined ? name : fileURLToPath(new URL(`../runtime/${name}`, here))
-  if (here !== undefined && existsSync(path)) return path
+  // Bundles in the form of CommonJS do not know where they are. Of `new URL(…)`, bundlers would make a copy of some file
+  const path = here?.startsWith('file:') ? join(dirname(fileURLToPath(here)), '..', 'runtime', name) : name
+  if (path !== name && existsSync(path)) return path
   throw new Error(
-    `The program of engines, ${path}, is missing. If your program is bundled, leave this package out of the bundle. With esbuild, use --external:@czmq/engine`,
+    `The program of engines, ${path}, is missing. If your program is bundled, leave this package out of the bundle. ` +
+      "With esbuild, use --external:@czmq/engine. With Next.js, add '@czmq/engine' to serverExternalPackages",
   )
 }
 

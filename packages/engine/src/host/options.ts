@@ -16,4 +16,9 @@ export interface EngineOptions {
   watchesMemory?: true | undefined
   /** Microseconds that it polls for a message before it sleeps. Older hosts ignore it. */
   spin?: number | undefined
+  /** Whether it takes over from a process of the same engine that still has streams. */
+  isSuccessor?: true | undefined
 }
+
+/** The maximum number of processes of an engine that have a successor, and only finish their streams. */
+export const MOST_RETIRED = 8

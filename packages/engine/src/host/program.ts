@@ -4,7 +4,7 @@ import { type DeathBody, type Incoming, KIND, type Outgoing, TASKS } from '../me
 import { MessageReader } from '../message/reader.ts'
 import { pack } from '../message/writer.ts'
 import type { EngineGroup } from './engine-group.ts'
-import type { EngineOptions } from './options.ts'
+import { type EngineOptions, MOST_RETIRED } from './options.ts'
 import type { SharedEngine } from './shared-engine.ts'
 
 export class Program {
@@ -67,7 +67,7 @@ export class Program {
 
   #start(own: number, options: EngineOptions): void {
     const { most } = this.#group
-    if (this.#engines.size >= most) {
+    if (this.#engines.size >= most * (options.isSuccessor ? 1 + MOST_RETIRED : 1)) {
       const problem = `Each program can have at most ${most} engines of this host`
       this.died(own, { signal: null, exitCode: null, output: '', begun: [], final: true, problem })
       return

@@ -231,7 +231,7 @@ export class BatchRun implements ResultRun {
     if (record.state === 'value') {
       try {
         if (pending.payload !== null) checkSameItem(index, pending.payload, record.item)
-        this.#settle({ index, value: record.value(), failed: false })
+        this.#settle(outcomeOf(index, record.value))
       } catch (error) {
         this.#fail(error)
       }
@@ -271,5 +271,14 @@ export class BatchRun implements ResultRun {
   #lookAgain(): void {
     this.#mayExist = true
     for (const [index, pending] of this.#pending) this.#attempt(this.#ask(index, pending))
+  }
+}
+
+/** A result that JavaScript cannot have is the error of its item alone. */
+function outcomeOf(index: number, decode: () => unknown): ItemOutcome {
+  try {
+    return { index, value: decode(), failed: false }
+  } catch (error) {
+    return { index, value: error, failed: true }
   }
 }

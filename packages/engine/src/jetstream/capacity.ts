@@ -34,6 +34,11 @@ export class Capacity {
     return this.#ahead > 0 && room < size / 4 ? 0 : room
   }
 
+  /** A task has waited long, so the others are not as short as they were. */
+  reset(): void {
+    this.#ahead = 0
+  }
+
   /**
    * Takes note of a task.
    *

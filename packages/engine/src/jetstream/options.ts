@@ -33,6 +33,8 @@ export interface BatchOptions extends FetchOptions {
   keep?: number | undefined
   /** How often a task may begin again when its engine or its worker died; 3 by default. */
   retries?: number | undefined
+  /** Further arguments for each call, after the item. They are stored with each task, and count towards its size. */
+  args?: readonly unknown[] | undefined
   /** Milliseconds that a task may run. */
   timeout?: number | undefined
 }
@@ -85,6 +87,7 @@ export const FETCH_OPTIONS: OptionNames<FetchOptions> = {
 }
 export const BATCH_OPTIONS: OptionNames<BatchOptions> = {
   id: true,
+  args: true,
   keep: true,
   retries: true,
   timeout: true,
@@ -108,7 +111,9 @@ export function checkOptions(options: object, names: Readonly<Record<string, tru
   if (typeof options !== 'object' || options === null) throw new TypeError('The options must be an object')
   checkNames(options, names)
   checkNumbers(options)
-  const { signal, progress } = options as FetchOptions
+  const { signal, progress, args } = options as BatchOptions
+  if (args !== undefined && !Array.isArray(args))
+    throw new TypeError('args must be an array of further arguments, such as [factor]')
   if (signal !== undefined && !(signal instanceof AbortSignal))
     throw new TypeError('signal must be an AbortSignal')
   if (progress !== undefined && typeof progress !== 'function')

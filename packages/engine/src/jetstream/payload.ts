@@ -1,13 +1,14 @@
 // What the messages of a queue contain: the same frames that engines get, in one piece.
 
 import { createHash } from 'node:crypto'
-import { decode, decodeBody } from '../message/decode.ts'
+import { decodeBody } from '../message/decode.ts'
 import type { Definition } from '../message/definition.ts'
 import { encode } from '../message/encode.ts'
+import { hasFeature } from '../message/features.ts'
 import { type DeathBody, type ErrorBody, type Incoming, KIND, type Outgoing } from '../message/message.ts'
 import { MessageReader } from '../message/reader.ts'
 import { pack } from '../message/writer.ts'
-import type { KnownFunction } from '../tasks/known.ts'
+import type { EncodedArgs, KnownFunction } from '../tasks/known.ts'
 
 export type Failure =
   | { kind: 'thrown'; engine: string; error: ErrorBody }
@@ -28,7 +29,31 @@ export interface TaskBody {
   definition: Definition
   retries: number
   timeout: number | null
+  /** In JSON. */
+  item: string
+  /** The bytes of the item's arrays. */
+  frames: readonly Uint8Array[]
+  /** How the function is called, if not with the item alone. */
+  use?: 'map' | 'starmap' | undefined
+  args: EncodedArgs
+}
+
+/**
+ * The body of a task's message. Older workers would end, or compute something else, if they read what they do not know. For them,
+ * such a task has a `definition` that fails with the name of what they lack, and no `item`.
+ */
+interface StoredTask
+  extends Pick<TaskBody, 'name' | 'language' | 'definition' | 'retries' | 'timeout' | 'use'> {
+  /** The real definition, if the task needs only tables. */
+  actual?: Definition
+  /** The real definition, if it needs more. */
+  newer?: Definition
   item: unknown
+  /** The real item, in JSON. */
+  text?: string
+  args?: string
+  /** How many of the frames, at their end, belong to `args`. */
+  argFrames?: number
 }
 
 /**
@@ -52,33 +77,57 @@ export interface Begun {
 
 /** @throws SerializationError if the item cannot travel */
 export function packTask(
-  { name, language, definition }: KnownFunction,
+  uses: KnownFunction,
   index: number,
   item: unknown,
   { retries, timeout }: { retries: number; timeout: number | undefined },
 ): Buffer {
+  const { name, language, definition, binding } = uses
   const frames: Uint8Array[] = []
   const head = { name, language, definition, retries, timeout: timeout ?? null }
   const encoded = encode(item, frames, `item ${index}`)
   const text = JSON.stringify(encoded)
-  if (!text.includes('{"$":["table",'))
-    return join({ kind: KIND.RUN, task: 0, frames }, { ...head, item: encoded })
-  const body = { ...head, definition: FOR_OLDER_WORKERS, actual: definition, item: null, text }
-  return join({ kind: KIND.RUN, task: 0, frames }, body)
+  const message = { kind: KIND.RUN, task: 0, frames: [...frames, ...(binding?.frames ?? [])] }
+  const feature = binding?.feature ?? newerFeature(text, uses)
+  // What follows `item` is part of the fingerprint
+  if (feature !== undefined)
+    return join(message, {
+      ...{ ...head, definition: lacking(feature), newer: definition, use: binding?.use, item: null },
+      ...{ text, args: binding?.args, argFrames: binding?.frames.length },
+    })
+  if (!hasFeature(text, 'tables')) return join(message, { ...head, item: encoded })
+  return join(message, { ...head, definition: lacking('tables'), actual: definition, item: null, text })
 }
 
-/** Older workers would end when they read a table. So it is hidden from them in `text`, and the task fails there with these words. */
-const FOR_OLDER_WORKERS: Definition = {
-  kind: 'module',
-  module: '(this worker has an older version of czmq-engine, which lacks tables)',
-  path: [],
+function newerFeature(text: string, { language }: KnownFunction): string | undefined {
+  if (language !== 'node' && hasFeature(text, 'kwargs()')) return 'kwargs() in queues'
+  return (['tuple()', 'float()'] as const).find((feature) => hasFeature(text, feature))
+}
+
+function lacking(feature: string): Definition {
+  const module = `(this worker has an older version of czmq-engine, which lacks ${feature})`
+  return { kind: 'module', module, path: [] }
 }
 
 export function unpackTask(data: Uint8Array): TaskBody {
-  const { frames } = read(data)
-  const { actual, text, ...task } = decodeBody(frames) as TaskBody & { actual?: Definition; text?: string }
-  if (actual === undefined || text === undefined) return task
-  return { ...task, definition: actual, item: decode(JSON.parse(text), frames) }
+  const [body, ...frames] = read(data).frames
+  const {
+    actual,
+    newer,
+    item,
+    text,
+    args = '[]',
+    argFrames = 0,
+    ...task
+  } = JSON.parse(String(body)) as StoredTask
+  const own = frames.length - argFrames
+  return {
+    ...task,
+    definition: newer ?? actual ?? task.definition,
+    item: text ?? JSON.stringify(item),
+    frames: frames.slice(0, own),
+    args: { args, frames: frames.slice(own) },
+  }
 }
 
 /** A number that tells the item of a task from others, whatever its function. */
@@ -100,11 +149,11 @@ export function checkSameItem(index: number, task: Uint8Array, stored: number): 
 /**
  * @param task the sequence number of the task's message
  * @param item the fingerprint of its item. It is in the field `time`, which older programs ignore
- * @throws SerializationError if the value cannot travel
+ * @param result the frames of the engine's answer
  */
-export function packValue(task: number, item: number, value: unknown): Buffer {
-  const frames: Uint8Array[] = []
-  return join({ kind: KIND.VALUE, task, time: item, frames }, encode(value, frames, 'result'))
+export function packValue(task: number, item: number, result: readonly Buffer[]): Buffer {
+  const [body = 'null', ...frames] = result
+  return Buffer.concat(pack({ kind: KIND.VALUE, task, time: item, body, frames }))
 }
 
 /** @param largest bytes of a message. A failure that is larger is shortened */

@@ -3,7 +3,7 @@ import { Engines } from '../engines/engines.ts'
 import { Results } from '../engines/results.ts'
 import { anySignal } from '../schedule/any-signal.ts'
 import { originOf } from '../schedule/errors.ts'
-import type { AnyFunction } from '../tasks/known.ts'
+import { type AnyFunction, bound } from '../tasks/known.ts'
 import { knownFunction } from '../tasks/source.ts'
 import { type BatchParts, BatchRun } from './batch-run.ts'
 import { Connection } from './connection.ts'
@@ -93,6 +93,16 @@ export class JetStreamQueue implements AsyncDisposable {
     return this.#results({ ...batch, items, options, origin: originOf(this.map) })
   }
 
+  /** Like {@link map}, but each item is a list of arguments. */
+  starmap<F extends AnyFunction>(
+    task: F,
+    items: Iterable<readonly Parameters<F>[number][]> | AsyncIterable<readonly Parameters<F>[number][]>,
+    options: BatchOptions,
+  ): Results<Result<F>, SettledItem<Result<F>>> {
+    const batch = this.#batchOf(task, options, 'starmap')
+    return this.#results({ ...batch, items, options, origin: originOf(this.starmap) })
+  }
+
   /**
    * Submits a task for each item without waiting for results, which `results` gives later.
    *
@@ -160,10 +170,11 @@ export class JetStreamQueue implements AsyncDisposable {
     }
   }
 
-  #batchOf(task: AnyFunction, options: BatchOptions): Batch {
+  #batchOf(task: AnyFunction, options: BatchOptions, use: 'map' | 'starmap' = 'map'): Batch {
     checkOptions(options, BATCH_OPTIONS)
     const { retries = DEFAULTS.retries, timeout, keep = DEFAULTS.keep } = options
-    const uses = knownFunction(task)
+    const known = knownFunction(task)
+    const uses = use === 'starmap' || options.args?.length ? bound(known, use, options.args) : known
     const batch = tokenOf(options.id)
     return {
       batch,

@@ -30,8 +30,13 @@ const UNREADABLE: TaskBody = {
   definition: { kind: 'source', code: '' },
   retries: 0,
   timeout: null,
-  item: null,
+  item: 'null',
+  frames: [],
+  args: { args: '[]', frames: [] },
 }
+
+/** A task runs alone after so many attempts. Not after one, or each crash of a machine would make other workers run its tasks one by one. */
+const SUSPECT_ATTEMPTS = 2
 
 export class Turn {
   readonly task: TaskBody
@@ -67,6 +72,22 @@ export class Turn {
   /** The name of the task in errors. */
   get name(): string {
     return `${this.task.name} of item ${this.index}`
+  }
+
+  /**
+   * Whether the task has lost its worker too often, so that it must run alone. Either it kills workers, or it has run beside a task
+   * that does.
+   */
+  async isSuspect(signal: AbortSignal): Promise<boolean> {
+    const { seq, info } = this.#message
+    if (info.deliveryCount === 1) return false
+    const stored = await this.#store.lastResult(this.#subject, signal)
+    const record = stored && unpackRecord(stored.data)
+    if (record?.state !== 'begun' || record.task !== seq) return false
+    const { attempts, delivery } = record.begun
+    const { retries } = this.task
+    const wasLost = delivery > 0 && delivery < info.deliveryCount
+    return wasLost && attempts >= Math.min(SUSPECT_ATTEMPTS, retries) && attempts <= retries
   }
 
   /** Records that the task begins here. Nearly always there is no other record. */
@@ -118,8 +139,12 @@ export class Turn {
    *
    * @param check throws if the message is too large
    */
-  async succeed(value: unknown, check: (data: Uint8Array) => void, signal: AbortSignal): Promise<void> {
-    const data = packValue(this.#message.seq, fingerprintOf(this.#message.data), value)
+  async succeed(
+    result: readonly Buffer[],
+    check: (data: Uint8Array) => void,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const data = packValue(this.#message.seq, fingerprintOf(this.#message.data), result)
     check(data)
     await this.#finish(data, signal)
   }

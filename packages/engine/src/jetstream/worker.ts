@@ -4,21 +4,21 @@ import { randomUUID } from 'node:crypto'
 import { setMaxListeners } from 'node:events'
 import { hostname } from 'node:os'
 import { setTimeout as delay } from 'node:timers/promises'
-import type { Consumer, ConsumerMessages, JsMsg } from '@nats-io/jetstream'
-import { Engine } from '../engines/engine.ts'
+import type { Consumer, JsMsg } from '@nats-io/jetstream'
 import type { Engines } from '../engines/engines.ts'
-import { noEngine, speaks } from '../schedule/languages.ts'
+import { noEngine } from '../schedule/languages.ts'
 import { Capacity } from './capacity.ts'
 import { deathOf, failureOf, lossOf } from './failure.ts'
 import { DEFAULTS, type ServeOptions } from './options.ts'
 import type { WorkerName } from './payload.ts'
 import { checkSize } from './payload.ts'
-import { remoteFunction } from './remote-function.ts'
+import { Requests } from './requests.ts'
+import { NoEngineFree, Runner } from './runner.ts'
 import type { Store } from './store.ts'
 import { Turn } from './turn.ts'
 
-/** Milliseconds that a request for a task stands. */
-const EXPIRES = 10_000
+/** Milliseconds that a task which must run alone waits for the running ones. They may be endless. */
+const UNTIL_ALONE = 10_000
 /** Milliseconds before the next request after one that has failed. */
 const PAUSE = 250
 /** Milliseconds for giving a task back. Without it, the server waits for its time to acknowledge. */
@@ -27,11 +27,14 @@ const GIVE_BACK = 2000
 export class Worker {
   readonly #name: WorkerName = { id: randomUUID(), place: `on ${hostname()} (process ${process.pid})` }
   readonly #store: Store
-  readonly #engines: Engines
+  readonly #runner: Runner
   readonly #grace: number
   readonly #capacity: Capacity
-  /** Standing requests for tasks. */
-  readonly #requests = new Set<ConsumerMessages>()
+  readonly #requests = new Requests()
+  /** Resolve when the tasks that have begun here have ended. */
+  readonly #running = new Set<Promise<void>>()
+  /** The task beside which no other one may begin. */
+  #alone: Turn | null = null
   /** Tasks that are here, by the numbers of their messages. */
   readonly #held = new Map<number, JsMsg>()
   /** No more tasks are wanted. */
@@ -45,7 +48,7 @@ export class Worker {
 
   constructor(store: Store, engines: Engines, { grace = DEFAULTS.grace }: ServeOptions) {
     this.#store = store
-    this.#engines = engines
+    this.#runner = new Runner(engines)
     this.#grace = grace
     this.#capacity = new Capacity(engines)
     // Each task listens
@@ -64,7 +67,7 @@ export class Worker {
     const forget = this.#store.connection.onReconnect(() => {
       report()
       // The server may not know them any more, and the client would find out late
-      this.#withdrawRequests()
+      this.#requests.close()
     })
     await new Promise<void>((resolve) => {
       this.#ended = resolve
@@ -72,6 +75,7 @@ export class Worker {
     })
     clearInterval(timer)
     forget()
+    this.#runner.release()
     this.#halt.abort()
     signal.removeEventListener('abort', stop)
     if (this.#failure !== null) throw this.#failure.error
@@ -80,13 +84,9 @@ export class Worker {
   #end(): void {
     if (this.#stop.signal.aborted) return
     this.#stop.abort()
-    this.#withdrawRequests()
+    this.#requests.drain()
     const timer = setTimeout(() => this.#halt.abort(), this.#grace)
     this.#halt.signal.addEventListener('abort', () => clearTimeout(timer))
-  }
-
-  #withdrawRequests(): void {
-    for (const request of this.#requests) void request.close()
   }
 
   #fail(error: unknown): void {
@@ -107,6 +107,7 @@ export class Worker {
       if (this.#reserved === 0) this.#ended()
       return
     }
+    if (this.#alone !== null) return
     const room = this.#capacity.roomBeside(this.#reserved)
     if (room > 0) void this.#take(consumer, room)
     else if (this.#capacity.size === 0) this.#fail(noEngine(null, []))
@@ -121,7 +122,9 @@ export class Worker {
     }
     this.#reserved += count
     try {
-      for await (const message of await this.#request(consumer, count)) {
+      const request = await this.#requests.add(consumer, count)
+      if (this.#stop.signal.aborted || this.#alone !== null) this.#requests.drain()
+      for await (const message of request) {
         unused--
         void this.#run(message).finally(() => release(1))
       }
@@ -132,14 +135,6 @@ export class Worker {
     release(unused)
   }
 
-  async #request(consumer: Consumer, count: number): Promise<ConsumerMessages> {
-    const request = await consumer.fetch({ max_messages: count, expires: EXPIRES })
-    this.#requests.add(request)
-    void request.closed().then(() => this.#requests.delete(request))
-    if (this.#stop.signal.aborted) void request.close()
-    return request
-  }
-
   async #run(message: JsMsg): Promise<void> {
     // Servers deliver a message twice at times
     if (this.#held.has(message.seq)) return
@@ -147,14 +142,31 @@ export class Worker {
     const turn = new Turn(this.#store, message, this.#name)
     try {
       if (this.#stop.signal.aborted) await turn.giveBack(false, AbortSignal.timeout(GIVE_BACK))
-      else await this.#handle(turn)
+      else await this.#admit(turn)
     } catch (error) {
       // First no more tasks, or this one would return at once
       if (!this.#halt.signal.aborted) this.#fail(error)
       await turn.giveBack(false, AbortSignal.timeout(GIVE_BACK))
     } finally {
       this.#held.delete(message.seq)
+      if (this.#alone === turn) this.#alone = null
     }
+  }
+
+  async #admit(turn: Turn): Promise<void> {
+    const { signal } = this.#halt
+    const isSuspect = await turn.isSuspect(signal)
+    if (this.#alone !== null) return turn.giveBack(false, signal)
+    if (isSuspect) {
+      this.#alone = turn
+      this.#requests.drain()
+      const patience = delay(UNTIL_ALONE, undefined, { signal: this.#stop.signal, ref: false })
+      await Promise.race([Promise.allSettled(this.#running), patience.catch(() => {})])
+      if (this.#stop.signal.aborted) return turn.giveBack(false, signal)
+    }
+    const running = this.#handle(turn)
+    this.#running.add(running)
+    await running.finally(() => this.#running.delete(running))
   }
 
   async #handle(turn: Turn): Promise<void> {
@@ -165,41 +177,36 @@ export class Worker {
     if (decision === 'done') return turn.drop()
     if (decision === 'spent') return turn.fail(lossOf(turn), signal)
     if (turn.unreadable !== null) return turn.fail({ kind: 'travel', message: turn.unreadable }, signal)
-    const { task, known } = remoteFunction(turn.task)
-    this.#checkLanguage(known)
-    const { timeout, item } = turn.task
+    // A worker without the language stops, before it keeps the tasks from others
+    this.#runner.checkLanguage(turn.task)
     const begun = performance.now()
-    let ended = begun
     try {
-      const engines = this.#engines.with({ signal, timeout: timeout ?? undefined })
-      const value = await engines.run(task, item as never)
-      ended = performance.now()
+      const { frames, usual } = await this.#runner.run(turn.task, signal)
+      const ran = performance.now() - begun
       await turn.succeed(
-        value,
+        frames,
         (data) => checkSize('The result', data, this.#store.connection.largest),
         signal,
       )
+      // The next task has to be asked for, too
+      this.#capacity.learn(usual, 1.5 * (performance.now() - start - ran))
     } catch (error) {
       await this.#failed(turn, error)
     }
-    const around = performance.now() - start - (ended - begun)
-    // The next task has to be asked for, too
-    this.#capacity.learn(known.usual ?? Number.POSITIVE_INFINITY, 1.5 * around)
   }
 
   async #failed(turn: Turn, error: unknown): Promise<void> {
     const { signal } = this.#halt
     signal.throwIfAborted()
+    if (error instanceof NoEngineFree) {
+      this.#capacity.reset()
+      this.#requests.drain()
+      return turn.giveBack(false, signal)
+    }
     const death = deathOf(error, turn)
     if (death !== null && turn.attempts <= turn.task.retries) return turn.giveBack(true, signal)
     const failure = death ?? failureOf(error, turn.task)
     if (failure === null) throw error
     await turn.fail(failure, signal)
-  }
-
-  /** A worker without the language stops, before it keeps the tasks from others. */
-  #checkLanguage(known: Parameters<typeof speaks>[0]): void {
-    const engineQueues = [...this.#engines].map(Engine.queueOf).filter((engineQueue) => !engineQueue.isGone)
-    if (!engineQueues.some((engineQueue) => speaks(known, engineQueue))) throw noEngine(known, engineQueues)
   }
 }

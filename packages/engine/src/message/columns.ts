@@ -1,19 +1,21 @@
 // The columns of tables.
 
+import { types } from 'node:util'
 import type { TypedArray } from './nd-array.ts'
 
 /** The values of a column: a typed array if all of them are numbers, otherwise an array, with `null` for missing values. */
 export type Column = TypedArray | readonly unknown[]
 
-/** Marks a Float64Array that pandas gets as int64. It is registered, because an engine has two copies of this file. */
-const INTEGERS = Symbol.for('czmq.engine.integers')
+/** The key of a column's type in pandas. It is registered, because an engine has two copies of this file. */
+const TYPE = Symbol.for('czmq.engine.type')
 
-export function markIntegers(values: Float64Array): Float64Array {
-  return Object.defineProperty(values, INTEGERS, { value: true })
+/** Makes a column remember its type, which its values do not show if they are missing or whole. */
+export function withType<T extends Column>(column: T, type: string): T {
+  return Object.defineProperty(column, TYPE, { value: type, configurable: true })
 }
 
-export function isMarked(column: Column): column is Float64Array {
-  return INTEGERS in column
+export function typeOf(column: Column): string | undefined {
+  return (column as { [TYPE]?: string })[TYPE]
 }
 
 /** Whether all values are integers that a number holds exactly, or NaN. */
@@ -38,7 +40,7 @@ export function compacted(values: unknown[]): Column {
   }
   if (!areNumbers) return values
   const numbers = new Float64Array(values as number[])
-  return areIntegers(numbers) ? markIntegers(numbers) : numbers
+  return areIntegers(numbers) ? withType(numbers, 'int64') : numbers
 }
 
 /** A value as a row has it. */
@@ -47,11 +49,21 @@ export function cellOf(value: unknown): unknown {
   return isMissing(value) ? null : value
 }
 
-/** A cell for `JSON.stringify`, which refuses bigints, and writes typed arrays as objects. */
+/** A cell for `JSON.stringify`, which refuses bigints, writes typed arrays as objects, and leaves sets and maps empty. */
 export function jsonOf(value: unknown): unknown {
   if (typeof value === 'bigint') return Number.isSafeInteger(Number(value)) ? Number(value) : String(value)
   if (typeof value !== 'object' || value === null || 'toJSON' in value) return value
-  if (Array.isArray(value) || (ArrayBuffer.isView(value) && 'length' in value))
+  if (types.isNumberObject(value)) return Number(value)
+  if (types.isMap(value)) return mapJson(value)
+  if (Array.isArray(value) || types.isSet(value) || (ArrayBuffer.isView(value) && 'length' in value))
     return Array.from(value as ArrayLike<unknown>, jsonOf)
   return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, jsonOf(each)]))
+}
+
+/** An object, as for a dict with strings as keys. If the keys cannot be its names, a list of `[key, value]`. */
+function mapJson(map: ReadonlyMap<unknown, unknown>): unknown {
+  const entries = [...map].map(([key, value]) => [jsonOf(key), jsonOf(value)] as const)
+  const arePrimitive = entries.every(([key]) => Object(key) !== key)
+  const areNames = arePrimitive && new Set(entries.map(([key]) => String(key))).size === map.size
+  return areNames ? Object.fromEntries(entries) : entries
 }

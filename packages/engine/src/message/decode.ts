@@ -1,7 +1,7 @@
 import { constants } from 'node:buffer'
 import { SerializationError, TOO_LONG } from './encode.ts'
 import { NdArray, type TypedArray } from './nd-array.ts'
-import { receivedTable, type SentColumn } from './table-codec.ts'
+import { type ReceivedColumn, receivedTable } from './table-codec.ts'
 
 type ArrayClass = {
   new (buffer: ArrayBufferLike, offset: number, length: number): TypedArray
@@ -42,7 +42,7 @@ export function decode(value: unknown, frames: readonly Buffer[]): unknown {
     return value
   }
   const record = value as Record<string, unknown>
-  return Object.hasOwn(record, '$') ? special(record.$, frames) : decodeFields(record, frames)
+  return Object.hasOwn(record, '$') ? special(record, frames) : decodeFields(record, frames)
 }
 
 function decodeFields(record: Record<string, unknown>, frames: readonly Buffer[]): Record<string, unknown> {
@@ -55,8 +55,8 @@ function decodeFields(record: Record<string, unknown>, frames: readonly Buffer[]
   return record
 }
 
-function special(parts: unknown, frames: readonly Buffer[]): unknown {
-  const [name, content, type, shape] = parts as [string, unknown, string, number[] | undefined]
+function special(record: Record<string, unknown>, frames: readonly Buffer[]): unknown {
+  const [name, content, type, shape] = record.$ as [string, unknown, string, number[] | undefined]
   switch (name) {
     case 'undefined':
       return undefined
@@ -70,12 +70,18 @@ function special(parts: unknown, frames: readonly Buffer[]): unknown {
       return mapOf(decode(content, frames) as [unknown, unknown][])
     case 'set':
       return new Set(decode(content, frames) as unknown[])
+    case 'tuple':
+      return decode(content, frames)
     case 'bytes':
       return ownBytes(frameOf(frames, content))
     case 'array':
       return arrayOf(frameOf(frames, content), type, shape)
     case 'table':
-      return receivedTable(content as number, decode(type, frames) as SentColumn[])
+      return receivedTable(
+        content as number,
+        decode(type, frames) as ReceivedColumn[],
+        record.types as string[] | undefined,
+      )
     case 'object':
       return decodeFields(content as Record<string, unknown>, frames)
     case 'kwargs':

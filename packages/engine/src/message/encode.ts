@@ -2,10 +2,11 @@
 
 import { constants } from 'node:buffer'
 import { types } from 'node:util'
+import { isFloat, isTuple } from './marked.ts'
 import { NdArray } from './nd-array.ts'
 import { alternative, describe, inside } from './places.ts'
 import { Table } from './table.ts'
-import { sentColumns } from './table-codec.ts'
+import { sentColumn } from './table-codec.ts'
 
 /** So deep may values be nested. It also ends the walk through circular ones. */
 export const DEEPEST = 500
@@ -74,7 +75,10 @@ class Encoder {
 
   #object(value: object, place: string, depth: number): unknown {
     if (depth === DEEPEST) throw tooDeep(place)
-    if (Array.isArray(value)) return this.#list(value, place, depth)
+    if (Array.isArray(value)) {
+      const list = this.#list(value, place, depth)
+      return isTuple(value) ? { $: ['tuple', list] } : list
+    }
     if (isPlainObject(value)) {
       const fields = this.#fields(value as Record<string, unknown>, place, depth)
       return Object.hasOwn(value, '$') ? { $: ['object', fields] } : fields
@@ -116,15 +120,19 @@ class Encoder {
     if (types.isMap(value)) return { $: ['map', this.#list([...value], place, depth)] }
     if (types.isSet(value)) return { $: ['set', this.#list([...value], place, depth)] }
     if (value instanceof NamedArguments) return { $: ['kwargs', this.#fields(value.values, place, depth)] }
+    if (isFloat(value)) return { $: ['number', `${value}.0`] }
     throw refusal(value, place)
   }
 
   #table(table: Table, place: string, depth: number): unknown {
-    const columns = sentColumns(table).map(([name, kind, data]) => [
+    const sent = table.names.map((name) => [name, ...sentColumn(table.columns[name] ?? [])] as const)
+    const columns = sent.map(([name, kind, data]) => [
       ...[name, kind],
       this.encode(data, inside(`${place}.columns`, name), depth + 1),
     ])
-    return { $: ['table', table.length, columns] }
+    const encoded = { $: ['table', table.length, columns] }
+    const columnTypes = sent.map(([, , , type]) => type)
+    return columnTypes.some((type) => type !== null) ? { ...encoded, types: columnTypes } : encoded
   }
 
   #array(value: ArrayBufferView, place: string, shape?: readonly number[]): unknown {

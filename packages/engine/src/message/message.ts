@@ -39,7 +39,9 @@ export const TASKS: ReadonlySet<number> = new Set([KIND.RUN, KIND.LIST, KIND.CAL
 export const ANSWERS: ReadonlySet<number> = new Set([KIND.VALUE, KIND.VALUES, KIND.ERROR, KIND.DROPPED])
 
 /** The version of these messages, which READY reports. An engine that reports none has version 1, and so has its host. */
-export const PROTOCOL = 2
+export const PROTOCOL = 3
+/** The first version that has each feature. `uses` stands for `Use`, PAUSE, LOADED and tables. */
+export const SINCE = { uses: 2, tuples: 3, successors: 3 } as const
 
 /** A message to be written. */
 export interface Outgoing {

@@ -19,6 +19,7 @@ export function describe(value: unknown): string {
   // Whatever is asked of these may be a call of something
   if (types.isProxy(value)) return typeof value === 'function' ? 'a function' : 'a proxy'
   if (typeof value === 'function') return value.name ? `the function ${value.name}` : 'a function'
+  if (isArrowTable(value)) return `a ${tagOf(value)} of apache-arrow`
   const name = Object.getPrototypeOf(value)?.constructor?.name
   return `an object of the class ${typeof name === 'string' && name !== '' ? name : tagOf(value)}`
 }
@@ -35,9 +36,16 @@ const ADVICE: Readonly<Record<string, string>> = {
 
 /** What can travel in its place. */
 export function alternative(value: unknown): string {
+  if (isArrowTable(value)) return 'Convert it with Table.from(table.toArray().map((row) => row.toJSON()))'
   return (
     ADVICE[tagOf(value)] ??
     'You can send numbers, strings, booleans, null, undefined, bigint, dates, typed arrays, tables, and plain objects, arrays, maps and sets of these'
+  )
+}
+
+function isArrowTable(value: unknown): boolean {
+  return (
+    ['Table', 'RecordBatch'].includes(tagOf(value)) && 'schema' in Object(value) && 'numRows' in Object(value)
   )
 }
 

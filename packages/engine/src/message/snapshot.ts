@@ -1,8 +1,9 @@
 // Copies of values that are sent later, and that their owner may change before.
 
 import { types } from 'node:util'
-import { type Column, isMarked, markIntegers } from './columns.ts'
+import { type Column, typeOf, withType } from './columns.ts'
 import { DEEPEST, isPlainObject, NamedArguments } from './encode.ts'
+import { isTuple, tuple } from './marked.ts'
 import { NdArray } from './nd-array.ts'
 import { Table } from './table.ts'
 
@@ -19,12 +20,11 @@ function copyOf(value: unknown, depth: number): unknown {
   if (typeof value !== 'object' || value === null) return value
   if (depth > DEEPEST) throw new RangeError('too deep')
   const copy = <T>(each: T) => copyOf(each, depth + 1) as T
-  if (Array.isArray(value)) return value.map(copy)
+  if (Array.isArray(value)) return isTuple(value) ? tuple(value.map(copy)) : typedLike(value, value.map(copy))
   if (isPlainObject(value))
     return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, copy(each)]))
   if (Buffer.isBuffer(value)) return Buffer.from(value)
-  if (types.isTypedArray(value))
-    return isMarked(value as Column) ? markIntegers((value as Float64Array).slice()) : value.slice()
+  if (types.isTypedArray(value)) return typedLike(value as Column, value.slice() as Column)
   if (types.isDate(value)) return new Date(value.getTime())
   if (types.isMap(value)) return new Map([...value].map(copy))
   if (types.isSet(value)) return new Set([...value].map(copy))
@@ -36,6 +36,11 @@ function copyOf(value: unknown, depth: number): unknown {
       value.length,
     )
   return value
+}
+
+function typedLike(original: Column, copy: Column): Column {
+  const type = typeOf(original)
+  return type === undefined ? copy : withType(copy, type)
 }
 
 /** Copies frames, which `encode` only borrows. */

@@ -1,59 +1,149 @@
 // The columns of a table in messages. Each is `[name, kind, data]`:
 //
 //   array     any typed array, as it is. NaN is a missing value
-//   integer   a Float64Array of integers, which pandas gets as int64. NaN is a missing value
+//   integer   a Float64Array of integers. NaN is a missing value
 //   date      a Float64Array of milliseconds since 1970. NaN is a missing value
 //   boolean   a Uint8Array of 0 and 1. 2 is a missing value
 //   values    a list of anything, in JSON
+//
+// The kind says how the values are sent, which may depend on them. The type says what the column is in pandas, and does not: it is
+// the name of a dtype such as `uint64`, `Int32`, `boolean`, `str` or `object`, or `datetime`. Types are in a list beside the table,
+// which older peers ignore. Null stands for the type that the kind implies.
 
 import { types } from 'node:util'
-import { areIntegers, type Column, compacted, isMarked, isMissing, markIntegers } from './columns.ts'
+import { areIntegers, type Column, compacted, isMissing, typeOf, withType } from './columns.ts'
+import { isFloat } from './marked.ts'
 import { Table } from './table.ts'
 
 type Kind = 'array' | 'integer' | 'date' | 'boolean' | 'values'
-export type SentColumn = [name: string, kind: Kind, data: Column]
+export type ReceivedColumn = [name: string, kind: Kind, data: Column]
+type Sent = [kind: Kind, data: Column, type: string | null]
 
 const MISSING = 2
+const NUMERIC_TYPE = /^(u?int|float)(\d+)$/i
 
-export function sentColumns({ names, columns }: Table): SentColumn[] {
-  return names.map((name) => [name, ...sentColumn(columns[name] ?? [])])
+/** A column keeps the type that it arrived with, unless the program has stored values in it that do not fit. */
+export function sentColumn(column: Column): Sent {
+  const type = typeOf(column)
+  return (type === undefined ? null : sentAs(type, column)) ?? inferred(column)
 }
 
-function sentColumn(column: Column): [Kind, Column] {
+function sentAs(type: string, column: Column): Sent | null {
+  const [, family, bits] = NUMERIC_TYPE.exec(type) ?? []
+  if (family !== undefined)
+    return /float/i.test(family) ? floats(column, type) : integers(column, type, Number(bits))
+  if (type === 'datetime') return dates(column)
+  if (type === 'bool' || type === 'boolean') return booleans(column, type === 'bool' ? null : type)
+  const values = Array.isArray(column) ? column : Array.from(column as ArrayLike<unknown>)
+  const fits = type === 'object' || values.every((value) => typeof value === 'string' || value === null)
+  return fits ? ['values', values, type] : null
+}
+
+function inferred(column: Column): Sent {
   // Python would get it as one value of bytes, which pandas repeats in each row
   if (Buffer.isBuffer(column))
-    return ['array', new Uint8Array(column.buffer, column.byteOffset, column.length)]
-  // The program may have stored fractions in it since
-  if (ArrayBuffer.isView(column))
-    return [isMarked(column) && areIntegers(column) ? 'integer' : 'array', column]
-  const fitting = numbersOf(column)
-  if (fitting !== null) return fitting
-  const areInt64 = column.every((value) => typeof value === 'bigint' && BigInt.asIntN(64, value) === value)
-  if (areInt64 && column.length > 0 && !column.includes(undefined))
-    return ['array', new BigInt64Array(column as bigint[])]
-  return ['values', column]
+    return ['array', new Uint8Array(column.buffer, column.byteOffset, column.length), null]
+  if (ArrayBuffer.isView(column)) return ['array', column, null]
+  const first = column.find((value) => !isMissing(value))
+  let sent: Sent | null = null
+  if (typeof first === 'boolean') sent = booleans(column, null)
+  else if (types.isDate(first)) sent = dates(column)
+  else if (isNumber(first) || typeof first === 'bigint') sent = numbers(column) ?? bigints(column)
+  return sent ?? ['values', column, null]
 }
 
-/** Returns null unless all values that are not missing are numbers, or booleans, or dates. */
-function numbersOf(column: readonly unknown[]): [Kind, Column] | null {
-  const first = column.find((value) => !isMissing(value))
-  const [type, areDates] = [typeof first, types.isDate(first)]
-  if (!areDates && type !== 'number' && type !== 'boolean') return null
+function isNumber(value: unknown): boolean {
+  return typeof value === 'number' || isFloat(value)
+}
+
+/** Returns null unless all values that are not missing pass the test. */
+function packed(
+  column: Column,
+  fits: (value: unknown) => boolean,
+  missing = Number.NaN,
+): Float64Array | null {
   const data = new Float64Array(column.length)
-  const missing = type === 'boolean' ? MISSING : Number.NaN
   // A loop, because Array.from with a function takes many times as long
   for (let index = 0; index < data.length; index++) {
     const value = column[index]
     if (isMissing(value)) data[index] = missing
-    else if (areDates ? types.isDate(value) : typeof value === type) data[index] = Number(value)
+    else if (fits(value)) data[index] = Number(value)
     else return null
   }
-  if (type === 'boolean') return ['boolean', new Uint8Array(data)]
-  return [areDates ? 'date' : areIntegers(data) ? 'integer' : 'array', data]
+  return data
 }
 
-export function receivedTable(length: number, columns: readonly SentColumn[]): Table {
-  return new Table(new Map(columns.map(([name, kind, data]) => [name, receivedColumn(kind, data)])), length)
+function dates(column: Column): Sent | null {
+  const data = packed(column, types.isDate)
+  return data && ['date', data, null]
+}
+
+function booleans(column: Column, type: string | null): Sent | null {
+  const data = packed(column, (value) => typeof value === 'boolean', MISSING)
+  return data && ['boolean', new Uint8Array(data), type]
+}
+
+function numbers(column: readonly unknown[]): Sent | null {
+  const data = packed(column, isNumber)
+  return data && [areIntegers(data) && !column.some(isFloat) ? 'integer' : 'array', data, null]
+}
+
+function floats(column: Column, type: string): Sent | null {
+  const wanted = type === 'float64' || type === 'float32' ? null : type
+  if (ArrayBuffer.isView(column)) return ['array', column, wanted]
+  const data = packed(column, isNumber)
+  return data && ['array', type.endsWith('64') ? data : new Float32Array(data), wanted]
+}
+
+/** Bigints, perhaps beside whole numbers, as the rows of a table have them. */
+function bigints(column: readonly unknown[]): Sent | null {
+  const [signed, unsigned] = column.findIndex(isMissing) === -1 ? ['int64', 'uint64'] : ['Int64', 'UInt64']
+  const sent = integers(column, signed, 64) ?? integers(column, unsigned, 64)
+  const areInt64 = sent?.[2] === 'int64' && column.every((value) => typeof value === 'bigint')
+  return areInt64 ? ['array', new BigInt64Array(column as bigint[]), null] : sent
+}
+
+/** @param type with a capital letter if values may be missing */
+function integers(column: Column, type: string, bits: number): Sent | null {
+  const isNullable = type !== type.toLowerCase()
+  if (ArrayBuffer.isView(column) && !types.isFloat64Array(column))
+    return ['array', column, isNullable ? type : null]
+  const [least, limit] = /^u/i.test(type) ? [0, 2 ** bits] : [-(2 ** (bits - 1)), 2 ** (bits - 1)]
+  let hasBigints = false
+  for (let index = 0; index < column.length; index++) {
+    const value = column[index] as number | bigint
+    if (typeof value === 'bigint') hasBigints = true
+    else if (!Number.isSafeInteger(value)) {
+      if (isNullable && isMissing(value)) continue
+      return null
+    }
+    if (value < least || value >= limit) return null
+  }
+  if (hasBigints)
+    return ['values', Array.from(column as unknown[], (value) => (isMissing(value) ? null : value)), type]
+  const data = ArrayBuffer.isView(column) ? column : packed(column, isNumber)
+  return data && ['integer', data, type === 'int64' ? null : type]
+}
+
+export function receivedTable(
+  length: number,
+  columns: readonly ReceivedColumn[],
+  columnTypes: readonly (string | null)[] = [],
+): Table {
+  const entries = columns.map(([name, kind, data], index) => {
+    const type = columnTypes[index] ?? impliedType(kind, data)
+    const column = receivedColumn(kind, data)
+    return [name, type === undefined ? column : withType(column, type)] as const
+  })
+  return new Table(new Map(entries), length)
+}
+
+function impliedType(kind: Kind, data: Column): string | undefined {
+  if (kind === 'date') return 'datetime'
+  if (kind === 'boolean') return 'bool'
+  if (kind === 'integer') return (data as Float64Array).includes(Number.NaN) ? 'float64' : 'int64'
+  if (types.isFloat32Array(data)) return 'float32'
+  return types.isFloat64Array(data) ? 'float64' : undefined
 }
 
 function receivedColumn(kind: Kind, data: Column): Column {
@@ -62,7 +152,7 @@ function receivedColumn(kind: Kind, data: Column): Column {
   if (kind === 'boolean') return listOf(numbers, (value) => (value === MISSING ? null : value === 1))
   if (kind === 'date') return listOf(numbers, (value) => (Number.isNaN(value) ? null : new Date(value)))
   if (numbers.includes(Number.NaN)) return listOf(numbers, (value) => (Number.isNaN(value) ? null : value))
-  return kind === 'integer' ? markIntegers(numbers) : numbers
+  return numbers
 }
 
 function listOf(numbers: Float64Array, convert: (value: number) => unknown): unknown[] {

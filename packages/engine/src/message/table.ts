@@ -78,7 +78,7 @@ export class Table<Row extends object = Record<string, unknown>> implements Iter
     }
   }
 
-  /** The rows, for `JSON.stringify`. Integers that are too large for a number become strings, and typed arrays lists. */
+  /** The rows, for `JSON.stringify`. Integers that are too large for a number become strings, typed arrays and sets lists, and maps objects. */
   toJSON(): Record<string, unknown>[] {
     const rows = [...this] as Record<string, unknown>[]
     for (const row of rows) for (const name of this.names) row[name] = jsonOf(row[name])

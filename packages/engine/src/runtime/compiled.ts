@@ -3,6 +3,7 @@
 
 import { existsSync } from 'node:fs'
 import { createRequire } from 'node:module'
+import { SYNTAX_FUNCTIONS } from './compiled-syntax.ts'
 import { importModule } from './modules.ts'
 
 type Step = IteratorResult<unknown>
@@ -49,6 +50,32 @@ function viteImport(specifier: string): Promise<unknown> {
   return importModule(name.startsWith('/') && !existsSync(name) ? `.${name}` : name)
 }
 
+/** For TypeScript's option `rewriteRelativeImportExtensions`. */
+function withJsExtension(specifier: unknown): unknown {
+  const isRelative = typeof specifier === 'string' && /^\.\.?\//.test(specifier)
+  return isRelative ? specifier.replace(/(?<!\.d)\.([cm]?)tsx?$/, '.$1js') : specifier
+}
+
+const COMPILERS: readonly (readonly [compiler: string, helpers: RegExp])[] = [
+  [
+    'TypeScript',
+    /^(?:tslib_\d+|__(?:assign|decorate|esDecorate|extends|generator|makeTemplateObject|metadata|param|propKey|read|runInitializers|setFunctionName|spreadArray|values))$/,
+  ],
+  [
+    'esbuild or tsx',
+    /^__(?:async|decorat\w+|objRest|pow|private\w+|publicField|restKey|spread(?:Props|Values)|super\w+|template|toESM)$/,
+  ],
+  [
+    'Babel or SWC',
+    /^_(?:async|await|class|create_?[cC]lass|define_?[pP]roperty|object_?[sSwW]|sliced|ts_|using|wrap_?[aA]sync)\w*$/,
+  ],
+]
+
+/** The compiler that adds a helper function of this name to a file, if any. */
+export function compilerOf(name: string): string | undefined {
+  return COMPILERS.find(([, helpers]) => helpers.test(name))?.[0]
+}
+
 /**
  * Makes these globals, and what functions may import of this package.
  *
@@ -60,7 +87,8 @@ export function provideGlobals(file: string, own: Readonly<Record<string, unknow
     ...{ __name: named, __awaiter: awaiter, __rest: rest, __importDefault: importDefault },
     ...{ __importStar: importStar, require: createRequire(file), ...own },
     ...{ _interopRequireDefault: importDefault, _interopRequireWildcard: importStar },
-    ...{ __vite_ssr_dynamic_import__: viteImport },
+    ...{ __vite_ssr_dynamic_import__: viteImport, __rewriteRelativeImportExtension: withJsExtension },
+    ...SYNTAX_FUNCTIONS,
     // So TypeScript, esbuild and Babel name the import of '@czmq/engine' in CommonJS modules
     ...{ engine_1: own, import_engine: own, _engine: own },
   }

@@ -2,6 +2,7 @@
 
 import type { DefineBody } from '../message/definition.ts'
 import { compile } from './code.ts'
+import { compilerOf } from './compiled.ts'
 import { importModule, reworded, withAdvice } from './modules.ts'
 
 export type AnyFunction = (...args: unknown[]) => unknown
@@ -89,6 +90,13 @@ function explained(value: unknown): unknown {
 export function explain(error: unknown): unknown {
   const name = error instanceof ReferenceError && /^(\S+) is not defined$/.exec(error.message)?.[1]
   if (!name || !(error instanceof ReferenceError)) return withAdvice(error)
+  const compiler = compilerOf(name)
+  if (compiler !== undefined)
+    return reworded(
+      error,
+      `${name} is missing in the engine. It is a helper that ${compiler} has added to the file around the function. ` +
+        'Use module() for functions of that file, or compile for a newer target',
+    )
   return reworded(
     error,
     `${name} is not defined in the engine, which gets the source of the function alone. ${remedy(name)}import it inside of the function ` +

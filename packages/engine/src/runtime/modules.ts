@@ -1,5 +1,6 @@
 // Modules that tasks use: of packages, looked for from the working folder; of files; and of source files that the program has sent.
 
+import { existsSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { basename } from 'node:path'
 import { CODE_FILE, importThere } from './code.ts'
@@ -13,10 +14,20 @@ type Exports = Record<string, unknown>
  */
 export async function importModule(specifier: string): Promise<Exports> {
   try {
-    return await importThere(installedFile(specifier) ?? specifier)
+    return await importThere(installedFile(specifier) ?? existingFile(specifier))
   } catch (error) {
     throw withAdvice(error, specifier)
   }
+}
+
+/** A program names `work.js` or `work.ts`, but which of them exists depends on whether it was compiled. */
+function existingFile(specifier: string): string {
+  if (!specifier.startsWith('file:') || existsSync(new URL(specifier))) return specifier
+  const other = specifier.replace(
+    /\.([cm]?)([jt])s$/,
+    (_, kind: string, letter: string) => `.${kind}${letter === 'j' ? 't' : 'j'}s`,
+  )
+  return existsSync(new URL(other)) ? other : specifier
 }
 
 /**

@@ -82,13 +82,20 @@ export class Streams {
 async function nextOf(stream: OpenStream): Promise<IteratorResult<unknown>> {
   stream.isRunning = true
   try {
-    const start = performance.now()
-    const next = stream.short >= ENOUGH_STEPS ? stream.steps.next() : interruptibly(() => stream.steps.next())
-    stream.short = performance.now() - start < SHORT ? stream.short + 1 : 0
-    const step = await next
+    const step = await (stream.short >= ENOUGH_STEPS
+      ? timedStep(stream)
+      : interruptibly(() => timedStep(stream)))
     stream.isRunning = false
     return step
   } catch (error) {
     throw explain(error)
   }
+}
+
+/** The time of the script around a step does not count: on a busy machine, it alone would make each step long. */
+function timedStep(stream: OpenStream): ReturnType<Steps['next']> {
+  const start = performance.now()
+  const next = stream.steps.next()
+  stream.short = performance.now() - start < SHORT ? stream.short + 1 : 0
+  return next
 }

@@ -8,8 +8,8 @@ import {
   type ErrorBody,
   type Incoming,
   KIND,
-  PROTOCOL,
   type ReadyBody,
+  SINCE,
 } from '../message/message.ts'
 import { type Spinner, spinnerFor } from '../runtime/spinner.ts'
 import type { KnownFunction } from '../tasks/known.ts'
@@ -19,6 +19,7 @@ import type * as jobs from './job.ts'
 import { Lifetime, type Limits } from './lifetime.ts'
 import { onAbort } from './on-abort.ts'
 import { ProcessState, type Replacement } from './process-state.ts'
+import { Processes } from './processes.ts'
 import { type Sent, SentJobs } from './sent-jobs.ts'
 import { type Setup, SetupJob } from './setup.ts'
 import { Statistics } from './statistics.ts'
@@ -32,6 +33,8 @@ export interface QueueSettings extends Limits {
   setup?: Setup | undefined
   /** Microseconds that the program polls for an answer before it sleeps. */
   spin?: number | undefined
+  /** Starts another process for the engine with this number, and returns the link's number for it. */
+  startSuccessor(number: number): number
 }
 
 /** Jobs that an engine has at once, however short they are. */
@@ -41,7 +44,6 @@ const MOST = 512
 let lastTask = 0
 
 export class EngineQueue {
-  readonly number: number
   readonly name: string
   readonly concurrency: number
   readonly language: 'node' | 'python'
@@ -50,6 +52,8 @@ export class EngineQueue {
   readonly protocol: number
   info: EngineInfo
   readonly #process: ProcessState
+  readonly #processes: Processes
+  readonly #startSuccessor: (number: number) => number
   readonly #link: Link
   readonly #setup: Setup | undefined
   readonly #jobs: SentJobs<EngineQueue>
@@ -70,7 +74,8 @@ export class EngineQueue {
   ) {
     this.#link = link
     this.#process = new ProcessState(name)
-    this.number = number
+    this.#processes = new Processes(number)
+    this.#startSuccessor = settings.startSuccessor
     this.name = name
     this.info = info
     this.protocol = protocol
@@ -81,7 +86,7 @@ export class EngineQueue {
     this.#spinner = spinnerFor(settings.spin)
     this.#jobs = new SentJobs(this.concurrency, {
       mustLoad: ({ uses }) =>
-        protocol >= PROTOCOL && uses !== null && this.#introductions.loading.has(uses.id),
+        protocol >= SINCE.uses && uses !== null && this.#introductions.loading.has(uses.id),
       expired: (task, sent, error) => this.#stop(task, sent, error),
     })
     this.#sent = this.#jobs.all
@@ -92,6 +97,16 @@ export class EngineQueue {
     const ready = this.#process.whenReady()
     this.#prepare()
     return ready
+  }
+
+  /** The link's number of the process that takes tasks. */
+  get number(): number {
+    return this.#processes.current.number
+  }
+
+  /** The process that a stream belongs to if it opens now. */
+  get home(): jobs.Home {
+    return this.#processes.current
   }
 
   get isGone(): boolean {
@@ -113,7 +128,7 @@ export class EngineQueue {
 
   /** Its jobs, and the streams that will ask for more. */
   get commitments(): number {
-    return this.#sent.size + this.lifetime.streams
+    return this.#sent.size + this.home.streams
   }
 
   get pending(): number {
@@ -132,8 +147,11 @@ export class EngineQueue {
   /** Asks for jobs as long as there is room. Called when there may be new ones. */
   offer(): void {
     if (!this.#process.isReady || this.#process.isClosing || this.#sent.size >= MOST) return
-    const { exceeded } = this.lifetime
-    if (exceeded !== null && this.#sent.size === 0) this.#replace(`because of ${exceeded}`)
+    const exceeded = this.#exceeded
+    if (exceeded !== null) {
+      this.#renew(`because of ${exceeded}`)
+      return
+    }
     let refused = 0
     while (refused < this.#works.size) {
       const [work] = this.#works
@@ -150,9 +168,37 @@ export class EngineQueue {
     }
   }
 
+  /** The limit because of which it gets no more jobs. Streams postpone it if the process cannot be retired. */
+  get #exceeded(): keyof Limits | null {
+    const { exceeded } = this.lifetime
+    if (exceeded === null || this.home.streams === 0) return exceeded
+    return this.protocol >= SINCE.successors && this.#processes.canRetire ? exceeded : null
+  }
+
+  /** Replaces or retires the process, once it has no jobs except requests of streams. */
+  #renew(reason: string): void {
+    const { home } = this
+    for (const { job } of this.#sent.values()) if (!job.home) return
+    if (home.streams === 0) {
+      this.#replace(reason)
+      return
+    }
+    this.#process.retired(reason)
+    this.#processes.retire(this.#startSuccessor(home.number))
+    this.#introductions.clear()
+    this.lifetime.reset()
+  }
+
+  /** A stream of this process has ended. */
+  release(home: jobs.Home): void {
+    if (home.death !== null) return
+    if (--home.streams === 0 && home !== this.home) void this.#link.stop(home.number)
+    this.offer()
+  }
+
   #hasRoom(ahead: number): boolean {
     const { size } = this.#sent
-    if (this.lifetime.exceeded !== null) return false
+    if (this.#exceeded !== null) return false
     if (size < this.concurrency) return true
     return size < MOST && this.load < ahead * this.concurrency && !this.lifetime.watchesMemory
   }
@@ -164,8 +210,10 @@ export class EngineQueue {
         this.#link.send({ ...message, engine: this.number })
     this.lifetime.count(job.calls)
     this.#process.hadCalls ||= job.kind === KIND.CALL
-    this.#jobs.add(task, job)
-    this.#link.send({ kind: job.kind, task, body: job.body, frames: job.frames, engine: this.number })
+    // If its process has ended, the current one reports that it lacks the stream
+    const engine = job.home?.death === null ? job.home.number : this.number
+    this.#jobs.add(task, job, engine)
+    this.#link.send({ kind: job.kind, task, body: job.body, frames: job.frames, engine })
     this.#spinner?.begin()
   }
 
@@ -176,8 +224,11 @@ export class EngineQueue {
 
   /** Has its host stop reading what it prints, or go on. */
   pause(isPaused: boolean): void {
-    if (this.protocol >= PROTOCOL && !this.#process.isGone)
-      this.#link.send({ kind: KIND.PAUSE, task: 0, body: String(isPaused), engine: this.number })
+    if (this.protocol >= SINCE.uses && !this.#process.isGone) this.#sendToAll(KIND.PAUSE, String(isPaused))
+  }
+
+  #sendToAll(kind: number, body: string): void {
+    for (const engine of this.#processes.numbers) this.#link.send({ kind, task: 0, body, engine })
   }
 
   /** Stops a job that is no longer wanted. It is told when it has ended. */
@@ -188,14 +239,14 @@ export class EngineQueue {
   #stop(task: number, sent: Sent<EngineQueue>, error: unknown): void {
     if (sent.reason !== null) return
     sent.reason = { error }
-    this.#link.send({ kind: KIND.CANCEL, task, body: 'null', engine: this.number })
+    this.#link.send({ kind: KIND.CANCEL, task, body: 'null', engine: sent.process })
   }
 
   /** Interrupts what runs, whoever wants it. */
   interrupt(): void {
     if (this.#sent.size === 0 || !this.#process.isReady) return
     for (const sent of this.#sent.values()) sent.isExposed = true
-    this.#link.send({ kind: KIND.INTERRUPT, task: 0, body: 'null', engine: this.number })
+    this.#sendToAll(KIND.INTERRUPT, 'null')
   }
 
   /** While its process is replaced, there may be jobs that wait for the new one. */
@@ -228,6 +279,7 @@ export class EngineQueue {
 
   /** Resolves when the new process is ready. */
   restart(): Promise<void> {
+    for (const number of this.#processes.retired) void this.#link.stop(number)
     this.#replace('by restart()')
     return this.#process.whenReady()
   }
@@ -239,17 +291,36 @@ export class EngineQueue {
 
   async close(): Promise<void> {
     this.#process.isClosing = true
-    await this.#link.stop(this.number)
+    await Promise.all(this.#processes.numbers.map((number) => this.#link.stop(number)))
   }
 
   receive(message: Incoming): void {
     const { kind, task, frames } = message
     if (ANSWERS.has(kind)) this.#answered(message)
     else if (kind === KIND.REPORT || kind === KIND.ITEM) this.#sent.get(task)?.job.report(message)
+    else if (message.engine !== this.number) this.#receiveFromRetired(message)
     else if (kind === KIND.LOADED) this.#loaded(this.#sent.get(task)?.job.uses)
     else if (kind === KIND.READY) this.#started(JSON.parse(String(frames[0])))
-    else if (kind === KIND.STATUS) this.statistics.memory = Number(String(frames[0]))
+    else if (kind === KIND.STATUS) this.#measured(Number(String(frames[0])))
     else if (kind === KIND.DIED) this.#died(JSON.parse(String(frames[0])))
+  }
+
+  #receiveFromRetired({ kind, engine, frames }: Incoming): void {
+    if (kind !== KIND.DIED) return
+    const death = JSON.parse(String(frames[0])) as DeathBody
+    this.#processes.died(engine, death)
+    // Its host would replace it. Not at once, because the host is still reporting the death
+    if (!death.final) queueMicrotask(() => void this.#link.stop(engine))
+    if (!death.final) this.statistics.died++
+    this.#buryAll(engine, death)
+    this.#jobs.watch()
+    this.offer()
+    this.#tellIdle()
+  }
+
+  #measured(bytes: number): void {
+    this.statistics.memory = bytes
+    this.lifetime.checkSize(bytes, !this.#process.isReady && !this.#process.isEnding)
   }
 
   #loaded(uses: KnownFunction | null | undefined): void {
@@ -289,7 +360,7 @@ export class EngineQueue {
     if (sent === undefined) return
     this.#spinner?.end()
     if (this.#sent.size > 0) this.#spinner?.begin()
-    if (this.#process.isReady) this.lifetime.measure(this.statistics.memory)
+    if (this.#process.isReady && sent.process === this.number) this.lifetime.measure(this.statistics.memory)
     this.#settle(sent, message)
     this.#jobs.watch()
     this.offer()
@@ -320,12 +391,20 @@ export class EngineQueue {
     this.lifetime.reset()
     if (!this.#process.isEnding) this.statistics.died++
     this.#process.died(cause, (death) => {
-      const begun = new Set(death.begun ?? this.#sent.keys())
-      const lost = [...this.#sent.keys()].map((task) => [task, this.#jobs.take(task)] as const)
-      for (const [task, sent] of lost.reverse()) if (sent) this.#bury(sent, begun.has(task), death)
+      this.#processes.died(this.number, death)
+      this.#buryAll(this.number, death)
     })
     if (cause.final) for (const work of [...this.#works]) work.left()
+    if (cause.final) for (const number of this.#processes.retired) void this.#link.stop(number)
     this.#tellIdle()
+  }
+
+  /** Settles the jobs of a process that has ended. */
+  #buryAll(process: number, death: DeathBody): void {
+    const lost = [...this.#sent].filter(([, sent]) => sent.process === process)
+    const begun = new Set(death.begun ?? this.#sent.keys())
+    for (const [task] of lost) this.#jobs.take(task)
+    for (const [task, sent] of lost.reverse()) this.#bury(sent, begun.has(task), death)
   }
 
   #bury({ job, reason }: Sent<EngineQueue>, hasBegun: boolean, death: DeathBody): void {

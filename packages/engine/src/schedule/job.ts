@@ -3,6 +3,16 @@
 import type { DeathBody, Incoming } from '../message/message.ts'
 import type { KnownFunction } from '../tasks/known.ts'
 
+/** A process of an engine, as its streams know it. */
+export interface Home {
+  /** By which its link knows it. */
+  readonly number: number
+  /** The number of its open streams. */
+  streams: number
+  /** Null while it runs. */
+  death: DeathBody | null
+}
+
 /** What is sent to an engine as one message, and has one answer: a task, or a list of items. */
 export interface Job<Engine> {
   readonly kind: number
@@ -18,6 +28,8 @@ export interface Job<Engine> {
   readonly expected: number
   /** Milliseconds that it may run. */
   readonly timeout: number | undefined
+  /** The process that has its generator, if it is a request of an open stream. */
+  readonly home?: Home | null
   /** An answer: VALUE, VALUES or ERROR. */
   answered(message: Incoming, engine: Engine): void
   /** REPORT or ITEM. */

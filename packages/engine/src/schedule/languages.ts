@@ -1,4 +1,3 @@
-import { PROTOCOL } from '../message/message.ts'
 import type { KnownFunction } from '../tasks/known.ts'
 import type { EngineQueue } from './engine-queue.ts'
 import { olderHost } from './task-error.ts'
@@ -15,7 +14,7 @@ export function canRun(uses: KnownFunction | null, engineQueue: EngineQueue): bo
   return (
     !engineQueue.isGone &&
     speaks(uses, engineQueue) &&
-    (uses?.binding === undefined || engineQueue.protocol >= PROTOCOL)
+    (uses?.binding === undefined || engineQueue.protocol >= uses.binding.protocol)
   )
 }
 

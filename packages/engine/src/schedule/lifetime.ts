@@ -4,14 +4,16 @@ export interface Limits {
   maxMemory?: number | undefined
 }
 
+/** The values of `maxMemory` that a warning has been about. */
+const warned = new Set<number>()
+
 /** Counts the work of an engine's process, and decides when it is replaced. */
 export class Lifetime {
-  /** Its open streams. They postpone the replacement, because their generators would be lost. */
-  streams = 0
   readonly #maxTasks: number
   readonly #maxMemory: number | undefined
   #calls = 0
   #isTooLarge = false
+  #isNew = true
 
   constructor({ maxTasks = Number.POSITIVE_INFINITY, maxMemory }: Limits) {
     this.#maxTasks = maxTasks
@@ -30,7 +32,6 @@ export class Lifetime {
 
   /** The option because of which it gets no more tasks, or null. */
   get exceeded(): keyof Limits | null {
-    if (this.streams > 0) return null
     if (this.#calls >= this.#maxTasks) return 'maxTasks'
     return this.#isTooLarge ? 'maxMemory' : null
   }
@@ -44,9 +45,25 @@ export class Lifetime {
     if (this.#maxMemory !== undefined) this.#isTooLarge = bytes > this.#maxMemory
   }
 
+  /**
+   * Warns if a process is too large before its first task.
+   *
+   * @param isPreparing whether its setup still runs
+   */
+  checkSize(bytes: number, isPreparing: boolean): void {
+    const limit = this.#maxMemory
+    const isNew = this.#isNew || isPreparing
+    this.#isNew = false
+    if (!isNew || limit === undefined || bytes <= limit || warned.has(limit)) return
+    warned.add(limit)
+    process.emitWarning(
+      `maxMemory is ${limit} bytes, but a new engine already takes ${bytes}. So it is replaced after each task. Raise maxMemory, which counts bytes`,
+    )
+  }
+
   /** It has a new process. */
   reset(): void {
-    this.streams = 0
+    this.#isNew = true
     this.#calls = 0
     this.#isTooLarge = false
   }

@@ -1,21 +1,32 @@
-const callbacks = new WeakMap<AbortSignal, Set<() => void>>()
+interface Listener {
+  readonly callbacks: Set<() => void>
+  readonly run: () => void
+}
+
+const listeners = new WeakMap<AbortSignal, Listener>()
 
 /**
  * Calls a function when a signal is aborted. However many tasks share a signal, it has one listener: Node.js warns of more than ten.
  *
- * @returns forgets it
+ * @returns a function that removes the callback
  */
 export function onAbort(signal: AbortSignal, callback: () => void): () => void {
-  let all = callbacks.get(signal)
-  if (all === undefined) {
-    const own = new Set<() => void>()
-    const run = () => {
-      for (const each of [...own]) each()
-    }
-    signal.addEventListener('abort', run, { once: true })
-    callbacks.set(signal, own)
-    all = own
+  const { callbacks, run } = listeners.get(signal) ?? listenTo(signal)
+  callbacks.add(callback)
+  return () => {
+    if (!callbacks.delete(callback) || callbacks.size > 0) return
+    // Node.js keeps a signal of AbortSignal.any alive for as long as it has a listener
+    signal.removeEventListener('abort', run)
+    listeners.delete(signal)
   }
-  all.add(callback)
-  return () => all.delete(callback)
+}
+
+function listenTo(signal: AbortSignal): Listener {
+  const callbacks = new Set<() => void>()
+  const run = () => {
+    for (const each of [...callbacks]) each()
+  }
+  signal.addEventListener('abort', run, { once: true })
+  listeners.set(signal, { callbacks, run })
+  return { callbacks, run }
 }

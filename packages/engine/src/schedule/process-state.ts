@@ -9,7 +9,6 @@ export interface Replacement {
   readonly reason: string
   /** Whether the program had used calls such as `set` there. */
   readonly hadCalls: boolean
-  readonly death: DeathBody
 }
 
 /** Why an engine has died that the program has ended. */
@@ -61,6 +60,12 @@ export class ProcessState {
     this.#restartReason = reason
   }
 
+  /** A successor takes over from the process, which goes on running. */
+  retired(reason: string): void {
+    this.isReady = false
+    this.replacement = { reason, hadCalls: this.hadCalls }
+  }
+
   /** @returns whether another process is to be tried */
   setupFailed(error: Error): boolean {
     if (this.replacement !== null && ++this.#failedSetups < SETUP_TRIES) return true
@@ -87,7 +92,6 @@ export class ProcessState {
     this.replacement = {
       reason: this.#restartReason ?? `after its process ${how}`,
       hadCalls: this.hadCalls,
-      death,
     }
     settle(death)
     this.#restartReason = null

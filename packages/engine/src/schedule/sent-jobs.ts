@@ -7,6 +7,8 @@ import { loadTimeoutError, timeoutError } from './stop-reasons.ts'
 /** A job that was sent. */
 export interface Sent<Engine> {
   readonly job: Job<Engine>
+  /** The link's number of the process that has it. */
+  readonly process: number
   /** Why it is no longer wanted. */
   reason: { error: unknown } | null
   timer: PatientTimer | null
@@ -39,9 +41,9 @@ export class SentJobs<Engine> {
     this.#clocks = clocks
   }
 
-  add(task: number, job: Job<Engine>): void {
+  add(task: number, job: Job<Engine>, process: number): void {
     this.load += job.expected
-    this.all.set(task, { job, reason: null, timer: null, isLoading: false, isExposed: false })
+    this.all.set(task, { job, process, reason: null, timer: null, isLoading: false, isExposed: false })
     if (job.timeout !== undefined) this.watch()
   }
 

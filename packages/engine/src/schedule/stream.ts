@@ -6,6 +6,7 @@ import { type Incoming, KIND } from '../message/message.ts'
 import { anySignal } from './any-signal.ts'
 import type { EngineQueue } from './engine-queue.ts'
 import { calledFrom, EngineDied } from './errors.ts'
+import type { Home } from './job.ts'
 import type { TaskQueue } from './queue.ts'
 import { abortReason, timeoutError } from './stop-reasons.ts'
 import { Task, type TaskParts } from './task.ts'
@@ -27,6 +28,7 @@ class Request extends Task {
   item: (message: Incoming) => void = () => {}
   /** Is called before the engine gets its next job. */
   succeeded: (engineQueue: EngineQueue) => void = () => {}
+  home: Home | null = null
   /** Milliseconds that it ran. */
   time = 0
 
@@ -53,8 +55,8 @@ export class Stream implements AsyncIterableIterator<unknown> {
   readonly #stop = new AbortController()
   readonly #signal: AbortSignal
   readonly #items: Incoming[] = []
-  /** The engine that has the generator, and the process that it had before. */
-  #home: { engineQueue: EngineQueue; before: EngineQueue['replacement'] } | null = null
+  /** The engine that has the generator, and the process in which it is. */
+  #home: { engineQueue: EngineQueue; process: Home } | null = null
   #request: Promise<void> | null = null
   /** The number of items that the last request has sent. */
   #batch = 0
@@ -124,8 +126,8 @@ export class Stream implements AsyncIterableIterator<unknown> {
   async #open(): Promise<void> {
     const request = this.#requestOf(this.#opening)
     request.succeeded = (engineQueue) => {
-      this.#home = { engineQueue, before: engineQueue.replacement }
-      engineQueue.lifetime.streams++
+      this.#home = { engineQueue, process: engineQueue.home }
+      engineQueue.home.streams++
     }
     await this.#run(request, this.#parts.queue)
   }
@@ -183,22 +185,14 @@ export class Stream implements AsyncIterableIterator<unknown> {
   /** @throws EngineDied if the process that had the generator has ended */
   async #runAtHome(request: Request): Promise<unknown> {
     if (this.#home === null) return true
-    const { engineQueue, before } = this.#home
+    const { engineQueue, process } = this.#home
+    request.home = process
     try {
       return await this.#run(request, this.#parts.queueOf(engineQueue))
     } catch (error) {
-      const { replacement } = engineQueue
-      if (
-        replacement === before ||
-        replacement === null ||
-        request.options.signal?.aborted ||
-        error instanceof DOMException
-      )
+      if (process.death === null || request.options.signal?.aborted || error instanceof DOMException)
         throw error
-      throw calledFrom(
-        new EngineDied(request.name, engineQueue.name, replacement.death),
-        this.#opening.origin,
-      )
+      throw calledFrom(new EngineDied(request.name, engineQueue.name, process.death), this.#opening.origin)
     }
   }
 
@@ -208,7 +202,7 @@ export class Stream implements AsyncIterableIterator<unknown> {
     await this.#request
     clearTimeout(grace)
     try {
-      if (this.#home !== null && this.#home.engineQueue.replacement === this.#home.before) {
+      if (this.#home?.process.death === null) {
         const { timeout, report } = this.#opening.options
         await this.#runAtHome(new Request({ ...this.#call('close'), options: { timeout, report } }))
       }
@@ -217,14 +211,11 @@ export class Stream implements AsyncIterableIterator<unknown> {
     }
   }
 
-  /** The engine may be replaced again. */
+  /** Its process is no longer needed for it. */
   #release(): void {
-    if (this.#home === null) return
-    const { engineQueue, before } = this.#home
+    const home = this.#home
     this.#home = null
-    if (engineQueue.replacement !== before) return
-    engineQueue.lifetime.streams--
-    engineQueue.offer()
+    home?.engineQueue.release(home.process)
   }
 
   #wake(): void {

@@ -1,7 +1,7 @@
 // The error that a program gets for one that an engine has described.
 
 import { SerializationError } from '../message/encode.ts'
-import { type ErrorBody, PROTOCOL } from '../message/message.ts'
+import { type ErrorBody, SINCE } from '../message/message.ts'
 import type { KnownFunction } from '../tasks/known.ts'
 import { calledFrom, type Origin, TaskError } from './errors.ts'
 
@@ -13,8 +13,11 @@ export interface Answerer {
   readonly replacement: { readonly reason: string; readonly hadCalls: boolean } | null
 }
 
-/** What engines of protocol 1 say to a table. */
-const UNKNOWN_TABLE = /^'table'$|unknown kind: "table"$/
+/** How older engines of Python and Node.js report a kind of value that they do not know. */
+const UNKNOWN_KINDS = [
+  { feature: 'tables', since: SINCE.uses, message: /^'table'$|unknown kind: "table"$/ },
+  { feature: 'tuple()', since: SINCE.tuples, message: /^'tuple'$|unknown kind: "tuple"$/ },
+]
 
 /** The error for a feature that an engine does not have. */
 export function olderHost(engine: string, feature: string): Error {
@@ -32,14 +35,17 @@ interface Failed {
 }
 
 export function errorFrom(body: ErrorBody, engine: Answerer, { origin, uses, item }: Failed): Error {
-  const isOlder = engine.protocol < PROTOCOL
+  const isOlder = engine.protocol < SINCE.uses
   if (body.travel === true) {
     const note = isOlder ? `. ${olderHost(engine.name, 'tables and some other values').message}` : ''
     return calledFrom(new SerializationError(body.message + note), origin)
   }
+  const unknown = UNKNOWN_KINDS.find(
+    ({ since, message }) => engine.protocol < since && message.test(body.message),
+  )
   // A KeyError of the task itself would have its lines in the traceback
-  if (isOlder && UNKNOWN_TABLE.test(body.message) && !body.stack?.includes('File "'))
-    return calledFrom(new SerializationError(olderHost(engine.name, 'tables').message), origin)
+  if (unknown && !body.stack?.includes('File "'))
+    return calledFrom(new SerializationError(olderHost(engine.name, unknown.feature).message), origin)
   return new TaskError(withReplacement(body, engine, uses), engine.name, origin, item)
 }
 

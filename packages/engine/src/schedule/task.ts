@@ -81,11 +81,15 @@ export class Task implements Job {
     }
     if (this.uses !== null) learn(this.uses, message.time)
     try {
-      this.#resolve(decodeBody(message.frames))
+      this.#resolve(this.resultOf(message.frames))
       countOpen(-1)
     } catch (error) {
       this.#fail(error)
     }
+  }
+
+  protected resultOf(frames: readonly Buffer[]): unknown {
+    return decodeBody(frames)
   }
 
   report(message: Incoming): void {

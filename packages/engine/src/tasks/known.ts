@@ -1,5 +1,7 @@
 import type { Definition, Use } from '../message/definition.ts'
 import { encode, NamedArguments } from '../message/encode.ts'
+import { hasFeature } from '../message/features.ts'
+import { SINCE } from '../message/message.ts'
 import { copied } from '../message/snapshot.ts'
 
 /** Any function, whatever its arguments. */
@@ -25,6 +27,8 @@ export interface Binding {
   readonly use: Use
   /** How errors name the feature. */
   readonly feature: string
+  /** The first version of the protocol that has it. */
+  readonly protocol: number
   /** The arguments in JSON. */
   readonly args: string
   readonly frames: readonly Uint8Array[]
@@ -75,12 +79,27 @@ const FEATURES: Readonly<Record<Use, string>> = {
  * @throws SerializationError if an argument cannot be sent
  */
 export function bound(known: KnownFunction, use: Use, args: readonly unknown[] = []): KnownFunction {
+  return boundTo(known, use, encodeArgs(args))
+}
+
+/** Arguments as they are sent. */
+export type EncodedArgs = Pick<Binding, 'args' | 'frames'>
+
+/** @throws SerializationError if an argument cannot be sent */
+export function encodeArgs(args: readonly unknown[]): EncodedArgs {
   checkNamedLast(args)
   const frames: Uint8Array[] = []
   const encoded = args.map((arg, index) => encode(arg, frames, `args[${index}]`))
   // Lists and arrays may change before an engine gets them
-  const binding = { use, feature: FEATURES[use], args: JSON.stringify(encoded), frames: copied(frames) }
-  return { ...known, id: ++last, usual: null, binding }
+  return { args: JSON.stringify(encoded), frames: copied(frames) }
+}
+
+/** Like {@link bound}, for arguments that are encoded already. */
+export function boundTo(known: KnownFunction, use: Use, { args, frames }: EncodedArgs): KnownFunction {
+  const needs = hasFeature(args, 'tuple()')
+    ? { feature: 'tuple()', protocol: SINCE.tuples }
+    : { feature: FEATURES[use], protocol: SINCE.uses }
+  return { ...known, id: ++last, usual: null, binding: { use, args, frames, ...needs } }
 }
 
 /** @throws TypeError if named arguments are followed by others */

@@ -1,8 +1,7 @@
-import { deepEqual, equal, rejects } from 'node:assert/strict'
-import { spawnSync } from 'node:child_process'
+import { deepEqual, equal, match, rejects } from 'node:assert/strict'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { skipWithout } from '../../../../test/helpers/skip.ts'
-import { type Engine, Engines, python, Table } from '../../src/index.ts'
+import { type Engine, Engines, float, module, python, Table } from '../../src/index.ts'
 import { hasPackage } from '../started.ts'
 
 describeWith('pandas', hasPackage('pandas'), 'tables and pandas', () => {
@@ -50,7 +49,7 @@ describeWith('pandas', hasPackage('pandas'), 'tables and pandas', () => {
         list: [],
       },
     ])
-    equal(await engine.evaluate('"".join(each.kind for each in table.dtypes)', { table }), 'iffbbMOiOO')
+    equal(await engine.evaluate('"".join(each.kind for each in table.dtypes)', { table }), 'iffbbMOiiO')
     const back = await engine.get<Table>('table')
     deepEqual([back.columns.n, back.columns.gap], [new Float64Array([1, 2]), [null, 3]])
     deepEqual([...back], [...table])
@@ -79,9 +78,67 @@ describeWith('pandas', hasPackage('pandas'), 'tables and pandas', () => {
     deepEqual(await rows('sales.groupby("city").agg({"n": ["min", "max"]}).tail(1)'), [
       { city: 'b', n_min: 1, n_max: 4 },
     ])
-    deepEqual(await rows('sales.set_index(["city", "n"], drop=False).head(1)'), [{ city: 'b', n: 1 }])
+    deepEqual(await rows('sales.set_index(["city", "n"], drop=False).head(1)'), [
+      { city_index: 'b', n_index: 1, city: 'b', n: 1 },
+    ])
     deepEqual(await rows('sales.groupby("city").city.count().head(1)'), [{ city_index: 'a', city: 1 }])
     deepEqual(await rows('sales[["n"]].sum()'), [{ index: 'n', value: 7 }])
+  })
+
+  it('are the same after their way to JavaScript and back, whatever their values', async () => {
+    const frames = module<{ make(seed: number): Table; compare(seed: number, table: Table): void }>(
+      new URL('../modules/frames.py', import.meta.url),
+    )
+    await using node = await Engines.start({ count: 1 })
+    for (let seed = 0; seed < 120; seed++) {
+      const table = await pythons.run(frames.make, seed)
+      const travelled = seed % 2 === 0 ? table : await node.run((same: Table) => same, table)
+      // The items of a generator are copied
+      await pythons.starmap(frames.compare, [[seed, travelled]].values()).toArray()
+    }
+  })
+
+  it('keep all labels of a Series except 0, 1, 2, …', async () => {
+    const names = async (code: string) => (await engine.evaluate<Table>(code)).names
+    for (const index of ['range(2021, 2024)', 'range(0, 6, 2)', '[2, 1, 0]', '[0.0, 1.0, 2.0]'])
+      deepEqual(await names(`pd.Series([1, 2, 3], ${index})`), ['index', 'value'], index)
+    for (const index of ['range(3)', '[0, 1, 2]'])
+      deepEqual(await names(`pd.Series([1, 2, 3], ${index})`), ['value'], index)
+    deepEqual(await rows('sales.n.nlargest(2)'), [
+      { index: 2, n: 4 },
+      { index: 1, n: 2 },
+    ])
+    deepEqual(await names('sales.set_axis(list("xyz")).head(0)'), ['index', 'city', 'n'])
+  })
+
+  it('make numeric columns of bigints and of float()', async () => {
+    const table = new Table({
+      gap: [1n, null],
+      mixed: [1, 2n ** 60n],
+      top: [2n ** 63n, 0n],
+      share: [float(1), 2],
+    })
+    equal(await engine.evaluate('" ".join(map(str, table.dtypes))', { table }), 'Int64 int64 uint64 float64')
+    deepEqual([...(await engine.get<Table>('table'))][1], { gap: null, mixed: 2n ** 60n, top: 0, share: 2 })
+  })
+
+  it('take another type for a column whose values the program has changed', async () => {
+    const code =
+      'pd.DataFrame({"a": [1, 2], "b": pd.array([1, None], "Int8"), "c": [True, False], "d": [0.5, None]})'
+    const table = await engine.evaluate<Table>(code)
+    for (const [name, value] of Object.entries({ a: 0.5, b: 300, c: 'yes', d: 'none' }))
+      Reflect.set(table.columns[name] ?? [], 0, value)
+    deepEqual([...(await engine.evaluate<Table>('table', { table }))], [...table])
+  })
+
+  it('may have NA in a label, and times at the ends of the calendar', async () => {
+    deepEqual(await rows('pd.Series([1], name=("a", pd.NA))'), [{ 'a_<NA>': 1 }])
+    await engine.execute('from datetime import datetime')
+    deepEqual(await engine.evaluate('[datetime.min, datetime.max, np.datetime64("20000-01-01")]'), [
+      new Date('0001-01-01T04:56:02Z'),
+      new Date('+010000-01-01T04:59:59.999Z'),
+      new Date('+020000-01-01T05:00:00Z'),
+    ])
   })
 
   it('have null for all kinds of missing values', async () => {
@@ -150,13 +207,10 @@ describeWith('pandas', hasPackage('pandas'), 'tables and pandas', () => {
     deepEqual([...(merged[19] ?? [])], [{ n: 19, id: 1, name: 'odd' }])
   })
 
-  // Debian 12 has neither polars nor, by default, pydantic
-  it('come from polars, and models from pydantic, if these are installed', async function () {
-    if (spawnSync('python3', ['-c', 'import polars, pydantic']).status !== 0)
-      skipWithout(this, 'polars and pydantic')
-    await engine.execute(
-      'import datetime as dt, polars as pl, pydantic\nclass Model(pydantic.BaseModel):\n  day: dt.date',
-    )
+  // Debian 12 has neither polars nor pyarrow, nor, by default, pydantic
+  it('come from polars, if that is installed', async function () {
+    if (!hasPackage('polars')) skipWithout(this, 'polars')
+    await engine.execute('import datetime as dt, polars as pl')
     const code =
       'pl.DataFrame({"n": [1, None], "x": [0.5, 1.5], "s": ["a", None], "at": [dt.datetime(1970, 1, 1, tzinfo=dt.timezone.utc), None]})'
     deepEqual((await engine.evaluate<Table>(code)).columns, {
@@ -165,6 +219,27 @@ describeWith('pandas', hasPackage('pandas'), 'tables and pandas', () => {
       s: ['a', null],
       at: [new Date(0), null],
     })
+    const parts = await engine.evaluate<Table[]>(
+      `[part for all in [${code}] for part in (all, all[:1], all[1:], all[:0])]`,
+    )
+    const types = python<(table: Table) => string>('lambda table: " ".join(map(str, table.dtypes))')
+    const found = new Set(await pythons.map(types, parts).toArray())
+    match([...found].join('|'), /^Int64 float64 (str|object) datetime64\[.s, UTC\]$/)
+  })
+
+  it('may have types of pyarrow, whose own tables are refused with advice, if that is installed', async function () {
+    if (!hasPackage('pyarrow')) skipWithout(this, 'pyarrow')
+    await engine.execute(
+      'import pyarrow as pa\narrow = pa.table({"n": [1, None], "s": ["a", None], "b": [True, None]})',
+    )
+    await rejects(engine.get('arrow'), /is a pyarrow\.Table.* to_pandas\(\)/)
+    const table = await engine.evaluate('arrow.to_pandas(types_mapper=pd.ArrowDtype)[1:]')
+    equal(await engine.evaluate('" ".join(map(str, table.dtypes))', { table }), 'Int64 string boolean')
+  })
+
+  it('may be models of pydantic, if that is installed', async function () {
+    if (!hasPackage('pydantic')) skipWithout(this, 'pydantic')
+    await engine.execute('import datetime as dt, pydantic\nclass Model(pydantic.BaseModel):\n  day: dt.date')
     deepEqual(await engine.evaluate('Model(day="2024-01-02")'), { day: '2024-01-02' })
   })
 

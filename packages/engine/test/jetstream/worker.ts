@@ -1,9 +1,9 @@
-// A program that serves a queue until it is killed: worker.ts SERVER QUEUE
+// A program that serves a queue until it is killed: worker.ts SERVER QUEUE [CONCURRENCY]
 
 import { Engines } from '../../src/index.ts'
 import { JetStreamQueue } from '../../src/jetstream.ts'
 
-const [, , servers = '', name = ''] = process.argv
-const engines = await Engines.start({ count: 1 })
+const [, , servers = '', name = '', concurrency = '1'] = process.argv
+const engines = await Engines.start({ count: 1, concurrency: Number(concurrency) })
 const queue = await JetStreamQueue.open({ servers, name })
 await queue.serve(engines)

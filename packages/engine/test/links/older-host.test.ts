@@ -3,16 +3,16 @@ import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { Engine } from '../../src/engines/engine.ts'
 import { type Start, startEngines } from '../../src/engines/start.ts'
 import { Host } from '../../src/host/host.ts'
-import { Engines, python } from '../../src/index.ts'
+import { Engines, python, tuple } from '../../src/index.ts'
 import { type Incoming, KIND } from '../../src/message/message.ts'
 import { all } from '../items.ts'
 import { HAS_PYTHON } from '../started.ts'
 
-/** Engines that report no protocol, as those of the first version do. */
-async function older(options: Start): Promise<Engine[]> {
+/** Engines that report an older protocol; by default none, as those of the first version do. */
+async function older(options: Start, protocol = ''): Promise<Engine[]> {
   const withoutProtocol = (message: Incoming): Incoming =>
     message.kind === KIND.READY
-      ? { ...message, frames: [Buffer.from(String(message.frames[0]).replace(/,"protocol":\d+/, ''))] }
+      ? { ...message, frames: [Buffer.from(String(message.frames[0]).replace(/,"protocol":\d+/, protocol))] }
       : message
   const queues = await startEngines(
     { language: 'python', ...options },
@@ -35,5 +35,17 @@ describeWith('python3', HAS_PYTHON, 'an older host', () => {
     throws(() => engines.starmap(text, [[1]]), /which lacks starmap/)
     await rejects(all(engines.stream(text)), /which lacks stream/)
     await rejects(older({ maxTasks: 5 }), /which lacks maxTasks/)
+  })
+
+  it('of the second version gets no tuples as args, and is replaced only after its streams', async () => {
+    await using engines = new Engines()
+    engines.adopt(await older({ maxTasks: 1 }, ',"protocol":2'))
+    throws(
+      () => engines.map(python<(item: number) => string>('str'), [1], { args: [tuple([])] }),
+      /which lacks tuple\(\)/,
+    )
+    const pids = python<() => number[]>('lambda: [__import__("os").getpid()] * 200')
+    const [one, other] = [engines.stream(pids), engines.stream(pids)]
+    deepEqual(await one.next(), await other.next())
   })
 })

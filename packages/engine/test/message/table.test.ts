@@ -37,6 +37,31 @@ describe('Table', () => {
     match(inspect(table), /^Table\(2\) \{\s+id: BigInt64Array/)
   })
 
+  it('gives the contents of sets and maps to JSON.stringify', () => {
+    const row = {
+      set: new Set([1n, 'a']),
+      years: new Map([[2024, new Set([1])]]),
+      pairs: new Map([[[1], 2]]),
+      twice: new Map<unknown, number>([
+        [1, 1],
+        ['1', 2],
+      ]),
+    }
+    equal(
+      JSON.stringify(Table.from([row])),
+      '[{"set":[1,"a"],"years":{"2024":[1]},"pairs":[[[1],2]],"twice":[[1,1],["1",2]]}]',
+    )
+  })
+
+  it('is advised for a table of Arrow', () => {
+    const arrow = new (class {
+      readonly [Symbol.toStringTag] = 'Table'
+      readonly schema = {}
+      readonly numRows = 0
+    })()
+    throws(() => sent(arrow), /is a Table of apache-arrow, .* Convert it with Table\.from/)
+  })
+
   it('refuses what is not a table', () => {
     throws(() => new Table({ a: [1], b: [1, 2] }), {
       name: 'RangeError',

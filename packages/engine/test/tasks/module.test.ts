@@ -20,6 +20,11 @@ describeEngines('functions of modules for Node engines', { count: 1 }, (engines)
     deepEqual(await engines().run(shapes.Row as unknown as AnyFunction, ...([1, 2] as never[])), [1, 2])
   })
 
+  it('are found in the file with the other ending, as before and after compiling', async () => {
+    equal(await engines().run(module<typeof Shapes.default>(new URL('shapes.js', SHAPES)), 1), 2)
+    equal(await engines().run(module<(value: number) => number>(new URL('old.cts', OLD)), 1), 2)
+  })
+
   it('know their task', async () => {
     const reports: unknown[] = []
     equal(

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from .arrays import decode_array
+from .frames import pandas, to_data_frame
 from .integers import parse_integer
-from .tables import pandas, to_data_frame
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -30,6 +30,8 @@ def decode(value: Any, frames: list) -> Any:
     elif type(value) is dict:
         if '$' in value:
             name, *rest = value['$']
+            if 'types' in value:
+                rest.append(value['types'])
             return DECODERS[name](frames, *rest)
         for key, each in value.items():
             if type(each) is list or type(each) is dict:
@@ -54,9 +56,9 @@ def decode_date(frames: list, ms: Any) -> Any:
         raise ValueError('Python has no dates before the year 1 and after the year 9999') from None
 
 
-def decode_table(frames: list, length: int, columns: list) -> Any:
+def decode_table(frames: list, length: int, columns: list, types: list | None = None) -> Any:
     pandas()  # says what is missing, before an array does
-    return to_data_frame(length, decode(columns, frames))
+    return to_data_frame(length, decode(columns, frames), types)
 
 
 DECODERS: dict[str, Callable[..., Any]] = {
@@ -67,6 +69,7 @@ DECODERS: dict[str, Callable[..., Any]] = {
     'date': decode_date,
     'map': lambda frames, pairs: {hashable(key): value for key, value in decode(pairs, frames)},
     'set': lambda frames, values: set(map(hashable, decode(values, frames))),
+    'tuple': lambda frames, values: tuple(decode(values, frames)),
     'bytes': lambda frames, frame: bytes(frames[int(frame)]),
     'array': decode_array,
     'object': decode_members,
@@ -76,7 +79,7 @@ DECODERS: dict[str, Callable[..., Any]] = {
 
 def hashable(value: Any) -> Any:
     """Returns a value that can be in a set, or be a key: a list becomes a tuple."""
-    if type(value) is list:
+    if type(value) in (list, tuple):
         return tuple(map(hashable, value))
     try:
         hash(value)

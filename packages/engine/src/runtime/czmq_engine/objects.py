@@ -45,6 +45,10 @@ ADVICE = {
     'generator': 'Read it with stream(), or make a list of it',
     'async_generator': 'Read it with stream()',
     'LazyFrame': 'Call its collect()',
+    'duckdb.DuckDBPyRelation': 'Convert it with df()',
+    **dict.fromkeys(
+        ('pyarrow.Table', 'pyarrow.RecordBatch', 'pyarrow.ChunkedArray'), 'Convert it with to_pandas()'
+    ),
     **dict.fromkeys(
         ('range', 'dict_keys', 'dict_values', 'dict_items', 'map', 'filter', 'zip', 'enumerate', 'deque'),
         'Convert it with list()',
@@ -64,6 +68,9 @@ def simpler(value: Any) -> Any:
     if value is getattr(sys.modules.get('pandas'), 'NA', None):
         return None
     name = type(value).__qualname__
+    package = str(type(value).__module__).partition('.')[0].lstrip('_')
+    if f'{package}.{name}' in ADVICE:
+        name = f'{package}.{name}'
     raise SerializationError(
         f'is {"an" if name[:1] in "AEIOUaeio" else "a"} {name}, which cannot leave the engine. '
         + ADVICE.get(name, 'Keep it under a name, and send what you need of it')

@@ -1,6 +1,6 @@
-"""Tables: frames and series of pandas and polars as columns, and columns as a DataFrame.
+"""Tables: frames and series of pandas and polars as columns.
 
-A column is its name, its kind and its data: message/table-codec.ts describes the kinds.
+A column is its name, its kind, its data and its type: message/table-codec.ts describes kinds and types.
 """
 
 from __future__ import annotations
@@ -9,7 +9,7 @@ import sys
 
 from .objects import is_instance
 from .protocol import SAFE, SerializationError
-from .state import how_to_install, optional_module
+from .state import optional_module
 from .times import local_milliseconds, utc_milliseconds
 
 TYPE_CHECKING = False
@@ -17,6 +17,13 @@ if TYPE_CHECKING:
     from typing import Any
 
 MISSING = 2  # among booleans
+POLARS_TYPES = {
+    'Boolean': 'boolean',
+    'Datetime': 'datetime',
+    'String': 'str',
+    'Categorical': 'str',
+    'Enum': 'str',
+}
 
 
 def columns_of(value: Any) -> list[list] | None:
@@ -30,7 +37,7 @@ def columns_of(value: Any) -> list[list] | None:
     else:
         return None
     names = {'__proto__'}
-    for name, _, _ in columns:
+    for name, *_ in columns:
         if name in names:
             what = 'a column' if name == '__proto__' else 'two columns'
             raise SerializationError(f'has {what} named {name!r}, which a Table cannot have. Rename it')
@@ -43,54 +50,92 @@ def pandas_series(table: Any) -> list[tuple[str, Any]]:
     pd, index = sys.modules['pandas'], table.index
     if table.ndim == 1:
         own = [('value' if table.name is None else name_of(table.name), table)]
-        is_numbering = isinstance(index, pd.RangeIndex)  # other integers may be what value_counts has counted
     else:
         own = [(name_of(label), series) for label, series in table.items()]
-        is_numbering = index.dtype.kind in 'iu' or index.empty
-    if is_numbering and index.names == [None]:
+    if index.nlevels == 1 and index.name is None and is_numbering(table, pd):
         return own
-    levels, by_name = [], dict(own)
+    levels, names = [], {name for name, _ in own}
     for level, label in enumerate(index.names):
-        unnamed = 'index' if index.nlevels == 1 and 'index' not in by_name else f'level_{level}'
-        name, values = unnamed if label is None else name_of(label), index.get_level_values(level)
-        if name in by_name and values.equals(pd.Index(by_name[name])):
-            continue
+        unnamed = 'index' if index.nlevels == 1 and 'index' not in names else f'level_{level}'
+        name = unnamed if label is None else name_of(label)
         # As the result of groupby('city')['city'].count() has
-        levels.append((f'{name}_index' if name in by_name else name, pd.Series(values)))
+        name = f'{name}_index' if name in names else name
+        levels.append((name, index.get_level_values(level).to_series()))
     return levels + own
+
+
+def is_numbering(table: Any, pd: Any) -> bool:
+    """Returns whether an index without a name only numbers the rows."""
+    index = table.index
+    if table.ndim == 2:
+        # Before pandas 2, the index of DataFrame() has objects
+        return index.dtype.kind in 'iu' or table.shape == (0, 0)
+    # Other integers may be years, or what value_counts has counted
+    if index.empty:
+        return isinstance(index, pd.RangeIndex)
+    return index.dtype.kind in 'iu' and index.equals(pd.RangeIndex(len(index)))
 
 
 def name_of(label: Any) -> str:
     """Joins the levels of a label such as ('price', 'mean')."""
-    return '_'.join(str(part) for part in label if part != '') if isinstance(label, tuple) else str(label)
+    return '_'.join(filter(None, map(str, label))) if isinstance(label, tuple) else str(label)
 
 
-def pandas_column(series: Any) -> tuple[str, Any]:
+def pandas_column(series: Any) -> tuple[str, Any, str]:
     np, dtype = sys.modules['numpy'], series.dtype
     if dtype.name == 'category':
-        codes, categories = series.cat.codes.to_numpy(), series.cat.categories
-        if (codes >= 0).all():
-            return pandas_column(categories.take(codes).to_series())
-        known = [*categories.tolist(), None]  # the code of a missing value is -1
-        return 'values', [known[code] for code in codes.tolist()]
-    if dtype.kind == 'M' and 'date32' not in dtype.name and 'date64' not in dtype.name:
+        return category_column(series.cat.categories, series.cat.codes.to_numpy())
+    if is_time(dtype):
         if series.dt.tz is None:
-            return 'date', local_milliseconds(series.to_numpy('datetime64[ms]'), np)
-        return 'date', utc_milliseconds(series.dt.tz_convert(None).to_numpy('datetime64[ms]'), np)
+            return 'date', local_milliseconds(series.to_numpy('datetime64[ms]'), np), 'datetime'
+        return 'date', utc_milliseconds(series.dt.tz_convert(None).to_numpy('datetime64[ms]'), np), 'datetime'
     if isinstance(dtype, np.dtype) and dtype.kind in 'biuf':
-        return numeric_column(series.to_numpy(), None)
+        return (*numeric_column(series.to_numpy(), None), dtype.name)
     missing = series.isna().to_numpy()
     if dtype.kind in 'biuf' and hasattr(dtype, 'numpy_dtype'):
-        zero = dtype.numpy_dtype.type(0)
-        return numeric_column(series.to_numpy(dtype.numpy_dtype, na_value=zero), missing)
-    return 'values', without(series.tolist(), missing)
+        values = series.to_numpy(dtype.numpy_dtype, na_value=dtype.numpy_dtype.type(0))
+        return (*numeric_column(values, missing), nullable_type(values.dtype.name))
+    return 'values', without(series.tolist(), missing), text_type(dtype)
 
 
-def polars_column(series: Any) -> tuple[str, Any]:
-    is_numeric = series.dtype.is_integer() or series.dtype.is_float()
-    if not is_numeric or '128' in str(series.dtype) or not optional_module('numpy'):
-        return 'values', series.to_list()
-    return numeric_column(series.fill_null(0).to_numpy(), series.is_null().to_numpy())
+def is_time(dtype: Any) -> bool:
+    return dtype.kind == 'M' and 'date32' not in dtype.name and 'date64' not in dtype.name
+
+
+def text_type(dtype: Any) -> str:
+    return (
+        'str' if dtype.name == 'str' else 'string' if 'string' in dtype.name.partition('[')[0] else 'object'
+    )
+
+
+def nullable_type(name: str) -> str:
+    """Returns pandas' name for a type of numpy that may have missing values, such as UInt8."""
+    special = {'bool': 'boolean', 'float16': 'Float32'}
+    return special.get(name, name.capitalize().replace('Uint', 'UInt'))
+
+
+def category_column(categories: Any, codes: Any) -> tuple[str, Any, str]:
+    """Returns the values of a categorical column. The code of a missing value is -1."""
+    pd, dtype = sys.modules['pandas'], categories.dtype
+    if dtype.kind in 'biuf' or is_time(dtype):
+        values = pd.array(categories.to_numpy()) if dtype.kind in 'biu' else categories.array
+        taken = values.take(codes, allow_fill=True)
+        is_plain = dtype.kind == 'f' and isinstance(dtype, sys.modules['numpy'].dtype)
+        return pandas_column(pd.Series(taken.to_numpy() if is_plain else taken))
+    known = [*categories.tolist(), None]
+    return 'values', [known[code] for code in codes.tolist()], text_type(dtype)
+
+
+def polars_column(series: Any) -> tuple[str, Any, str]:
+    """Any column of polars may have missing values, so integers and booleans get the types that allow them."""
+    name = series.dtype.base_type().__name__
+    is_numeric = (series.dtype.is_integer() or series.dtype.is_float()) and '128' not in name
+    if not is_numeric:
+        return 'values', series.to_list(), POLARS_TYPES.get(name, 'object')
+    dtype = name.lower() if series.dtype.is_float() else name
+    if not optional_module('numpy'):
+        return 'values', series.to_list(), dtype
+    return (*numeric_column(series.fill_null(0).to_numpy(), series.is_null().to_numpy()), dtype)
 
 
 def numeric_column(values: Any, missing: Any) -> tuple[str, Any]:
@@ -100,7 +145,7 @@ def numeric_column(values: Any, missing: Any) -> tuple[str, Any]:
         return 'array', values
     if kind in 'iu' and len(values) and (int(values.max()) > SAFE or int(values.min()) < -SAFE):
         return ('array', values) if is_whole else ('values', without(values.tolist(), missing))
-    data = values.astype('u1' if kind == 'b' else 'f8')
+    data = values.astype({'b': 'u1', 'f': values.dtype}.get(kind, 'f8'))
     if not is_whole:
         data[missing] = MISSING if kind == 'b' else float('nan')
     return {'b': 'boolean', 'f': 'array'}.get(kind, 'integer'), data
@@ -110,34 +155,3 @@ def without(values: list, missing: Any) -> list:
     for index in missing.nonzero()[0].tolist():
         values[index] = None
     return values
-
-
-def to_data_frame(length: int, columns: list[list]) -> Any:
-    pd = pandas()
-    data = {name: column_from(kind, values, pd) for name, kind, values in columns}
-    return pd.DataFrame(data, index=pd.RangeIndex(length), copy=False)
-
-
-def pandas() -> Any:
-    pd = optional_module('pandas')
-    if pd is None:
-        raise TypeError(f'a Table needs pandas. {how_to_install("pandas")}')
-    return pd
-
-
-def column_from(kind: str, data: Any, pd: Any) -> Any:
-    np = sys.modules['numpy']
-    if kind == 'integer' and not np.isnan(data).any():
-        return data.astype('i8')
-    if kind == 'boolean':
-        missing = data == MISSING
-        return pd.arrays.BooleanArray(data == 1, missing) if missing.any() else data == 1
-    if kind == 'date':
-        missing = np.isnan(data)
-        times = np.where(missing, 0, data).astype('i8').astype('datetime64[ms]')
-        times[missing] = np.datetime64('NaT')
-        return pd.to_datetime(times, utc=True).array
-    if kind == 'values':
-        # pandas would make floats of large integers beside None
-        return pd.Series(data, dtype=None if set(map(type, data)) - {type(None)} == {str} else object)
-    return data

@@ -10,19 +10,35 @@ if TYPE_CHECKING:
     from typing import Any
 
 QUARTER = 900_000  # ms. Clocks change only at multiples of a quarter of an hour
+CYCLE = 146_097 * 86_400_000  # ms. The calendar repeats after 400 years
+# The years 2 and 9998. Python finds no local offset for times near the ends of its range
+EARLIEST, LATEST = -62_104_060_800_000, 253_339_228_800_000
 
 
 def milliseconds_of(value: datetime) -> int:
     """Computes in integers, because `timestamp()` is a float."""
-    from datetime import datetime, timedelta, timezone
+    from datetime import datetime, timedelta
 
     # A Timestamp of pandas has other rules
-    plain = datetime.combine(value.date(), value.timetz()).replace(fold=value.fold)
+    since = datetime.combine(value.date(), value.time()) - datetime(1970, 1, 1)
     offset = value.utcoffset()
-    if offset is None:
-        return round(plain.replace(microsecond=0).timestamp()) * 1000 + plain.microsecond // 1000
-    since = plain.replace(tzinfo=timezone.utc) - datetime(1970, 1, 1, tzinfo=timezone.utc)
-    return (since - offset) // timedelta(milliseconds=1)
+    if offset is not None:
+        return (since - offset) // timedelta(milliseconds=1)
+    wall = since // timedelta(milliseconds=1)
+    return wall + local_shift(wall, value.fold)
+
+
+def local_shift(wall: int, fold: int = 0) -> int:
+    """Returns the ms to add to a local time, which is given as if it were UTC."""
+    from datetime import datetime, timedelta
+
+    if wall < EARLIEST:
+        wall = EARLIEST + (wall - EARLIEST) % CYCLE
+    elif wall > LATEST:
+        wall = LATEST - (LATEST - wall) % CYCLE
+    seconds = wall // 1000
+    local = (datetime(1970, 1, 1) + timedelta(seconds=seconds)).replace(fold=fold)
+    return (round(local.timestamp()) - seconds) * 1000
 
 
 def utc_milliseconds(values: Any, np: Any) -> Any:
@@ -34,14 +50,11 @@ def utc_milliseconds(values: Any, np: Any) -> Any:
 
 def local_milliseconds(values: Any, np: Any) -> Any:
     """The same for times without a zone."""
-    from datetime import datetime, timedelta
-
     result = utc_milliseconds(values, np)
     if time.tzname == ('UTC', 'UTC'):
         return result
     known = ~np.isnan(result)
     quarters, places = np.unique(result[known] // QUARTER * QUARTER, return_inverse=True)
-    start = datetime(1970, 1, 1)
-    shifts = [milliseconds_of(start + timedelta(milliseconds=each)) - each for each in quarters.tolist()]
+    shifts = [local_shift(int(each)) for each in quarters.tolist()]
     result[known] += np.array(shifts, 'f8')[places]
     return result

@@ -112,12 +112,13 @@ def object_to_json(value: Any, frames: list, depth: int) -> Any:
         return {'$': ['date', milliseconds_of(value) if value == value else to_json_value(nan, frames, 0)]}
     columns = columns_of(value)
     if columns is not None:
-        return {'$': ['table', len(value), [column_to_json(column, frames, depth) for column in columns]]}
+        sent = [column_to_json(column, frames, depth) for column in columns]
+        return {'$': ['table', len(value), sent], 'types': [column[3] for column in columns]}
     return to_json_value(simpler(value), frames, depth + 1)
 
 
 def column_to_json(column: list, frames: list, depth: int) -> list:
-    name, kind, data = column
+    name, kind, data, _ = column
     try:
         return [name, kind, to_json_value(data, frames, depth + 1)]
     except SerializationError as error:

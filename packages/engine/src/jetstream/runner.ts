@@ -1,0 +1,112 @@
+// Runs the tasks of a queue on engines. Items and results stay encoded: decoding them would lose what JavaScript does not have,
+// such as named arguments, tuples and whole floats.
+
+import { Engine } from '../engines/engine.ts'
+import type { Engines } from '../engines/engines.ts'
+import { KIND } from '../message/message.ts'
+import { anySignal } from '../schedule/any-signal.ts'
+import { noEngine, speaks } from '../schedule/languages.ts'
+import { combined, type TaskOptions } from '../schedule/options.ts'
+import type { TaskQueue } from '../schedule/queue.ts'
+import { Task } from '../schedule/task.ts'
+import { boundTo, type EncodedArgs, type KnownFunction, register } from '../tasks/known.ts'
+import type { TaskBody } from './payload.ts'
+
+/** Milliseconds that a task waits here for an engine. Then another worker may have an idle one. */
+const LONGEST_WAIT = 1000
+
+/** No engine has become free for a task. */
+export class NoEngineFree extends Error {}
+
+export interface Ran {
+  /** The body of the result, then the bytes of its arrays. */
+  readonly frames: readonly Buffer[]
+  /** Milliseconds that such a task usually runs. */
+  readonly usual: number
+}
+
+/** A function with the `args` of a batch, which engines keep between its tasks. */
+interface Bound {
+  readonly base: KnownFunction
+  readonly uses: KnownFunction
+  tasks: number
+}
+
+class EncodedTask extends Task {
+  protected override resultOf(frames: readonly Buffer[]): unknown {
+    return frames
+  }
+}
+
+export class Runner {
+  readonly #engines: Engines
+  /** Tasks wait here, and not in an engine, behind a task that may be endless. */
+  readonly #queue: TaskQueue
+  readonly #options: TaskOptions
+  readonly #bound = new Set<Bound>()
+
+  constructor(engines: Engines) {
+    const { queue, options } = engines.newQueue()
+    this.#engines = engines
+    this.#queue = queue
+    this.#options = options
+  }
+
+  /** @throws TypeError if no engine has the language of the task */
+  checkLanguage(body: TaskBody): void {
+    const known = knownOf(body)
+    const engineQueues = [...this.#engines].map(Engine.queueOf)
+    if (!engineQueues.some((engineQueue) => speaks(known, engineQueue))) throw noEngine(known, engineQueues)
+  }
+
+  /** @throws NoEngineFree, or the error of the task */
+  async run(body: TaskBody, signal: AbortSignal): Promise<Ran> {
+    const known = knownOf(body)
+    const bound = body.use && this.#bind(known, body.use, body.args)
+    const uses = bound?.uses ?? known
+    const late = new AbortController()
+    const own = { signal: anySignal(signal, late.signal), timeout: body.timeout ?? undefined }
+    const task = new EncodedTask({
+      ...{ kind: KIND.RUN, name: uses.name, uses, origin: {}, options: combined(this.#options, own) },
+      ...{ body: `[${uses.id},[${body.item}]]`, frames: body.frames },
+    })
+    const timer = setTimeout(() => task.engineQueue === null && late.abort(new NoEngineFree()), LONGEST_WAIT)
+    try {
+      const frames = (await this.#queue.run(task)) as readonly Buffer[]
+      return { frames, usual: uses.usual ?? Number.POSITIVE_INFINITY }
+    } finally {
+      clearTimeout(timer)
+      if (bound) bound.tasks--
+    }
+  }
+
+  #bind(base: KnownFunction, use: 'map' | 'starmap', args: EncodedArgs): Bound {
+    let bound = [...this.#bound].find((each) => each.base === base && hasArgs(each.uses, use, args))
+    if (bound === undefined) {
+      this.release()
+      bound = { base, uses: boundTo(base, use, args), tasks: 0 }
+      this.#bound.add(bound)
+    }
+    bound.tasks++
+    return bound
+  }
+
+  /** Lets the engines release the `args` that no task uses now. */
+  release(): void {
+    for (const bound of this.#bound) {
+      if (bound.tasks > 0) continue
+      this.#bound.delete(bound)
+      for (const engine of this.#engines) Engine.queueOf(engine).forget(bound.uses)
+    }
+  }
+}
+
+/** Functions of the same definition are the same one for engines. */
+function knownOf({ name, language, definition }: TaskBody): KnownFunction {
+  return register({}, { name, language, source: JSON.stringify(definition), define: () => definition })
+}
+
+function hasArgs({ binding }: KnownFunction, use: string, { args, frames }: EncodedArgs): boolean {
+  if (binding?.use !== use || binding.args !== args) return false
+  return binding.frames.every((frame, index) => Buffer.compare(frame, frames[index] ?? Buffer.alloc(0)) === 0)
+}

@@ -1,0 +1,44 @@
+// Values that Python tells apart and JavaScript does not. The symbols are registered, because an engine has two copies of this file.
+
+const FLOAT = Symbol.for('czmq.engine.float')
+const TUPLE = Symbol.for('czmq.engine.tuple')
+
+/**
+ * A number that Python gets as a `float`, even if it is whole. Without this, `1.0` arrives as the `int` 1.
+ *
+ * @returns a `Number` object for a whole number, so compare it with `==` or convert it with `Number()`
+ * @throws TypeError if the value is not a number
+ * @example
+ * ```ts
+ * await pythons.run(train, kwargs({ max_samples: float(1) }))
+ * ```
+ */
+export function float(value: number): number {
+  if (isFloat(value)) return value
+  if (typeof value !== 'number') throw new TypeError('float() takes a number, such as float(1)')
+  // All other numbers are floats in Python anyway
+  if (!Number.isSafeInteger(value) || Object.is(value, -0)) return value
+  return Object.defineProperty(Object(value), FLOAT, { value: true })
+}
+
+/**
+ * A copy of an array that Python gets as a `tuple`. Node.js engines get an array.
+ *
+ * @throws TypeError if the value is not an array
+ * @example
+ * ```ts
+ * await pythons.run(vectorise, kwargs({ ngram_range: tuple([1, 2]) }))
+ * ```
+ */
+export function tuple<Values extends readonly unknown[]>(values: readonly [...Values]): Values {
+  if (!Array.isArray(values)) throw new TypeError('tuple() takes an array, such as tuple([1, 2])')
+  return Object.defineProperty([...values], TUPLE, { value: true }) as unknown as Values
+}
+
+export function isFloat(value: unknown): boolean {
+  return typeof value === 'object' && value !== null && FLOAT in value
+}
+
+export function isTuple(value: readonly unknown[]): boolean {
+  return TUPLE in value
+}

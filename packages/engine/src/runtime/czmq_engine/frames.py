@@ -1,0 +1,67 @@
+"""Makes a pandas DataFrame of the columns of a table. message/table-codec.ts describes their kinds and types."""
+
+from __future__ import annotations
+
+import sys
+
+from .state import how_to_install, optional_module
+from .tables import MISSING
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import Any
+
+
+def pandas() -> Any:
+    pd = optional_module('pandas')
+    if pd is None:
+        raise TypeError(f'a Table needs pandas. {how_to_install("pandas")}')
+    return pd
+
+
+def to_data_frame(length: int, columns: list[list], types: list[str | None] | None) -> Any:
+    pd = pandas()
+    data = {
+        name: column_from(kind, values, pd) if dtype is None else typed_column(kind, values, dtype, pd)
+        for (name, kind, values), dtype in zip(columns, types or [None] * len(columns))
+    }
+    return pd.DataFrame(data, index=pd.RangeIndex(length), copy=False)
+
+
+def column_from(kind: str, data: Any, pd: Any) -> Any:
+    """Returns a column of the type that its kind implies."""
+    np = sys.modules['numpy']
+    if kind == 'integer' and not np.isnan(data).any():
+        return data.astype('i8')
+    if kind == 'boolean':
+        return typed_column(kind, data, 'boolean', pd) if (data == MISSING).any() else data == 1
+    if kind == 'date':
+        missing = np.isnan(data)
+        times = np.where(missing, 0, data).astype('i8').astype('datetime64[ms]')
+        times[missing] = np.datetime64('NaT')
+        return pd.to_datetime(times, utc=True).array
+    if kind == 'values':
+        are_strings = set(map(type, data)) - {type(None)} == {str}
+        return typed_column(kind, data, 'str' if are_strings else 'object', pd)
+    return data
+
+
+def typed_column(kind: str, data: Any, dtype: str, pd: Any) -> Any:
+    np = sys.modules['numpy']
+    if dtype == 'str':  # objects before pandas 3
+        return pd.Series(data, dtype=pd.Series(['']).dtype)
+    if dtype in ('object', 'string'):
+        return pd.Series(data, dtype=dtype)
+    if dtype == 'boolean':
+        return pd.arrays.BooleanArray(data == 1, data == MISSING)
+    if kind == 'values':  # integers, which floats would round
+        missing = np.array([each is None for each in data], bool)
+        numbers = np.array([each or 0 for each in data], dtype.lower())
+    else:
+        missing = np.isnan(data)
+        numbers = (data if 'loat' in dtype else np.where(missing, 0, data)).astype(dtype.lower())
+    if dtype.islower():
+        return numbers
+    return (pd.arrays.FloatingArray if dtype.startswith('Float') else pd.arrays.IntegerArray)(
+        numbers, missing
+    )

@@ -1,0 +1,54 @@
+import { deepEqual, equal, match, notEqual, rejects } from 'node:assert/strict'
+import { once } from 'node:events'
+import { setTimeout as delay } from 'node:timers/promises'
+import { Engines } from '../../src/index.ts'
+import { all } from '../items.ts'
+
+function* pids(): Generator<number> {
+  for (let row = 0; row < 200; row++) yield process.pid
+}
+
+async function pidOf(stream: AsyncIterator<number>): Promise<number> {
+  return (await stream.next()).value
+}
+
+async function untilExited(pid: number): Promise<void> {
+  try {
+    while (process.kill(pid, 0)) await delay(10)
+  } catch (error) {
+    equal((error as NodeJS.ErrnoException).code, 'ESRCH')
+  }
+}
+
+describe('an engine that reaches its limit with open streams', () => {
+  it('gives new work to a new process, and ends the old one with its last stream', async () => {
+    await using engines = await Engines.start({ count: 1, maxTasks: 2 })
+    const [one, two, three] = [engines.stream(pids), engines.stream(pids), engines.stream(pids)]
+    const old = await pidOf(one)
+    equal(await pidOf(two), old)
+    const successor = await pidOf(three)
+    notEqual(successor, old)
+    for (let row = 1; row < 150; row++) deepEqual([await pidOf(one), await pidOf(three)], [old, successor])
+    await one.return?.()
+    deepEqual(await all(two), Array(199).fill(old))
+    await untilExited(old)
+    equal(await engines.run(() => process.pid), successor)
+    await engines.close()
+    await untilExited(successor)
+  })
+
+  it('fails only the streams of an old process that dies', async () => {
+    await using engines = await Engines.start({ count: 1, maxTasks: 1 })
+    const [one, two] = [engines.stream(pids), engines.stream(pids)]
+    const [old] = [await pidOf(one), await pidOf(two)]
+    process.kill(old, 'SIGKILL')
+    await rejects(all(one), { name: 'EngineDied', signal: 'SIGKILL' })
+    equal((await all(two)).length, 199)
+  })
+
+  it('warns if maxMemory is below the size of a new engine', async () => {
+    const warned = once(process, 'warning')
+    await using _engines = await Engines.start({ count: 1, maxMemory: 200_000 })
+    match(String((await warned)[0]), /maxMemory is 200000 bytes, but a new engine already takes \d+/)
+  })
+})

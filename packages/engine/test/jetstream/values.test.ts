@@ -1,0 +1,77 @@
+import { deepEqual, match, rejects } from 'node:assert/strict'
+import { Engines, float, kwargs, python, tuple } from '../../src/index.ts'
+import { packTask } from '../../src/jetstream/payload.ts'
+import type { JetStreamQueue } from '../../src/jetstream.ts'
+import { MessageReader } from '../../src/message/reader.ts'
+import { bound } from '../../src/tasks/known.ts'
+import { knownFunction } from '../../src/tasks/source.ts'
+import { describeNats } from './nats.ts'
+
+type Loose = (...args: unknown[]) => unknown
+
+const show = python<Loose>('lambda *args, **named: repr([args, named])')
+
+describeNats('values in a queue', (nats) => {
+  let pythons: Engines
+  let queue: JetStreamQueue
+  let served: Promise<void>
+  before(async () => {
+    pythons = await Engines.start({ language: 'python', count: 1 })
+    queue = await nats().open()
+    served = queue.serve(pythons)
+  })
+  after(async () => {
+    await queue.close()
+    await served
+    await pythons.close()
+  })
+
+  it('mean the same as in engines.map, with and without args', async () => {
+    const items = [kwargs({ year: 2024 }), float(1), tuple([1]), Buffer.from('item'), { $: 1 }, undefined]
+    for (const [index, args] of [
+      [],
+      [Buffer.from('a'), kwargs({ share: float(1) })],
+      [Buffer.from('b'), kwargs({ share: float(1) })],
+    ].entries())
+      deepEqual(
+        await queue.map(show, items, { id: `map-${index}`, args }).toArray(),
+        await pythons.map(show, items, { args }).toArray(),
+      )
+  })
+
+  it('are spread by starmap', async () => {
+    const items = [
+      [1, 2],
+      [3, kwargs({ a: 4 })],
+    ]
+    deepEqual(await queue.starmap(show, items, { id: 'star', args: [9] }).toArray(), [
+      '[(1, 2, 9), {}]',
+      "[(3, 9), {'a': 4}]",
+    ])
+    await rejects(queue.starmap(show, items, { id: 'star', args: [8] }).toArray(), /result for another item/)
+    await rejects(queue.submit(show, items, { id: 'wrong', args: 8 as never }), /args must be an array/)
+  })
+
+  it('fail only their own item if JavaScript cannot have them', async () => {
+    const make = python<Loose>('lambda n: n or {__import__("decimal").Decimal(1): 1, "1": 2}')
+    const statuses = []
+    for await (const { status } of queue.map(make, [0, 1], { id: 'keys' }).settled()) statuses.push(status)
+    deepEqual(statuses, ['rejected', 'fulfilled'])
+  })
+
+  it('make older workers fail with the name of what they lack', () => {
+    const known = knownFunction(show)
+    const cases = [
+      [known, kwargs({}), /lacks kwargs\(\)/],
+      [known, [float(1)], /lacks float\(\)/],
+      [known, { a: tuple([]) }, /lacks tuple\(\)/],
+      [bound(known, 'starmap'), [], /lacks starmap/],
+    ] as const
+    for (const [uses, item, lacks] of cases) {
+      const [message] = new MessageReader().read(packTask(uses, 0, item, { retries: 0, timeout: undefined }))
+      const { definition, actual, item: visible } = JSON.parse(String(message?.frames[0]))
+      match(definition.module, lacks)
+      deepEqual([actual, visible], [undefined, null])
+    }
+  })
+})

@@ -1,0 +1,77 @@
+import { deepEqual, equal } from 'node:assert/strict'
+import { once } from 'node:events'
+import { type AddressInfo, connect, createServer } from 'node:net'
+import { Engines } from '../../src/index.ts'
+import { JetStreamQueue } from '../../src/jetstream.ts'
+import { all, numbers } from '../items.ts'
+import { describeNats } from './nats.ts'
+import { Program } from './program.ts'
+
+/** Longer than a test may take. */
+const ackWait = 600_000
+
+describeNats('workers of a queue', (nats) => {
+  it('give back the tasks that were on their way when they stopped', async () => {
+    const options = nats().fresh({ ackWait })
+    const stop = new AbortController()
+    // The worker is stopped after the server has sent a task, and before that arrives
+    const line = createServer((worker) => {
+      const server = connect(Number(nats().address.split(':')[1]), '127.0.0.1').on('error', () => {})
+      worker.on('error', () => {}).pipe(server)
+      server.on('data', (data) => data.includes('$JS.ACK.') && stop.abort()).pipe(worker)
+    })
+    await once(line.listen(0, '127.0.0.1'), 'listening')
+    await using engines = await Engines.start({ count: 1 })
+    await using queue = await JetStreamQueue.open(options)
+    await queue.submit((value: number) => 2 * value, [1, 2], { id: 'a' })
+    const servers = `127.0.0.1:${(line.address() as AddressInfo).port}`
+    const first = await JetStreamQueue.open({ ...options, servers })
+    await first.serve(engines, { signal: stop.signal })
+    await first.close()
+    line.close()
+    const served = queue.serve(engines)
+    deepEqual(await queue.results('a').toArray(), [2, 4])
+    await queue.close()
+    await served
+  })
+
+  it('give back the tasks that wait behind an endless one', async () => {
+    await using queue = await nats().open({ ackWait })
+    await using engines = await Engines.start({ count: 2 })
+    const work = (value: number) => (value === 100 ? new Promise<number>(() => {}) : value)
+    const served = [queue.serve(engines.slice(0, 1), { grace: 0 })]
+    let count = 0
+    for await (const _ of queue.map(work, numbers(130), { id: 'a', ordered: false })) {
+      if (++count === 100) served.push(queue.serve(engines.slice(1), { grace: 0 }))
+      if (count === 129) break
+    }
+    await queue.close()
+    await Promise.all(served)
+    equal(count, 129)
+  })
+
+  it('run a task alone that has lost its worker, so that only the one fails that kills them', async () => {
+    const options = nats().fresh({ ackWait: 2000 })
+    await using queue = await JetStreamQueue.open(options)
+    const work = async (kills: boolean) => {
+      await new Promise((resolve) => setTimeout(resolve, kills ? 300 : 1000))
+      return kills && process.kill(process.ppid, 'SIGKILL')
+    }
+    await queue.submit(work, [true, false], { id: 'a', retries: 1 })
+    const settled = all(queue.results('a').settled())
+    for (let isDone = false; !isDone; ) {
+      await using worker = new Program('worker.ts', nats().address, options.name, '2')
+      isDone = await Promise.race([
+        settled.then(() => true),
+        worker.line().then(
+          () => false,
+          () => false,
+        ),
+      ])
+    }
+    deepEqual(
+      (await settled).map(({ status }) => status),
+      ['rejected', 'fulfilled'],
+    )
+  })
+})

@@ -309,7 +309,7 @@ export function onUse(handle: AnyHandle, callback: (() => void) | null): void {
 }
 
 /**
- * Destroys an object of this class; one that was destroyed before is left as it is.
+ * Destroys an object of this class; does nothing for `null`, as in C, or if it was already destroyed.
  *
  * @throws TypeError `ERR_INVALID_ARG_TYPE` for anything else, {@link CzmqError} `ERR_CZMQ_BORROWED`.
  */
@@ -318,6 +318,7 @@ export function destroyHandle<Name extends string>(
   value: unknown,
   name: string = kind.name,
 ): void {
+  if (value === null) return
   if (!isHandle(kind, value)) throw invalidType(name, `a ${kind.name}`, value)
   value.destroy()
 }

@@ -1,5 +1,6 @@
 import { constants } from 'node:buffer'
 import { bytesOrText, sizeOf, text } from '../common/arguments.ts'
+import { checkSize } from '../common/c-arguments.ts'
 import { invalidValue, outOfRange } from '../common/errors.ts'
 import { failure } from '../guards/failure.ts'
 import { C } from '../raw/index.ts'
@@ -25,7 +26,9 @@ const NOTHING = Buffer.alloc(1)
  * @throws TypeError `ERR_INVALID_ARG_VALUE` for another size with Z85, RangeError `ERR_OUT_OF_RANGE` for more than a
  *   string holds; {@link CzmqError} `ENOMEM`.
  */
-export function encode(self: Zarmour, data: Uint8Array | string): string {
+export function encode(self: Zarmour, data: Uint8Array | string): string
+export function encode(self: Zarmour, data: Uint8Array | string, ...extra: unknown[]): string {
+  checkSize('zarmour.encode(armour, data)', data, extra)
   const armour = pointer(self)
   const bytes = bytesOrText('data', data)
   const size = sizeOf(bytes)

@@ -55,7 +55,7 @@ function create(): Zarmour {
  *
  * C: `zarmour_destroy`
  */
-export function destroy(self: Zarmour): void {
+export function destroy(self: Zarmour | null): void {
   destroyHandle(zarmourKind, self)
 }
 

@@ -14,6 +14,7 @@
  * ```
  */
 import { boundedText, flag } from '../common/arguments.ts'
+import { checkFormat } from '../common/c-arguments.ts'
 import { invalidType, invalidValue } from '../common/errors.ts'
 import { destroyHandle, pointerOf } from '../handles/handle.ts'
 import { agentOf } from '../raw/compat/zauth.ts'
@@ -65,7 +66,7 @@ function create(context: Zctx): Zauth {
  *
  * C: `zauth_destroy`
  */
-export function destroy(self: Zauth): void {
+export function destroy(self: Zauth | null): void {
   destroyHandle(zauthKind, self)
 }
 
@@ -109,6 +110,8 @@ export function configurePlain(
   passwords: Passwords,
   options: PasswordOptions = {},
 ): void {
+  if (typeof options !== 'object')
+    checkFormat('zauth.configurePlain(auth, domain, file)', passwords, [options])
   const source = passwordSource(passwords, passwordOptions(options))
   agent(self).execute({ do: 'plain', domain: zapDomain(domain), source })
 }
@@ -133,7 +136,14 @@ function passwordOptions(value: unknown): PasswordOptions {
  *   refused.
  * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`.
  */
-export function configureCurve(self: Zauth, domain: string, location: Clients | Zcertstore): void {
+export function configureCurve(self: Zauth, domain: string, location: Clients | Zcertstore): void
+export function configureCurve(
+  self: Zauth,
+  domain: string,
+  location: Clients | Zcertstore,
+  ...extra: unknown[]
+): void {
+  checkFormat('zauth.configureCurve(auth, domain, location)', location, extra)
   const clients = isStore(location) ? clientsIn(location) : location
   const source = clients === CURVE_ALLOW_ANY ? 'any' : keySource('location', clients)
   agent(self).execute({ do: 'curve', domain: zapDomain(domain), source })

@@ -16,6 +16,7 @@
  */
 
 import { integer } from '../common/arguments.ts'
+import { checkSize } from '../common/c-arguments.ts'
 import { CzmqError } from '../common/errors.ts'
 import { platform } from '../common/platform.ts'
 import { refuseNetwork } from '../guards/beacons.ts'
@@ -99,7 +100,7 @@ function start(context: Pointer<'zctx_t'>, port: number): Pointer<'zbeacon_t'> {
  *
  * C: `zbeacon_destroy`
  */
-export function destroy(self: Zbeacon): void {
+export function destroy(self: Zbeacon | null): void {
   destroyHandle(zbeaconKind, self)
 }
 
@@ -141,7 +142,9 @@ export function noecho(self: Zbeacon): void {
  * @throws TypeError `ERR_INVALID_ARG_VALUE` for another size.
  * @throws {@link CzmqError} As {@link setInterval}.
  */
-export function publish(self: Zbeacon, transmit: Uint8Array | string): void {
+export function publish(self: Zbeacon, transmit: Uint8Array | string): void
+export function publish(self: Zbeacon, transmit: Uint8Array | string, ...extra: unknown[]): void {
+  checkSize('zbeacon.publish(beacon, data)', transmit, extra)
   const beacon = pointer(self)
   const data = transmitBytes(transmit)
   C.zbeacon_publish(beacon, data, data.length)
@@ -166,7 +169,9 @@ export function silence(self: Zbeacon): void {
  * @throws TypeError `ERR_INVALID_ARG_VALUE` for more.
  * @throws {@link CzmqError} As {@link setInterval}.
  */
-export function subscribe(self: Zbeacon, filter: Uint8Array | string = ''): void {
+export function subscribe(self: Zbeacon, filter?: Uint8Array | string): void
+export function subscribe(self: Zbeacon, filter: Uint8Array | string = '', ...extra: unknown[]): void {
+  checkSize('zbeacon.subscribe(beacon, data)', filter, extra)
   const beacon = pointer(self)
   const data = filterBytes(filter)
   C.zbeacon_subscribe(beacon, data, data.length)

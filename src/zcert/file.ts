@@ -7,6 +7,7 @@ import {
   SECRET,
 } from '../certificates/file.ts'
 import { publicText, secretText } from '../certificates/text.ts'
+import { checkFormat } from '../common/c-arguments.ts'
 import { adopt } from '../handles/handle.ts'
 import { certificateOf, contentOf, pointer } from './content.ts'
 import { requireSecret } from './keys.ts'
@@ -24,6 +25,7 @@ import { type Zcert, zcertKind } from './kind.ts'
  *   `ERR_CZMQ_EXPOSED` with `refuseExposed`.
  */
 export function load(file: string, options: LoadOptions = {}): Zcert {
+  if (typeof options !== 'object') checkFormat('zcert.load(file)', file, [options])
   return adopt(zcertKind, certificateOf(loadCertificate(certificatePath('file', file), loadOptions(options))))
 }
 
@@ -36,7 +38,9 @@ export function load(file: string, options: LoadOptions = {}): Zcert {
  * @throws TypeError `ERR_INVALID_ARG_VALUE` for a certificate without a secret key: use {@link savePublic}.
  * @throws {@link CzmqError} `ENOENT`, `EACCES`, `EISDIR`, `ENOSPC`, …; then nothing was written.
  */
-export function save(self: Zcert, file: string): void {
+export function save(self: Zcert, file: string): void
+export function save(self: Zcert, file: string, ...extra: unknown[]): void {
+  checkFormat('zcert.save(certificate, file)', file, extra)
   const path = certificatePath('file', file)
   writeFiles([secretFile(self, path + SECRET), publicFile(self, path)])
 }
@@ -47,7 +51,9 @@ export function save(self: Zcert, file: string): void {
  * C: `zcert_save_public`
  * @throws As {@link save}, except for the secret key.
  */
-export function savePublic(self: Zcert, file: string): void {
+export function savePublic(self: Zcert, file: string): void
+export function savePublic(self: Zcert, file: string, ...extra: unknown[]): void {
+  checkFormat('zcert.savePublic(certificate, file)', file, extra)
   writeFiles([publicFile(self, certificatePath('file', file))])
 }
 

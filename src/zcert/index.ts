@@ -33,6 +33,6 @@ export { meta, metaKeys, setMeta, unsetMeta } from './metadata.ts'
  *
  * C: `zcert_destroy`
  */
-export function destroy(self: Zcert): void {
+export function destroy(self: Zcert | null): void {
   destroyHandle(zcertKind, self)
 }

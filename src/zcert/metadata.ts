@@ -1,5 +1,6 @@
 import { checkMetadataSize, metadataName, metadataValue } from '../certificates/metadata.ts'
 import { text } from '../common/arguments.ts'
+import { checkFormat } from '../common/c-arguments.ts'
 import { replacePointer } from '../handles/handle.ts'
 import { C } from '../raw/index.ts'
 import { cast } from '../raw/types.ts'
@@ -17,7 +18,9 @@ import type { Zcert } from './kind.ts'
  * @throws RangeError `ERR_OUT_OF_RANGE` when all metadata together would exceed the 512 bytes that CZMQ's `zauth` has
  *   for it: each item takes 5 bytes, its name and its value.
  */
-export function setMeta(self: Zcert, name: string, value: string): void {
+export function setMeta(self: Zcert, name: string, value: string): void
+export function setMeta(self: Zcert, name: string, value: string, ...extra: unknown[]): void {
+  checkFormat('zcert.setMeta(certificate, name, value)', value, extra)
   const certificate = pointer(self)
   const item = [metadataName(name), metadataValue(value)] as const
   const before = metadataOf(certificate)

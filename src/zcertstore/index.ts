@@ -11,7 +11,9 @@
  * const found = zcertstore.lookup(store, key)
  * ```
  */
+
 import { text } from '../common/arguments.ts'
+import { checkAbsent, checkFormat } from '../common/c-arguments.ts'
 import { invalidType, invalidValue } from '../common/errors.ts'
 import { adopt, destroyHandle, markTaken, ownedPointerOf } from '../handles/handle.ts'
 import { C } from '../raw/index.ts'
@@ -34,7 +36,9 @@ export type { Loader } from './source.ts'
  *   is used. `null` creates an empty store in memory.
  * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE` for an empty name.
  */
-function create(location: string | null): Zcertstore {
+function create(location: string | null): Zcertstore
+function create(location: string | null, ...extra: unknown[]): Zcertstore {
+  checkFormat('zcertstore.new(location)', location, extra)
   const directory = location === null ? null : text('location', location)
   if (directory === '') throw invalidValue('location', 'must not be empty')
   const self = adopt(zcertstoreKind, C.zcertstore_new(null))
@@ -49,7 +53,7 @@ export { create as new }
  *
  * C: `zcertstore_destroy`
  */
-export function destroy(self: Zcertstore): void {
+export function destroy(self: Zcertstore | null): void {
   destroyHandle(zcertstoreKind, self)
 }
 
@@ -110,7 +114,13 @@ export function certs(self: Zcertstore): Zcert[] {
  *
  * C: `zcertstore_set_loader`
  */
-export function setLoader(self: Zcertstore, loader: source.Loader): void {
+export function setLoader(self: Zcertstore, loader: source.Loader): void
+export function setLoader(self: Zcertstore, loader: source.Loader, ...extra: unknown[]): void {
+  checkAbsent(
+    'destructor or state',
+    extra[0] ?? extra[1],
+    'zcertstore.setLoader(store, loader), with a closure for the state',
+  )
   source.pointer(self)
   if (typeof loader !== 'function') throw invalidType('loader', 'a function', loader)
   source.setLoader(self, loader)

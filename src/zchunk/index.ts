@@ -11,6 +11,7 @@
  */
 import { createHash } from 'node:crypto'
 import { bytesOrText, integer, plainView, sizeOf, utf8 } from '../common/arguments.ts'
+import { checkSize } from '../common/c-arguments.ts'
 import { outOfRange } from '../common/errors.ts'
 import { adopt, destroyHandle, isHandle, markTaken, pointerOf } from '../handles/handle.ts'
 import { type Zframe, zframeKind } from '../handles/message-kinds.ts'
@@ -34,7 +35,9 @@ export { create as new }
  * @param data - Bytes, a string that is encoded as UTF-8, or the size of the room, up to 2147483647.
  * @throws {@link CzmqError} `ENOMEM`.
  */
-function create(data: Uint8Array | string | number = 0): Zchunk {
+function create(data?: Uint8Array | string | number): Zchunk
+function create(data: Uint8Array | string | number = 0, ...extra: unknown[]): Zchunk {
+  checkSize('zchunk.new(data)', data, extra)
   if (typeof data === 'number') return newChunk(Buffer.alloc(0), integer('data', data, 0, LARGEST))
   return newChunk(checked('data', data))
 }
@@ -52,7 +55,7 @@ function checked(name: string, value: Uint8Array | string): Uint8Array {
  *
  * C: `zchunk_destroy`
  */
-export function destroy(self: Zchunk): void {
+export function destroy(self: Zchunk | null): void {
   destroyHandle(zchunkKind, self)
 }
 
@@ -104,7 +107,9 @@ export function data(self: Zchunk): Buffer {
  * C: `zchunk_set`
  * @param data - Bytes, or a string that is encoded as UTF-8.
  */
-export function set(self: Zchunk, data: Uint8Array | string): number {
+export function set(self: Zchunk, data: Uint8Array | string): number
+export function set(self: Zchunk, data: Uint8Array | string, ...extra: unknown[]): number {
+  checkSize('zchunk.set(chunk, data)', data, extra)
   const chunk = pointer(self)
   const bytes = checked('data', data)
   forgetConsumed(self)
@@ -131,7 +136,9 @@ export function fill(self: Zchunk, filler: number, size: number): number {
  * C: `zchunk_append`
  * @param data - Bytes, or a string that is encoded as UTF-8.
  */
-export function append(self: Zchunk, data: Uint8Array | string): number {
+export function append(self: Zchunk, data: Uint8Array | string): number
+export function append(self: Zchunk, data: Uint8Array | string, ...extra: unknown[]): number {
+  checkSize('zchunk.append(chunk, data)', data, extra)
   const chunk = pointer(self)
   const bytes = checked('data', data)
   return sizeOf(bytes) === 0 ? C.zchunk_size(chunk) : C.zchunk_append(chunk, bytes, sizeOf(bytes))
@@ -144,7 +151,9 @@ export function append(self: Zchunk, data: Uint8Array | string): number {
  * @param data - Bytes, or a string that is encoded as UTF-8.
  * @throws RangeError `ERR_OUT_OF_RANGE` when the chunk would have more than 2147483647 bytes; {@link CzmqError} `ENOMEM`.
  */
-export function extend(self: Zchunk, data: Uint8Array | string): number {
+export function extend(self: Zchunk, data: Uint8Array | string): number
+export function extend(self: Zchunk, data: Uint8Array | string, ...extra: unknown[]): number {
+  checkSize('zchunk.extend(chunk, data)', data, extra)
   const chunk = pointer(self)
   const bytes = checked('data', data)
   const added = sizeOf(bytes)

@@ -12,7 +12,9 @@
  * zconfig.destroy(config)
  * ```
  */
+
 import { integer, text } from '../common/arguments.ts'
+import { checkFormat } from '../common/c-arguments.ts'
 import { destroyHandle } from '../handles/handle.ts'
 import { C } from '../raw/index.ts'
 import { checkNew } from './edit.ts'
@@ -49,7 +51,7 @@ function create(name: string, parent: Zconfig | null = null): Zconfig {
  * C: `zconfig_destroy`
  * @throws {@link CzmqError} `ERR_CZMQ_BORROWED` for an item below a root; see {@link remove}.
  */
-export function destroy(self: Zconfig): void {
+export function destroy(self: Zconfig | null): void {
   destroyHandle(zconfigKind, self)
 }
 
@@ -93,7 +95,9 @@ export function value(self: Zconfig): string | null {
  * @throws TypeError `ERR_INVALID_ARG_VALUE` for what ZPL cannot hold: line breaks, both kinds of quotes at once, or so
  *   much that the line has more than 1024 bytes.
  */
-export function setValue(self: Zconfig, value: string | null): void {
+export function setValue(self: Zconfig, value: string | null): void
+export function setValue(self: Zconfig, value: string | null, ...extra: unknown[]): void {
+  checkFormat('zconfig.setValue(item, value)', value, extra)
   const item = pointer(self)
   const checked = checkValue('value', value)
   if (depthOf(self) > 0) checkLine(depthOf(self), name(self), checked)
@@ -154,7 +158,9 @@ export function comments(self: Zconfig): string[] {
  * @param comment - What is after the `#`, or `null` to remove all comments. It is taken as it is, not as a format string.
  * @throws TypeError `ERR_INVALID_ARG_VALUE` for a line break, or more than 1023 bytes.
  */
-export function setComment(self: Zconfig, comment: string | null): void {
+export function setComment(self: Zconfig, comment: string | null): void
+export function setComment(self: Zconfig, comment: string | null, ...extra: unknown[]): void {
+  checkFormat('zconfig.setComment(item, comment)', comment, extra)
   const item = pointer(self)
   const checked = checkComment('comment', comment)
   if (checked === null) C.zconfig_set_comment(item, null)

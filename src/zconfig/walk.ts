@@ -1,3 +1,4 @@
+import { checkAbsent } from '../common/c-arguments.ts'
 import { invalidType } from '../common/errors.ts'
 import { C } from '../raw/index.ts'
 import type { Zconfig } from './kind.ts'
@@ -57,7 +58,13 @@ function* visits(self: Zconfig): Generator<Visit, void, void> {
  * C: `zconfig_execute`
  * @returns -1 when the handler returned -1 or `false`, else 0.
  */
-export function execute(self: Zconfig, handler: (item: Zconfig, depth: number) => unknown): -1 | 0 {
+export function execute(self: Zconfig, handler: (item: Zconfig, depth: number) => unknown): -1 | 0
+export function execute(
+  self: Zconfig,
+  handler: (item: Zconfig, depth: number) => unknown,
+  ...extra: unknown[]
+): -1 | 0 {
+  checkAbsent('arg', extra[0], 'zconfig.execute(root, (item, depth) => …), with a closure for the value')
   pointer(self)
   if (typeof handler !== 'function') throw invalidType('handler', 'a function', handler)
   for (const { item, depth } of walk(self)) {

@@ -39,7 +39,7 @@ function create(): Zctx {
  *
  * C: `zctx_destroy`
  */
-export function destroy(self: Zctx): void {
+export function destroy(self: Zctx | null): void {
   destroyHandle(zctxKind, self)
 }
 

@@ -13,7 +13,9 @@
  * }
  * ```
  */
+
 import { boundedText, bytes, flag, integer, sizeOf, text, utf8 } from '../common/arguments.ts'
+import { checkSize } from '../common/c-arguments.ts'
 import { invalidType } from '../common/errors.ts'
 import { failure, nothingReceived, transferFailure } from '../guards/failure.ts'
 import { refuseParts } from '../guards/sockets.ts'
@@ -61,7 +63,9 @@ function pointer(self: Zframe): Pointer<'zframe_t'> {
  * C: `zframe_new`
  * @throws {@link CzmqError} `ENOMEM`.
  */
-function create(data?: Uint8Array): Zframe {
+function create(data?: Uint8Array): Zframe
+function create(data?: Uint8Array, ...extra: unknown[]): Zframe {
+  checkSize('zframe.new(data)', data, extra)
   if (data === undefined) return newEmpty()
   if (typeof data === 'string') throw invalidType('data', 'a Uint8Array; for a string, use zframe.from', data)
   return adopt(zframeKind, newFrame(bytes('data', data)))
@@ -91,7 +95,7 @@ export function from(string: string): Zframe {
  * C: `zframe_destroy`
  * @throws {@link CzmqError} `ERR_CZMQ_BORROWED` for a frame that belongs to a message.
  */
-export function destroy(self: Zframe): void {
+export function destroy(self: Zframe | null): void {
   destroyHandle(zframeKind, self)
 }
 
@@ -257,7 +261,9 @@ export function eq(self: Zframe | null, other: Zframe | null): boolean {
  * C: `zframe_reset`
  * @throws {@link CzmqError} `ERR_CZMQ_BORROWED` for a frame that belongs to a message, `ENOMEM`.
  */
-export function reset(self: Zframe, data: Uint8Array): void {
+export function reset(self: Zframe, data: Uint8Array): void
+export function reset(self: Zframe, data: Uint8Array, ...extra: unknown[]): void {
+  checkSize('zframe.reset(frame, data)', data, extra)
   const frame = cast<'zframe_t'>(ownedPointerOf(zframeKind, self))
   const size = sizeOf(bytes('data', data))
   reserve(size)

@@ -18,7 +18,8 @@ const BINARY_SHOWN = 35
 
 /**
  * Writes a frame to CZMQ's log: its size in brackets, then its text, or hexadecimal digits when it holds bytes that are not
- * printable ASCII; at most 70 characters. Nothing in the frame or the prefix is treated as a format string.
+ * printable ASCII; at most 70 characters. Nothing in the frame or the prefix is treated as a format string. The log is
+ * silent unless `ZSYS_LOGSTREAM` is set; {@link fprint} always writes.
  *
  * C: `zframe_print`
  * @param prefix - Shown before the frame.

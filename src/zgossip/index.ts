@@ -68,7 +68,7 @@ function create(name = 'zgossip'): Zgossip {
  *
  * C: `zactor_destroy`
  */
-export function destroy(self: Zgossip): void {
+export function destroy(self: Zgossip | null): void {
   destroyHandle(zgossipKind, self, 'self')
 }
 

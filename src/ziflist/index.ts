@@ -66,7 +66,7 @@ function create(): Ziflist {
  *
  * C: `ziflist_destroy`
  */
-export function destroy(self: Ziflist): void {
+export function destroy(self: Ziflist | null): void {
   destroyHandle(ziflistKind, self)
 }
 

@@ -64,7 +64,7 @@ function create(): Zloop {
  *
  * C: `zloop_destroy`
  */
-export function destroy(self: Zloop): void {
+export function destroy(self: Zloop | null): void {
   destroyHandle(zloopKind, self)
 }
 

@@ -6,24 +6,30 @@ import type { Zloop } from './kind.ts'
 import { handler as checked, reactorOf } from './reactors.ts'
 import type { Source } from './sources.ts'
 
-/** A handler for a socket that has a message. It receives the loop and the socket. Returning -1 or `false` ends the loop. */
-export type ReaderHandler<Socket extends AnySocket = AnySocket> = (loop: Zloop, reader: Socket) => unknown
+/** A handler for a socket that has a message. It receives the loop, the socket and its `arg`. Returning -1 or `false` ends the loop. */
+export type ReaderHandler<Socket extends AnySocket = AnySocket, Arg = void> = (
+  loop: Zloop,
+  reader: Socket,
+  arg: Arg,
+) => unknown
 
 /** A handler for events on a poll item, which are in its `revents`. Returning -1 or `false` ends the loop. */
-export type PollerHandler = (loop: Zloop, item: Pollable) => unknown
+export type PollerHandler<Arg = void> = (loop: Zloop, item: Pollable, arg: Arg) => unknown
 
 /**
  * Calls a handler whenever a socket has a message, which the handler takes. A socket may have several. Keeps the
  * socket, until {@link readerEnd}, or until it is destroyed or the loop ends.
  *
  * C: `zloop_reader`
+ * @param arg - Passed to the handler as its last argument.
  * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` for a draft socket type that cannot be polled, `ETERM`.
  * @throws RangeError `ERR_OUT_OF_RANGE` for more sockets than the process may open files.
  */
-export function reader<Socket extends AnySocket>(
+export function reader<Socket extends AnySocket, Arg = void>(
   self: Zloop,
   socket: Socket,
-  handler: ReaderHandler<Socket>,
+  handler: ReaderHandler<Socket, Arg>,
+  arg?: Arg,
 ): void {
   const reactor = reactorOf(self)
   const pointer = socketOf(socket, 'socket')
@@ -33,7 +39,7 @@ export function reader<Socket extends AnySocket>(
     socket,
     isReader: true,
     item: { socket: pointer, fd: 0, events: POLLIN, revents: 0 },
-    call: () => call(self, socket),
+    call: () => call(self, socket, arg as Arg),
   })
   reactor.log('register reader')
 }
@@ -73,10 +79,16 @@ function isReader(socket: AnySocket): (source: Source) => boolean {
  *
  * C: `zloop_poller`
  * @param item - From `zmq.pollitem`. Later changes of it have no effect.
+ * @param arg - Passed to the handler as its last argument.
  * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` for a draft socket type that cannot be polled, `ETERM`.
  * @throws RangeError `ERR_OUT_OF_RANGE` for more items than the process may open files.
  */
-export function poller(self: Zloop, item: Pollable, handler: PollerHandler): void {
+export function poller<Arg = void>(
+  self: Zloop,
+  item: Pollable,
+  handler: PollerHandler<Arg>,
+  arg?: Arg,
+): void {
   const reactor = reactorOf(self)
   const { socket, fd, events } = pollitem(item as PollRequest)
   const call = checked(handler)
@@ -85,7 +97,7 @@ export function poller(self: Zloop, item: Pollable, handler: PollerHandler): voi
     socket,
     isReader: false,
     item: { socket: socket && socketOf(socket, 'item.socket'), fd, events, revents: 0 },
-    call: (revents) => call(self, { socket, fd, events, revents }),
+    call: (revents) => call(self, { socket, fd, events, revents }, arg as Arg),
   })
   reactor.log('register poller')
 }

@@ -5,8 +5,8 @@ import type { Zloop } from './kind.ts'
 import type { Reactor } from './reactor.ts'
 import { handler as checked, reactorOf } from './reactors.ts'
 
-/** A handler for an expired timer or ticket. It receives the loop and the id. Returning -1 or `false` ends the loop. */
-export type TimerHandler = (loop: Zloop, id: number) => unknown
+/** A handler for an expired timer or ticket. It receives the loop, the id and its `arg`. Returning -1 or `false` ends the loop. */
+export type TimerHandler<Arg = void> = (loop: Zloop, id: number, arg: Arg) => unknown
 
 const FARTHEST_ID = Number.MAX_SAFE_INTEGER
 
@@ -17,9 +17,16 @@ const FARTHEST_ID = Number.MAX_SAFE_INTEGER
  * C: `zloop_timer`
  * @param delay - Milliseconds, 0 to 2147483647.
  * @param times - 0 repeats forever.
+ * @param arg - Passed to the handler as its last argument.
  * @throws {@link CzmqError} `ENOBUFS` when there are as many timers as {@link setMaxTimers} allows.
  */
-export function timer(self: Zloop, delay: number, times: number, handler: TimerHandler): number {
+export function timer<Arg = void>(
+  self: Zloop,
+  delay: number,
+  times: number,
+  handler: TimerHandler<Arg>,
+  arg?: Arg,
+): number {
   const reactor = reactorOf(self)
   const milliseconds = integer('delay', delay, 0)
   const left = integer('times', times, 0)
@@ -28,7 +35,7 @@ export function timer(self: Zloop, delay: number, times: number, handler: TimerH
     throw new CzmqError('ENOBUFS', `ENOBUFS: there are ${reactor.maxTimers} timers already, zloop_timer`, {
       syscall: 'zloop_timer',
     })
-  const id = add(self, reactor, { delay: milliseconds, left, isTicket: false }, call)
+  const id = add(reactor, { delay: milliseconds, left, isTicket: false }, (id) => call(self, id, arg as Arg))
   reactor.log(`register timer id=${id} delay=${milliseconds} times=${left}`)
   return id
 }
@@ -39,9 +46,9 @@ interface Plan {
   isTicket: boolean
 }
 
-function add(self: Zloop, reactor: Reactor, plan: Plan, call: TimerHandler): number {
+function add(reactor: Reactor, plan: Plan, call: (id: number) => unknown): number {
   const id = reactor.nextId()
-  const scheduled = { ...plan, id, order: 0, call: () => call(self, id) }
+  const scheduled = { ...plan, id, order: 0, call: () => call(id) }
   reactor.schedule.put(scheduled, monotonicTime() + plan.delay)
   return id
 }
@@ -64,14 +71,17 @@ export function timerEnd(self: Zloop, timer: number): void {
  * from {@link ticketReset}. Returns a number for that and for {@link ticketDelete}.
  *
  * C: `zloop_ticket`
+ * @param arg - Passed to the handler as its last argument.
  * @throws TypeError `ERR_INVALID_ARG_VALUE` when no delay was set.
  */
-export function ticket(self: Zloop, handler: TimerHandler): number {
+export function ticket<Arg = void>(self: Zloop, handler: TimerHandler<Arg>, arg?: Arg): number {
   const reactor = reactorOf(self)
   const call = checked(handler)
   if (reactor.ticketDelay === 0)
     throw invalidValue('self', 'has no delay for tickets; call zloop.setTicketDelay first')
-  return add(self, reactor, { delay: reactor.ticketDelay, left: 1, isTicket: true }, call)
+  return add(reactor, { delay: reactor.ticketDelay, left: 1, isTicket: true }, (id) =>
+    call(self, id, arg as Arg),
+  )
 }
 
 /**

@@ -15,6 +15,7 @@
  * ```
  */
 import { randomUUID } from 'node:crypto'
+import { checkAbsent, isIteration } from '../common/c-arguments.ts'
 import { CzmqError, invalidValue } from '../common/errors.ts'
 import { failure, nothingReceived } from '../guards/failure.ts'
 import { type AnyHandle, adopt, destroyHandle, onDestroy, pointerOf, socketOf } from '../handles/handle.ts'
@@ -62,7 +63,14 @@ function progressOf(self: Zmonitor): Progress {
  * @throws TypeError `ERR_INVALID_ARG_VALUE` for a socket that C code made in a context of its own.
  * @throws {@link CzmqError} `EMFILE`, `ETERM`.
  */
-function create(socket: AnySocket): Zmonitor {
+function create(socket: AnySocket): Zmonitor
+function create(socket: AnySocket, ...extra: unknown[]): Zmonitor {
+  if (!isIteration(socket, extra))
+    checkAbsent(
+      'context or events',
+      extra[1] ?? extra[0],
+      'zmonitor.new(socket), then zmonitor.listen and zmonitor.start',
+    )
   socketOf(socket, 'socket')
   const self = adopt(zmonitorKind, newPair(socket), socket.owner)
   progress.set(self, { socket, mask: 0, started: false, ended: false, verbose: false })
@@ -89,7 +97,7 @@ function newPair({ kind, owner }: AnySocket): Pointer {
  *
  * C: `zactor_destroy`
  */
-export function destroy(self: Zmonitor): void {
+export function destroy(self: Zmonitor | null): void {
   destroyHandle(zmonitorKind, self, 'self')
 }
 

@@ -1,3 +1,4 @@
+import { checkOutputs } from '../common/c-arguments.ts'
 import { invalidValue } from '../common/errors.ts'
 import { failure } from '../guards/failure.ts'
 import { C } from '../raw/index.ts'
@@ -24,7 +25,9 @@ function key(memory: Buffer): string {
  * C: `zmq_curve_keypair`
  * @throws {@link CzmqError} `ENOTSUP` when libzmq was built without CURVE.
  */
-export function curveKeypair(): CurveKeypair {
+export function curveKeypair(): CurveKeypair
+export function curveKeypair(...extra: unknown[]): CurveKeypair {
+  checkOutputs('{ publicKey, secretKey } = zmq.curveKeypair()', extra[0], extra.slice(1))
   const publicKey = Buffer.alloc(KEY_MEMORY)
   const secretKey = Buffer.alloc(KEY_MEMORY)
   if (C.zmq_curve_keypair(publicKey, secretKey) === -1) throw failure('zmq_curve_keypair')
@@ -39,7 +42,9 @@ export function curveKeypair(): CurveKeypair {
  * @throws TypeError `ERR_INVALID_ARG_VALUE` for anything else.
  * @throws {@link CzmqError} `ENOTSUP` when libzmq was built without CURVE.
  */
-export function curvePublic(secretKey: string): string {
+export function curvePublic(secretKey: string): string
+export function curvePublic(secretKey: string, ...extra: unknown[]): string {
+  checkOutputs('publicKey = zmq.curvePublic(secretKey)', secretKey, extra)
   const checked = z85('secretKey', secretKey)
   if (checked.length !== KEY_MEMORY - 1) throw invalidValue('secretKey', 'must have 40 characters')
   const publicKey = Buffer.alloc(KEY_MEMORY)

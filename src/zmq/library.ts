@@ -1,4 +1,5 @@
 import { integer, text } from '../common/arguments.ts'
+import { checkOutputs } from '../common/c-arguments.ts'
 import { C } from '../raw/index.ts'
 import { lastErrno } from '../raw/library/errno.ts'
 import type { Ref } from '../raw/types.ts'
@@ -18,7 +19,9 @@ export interface Version {
  *
  * C: `zmq_version`
  */
-export function version(): Version {
+export function version(): Version
+export function version(...extra: unknown[]): Version {
+  checkOutputs('{ major, minor, patch } = zmq.version()', extra[0], extra.slice(1))
   const [major, minor, patch]: [Ref<number>, Ref<number>, Ref<number>] = [[0], [0], [0]]
   C.zmq_version(major, minor, patch)
   return { major: major[0] ?? 0, minor: minor[0] ?? 0, patch: patch[0] ?? 0 }

@@ -1,4 +1,5 @@
 import { bytes, integer } from '../common/arguments.ts'
+import { checkOutputs, checkSize } from '../common/c-arguments.ts'
 import { CzmqError, invalidValue } from '../common/errors.ts'
 import { failure, failureOf } from '../guards/failure.ts'
 import { copyOf, isWithin, rangeOf } from '../guards/option-values.ts'
@@ -36,7 +37,9 @@ const DANGEROUS = [USE_FD, SOCKS_PROXY, CONNECT_ROUTING_ID]
  * @param option - `zmq.LINGER`, …
  * @throws {@link CzmqError} `EINVAL` for an option that libzmq does not know or that cannot be read, `ETERM`.
  */
-export function getsockopt(socket: AnySocket, option: number): Buffer {
+export function getsockopt(socket: AnySocket, option: number): Buffer
+export function getsockopt(socket: AnySocket, option: number, ...extra: unknown[]): Buffer {
+  checkOutputs('value = zmq.getsockopt(socket, option)', option, extra)
   const pointer = socketOf(socket, 'socket')
   const checked = integer('option', option)
   const value = Buffer.alloc(4096)
@@ -61,7 +64,9 @@ export function getsockopt(socket: AnySocket, option: number): Buffer {
  * @throws {@link CzmqError} `EINVAL` for an option or a value that libzmq does not take or cannot use, `ERR_CZMQ_SOCKET_TYPE` for one
  *   that does not fit the socket's type, `EBUSY` for a high-water mark once the socket was bound or connected, `ETERM`.
  */
-export function setsockopt(socket: AnySocket, option: number, value: Uint8Array): void {
+export function setsockopt(socket: AnySocket, option: number, value: Uint8Array): void
+export function setsockopt(socket: AnySocket, option: number, value: Uint8Array, ...extra: unknown[]): void {
+  checkSize('zmq.setsockopt(socket, option, data)', value, extra)
   const pointer = socketOf(socket, 'socket')
   const checked = integer('option', option)
   const data = copyOf(bytes('value', value))

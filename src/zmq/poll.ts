@@ -88,8 +88,16 @@ function native({ socket, fd, events }: Snapshot, name: string): PollItem {
  * @throws {@link CzmqError} `ETERM` when a socket's context is ending, `EINVAL` for a draft socket type that cannot be
  *   polled.
  */
-export function poll(items: Pollable[], timeout: number): number {
+export function poll(items: Pollable[], timeout: number): number
+/** The form of C: polls the first `count` items. */
+export function poll(items: Pollable[], count: number, timeout: number): number
+export function poll(items: Pollable[], timeout: number, ...extra: unknown[]): number {
   if (!Array.isArray(items)) throw invalidType('items', 'an array', items)
+  if (extra[0] === undefined) return pollAll(items, timeout)
+  return pollAll(items.slice(0, integer('count', timeout, 0, items.length)), extra[0])
+}
+
+function pollAll(items: Pollable[], timeout: unknown): number {
   const given: [Pollable, Snapshot][] = []
   for (const each of items) given.push([each, snapshot(each, `items[${given.length}]`)])
   const limit = milliseconds('timeout', timeout)

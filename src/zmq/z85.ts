@@ -1,5 +1,6 @@
 import { constants } from 'node:buffer'
 import { bytes, sizeOf, text } from '../common/arguments.ts'
+import { checkOutputs, checkSize } from '../common/c-arguments.ts'
 import { invalidValue, outOfRange } from '../common/errors.ts'
 import { failure } from '../guards/failure.ts'
 import { C } from '../raw/index.ts'
@@ -15,7 +16,10 @@ const LONGEST = Math.floor(constants.MAX_STRING_LENGTH / 5) * 4 - 4
  * @param data - Its size must be a multiple of four bytes. Borrows.
  * @throws TypeError `ERR_INVALID_ARG_VALUE` for another size, RangeError `ERR_OUT_OF_RANGE` for more than a string holds.
  */
-export function z85Encode(data: Uint8Array): string {
+export function z85Encode(data: Uint8Array): string
+export function z85Encode(data: Uint8Array, ...extra: unknown[]): string {
+  checkOutputs('string = zmq.z85Encode(data)', data, extra)
+  checkSize('zmq.z85Encode(data)', data, extra)
   const checked = bytes('data', data)
   const size = sizeOf(checked)
   if (size % 4 !== 0) throw invalidValue('data', `must have a multiple of 4 bytes; it has ${size}`)
@@ -32,7 +36,9 @@ export function z85Encode(data: Uint8Array): string {
  * C: `zmq_z85_decode`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` for text that is not Z85.
  */
-export function z85Decode(string: string): Buffer {
+export function z85Decode(string: string): Buffer
+export function z85Decode(string: string, ...extra: unknown[]): Buffer {
+  checkOutputs('data = zmq.z85Decode(string)', string, extra)
   const checked = z85('string', string)
   const decoded = Buffer.alloc((checked.length / 5) * 4)
   if (decoded.length > 0 && C.zmq_z85_decode(decoded, checked) === null) throw failure('zmq_z85_decode')

@@ -1,4 +1,5 @@
 import { bytes, sizeOf, utf8 } from '../common/arguments.ts'
+import { checkFormat, checkSize } from '../common/c-arguments.ts'
 import type { Zmsg } from '../handles/message-kinds.ts'
 import { C } from '../raw/index.ts'
 import { contentOf, reserve } from '../zframe/content.ts'
@@ -11,7 +12,9 @@ import { pointer } from './pointer.ts'
  * C: `zmsg_pushmem`
  * @throws {@link CzmqError} `ENOMEM`.
  */
-export function pushmem(self: Zmsg, data: Uint8Array): void {
+export function pushmem(self: Zmsg, data: Uint8Array): void
+export function pushmem(self: Zmsg, data: Uint8Array, ...extra: unknown[]): void {
+  checkSize('zmsg.pushmem(message, data)', data, extra)
   put(self, bytes('data', data), 'zmsg_pushmem')
 }
 
@@ -21,7 +24,9 @@ export function pushmem(self: Zmsg, data: Uint8Array): void {
  * C: `zmsg_addmem`
  * @throws {@link CzmqError} `ENOMEM`.
  */
-export function addmem(self: Zmsg, data: Uint8Array): void {
+export function addmem(self: Zmsg, data: Uint8Array): void
+export function addmem(self: Zmsg, data: Uint8Array, ...extra: unknown[]): void {
+  checkSize('zmsg.addmem(message, data)', data, extra)
   put(self, bytes('data', data), 'zmsg_addmem')
 }
 
@@ -30,7 +35,9 @@ export function addmem(self: Zmsg, data: Uint8Array): void {
  *
  * C: `zmsg_pushstr`
  */
-export function pushstr(self: Zmsg, string: string): void {
+export function pushstr(self: Zmsg, string: string): void
+export function pushstr(self: Zmsg, string: string, ...extra: unknown[]): void {
+  checkFormat('zmsg.pushstr(message, string)', string, extra)
   put(self, utf8('string', string), 'zmsg_pushmem')
 }
 
@@ -39,7 +46,9 @@ export function pushstr(self: Zmsg, string: string): void {
  *
  * C: `zmsg_addstr`
  */
-export function addstr(self: Zmsg, string: string): void {
+export function addstr(self: Zmsg, string: string): void
+export function addstr(self: Zmsg, string: string, ...extra: unknown[]): void {
+  checkFormat('zmsg.addstr(message, string)', string, extra)
   put(self, utf8('string', string), 'zmsg_addmem')
 }
 

@@ -32,7 +32,7 @@ export function newSignal(status: number): Zmsg {
  *
  * C: `zmsg_destroy`
  */
-export function destroy(self: Zmsg): void {
+export function destroy(self: Zmsg | null): void {
   destroyHandle(zmsgKind, self)
 }
 

@@ -6,7 +6,8 @@ const RULE = '-'.repeat(38)
 const FRAMES_SHOWN = 10
 
 /**
- * Writes a message to CZMQ's log: a line for each frame, as `zframe.print` shows it.
+ * Writes a message to CZMQ's log: a line for each frame, as `zframe.print` shows it. The log is silent unless
+ * `ZSYS_LOGSTREAM` is set; {@link fprint} always writes.
  *
  * C: `zmsg_print`
  */

@@ -64,7 +64,7 @@ function create(...sources: AnySocket[]): Zpoller {
  *
  * C: `zpoller_destroy`
  */
-export function destroy(self: Zpoller): void {
+export function destroy(self: Zpoller | null): void {
   destroyHandle(zpollerKind, self)
 }
 

@@ -15,6 +15,7 @@
  */
 
 import { text } from '../common/arguments.ts'
+import { checkAbsent, isIteration } from '../common/c-arguments.ts'
 import { CzmqError, invalidValue } from '../common/errors.ts'
 import { agentEndpoint, agentEndpoints } from '../guards/agent-endpoints.ts'
 import { checkedKey } from '../guards/agent-security.ts'
@@ -61,7 +62,10 @@ export interface ZproxyStatistics {
  * C: `zactor_new (zproxy, NULL)`
  * @throws {@link CzmqError} `EMFILE`, `EAGAIN` when no thread can be started, `ETIMEDOUT` when it does not run in time.
  */
-function create(): Zproxy {
+function create(): Zproxy
+function create(...extra: unknown[]): Zproxy {
+  if (!isIteration(extra[0], extra.slice(1)))
+    checkAbsent('context', extra[0], 'zproxy.new(), then zproxy.frontend and zproxy.backend')
   return adopt(zproxyKind, startAgent('proxy', globalContext()).control)
 }
 
@@ -70,7 +74,7 @@ function create(): Zproxy {
  *
  * C: `zactor_destroy`
  */
-export function destroy(self: Zproxy): void {
+export function destroy(self: Zproxy | null): void {
   destroyHandle(zproxyKind, self)
 }
 

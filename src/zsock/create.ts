@@ -184,7 +184,7 @@ export function newStream(endpoints?: string): Zsock {
  *
  * C: `zsock_destroy`
  */
-export function destroy(self: Zsock): void {
+export function destroy(self: Zsock | null): void {
   destroyHandle(zsockKind, self, 'self')
 }
 

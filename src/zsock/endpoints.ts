@@ -1,4 +1,5 @@
 import { endpoint as checkedEndpoint, text } from '../common/arguments.ts'
+import { checkFormat } from '../common/c-arguments.ts'
 import { CzmqError, invalidType, invalidValue } from '../common/errors.ts'
 import { forgetAddress } from '../endpoints/attached-addresses.ts'
 import { bindFailure, checkBindable, checkedBind, checkedConnect } from '../endpoints/attaching.ts'
@@ -40,7 +41,9 @@ interface PortRange {
  *   above 65535.
  * @throws {@link CzmqError} `EADDRINUSE`, `EADDRNOTAVAIL`, `ENODEV`, `EPROTONOSUPPORT`, `EINVAL`, `EACCES`, …
  */
-export function bind(self: Zsock, address: string): number {
+export function bind(self: Zsock, address: string): number
+export function bind(self: Zsock, address: string, ...extra: unknown[]): number {
+  checkFormat('zsock.bind(socket, address)', address, extra)
   const pointer = zsockPointer(self)
   const checked = checkedEndpoint('address', address)
   const socket = socketOf(self, 'self')
@@ -120,7 +123,9 @@ export function endpoint(self: Zsock): string | null {
  * @throws {@link CzmqError} `ENOENT` when the socket is not bound to it, `EINVAL`, `EPROTONOSUPPORT`; `ENOTSUP` when
  *   a ROUTER or a REP is connected to it inside the process.
  */
-export function unbind(self: Zsock, address: string): void {
+export function unbind(self: Zsock, address: string): void
+export function unbind(self: Zsock, address: string, ...extra: unknown[]): void {
+  checkFormat('zsock.unbind(socket, address)', address, extra)
   const pointer = zsockPointer(self)
   const checked = checkedEndpoint('address', address)
   checkedUnbind(self, socketOf(self, 'self'), checked, (real) => {
@@ -134,7 +139,9 @@ export function unbind(self: Zsock, address: string): void {
  * C: `zsock_connect`
  * @throws {@link CzmqError} `EINVAL`, `EPROTONOSUPPORT`, `ENOCOMPATPROTO`, `EMFILE`.
  */
-export function connect(self: Zsock, address: string): void {
+export function connect(self: Zsock, address: string): void
+export function connect(self: Zsock, address: string, ...extra: unknown[]): void {
+  checkFormat('zsock.connect(socket, address)', address, extra)
   const pointer = zsockPointer(self)
   const checked = checkedEndpoint('address', address)
   checkedConnect({ handle: self, socket: socketOf(self, 'self') }, checked, () => {
@@ -149,7 +156,9 @@ export function connect(self: Zsock, address: string): void {
  * @throws {@link CzmqError} `ENOENT` when the socket is not connected to it, `EINVAL`, `EPROTONOSUPPORT`; `ENOTSUP` for
  *   `inproc://` of a ROUTER or a REP.
  */
-export function disconnect(self: Zsock, address: string): void {
+export function disconnect(self: Zsock, address: string): void
+export function disconnect(self: Zsock, address: string, ...extra: unknown[]): void {
+  checkFormat('zsock.disconnect(socket, address)', address, extra)
   const pointer = zsockPointer(self)
   const checked = checkedEndpoint('address', address)
   refuseDisconnect(socketOf(self, 'self'), checked)

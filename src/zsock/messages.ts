@@ -1,3 +1,4 @@
+import { checkOutputs } from '../common/c-arguments.ts'
 import { nothingReceived } from '../guards/failure.ts'
 import { socketOf } from '../handles/handle.ts'
 import type { AnySocket } from '../handles/socket-kinds.ts'
@@ -44,7 +45,13 @@ export function send<const Picture extends string>(
 export function recv<const Picture extends string>(
   source: AnySocket,
   picture: Picture & CheckedPicture<Picture, RecvValues<Picture>>,
+): RecvValues<Picture> | null
+export function recv<const Picture extends string>(
+  source: AnySocket,
+  picture: Picture & CheckedPicture<Picture, RecvValues<Picture>>,
+  ...extra: unknown[]
 ): RecvValues<Picture> | null {
+  checkOutputs('values = zsock.recv(socket, picture)', picture, extra)
   const socket = socketOf(source, 'source')
   const letters = recvLetters(picture)
   const frames = receiveFrames(socket)
@@ -82,7 +89,13 @@ export function bsend<const Picture extends string>(
 export function brecv<const Picture extends string>(
   source: AnySocket,
   picture: Picture & CheckedPicture<Picture, BrecvValues<Picture>>,
+): BrecvValues<Picture> | null
+export function brecv<const Picture extends string>(
+  source: AnySocket,
+  picture: Picture & CheckedPicture<Picture, BrecvValues<Picture>>,
+  ...extra: unknown[]
 ): BrecvValues<Picture> | null {
+  checkOutputs('values = zsock.brecv(socket, picture)', picture, extra)
   const socket = socketOf(source, 'source')
   const letters = brecvLetters(picture)
   const frames = receiveFrames(socket)

@@ -12,6 +12,7 @@
  */
 
 import { address, bytes, endpoint, integer, milliseconds, sizeOf } from '../common/arguments.ts'
+import { checkFormat, checkSize } from '../common/c-arguments.ts'
 import { invalidType, invalidValue } from '../common/errors.ts'
 import { forgetAddress } from '../endpoints/attached-addresses.ts'
 import { bindFailure, checkedBind, checkedConnect } from '../endpoints/attaching.ts'
@@ -22,6 +23,7 @@ import { refuseDisconnect, refuseParts, socketType } from '../guards/sockets.ts'
 import { borrowSocket, destroyHandle, isHandle, pointerOf } from '../handles/handle.ts'
 import { type Zsocket, zsocketKind } from '../handles/socket-kinds.ts'
 import { retryOnEintr } from '../raw/binding/eintr.ts'
+import { DYNAMIC_PORTS } from '../raw/compat/zsocket.ts'
 import { RCVTIMEO, SNDTIMEO } from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
 import { callInterruptibly, waitInterruptibly } from '../raw/io/interruptible.ts'
@@ -230,7 +232,7 @@ function create(context: Zctx, type: number): Zsocket {
  * C: `zsocket_destroy`
  * @param context - The context that it was made in.
  */
-export function destroy(context: Zctx, socket: Zsocket): void {
+export function destroy(context: Zctx, socket: Zsocket | null): void {
   if (!isHandle(zctxKind, context)) throw invalidType('context', 'a zctx', context)
   if (isHandle(zsocketKind, socket) && socket.owner !== null && socket.owner !== context) {
     throw invalidValue('context', 'is not the context of this socket')
@@ -260,7 +262,9 @@ function pointerOfSocket(socket: Zsocket): Pointer {
  * C: `zsocket_bind`
  * @throws {@link CzmqError} `EADDRINUSE`, `EADDRNOTAVAIL`, `ENODEV`, `EPROTONOSUPPORT`, `EINVAL`, `EACCES`, …
  */
-export function bind(socket: Zsocket, address: string): number {
+export function bind(socket: Zsocket, address: string): number
+export function bind(socket: Zsocket, address: string, ...extra: unknown[]): number {
+  checkFormat('zsocket.bind(socket, address)', address, extra)
   const pointer = pointerOfSocket(socket)
   const checked = endpoint('address', address)
   const { result, endpoint: real } = checkedBind({ handle: socket, socket: pointer }, checked, () => {
@@ -281,7 +285,9 @@ export function bind(socket: Zsocket, address: string): number {
  * @throws {@link CzmqError} `ENOENT` when the socket is not bound to it, `EINVAL`, `EPROTONOSUPPORT`; `ENOTSUP` when
  *   a ROUTER or a REP is connected to it inside the process.
  */
-export function unbind(socket: Zsocket, address: string): void {
+export function unbind(socket: Zsocket, address: string): void
+export function unbind(socket: Zsocket, address: string, ...extra: unknown[]): void {
+  checkFormat('zsocket.unbind(socket, address)', address, extra)
   const pointer = pointerOfSocket(socket)
   const checked = endpoint('address', address)
   checkedUnbind(socket, pointer, checked, (real) => {
@@ -295,7 +301,9 @@ export function unbind(socket: Zsocket, address: string): void {
  * C: `zsocket_connect`
  * @throws {@link CzmqError} `EINVAL`, `EPROTONOSUPPORT`, `ENOCOMPATPROTO`, `EMFILE`.
  */
-export function connect(socket: Zsocket, address: string): void {
+export function connect(socket: Zsocket, address: string): void
+export function connect(socket: Zsocket, address: string, ...extra: unknown[]): void {
+  checkFormat('zsocket.connect(socket, address)', address, extra)
   const pointer = pointerOfSocket(socket)
   const checked = endpoint('address', address)
   checkedConnect({ handle: socket, socket: pointer }, checked, () => {
@@ -310,7 +318,9 @@ export function connect(socket: Zsocket, address: string): void {
  * C: `zsocket_disconnect`
  * @throws {@link CzmqError} `ENOENT` when the socket is not connected to it, `EINVAL`, `EPROTONOSUPPORT`.
  */
-export function disconnect(socket: Zsocket, address: string): void {
+export function disconnect(socket: Zsocket, address: string): void
+export function disconnect(socket: Zsocket, address: string, ...extra: unknown[]): void {
+  checkFormat('zsocket.disconnect(socket, address)', address, extra)
   const pointer = pointerOfSocket(socket)
   const checked = endpoint('address', address)
   refuseDisconnect(pointer, checked)
@@ -349,10 +359,13 @@ export function typeStr(socket: Zsocket): string {
  * @throws {@link CzmqError} `EAGAIN` when it would block, or `sndtimeo` has expired; `EINTR` when a signal arrived;
  *   `EHOSTUNREACH`, `EFSM`, `ENOTSUP`, `ETERM`.
  */
-export function sendmem(socket: Zsocket, data: Uint8Array, flags = 0): void {
+export function sendmem(socket: Zsocket, data: Uint8Array, flags?: number): void
+export function sendmem(socket: Zsocket, data: Uint8Array, flags = 0, ...extra: unknown[]): void {
+  // In C, the size comes before the flags
+  if (extra[0] !== undefined) checkSize('zsocket.sendmem(socket, data, flags)', data, [flags])
   const pointer = pointerOfSocket(socket)
   const checked = bytes('data', data)
-  const options = integer('flags', flags, 0, FRAME_FLAGS)
+  const options = integer('flags', extra[0] ?? flags, 0, FRAME_FLAGS)
   if (options & FRAME_MORE) refuseParts(pointer)
   const send = () => C.zsocket_sendmem(pointer, checked, sizeOf(checked), options)
   const result = options & FRAME_DONTWAIT ? retryOnEintr(send)() : callInterruptibly(send, pointer, SNDTIMEO)
@@ -360,6 +373,11 @@ export function sendmem(socket: Zsocket, data: Uint8Array, flags = 0): void {
 }
 
 /** `ZFRAME_MORE | ZFRAME_REUSE | ZFRAME_DONTWAIT`. */
+/** The first port that {@link bind} tries for `:*`. C: `ZSOCKET_DYNFROM` */
+export const DYNFROM: number = DYNAMIC_PORTS.first
+/** The last port that {@link bind} tries for `:*`. C: `ZSOCKET_DYNTO` */
+export const DYNTO: number = DYNAMIC_PORTS.last
+
 const FRAME_FLAGS = 7
 const FRAME_MORE = 1
 const FRAME_DONTWAIT = 4

@@ -7,7 +7,9 @@
  * zstr.recvx(receiver) // ['topic', 'hello']
  * ```
  */
+
 import { text } from '../common/arguments.ts'
+import { checkFormat, checkOutputs } from '../common/c-arguments.ts'
 import { nothingReceived, transferFailure } from '../guards/failure.ts'
 import { refuseParts } from '../guards/sockets.ts'
 import { socketOf } from '../handles/handle.ts'
@@ -50,7 +52,9 @@ export function recvNowait(source: AnySocket): string | null {
  * @throws {@link CzmqError} `EINTR` when a signal arrived, `EAGAIN` when `sndtimeo` has expired, `EHOSTUNREACH`, `EFSM`,
  *   `ENOTSUP`, `ETERM`; the text was not sent.
  */
-export function send(dest: AnySocket, string: string): void {
+export function send(dest: AnySocket, string: string): void
+export function send(dest: AnySocket, string: string, ...extra: unknown[]): void {
+  checkFormat('zstr.send(socket, string)', string, extra)
   const socket = socketOf(dest, 'dest')
   if (sendText(socket, text('string', string), 0) === -1) throw transferFailure('zstr_send', socket)
 }
@@ -61,7 +65,9 @@ export function send(dest: AnySocket, string: string): void {
  * C: `zstr_sendm`
  * @throws As {@link send}.
  */
-export function sendm(dest: AnySocket, string: string): void {
+export function sendm(dest: AnySocket, string: string): void
+export function sendm(dest: AnySocket, string: string, ...extra: unknown[]): void {
+  checkFormat('zstr.sendm(socket, string)', string, extra)
   const socket = socketOf(dest, 'dest')
   refuseParts(socket)
   if (sendText(socket, text('string', string), SNDMORE) === -1) throw transferFailure('zstr_sendm', socket)
@@ -91,7 +97,9 @@ export function sendx(dest: AnySocket, ...strings: string[]): void {
  * C: `zstr_recvx`
  * @throws {@link CzmqError} As {@link recv}.
  */
-export function recvx(source: AnySocket): string[] | null {
+export function recvx(source: AnySocket): string[] | null
+export function recvx(source: AnySocket, ...extra: unknown[]): string[] | null {
+  checkOutputs('strings = zstr.recvx(socket)', source, extra)
   const socket = socketOf(source, 'source')
   const strings: string[] = []
   do {

@@ -2,7 +2,7 @@ import { constants } from 'node:os'
 import { boundedText, endpoint } from '../common/arguments.ts'
 import { invalidValue } from '../common/errors.ts'
 import { failure } from '../guards/failure.ts'
-import { IPV6, LINGER, PUB } from '../raw/generated/constants.ts'
+import { IO_THREADS, IPV6, LINGER, PUB } from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
 import { lastErrno } from '../raw/library/errno.ts'
 import { hasRoomForContext } from '../raw/system/headroom.ts'
@@ -45,6 +45,8 @@ function attemptInside(attempt: Attempt, address: string): void {
 function attemptOutside(attempt: Attempt, address: string): void {
   C.zmq_close(publisher(init()))
   const context = C.zmq_ctx_new()
+  // Without an I/O thread, CZMQ's context cannot use these transports
+  if (context) C.zmq_ctx_set(context, IO_THREADS, Math.min(1, C.zmq_ctx_get(init(), IO_THREADS)))
   const socket = publisher(context)
   const failed = C[attempt](socket, address) === -1 && failure(attempt, { address })
   C.zmq_close(socket)

@@ -1,6 +1,7 @@
 import { fstatSync } from 'node:fs'
 import { constants } from 'node:os'
 import { flag, text } from '../common/arguments.ts'
+import { checkFormat } from '../common/c-arguments.ts'
 import { CzmqError, invalidValue } from '../common/errors.ts'
 import { platform } from '../common/platform.ts'
 import { failure, failureOf } from '../guards/failure.ts'
@@ -20,7 +21,9 @@ const streams = new Map<LogStream, Pointer<'FILE'>>()
  *
  * C: `zsys_error`
  */
-export function error(message: string): void {
+export function error(message: string): void
+export function error(message: string, ...extra: unknown[]): void {
+  checkFormat('zsys.error(message)', message, extra)
   C.zsys_error('%s', text('message', message))
 }
 
@@ -29,7 +32,9 @@ export function error(message: string): void {
  *
  * C: `zsys_warning`
  */
-export function warning(message: string): void {
+export function warning(message: string): void
+export function warning(message: string, ...extra: unknown[]): void {
+  checkFormat('zsys.warning(message)', message, extra)
   C.zsys_warning('%s', text('message', message))
 }
 
@@ -38,7 +43,9 @@ export function warning(message: string): void {
  *
  * C: `zsys_notice`
  */
-export function notice(message: string): void {
+export function notice(message: string): void
+export function notice(message: string, ...extra: unknown[]): void {
+  checkFormat('zsys.notice(message)', message, extra)
   C.zsys_notice('%s', text('message', message))
 }
 
@@ -47,7 +54,9 @@ export function notice(message: string): void {
  *
  * C: `zsys_info`
  */
-export function info(message: string): void {
+export function info(message: string): void
+export function info(message: string, ...extra: unknown[]): void {
+  checkFormat('zsys.info(message)', message, extra)
   C.zsys_info('%s', text('message', message))
 }
 
@@ -56,7 +65,9 @@ export function info(message: string): void {
  *
  * C: `zsys_debug`
  */
-export function debug(message: string): void {
+export function debug(message: string): void
+export function debug(message: string, ...extra: unknown[]): void {
+  checkFormat('zsys.debug(message)', message, extra)
   C.zsys_debug('%s', text('message', message))
 }
 

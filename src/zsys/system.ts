@@ -1,4 +1,5 @@
 import { integer } from '../common/arguments.ts'
+import { checkOutputs } from '../common/c-arguments.ts'
 import { globalContext } from '../handles/socket-kinds.ts'
 import { C } from '../raw/index.ts'
 import type { Pointer, Ref } from '../raw/types.ts'
@@ -18,7 +19,9 @@ export interface Version {
  *
  * C: `zsys_version`
  */
-export function version(): Version {
+export function version(): Version
+export function version(...extra: unknown[]): Version {
+  checkOutputs('{ major, minor, patch } = zsys.version()', extra[0], extra.slice(1))
   const [major, minor, patch]: [Ref<number>, Ref<number>, Ref<number>] = [[0], [0], [0]]
   C.zsys_version(major, minor, patch)
   return { major: major[0] ?? 0, minor: minor[0] ?? 0, patch: patch[0] ?? 0 }

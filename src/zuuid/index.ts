@@ -61,7 +61,7 @@ export function newFrom(source: Uint8Array): Zuuid {
  *
  * C: `zuuid_destroy`
  */
-export function destroy(self: Zuuid): void {
+export function destroy(self: Zuuid | null): void {
   destroyHandle(zuuidKind, self)
 }
 

@@ -250,7 +250,11 @@ describe('A handle', () => {
       ]
       for (const each of others) {
         assert.throws(() => pointerOf(parent, each), { name: 'TypeError', code: 'ERR_INVALID_ARG_TYPE' })
-        assert.throws(() => destroyHandle(parent, each), { name: 'TypeError', code: 'ERR_INVALID_ARG_TYPE' })
+        if (each !== null)
+          assert.throws(() => destroyHandle(parent, each), {
+            name: 'TypeError',
+            code: 'ERR_INVALID_ARG_TYPE',
+          })
         assert.equal(isHandle(parent, each), false)
       }
       assert.throws(() => pointerOf(child, handle, 'frame'), {

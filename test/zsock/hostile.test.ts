@@ -101,7 +101,7 @@ describe('zsock with hostile arguments', () => {
       for (const value of [...hostileValues(), context]) {
         if (makes && (value === undefined || value === '' || (name === 'new' && Object.is(value, 0))))
           continue
-        if (makes && Object.is(value, -0)) continue
+        if ((makes && Object.is(value, -0)) || (name === 'destroy' && value === null)) continue
         assert.ok(MISUSE.includes(String(ended(() => call(value)))), `${name}(${typeof value})`)
       }
     })

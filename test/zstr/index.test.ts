@@ -198,9 +198,10 @@ describe('zstr where it fails', () => {
       using context = zctx.new()
       const gone = zsock.newPair()
       zsock.destroy(gone)
-      assert.throws(() => call(gone, 'x'), { code: 'ERR_CZMQ_DESTROYED' })
+      const rest = name.startsWith('send') ? ['x'] : []
+      assert.throws(() => call(gone, ...rest), { code: 'ERR_CZMQ_DESTROYED' })
       const values = [undefined, null, 1, 1n, 'x', {}, Symbol('s'), context, new Proxy(gone, {})]
-      for (const value of values) assert.throws(() => call(value, 'x'), { code: 'ERR_INVALID_ARG_TYPE' })
+      for (const value of values) assert.throws(() => call(value, ...rest), { code: 'ERR_INVALID_ARG_TYPE' })
     })
   }
 

@@ -100,6 +100,15 @@ describe('zsys.setLogsender', () => {
     return line
   }
 
+  it('throws EMTHREAD for TCP if CZMQ has no I/O thread', async () => {
+    const { code, stdout } = await runCode(`
+      import { zsys } from '$src/index.ts'
+      zsys.setIoThreads(0)
+      try { zsys.setLogsender('>tcp://127.0.0.1:9') } catch (error) { console.log(error.code) }
+      zsys.setLogsender('inproc://log')`)
+    assert.deepEqual({ code, stdout }, { code: 0, stdout: 'EMTHREAD\n' })
+  })
+
   it('binds a PUB socket to each endpoint', () => {
     subscriber((socket) => {
       const port = zsocket.bind(socket, 'tcp://127.0.0.1:*')

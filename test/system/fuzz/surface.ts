@@ -143,7 +143,8 @@ function parametersOf(call: Callable | Constructor): string[] {
       .replace(/\d+\s*$/, '')
       .trim(),
   )
-  const plain = names.filter((each) => /^(?:\.\.\.)?\w+$/.test(each))
+  // `extra` has the arguments that only the C function takes
+  const plain = names.filter((each) => /^(?:\.\.\.)?\w+$/.test(each) && each !== '...extra')
   return plain.length > 0 || call.length === 0 ? plain : Array.from({ length: call.length }, () => 'unknown')
 }
 

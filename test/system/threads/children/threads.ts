@@ -184,7 +184,7 @@ const cloning: Program = {
   worker: async (data) => {
     const { zctx, zsocket, zstr } = await library()
     const [context, socket] = data as [
-      Parameters<typeof zctx.destroy>[0],
+      Parameters<typeof zctx.underlying>[0],
       Parameters<typeof zsocket.connect>[0],
     ]
     const uses = [

@@ -1,0 +1,56 @@
+// Checks of the arguments that a C function has and its form in a namespace lacks. Each check accepts arguments that do
+// not change the result, and otherwise throws a TypeError with the form to use.
+
+import { types } from 'node:util'
+import { sizeOf } from './arguments.ts'
+import { invalidValue } from './errors.ts'
+
+/**
+ * Checks a `size` that follows `data`.
+ *
+ * @param form - The call without the size, for example `'zframe.new(data)'`.
+ * @param extra - The arguments after `data`.
+ */
+export function checkSize(form: string, data: unknown, extra: readonly unknown[]): void {
+  const size = extra[0]
+  if (size === undefined || isWholeSize(data, size) || isIteration(data, extra)) return
+  const replacement =
+    data === null ? 'Buffer.alloc(size) in place of null' : 'data.subarray(0, size) for a part'
+  throw invalidValue('size', `is not the size of the data. Use ${form}, with ${replacement}`)
+}
+
+/** Checks the values that follow a `printf` format. Without `%` in the string, C ignores them, too. */
+export function checkFormat(form: string, format: unknown, extra: readonly unknown[]): void {
+  if (extra[0] === undefined || typeof format !== 'string' || !format.includes('%')) return
+  if (!isIteration(format, extra))
+    throw invalidValue('format', `is never formatted. Use ${form}, with a template literal for the values`)
+}
+
+/** Checks the arguments through which C returns results. A number cannot be one: it is the index of `Array.from`. */
+export function checkOutputs(form: string, last: unknown, extra: readonly unknown[]): void {
+  if (isAbsent(extra[0]) || typeof extra[0] === 'number' || isIteration(last, extra)) return
+  throw invalidValue('output', `is not supported, because the function returns its result. Use ${form}`)
+}
+
+/** Checks an argument that has no counterpart. Only C's `NULL` is accepted. */
+export function checkAbsent(name: string, value: unknown, form: string): void {
+  if (!isAbsent(value)) throw invalidValue(name, `is not supported. Use ${form}`)
+}
+
+/** Whether the arguments are those that `map` or `forEach` passes after a value. */
+export function isIteration(value: unknown, extra: readonly unknown[]): boolean {
+  const [key, collection] = extra
+  if (types.isMap(collection) || types.isSet(collection)) return true
+  const isList = Array.isArray(collection) || types.isTypedArray(collection)
+  return isList && typeof key === 'number' && Object.is(collection[key], value)
+}
+
+function isAbsent(value: unknown): boolean {
+  return value === undefined || value === null
+}
+
+function isWholeSize(data: unknown, size: unknown): boolean {
+  const bytes = typeof size === 'bigint' ? Number(size) : size
+  if (typeof data === 'string') return bytes === data.length || bytes === Buffer.byteLength(data)
+  return types.isUint8Array(data) ? bytes === sizeOf(data) : data === undefined && bytes === 0
+}

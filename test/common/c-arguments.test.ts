@@ -1,0 +1,167 @@
+import assert from 'node:assert/strict'
+import * as czmq from '../../src/index.ts'
+import { declarationOf } from '../../src/raw/binding/bind.ts'
+import { compositionOf } from '../../src/raw/compat/index.ts'
+
+const { zchunk, zctx, zframe, zloop, zmq, zmsg, zsocket, zstr } = czmq
+
+type Callable = (...args: unknown[]) => unknown
+
+const data = Buffer.from('12345678')
+/** Stands for the arguments before those in question. The additional ones are checked first, so it is never used. */
+const _ = {}
+const SIZED = [_, data, 4]
+const FORMATTED = [_, 'inproc://%s', 'name']
+
+/** Calls with the arguments of C, each of which would give a wrong result if the additional arguments were ignored. */
+const REFUSED: Record<string, unknown[]> = {
+  ...each('zarmour.encode zbeacon.publish zbeacon.subscribe zframe.reset zmsg.addmem zmsg.pushmem', SIZED),
+  ...each('zchunk.append zchunk.extend zchunk.set', SIZED),
+  ...each('zframe.new zchunk.new', [data, 4]),
+  ...each('zsock.bind zsock.unbind zsock.connect zsock.disconnect', FORMATTED),
+  ...each('zsocket.bind zsocket.unbind zsocket.connect zsocket.disconnect', FORMATTED),
+  ...each('zconfig.setComment zconfig.setValue', FORMATTED),
+  // These take a format in CZMQ 2
+  ...each('zstr.send zstr.sendm zmsg.addstr zmsg.pushstr zcert.save zcert.savePublic', FORMATTED),
+  ...each('zcert.load zcertstore.new', ['%s', 'name']),
+  ...each('zsys.debug zsys.error zsys.info zsys.notice zsys.warning', ['%d', 0]),
+  ...each('zauth.configureCurve zauth.configurePlain zcert.setMeta', [_, ...FORMATTED]),
+  ...each('zsock.recv zsock.brecv', [_, 's', [null]]),
+  ...each('zmq.version zsys.version', [[0], [0], [0]]),
+  'zcertstore.setLoader': [_, _, null, 'state'],
+  'zconfig.execute': [_, _, 'arg'],
+  'zmonitor.new': [_, _, zmq.EVENT_ALL],
+  'zmq.curveKeypair': [data, data],
+  'zmq.curvePublic': [data, 'secret'],
+  'zmq.getsockopt': [_, zmq.LINGER, data, [4]],
+  'zmq.setsockopt': [_, ...SIZED],
+  'zmq.z85Decode': [data, 'HelloWorld'],
+  'zmq.z85Encode': [data, data, 8],
+  'zproxy.new': [_, _, _],
+  'zsocket.sendmem': [...SIZED, 0],
+  'zstr.recvx': [_, [null], null],
+}
+
+/** Functions that use all arguments of C, although some are optional or variadic. */
+const USED = [
+  ...['zbeacon.new', 'zchunk.slurp', 'zconfig.get', 'zconfig.new', 'zframe.print', 'zframe.send', 'zmq.poll'],
+  ...['zpoller.new', 'zsock.bsend', 'zsock.send', 'zstr.sendx'],
+]
+
+function each(names: string, args: unknown[]): Record<string, unknown[]> {
+  return Object.fromEntries(names.split(' ').map((name) => [name, args]))
+}
+
+function functionsOfNamespaces(): Map<string, Callable> {
+  const namespaces = Object.entries(czmq).filter(([name]) => name.startsWith('z'))
+  const members = namespaces.flatMap(([space, all]) =>
+    Object.entries(all).map(([name, value]): [string, Callable] => [`${space}.${name}`, value]),
+  )
+  return new Map(members.filter(([, value]) => typeof value === 'function'))
+}
+
+/** The number of parameters of the C function, of which `...` is one; 0 if C has no such function. */
+function parametersInC(name: string): number {
+  const symbol = name.replace('.', '_').replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`)
+  const { prototype = '()' } = compositionOf(symbol) ?? declarationOf(symbol) ?? {}
+  return prototype.endsWith('()') ? 0 : prototype.split(', ').length
+}
+
+function call(callable: unknown, ...args: unknown[]): unknown {
+  return Reflect.apply(callable as Callable, undefined, args)
+}
+
+describe('the arguments that only the C function has', () => {
+  const functions = functionsOfNamespaces()
+
+  it('are used or refused by every function of the namespaces', () => {
+    const shorter = [...functions].filter(([name, { length }]) => length < parametersInC(name))
+    assert.ok(shorter.length > 50)
+    const ignoring = shorter.map(([name]) => name).filter((name) => !(name in REFUSED || USED.includes(name)))
+    assert.deepEqual(ignoring, [])
+  })
+
+  it('are refused with the form to use', () => {
+    for (const [name, args] of Object.entries(REFUSED)) {
+      const expected = { code: 'ERR_INVALID_ARG_VALUE', message: new RegExp(`Use .*${name}\\(`) }
+      assert.throws(() => call(functions.get(name), ...args), expected, name)
+    }
+    assert.throws(() => call(zchunk.new, null, 100), /Buffer\.alloc\(size\) in place of null/)
+  })
+
+  it('are accepted if they do not change the result', () => {
+    using frame = call(zframe.new, data, data.length) as czmq.Zframe
+    assert.deepEqual(zframe.data(frame), data)
+    using message = zmsg.new()
+    call(zmsg.addmem, message, data, 8n)
+    call(zmsg.addstr, message, '100%')
+    call(zmsg.addstr, message, 'no format', 1)
+    assert.deepEqual(zmsg.frames(message).map(zframe.strdup), ['12345678', '100%', 'no format'])
+  })
+
+  it('are not confused with those of map and forEach', () => {
+    const frames = [data, data, data].map(zframe.new)
+    assert.deepEqual(frames.map(zframe.size), [8, 8, 8])
+    frames.forEach(zframe.destroy)
+    assert.deepEqual([data].map(zmq.z85Encode).map(zmq.z85Decode), [data])
+    using message = zmsg.new()
+    new Set(['1%', '2%']).forEach(zmsg.addstr.bind(null, message))
+    assert.equal(zmsg.size(message), 2)
+  })
+
+  describe('are used', () => {
+    let context: czmq.Zctx
+    let sender: czmq.Zsocket
+    let receiver: czmq.Zsocket
+    beforeEach(() => {
+      context = zctx.new()
+      receiver = zsocket.new(context, zmq.PULL)
+      sender = zsocket.new(context, zmq.PUSH)
+      zsocket.bind(receiver, 'inproc://line')
+      zsocket.connect(sender, 'inproc://line')
+    })
+    afterEach(() => zctx.destroy(context))
+
+    it('as the flags of zsocket.sendmem', () => {
+      call(zsocket.sendmem, sender, Buffer.from('a'), 1, zframe.MORE)
+      call(zsocket.sendmem, sender, Buffer.from('b'), 1, 0)
+      assert.deepEqual(zstr.recvx(receiver), ['a', 'b'])
+    })
+
+    it('as the count and the timeout of zmq.poll', () => {
+      zstr.send(sender, 'a')
+      const items = [receiver, receiver].map((socket) => zmq.pollitem({ socket }))
+      assert.equal(zmq.poll(items, 1, -1), 1)
+      assert.deepEqual([items[0]?.revents, items[1]?.revents], [zmq.POLLIN, 0])
+      assert.throws(() => zmq.poll(items, 3, 0), { code: 'ERR_OUT_OF_RANGE' })
+    })
+
+    it('as the arg of the handlers of zloop', () => {
+      using loop = zloop.new()
+      const seen = new Set<string>()
+      const note = (_loop: unknown, _source: unknown, arg: string) => seen.add(arg).size < 4
+      zstr.send(sender, 'a')
+      zloop.setTicketDelay(loop, 1)
+      zloop.timer(loop, 0, 1, note, 'timer')
+      zloop.ticket(loop, note, 'ticket')
+      zloop.reader(loop, receiver, note, 'reader')
+      zloop.poller(loop, zmq.pollitem({ socket: receiver }), note, 'poller')
+      zloop.start(loop)
+      assert.deepEqual([...seen].sort(), ['poller', 'reader', 'ticket', 'timer'])
+    })
+  })
+})
+
+describe('as in C', () => {
+  it('every destroy accepts null', () => {
+    using context = zctx.new()
+    const destroyers = [...functionsOfNamespaces()].filter(([name]) => name.endsWith('.destroy'))
+    assert.ok(destroyers.length > 15)
+    for (const [, destroy] of destroyers)
+      assert.equal(destroy(...[context, null].slice(-destroy.length)), undefined)
+  })
+
+  it('zsocket has the range of dynamic ports', () => {
+    assert.deepEqual([zsocket.DYNFROM, zsocket.DYNTO], [0xc000, 0xffff])
+  })
+})

@@ -48,6 +48,13 @@ export function sockets(): Contestants {
   })
 }
 
+/** A program with the namespaces, whose first argument is the library: with this checkout, and with the other one. */
+export function namespaceBuilds(name: string): Contestants {
+  const program = nodeProgram(name)
+  const base = baseEntry()
+  return { czmq: withArguments(program, 'czmq'), ...(base && { base: withArguments(program, base) }) }
+}
+
 /** The API of zeromq.js 5, as czmq and zeromq.js 6 offer it. */
 export function version5(): Contestants {
   const program = nodeProgram('v5.ts')

@@ -14,6 +14,7 @@ import { writeChart } from './chart.ts'
 import { select } from './contestants.ts'
 import { costs } from './costs.ts'
 import { flood } from './flood.ts'
+import { frames } from './frames.ts'
 import { importTime } from './import-time.ts'
 import { preferNativePackage } from './native-package.ts'
 import { inproc } from './one-thread.ts'
@@ -38,6 +39,7 @@ const suites: Record<string, (runs: number) => Promise<string> | string> = {
   curve,
   agents,
   strings,
+  frames,
   calls,
   channels,
   import: importTime,

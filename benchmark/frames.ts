@@ -1,0 +1,35 @@
+import { namespaceBuilds } from './contestants.ts'
+import { cProgram, medians, type Program, ratio, start, table, whole } from './measure.ts'
+
+const C_NAME = 'C, CZMQ'
+/** The number of messages of each class that take about half a second. */
+const COUNTS = { zstr: 1_000_000, zframe: 500_000, zmsg: 200_000 }
+const TITLES = { zstr: '`zstr`', zframe: '`zframe`', zmsg: '`zmsg` of three frames' }
+
+async function nanoseconds(program: Program, kind: string, count: number): Promise<number> {
+  const running = start(program, kind, count)
+  const seconds = Number(await running.line())
+  await running.ended
+  return (seconds * 1e9) / count
+}
+
+/** The CPU time in which the namespaces and C create, send, receive and destroy a message, over inproc in one thread. */
+export async function frames(runs: number): Promise<string> {
+  const all = { [C_NAME]: cProgram('frames'), ...namespaceBuilds('frames.ts') }
+  const names = Object.keys(all)
+  const rows: string[][] = []
+  for (const kind of ['zstr', 'zframe', 'zmsg'] as const) {
+    const measurements = Object.entries(all).map(
+      ([name, program]) => [name, () => nanoseconds(program, kind, COUNTS[kind])] as const,
+    )
+    const times = await medians(runs, Object.fromEntries(measurements))
+    const ratios = [C_NAME, 'base']
+      .filter((each) => each in all)
+      .map((each) => ratio(times.czmq ?? 0, times[each]))
+    rows.push([TITLES[kind], ...names.map((name) => whole(times[name] ?? 0)), ...ratios])
+  }
+  return table(
+    ['32 B, inproc, ns of CPU time', ...names, 'czmq ÷ C', ...('base' in all ? ['czmq ÷ base'] : [])],
+    rows,
+  )
+}

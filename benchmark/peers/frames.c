@@ -1,0 +1,59 @@
+//  Creates, sends, receives and destroys COUNT messages with frames of 32 bytes, over inproc in one thread.
+//
+//      frames zstr|zframe|zmsg COUNT         prints the seconds of CPU time
+
+#include <czmq.h>
+
+static const char s_data [] = "xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx";
+
+static void
+s_transfer_string (void *sender, void *receiver)
+{
+    assert (zstr_send (sender, s_data) == 0);
+    char *string = zstr_recv (receiver);
+    zstr_free (&string);
+}
+
+static void
+s_transfer_frame (void *sender, void *receiver)
+{
+    zframe_t *frame = zframe_new (s_data, sizeof s_data - 1);
+    assert (zframe_send (&frame, sender, 0) == 0);
+    frame = zframe_recv (receiver);
+    zframe_destroy (&frame);
+}
+
+static void
+s_transfer_message (void *sender, void *receiver)
+{
+    zmsg_t *message = zmsg_new ();
+    for (int part = 0; part < 3; part++)
+        zmsg_addmem (message, s_data, sizeof s_data - 1);
+    assert (zmsg_send (&message, sender) == 0);
+    message = zmsg_recv (receiver);
+    zmsg_destroy (&message);
+}
+
+int
+main (int argc, char *argv [])
+{
+    if (argc < 3) {
+        fprintf (stderr, "usage: frames zstr|zframe|zmsg COUNT\n");
+        return 2;
+    }
+    void (*transfer) (void *, void *) =
+        streq (argv [1], "zstr")? s_transfer_string: streq (argv [1], "zframe")? s_transfer_frame: s_transfer_message;
+    void *context = zmq_ctx_new ();
+    void *receiver = zmq_socket (context, ZMQ_PULL);
+    void *sender = zmq_socket (context, ZMQ_PUSH);
+    assert (zmq_bind (receiver, "inproc://benchmark") == 0);
+    assert (zmq_connect (sender, "inproc://benchmark") == 0);
+    clock_t start = clock ();
+    for (long left = atol (argv [2]); left > 0; left--)
+        transfer (sender, receiver);
+    printf ("%.6f\n", (double) (clock () - start) / CLOCKS_PER_SEC);
+    zmq_close (sender);
+    zmq_close (receiver);
+    zmq_ctx_term (context);
+    return 0;
+}

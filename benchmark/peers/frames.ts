@@ -1,0 +1,49 @@
+/** The same as `frames.c`, with the namespaces: `frames.ts LIBRARY zstr|zframe|zmsg COUNT`. */
+export {}
+
+const [library = '', kind = '', countText] = process.argv.slice(2)
+const { zctx, zframe, zmq, zmsg, zsocket, zstr }: typeof import('czmq') = await import(library)
+
+const context = zctx.new()
+const receiver = zsocket.new(context, zmq.PULL)
+const sender = zsocket.new(context, zmq.PUSH)
+zsocket.bind(receiver, 'inproc://benchmark')
+zsocket.connect(sender, 'inproc://benchmark')
+const data = Buffer.alloc(32, 'x')
+const text = data.toString()
+
+function received<Value>(value: Value | null): Value {
+  if (value === null) throw new Error('nothing was received')
+  return value
+}
+
+const transfers: Record<string, () => void> = {
+  zstr: () => {
+    zstr.send(sender, text)
+    received(zstr.recv(receiver))
+  },
+  zframe: () => {
+    zframe.send(zframe.new(data), sender)
+    zframe.destroy(received(zframe.recv(receiver)))
+  },
+  zmsg: () => {
+    const message = zmsg.new()
+    for (let part = 0; part < 3; part++) zmsg.addmem(message, data)
+    zmsg.send(message, sender)
+    zmsg.destroy(received(zmsg.recv(receiver)))
+  },
+}
+
+function cpuSeconds(transfer: () => void, count: number): number {
+  const start = process.cpuUsage()
+  for (let done = 0; done < count; done++) transfer()
+  const { user, system } = process.cpuUsage(start)
+  return (user + system) / 1e6
+}
+
+const transfer = transfers[kind]
+if (!transfer) throw new Error(`there is no ${kind}`)
+// V8 compiles the functions during the first run
+cpuSeconds(transfer, Number(countText) / 5)
+console.log(cpuSeconds(transfer, Number(countText)))
+zctx.destroy(context)

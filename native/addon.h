@@ -15,6 +15,7 @@
 //      threads/exit-messages.c     messages that a worker prints if it is terminated
 //      threads/koffi-patch.c       works around two bugs of koffi in workers
 //      system/headroom.c           checks that there are enough descriptors and threads for a context
+//      system/weak.c               weak references that are cleared without an event loop iteration
 //      system/imports.h            replaces functions that another shared library imports
 //      system/system.h             what differs between operating systems
 //      direct/direct.h             TCP and IPC sockets without libzmq, for @czmq/remote
@@ -161,7 +162,7 @@ extern const export_t
     watcher_exports [], receive_exports [], send_exports [], headroom_exports [],
     worker_cleanup_exports [], context_end_exports [], actor_exports [], socket_owners_exports [],
     exit_messages_exports [], koffi_exports [], signals_exports [], receive_pool_exports [], direct_exports [],
-    yield_exports [];
+    yield_exports [], weak_exports [];
 
 //  --------------------------------------------------------------------------
 //  Initialisation, once per process and before any other call. Each returns false if it fails.

@@ -1,5 +1,6 @@
 import { CzmqError, type ErrorDetails, errnoName } from '../common/errors.ts'
 import { platform } from '../common/platform.ts'
+import { liveHandles } from '../handles/handle.ts'
 import { C } from '../raw/index.ts'
 import { lastErrno } from '../raw/library/errno.ts'
 import type { Pointer } from '../raw/types.ts'
@@ -21,7 +22,7 @@ export function failureOf(errno: number, syscall: string, details: ErrorDetails 
     errno,
     syscall,
     details,
-    address === undefined ? '' : addressReason(errno, syscall, address),
+    limitReason(errno) || (address === undefined ? '' : addressReason(errno, syscall, address)),
   )
 }
 
@@ -34,6 +35,16 @@ function explained(errno: number, syscall: string, details: ErrorDetails, reason
     syscall,
     ...details,
   })
+}
+
+/** With fewer open sockets, something else has probably used up the descriptors. */
+const MIN_SOCKETS_FOR_ADVICE = 50
+
+/** Returns advice for `EMFILE`; otherwise an empty string. */
+function limitReason(errno: number): string {
+  const count = errnoName(errno) === 'EMFILE' ? liveHandles('zsocket') + liveHandles('zsock') : 0
+  if (count < MIN_SOCKETS_FOR_ADVICE) return ''
+  return `this thread has ${count} open sockets. Destroy those that you no longer need, because sockets are not garbage-collected while the program blocks`
 }
 
 /** What is wrong with an address where libzmq says only that it is; empty when nobody knows. */

@@ -8,8 +8,10 @@ import {
   destroyObject,
   detach,
   type Kind,
+  keepWhileBlocking,
   livePointer,
   type ObjectState,
+  setContentBytes,
   track,
 } from './object-state.ts'
 
@@ -65,6 +67,7 @@ export class Handle<Name extends string = string> {
   get pointer(): Pointer {
     const pointer = livePointer(this.#state)
     this.#state.onUse?.()
+    keepWhileBlocking(this.#state)
     return pointer
   }
 
@@ -275,6 +278,12 @@ export function replacePointer(handle: AnyHandle, pointer: Pointer): Pointer {
   const before = state.pointer
   state.pointer = pointer
   return before
+}
+
+/** Records how much C memory an object has besides the `bytes` of its kind. */
+export function noteContentBytes(handle: AnyHandle, bytes: number): void {
+  const state = stateOf(handle)
+  if (state) setContentBytes(state, bytes)
 }
 
 /** Invalidates a borrowed handle, because C has freed its object. */

@@ -9,5 +9,6 @@ export const zarmourKind: Kind<'zarmour'> = {
   name: 'zarmour',
   destroyedOnCollection: true,
   destroyedAtExit: false,
+  bytes: 2000,
   release: (pointer) => C.zarmour_destroy([cast<'zarmour_t'>(pointer)]),
 }

@@ -9,5 +9,6 @@ export const zcertKind: Kind<'zcert'> = {
   name: 'zcert',
   destroyedOnCollection: true,
   destroyedAtExit: false,
+  bytes: 2600,
   release: (pointer) => C.zcert_destroy([cast<'zcert_t'>(pointer)]),
 }

@@ -1,5 +1,5 @@
 import { CzmqError } from '../common/errors.ts'
-import { adopt, pointerOf } from '../handles/handle.ts'
+import { adopt, noteContentBytes, pointerOf } from '../handles/handle.ts'
 import { copyBytes } from '../raw/binding/memory.ts'
 import { C } from '../raw/index.ts'
 import { cast, type Pointer } from '../raw/types.ts'
@@ -30,5 +30,18 @@ export function newChunk(data: Uint8Array, room: number = data.length): Zchunk {
   const chunk = C.zchunk_new(null, room)
   if (chunk === null) throw new CzmqError('ENOMEM', 'ENOMEM: zchunk_new', { syscall: 'zchunk_new' })
   if (data.length > 0) C.zchunk_set(chunk, data, data.length)
-  return adopt(zchunkKind, chunk)
+  const self = adopt(zchunkKind, chunk)
+  noteContentBytes(self, room)
+  return self
+}
+
+/**
+ * Empties a chunk, and gives it room for this many bytes.
+ *
+ * @throws {@link CzmqError} `ENOMEM`.
+ */
+export function setRoom(self: Zchunk, room: number): void {
+  reserve(room)
+  C.zchunk_resize(pointer(self), room)
+  noteContentBytes(self, room)
 }

@@ -17,10 +17,10 @@ import { adopt, destroyHandle, isHandle, markTaken, pointerOf } from '../handles
 import { type Zframe, zframeKind } from '../handles/message-kinds.ts'
 import { C } from '../raw/index.ts'
 import { cast } from '../raw/types.ts'
-import { contentOf as frameContent, newFrame, reserve } from '../zframe/content.ts'
+import { contentOf as frameContent, newFrame } from '../zframe/content.ts'
 import { describeContent, log, type Output, output } from '../zframe/print.ts'
 import { consumedOf, forgetConsumed } from './consumed.ts'
-import { contentOf, LARGEST, newChunk, pointer } from './content.ts'
+import { contentOf, LARGEST, newChunk, pointer, setRoom } from './content.ts'
 import { type Zchunk, zchunkKind } from './kind.ts'
 
 export { consume, exhausted } from './consumed.ts'
@@ -67,10 +67,8 @@ export function destroy(self: Zchunk | null): void {
  * @throws {@link CzmqError} `ENOMEM`.
  */
 export function resize(self: Zchunk, size: number): void {
-  const chunk = pointer(self)
-  const room = integer('size', size, 0, LARGEST)
-  reserve(room)
-  C.zchunk_resize(chunk, room)
+  pointer(self)
+  setRoom(self, integer('size', size, 0, LARGEST))
   forgetConsumed(self)
 }
 
@@ -161,8 +159,7 @@ export function extend(self: Zchunk, data: Uint8Array | string, ...extra: unknow
   if (total > LARGEST) throw outOfRange('data', `small enough for ${LARGEST} bytes altogether`, added)
   if (total <= C.zchunk_max_size(chunk)) return append(self, data)
   const before = contentOf(chunk)
-  reserve(2 * total)
-  C.zchunk_resize(chunk, 2 * total)
+  setRoom(self, 2 * total)
   if (before.length > 0) C.zchunk_set(chunk, before, before.length)
   return C.zchunk_append(chunk, bytes, added)
 }

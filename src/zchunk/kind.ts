@@ -9,5 +9,6 @@ export const zchunkKind: Kind<'zchunk'> = {
   name: 'zchunk',
   destroyedOnCollection: true,
   destroyedAtExit: false,
+  bytes: 2000,
   release: (pointer) => C.zchunk_destroy([cast<'zchunk_t'>(pointer)]),
 }

@@ -9,5 +9,6 @@ export const zconfigKind: Kind<'zconfig'> = {
   name: 'zconfig',
   destroyedOnCollection: true,
   destroyedAtExit: false,
+  bytes: 2000,
   release: (pointer) => C.zconfig_destroy([cast<'zconfig_t'>(pointer)]),
 }

@@ -1,9 +1,19 @@
-import { adopt, borrow, invalidateBorrowed, pointerOf, replacePointer } from '../handles/handle.ts'
+import {
+  adopt,
+  borrow,
+  invalidateBorrowed,
+  noteContentBytes,
+  pointerOf,
+  replacePointer,
+} from '../handles/handle.ts'
 import { copyString } from '../raw/binding/memory.ts'
 import { C } from '../raw/index.ts'
 import { cast, type Pointer } from '../raw/types.ts'
 import { type Zconfig, zconfigKind } from './kind.ts'
 import { checkCount } from './rules.ts'
+
+/** The approximate size of an item with a short name and value. */
+const ITEM_BYTES = 250
 
 /**
  * Trees and the handles of their items: one for each item that was asked for. Whatever frees items comes through here,
@@ -37,6 +47,7 @@ export function pointer(self: Zconfig, name?: string): Item {
 export function plant(root: Item, count: number, origin: Origin | null = null): Zconfig {
   const self = adopt(zconfigKind, root)
   trees.set(self, { lent: new Map(), count, origin })
+  noteContentBytes(self, count * ITEM_BYTES)
   return self
 }
 
@@ -79,6 +90,7 @@ export function grow(self: Zconfig, parent: Item, name: string, syscall: string)
   const tree = treeOf(self)
   checkCount(tree.count + 1, syscall)
   tree.count += 1
+  noteContentBytes(rootOf(self), tree.count * ITEM_BYTES)
   return C.zconfig_new(name, parent)
 }
 
@@ -147,5 +159,6 @@ export function replant(root: Zconfig, to: Item, count: number, became: Readonly
   }
   tree.lent = lent
   tree.count = count
+  noteContentBytes(root, count * ITEM_BYTES)
   C.zconfig_destroy([cast<'zconfig_t'>(replacePointer(root, to))])
 }

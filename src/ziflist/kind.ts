@@ -9,5 +9,6 @@ export const ziflistKind: Kind<'ziflist'> = {
   name: 'ziflist',
   destroyedOnCollection: true,
   destroyedAtExit: false,
+  bytes: 2000,
   release: (pointer) => C.ziflist_destroy([cast<'ziflist_t'>(pointer)]),
 }

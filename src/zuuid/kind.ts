@@ -9,5 +9,6 @@ export const zuuidKind: Kind<'zuuid'> = {
   name: 'zuuid',
   destroyedOnCollection: true,
   destroyedAtExit: false,
+  bytes: 2000,
   release: (pointer) => C.zuuid_destroy([cast<'zuuid_t'>(pointer)]),
 }

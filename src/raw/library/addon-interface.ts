@@ -11,6 +11,12 @@ export interface Addon {
   close: (watcher: object) => void
   /** Lets other threads run. Returns false, without doing so, if the event loop has events to handle. */
   yieldCore: () => boolean
+  /** Returns a weak reference, which `deleteWeak` frees. */
+  createWeak: (object: object) => bigint
+  isWeakCleared: (reference: bigint) => boolean
+  deleteWeak: (reference: bigint) => void
+  /** Tells V8 by how many bytes the C memory that depends on its objects has changed. */
+  adjustMemory: (bytes: number) => void
   drain: (
     socket: bigint,
     slab: Uint8Array,

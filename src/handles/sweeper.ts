@@ -1,0 +1,70 @@
+// Finds garbage-collected handles while the program blocks. A FinalizationRegistry reports them only between event loop
+// iterations, but a weak reference of the addon is cleared at once. V8 is told about their C memory, and chooses when to
+// collect. This is only for objects that are nothing but memory: V8 also collects the object of a variable that is still
+// in scope but never read again, such as a bound socket.
+
+import { addon } from '../raw/library/addon.ts'
+
+/** The minimum number of bytes that are allocated between two sweeps. */
+const MIN_BYTES_PER_SWEEP = 4 << 20
+/** The bytes between two sweeps for each surviving object, so that sweeping takes constant time per handle. */
+const BYTES_PER_SURVIVOR = 512
+/** Smaller changes are summed up before V8 is told about them. */
+const MIN_REPORTED_BYTES = 64 << 10
+
+interface Entry {
+  readonly reference: bigint
+  bytes: number
+}
+
+/** Calls a function with the state of each handle that was garbage-collected. Without the addon, it does nothing. */
+export class Sweeper<State> {
+  readonly #entries = new Map<State, Entry>()
+  readonly #onCollected: (state: State) => void
+  #bytesUntilSweep = MIN_BYTES_PER_SWEEP
+  #unreportedBytes = 0
+
+  constructor(onCollected: (state: State) => void) {
+    this.#onCollected = onCollected
+  }
+
+  /** Watches a handle, and sweeps if that is due. */
+  add(state: State, handle: object, bytes: number): void {
+    if (this.#bytesUntilSweep < 0) this.#sweep()
+    const reference = addon()?.createWeak(handle)
+    if (reference === undefined) return
+    this.#entries.set(state, { reference, bytes: 0 })
+    this.resize(state, bytes)
+  }
+
+  /** Records the new size of an object. It never sweeps. */
+  resize(state: State, bytes: number): void {
+    const entry = this.#entries.get(state)
+    if (!entry) return
+    this.#bytesUntilSweep -= Math.max(0, bytes - entry.bytes)
+    this.#report(bytes - entry.bytes)
+    entry.bytes = bytes
+  }
+
+  /** Stops watching a handle. */
+  delete(state: State): void {
+    const entry = this.#entries.get(state)
+    if (!entry) return
+    this.#entries.delete(state)
+    addon()?.deleteWeak(entry.reference)
+    this.#report(-entry.bytes)
+  }
+
+  #report(change: number): void {
+    this.#unreportedBytes += change
+    if (Math.abs(this.#unreportedBytes) < MIN_REPORTED_BYTES) return
+    addon()?.adjustMemory(this.#unreportedBytes)
+    this.#unreportedBytes = 0
+  }
+
+  #sweep(): void {
+    for (const [state, { reference }] of this.#entries)
+      if (addon()?.isWeakCleared(reference)) this.#onCollected(state)
+    this.#bytesUntilSweep = Math.max(MIN_BYTES_PER_SWEEP, this.#entries.size * BYTES_PER_SURVIVOR)
+  }
+}

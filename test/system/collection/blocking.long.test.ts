@@ -1,0 +1,77 @@
+import assert from 'node:assert/strict'
+import { addon } from '../../../src/raw/library/addon.ts'
+import { runCode } from '../../helpers/child.ts'
+
+/** Runs a program in which `sweep()` frees every dropped object. Freed memory is overwritten. */
+async function run(body: string): Promise<string> {
+  const { code, stdout, stderr } = await runCode(
+    `import assert from 'node:assert/strict'
+    import { C, liveHandles, zarmour, zcert, zchunk, zconfig, zctx, ziflist, zmq, zsocket, zstr, zuuid } from '$src/index.ts'
+    const makeSweepDue = () => zchunk.destroy(zchunk.new(5 << 20))
+    const sweep = () => { gc(); makeSweepDue(); zuuid.destroy(zuuid.new()) }
+    ${body}`,
+    { execArgv: ['--expose-gc'], env: { MALLOC_PERTURB_: '165' } },
+  )
+  assert.deepEqual({ code, stderr }, { code: 0, stderr: '' })
+  return stdout
+}
+
+describe('while a program blocks', () => {
+  beforeEach(function () {
+    if (!addon()) this.skip()
+  })
+
+  it('dropped objects are freed without a forced collection, also if they have grown', async () => {
+    await run(`
+      const original = zcert.new()
+      for (const [kind, count, create] of [
+        ['zcert', 100_000, () => zcert.dup(original)],
+        ['zchunk', 400, () => zchunk.resize(zchunk.new(), 1 << 20)],
+      ]) {
+        for (let made = 0; made < count; made++) create()
+        assert.ok(liveHandles(kind) < count * 0.8, liveHandles(kind) + ' of ' + kind)
+      }`)
+  })
+
+  it('only unreachable memory is freed', async () => {
+    await run(`
+      const context = zctx.new()
+      const { address, item, itemAddress, key } = (() => {
+        for (const each of [zarmour, zcert, zchunk, ziflist, zuuid]) each.new()
+        zconfig.new('dropped')
+        zsocket.bind(zsocket.new(context, zmq.PULL), 'inproc://dropped')
+        const certificate = zcert.new()
+        const [item, other] = [1, 2].map(() => zconfig.locate(zconfig.fromObject({ a: { b: 'c' } }), 'a/b'))
+        return { address: certificate.pointer, key: zcert.publicTxt(certificate), item, itemAddress: other.pointer }
+      })()
+      sweep()
+      const kinds = ['zarmour', 'zchunk', 'ziflist', 'zuuid', 'zcert', 'zconfig']
+      assert.deepEqual(kinds.map(liveHandles), [0, 0, 0, 0, 1, 2])
+      assert.deepEqual([C.zcert_public_txt(address), zconfig.value(item), C.zconfig_value(itemAddress)], [key, 'c', 'c'])
+      assert.throws(() => zsocket.bind(zsocket.new(context, zmq.PULL), 'inproc://dropped'), { code: 'EADDRINUSE' })`)
+  })
+
+  it('a function that creates an object can still read its dropped argument', async () => {
+    await run(`
+      const due = (handle) => { makeSweepDue(); gc(); return handle }
+      const tree = () => due(zconfig.fromObject({ a: { b: 'c' } }))
+      assert.equal(zcert.publicTxt(zcert.dup(due(zcert.new()))).length, 40)
+      assert.equal(zuuid.str(zuuid.dup(due(zuuid.new()))).length, 32)
+      assert.equal(String(zchunk.data(zchunk.dup(due(zchunk.new('text'))))), 'text')
+      assert.equal(zconfig.get(zconfig.dup(tree()), 'a/b'), 'c')
+      assert.equal(zconfig.get(zconfig.chunkLoad(due(zconfig.chunkSave(tree()))), 'a/b'), 'c')
+      const names = []
+      zconfig.execute(tree(), (item) => { sweep(); names.push(zconfig.name(item)) })
+      assert.deepEqual(names, ['root', 'a', 'b'])`)
+  })
+
+  it('EMFILE explains that sockets are not garbage-collected', async () => {
+    const stdout = await run(`
+      const context = zctx.new()
+      try { for (;;) zsocket.new(context, zmq.PUSH) } catch (error) { console.log(error.message) }`)
+    assert.match(
+      stdout,
+      /^EMFILE: .* this thread has \d+ open sockets\. Destroy .* not garbage-collected while/,
+    )
+  })
+})

@@ -1,5 +1,6 @@
 import type { CzmqError } from '../common/errors.ts'
 import { failure } from '../guards/failure.ts'
+import { takeHeartbeatWarning } from '../guards/heartbeats.ts'
 import { withWireLimit } from '../guards/message-limit.ts'
 import { noteConnected } from '../guards/named-peers.ts'
 import { handOverFd, refuseUnusableFd } from '../guards/socket-options.ts'
@@ -20,6 +21,8 @@ import { waitUntilFreeSync } from './released-endpoints.ts'
 export interface Attachable {
   readonly handle: AnyHandle
   readonly socket: Pointer
+  /** True for the socket classes, whose calls do not block the event loop. */
+  readonly isAsync?: boolean | undefined
 }
 
 /**
@@ -29,7 +32,7 @@ export interface Attachable {
  * @returns The result of `bind`, and the actual endpoint.
  */
 export function checkedBind<Result>(
-  { handle, socket }: Attachable,
+  { handle, socket, isAsync }: Attachable,
   address: string,
   bind: () => Result,
 ): { result: Result; endpoint: string } {
@@ -41,6 +44,7 @@ export function checkedBind<Result>(
   handOverFd(socket)
   const endpoint = rememberBoundEndpoint(handle, socket, address)
   rememberAddress(handle, endpoint)
+  warnOfHeartbeats({ socket, isAsync }, endpoint)
   return { result, endpoint }
 }
 
@@ -61,7 +65,11 @@ export function bindFailure(syscall: string, socket: Pointer, address: string, t
 }
 
 /** Connects a socket by calling `connect`, which must throw if it fails. */
-export function checkedConnect({ handle, socket }: Attachable, address: string, connect: () => void): void {
+export function checkedConnect(
+  { handle, socket, isAsync }: Attachable,
+  address: string,
+  connect: () => void,
+): void {
   refuseConnect(socket, address)
   noteRole(socket, address, 'connects')
   withIpv6(socket, address, () => withWireLimit(socket, connect))
@@ -69,4 +77,11 @@ export function checkedConnect({ handle, socket }: Attachable, address: string, 
   if (ignoresConnect(handle, socket, address)) return
   takeOwnership(socket, address)
   rememberAddress(handle, address)
+  warnOfHeartbeats({ socket, isAsync }, address)
+}
+
+/** `emitWarning` waits for the next tick, which a program with blocking calls may never reach. */
+function warnOfHeartbeats({ socket, isAsync }: Omit<Attachable, 'handle'>, address: string): void {
+  const warning = takeHeartbeatWarning(socket, address)
+  if (warning && (isAsync || !process.emit('warning', warning))) process.emitWarning(warning)
 }

@@ -51,6 +51,7 @@ describe('frames of about the size of a batch, and larger ones,', () => {
 
   it('arrive unchanged with CURVE, between heartbeats', async () => {
     secure(pull, push)
+    pull.receiveHighWaterMark = 0
     for (const each of [push, pull]) Object.assign(each, { heartbeatInterval: 1, heartbeatTimeout: 60_000 })
     await join(pull, push)
     await Promise.all([push.sendMany(MESSAGES), expectMessages(pull, MESSAGES)])

@@ -252,7 +252,7 @@ export abstract class Socket {
   #bind(checked: string, numeric: string): string {
     const core = this.#requireOpen()
     const { handle, pointer: socket } = core
-    const { endpoint: real } = checkedBind({ handle, socket }, checked, () => {
+    const { endpoint: real } = checkedBind({ handle, socket, isAsync: true }, checked, () => {
       this.#monitorEarly(checked)
       if (!checked.startsWith('inproc://')) noteBind(core)
       if (C.zmq_bind(socket, numeric) === -1)
@@ -298,7 +298,7 @@ export abstract class Socket {
     const core = this.#requireOpen()
     const { handle, pointer: socket } = core
     this.#internals.attachCalls++
-    checkedConnect({ handle, socket }, checked, () => {
+    checkedConnect({ handle, socket, isAsync: true }, checked, () => {
       this.#monitorEarly(checked)
       if (C.zmq_connect(socket, checked) === -1)
         throw core.publishError(failure('zmq_connect', { address: checked }))

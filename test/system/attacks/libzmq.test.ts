@@ -44,6 +44,7 @@ async function afterFlood(flood: Flood) {
   const env = { FLOOD: JSON.stringify(flood) }
   const { code, signal, stdout, stderr } = await runCode("import '$test/system/attacks/victims/flooded.ts'", {
     env,
+    execArgv: ['--no-warnings'],
   })
   return { code, signal, stdout, stderr }
 }

@@ -58,7 +58,12 @@ function lingering(milliseconds: number): ReturnType<typeof zctx.new> {
 }
 
 async function heartbeats(seconds: number): Promise<void> {
-  const options = { heartbeatInterval: 50, heartbeatTimeout: 20_000, heartbeatTimeToLive: 20_000 }
+  const options = {
+    heartbeatInterval: 50,
+    heartbeatTimeout: 20_000,
+    heartbeatTimeToLive: 20_000,
+    receiveHighWaterMark: 0,
+  }
   const [router, dealer] = [new Router(options), new Dealer({ ...options, linger: 0 })]
   let breaks = 0
   for (const each of [router, dealer]) each.events.on('disconnect', () => breaks++)

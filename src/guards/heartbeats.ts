@@ -1,0 +1,34 @@
+import * as zmq from '../raw/generated/constants.ts'
+import { isPatched } from '../raw/io/libzmq-build.ts'
+import { readInteger } from '../raw/io/socket-option-access.ts'
+import type { Pointer } from '../raw/types.ts'
+
+/** The types whose receive queue can fill up. A REQ has at most one reply. */
+const RECEIVERS: readonly number[] = [
+  ...[zmq.PAIR, zmq.SUB, zmq.XSUB, zmq.REP, zmq.DEALER, zmq.ROUTER, zmq.PULL],
+  ...[zmq.SERVER, zmq.CLIENT, zmq.DISH, zmq.GATHER, zmq.PEER, zmq.CHANNEL],
+]
+const WITHOUT_HEARTBEATS = /^(inproc|udp|e?pgm|norm):/
+
+let hasWarned = false
+
+/**
+ * Returns the warning for the first socket of a thread whose heartbeats can lose messages, and otherwise null.
+ *
+ * At its high-water mark, a libzmq without our patches reads no PONG. It then drops the connection with its backlog, and may
+ * abort. libzmq does not report a full queue, so the warning cannot wait until the program is behind.
+ */
+export function takeHeartbeatWarning(socket: Pointer, address: string): Error | null {
+  if (hasWarned || WITHOUT_HEARTBEATS.test(address) || !canMissHeartbeats(socket)) return null
+  hasWarned = true
+  const message =
+    `${address}: with heartbeats, this libzmq loses messages and can abort the process if the receive queue fills up. ` +
+    'Set receiveHighWaterMark (ZMQ_RCVHWM) to 0, use tcpKeepalive instead of heartbeats, or use the native package of czmq.'
+  return Object.assign(new Error(message), { name: 'CzmqWarning', code: 'CZMQ_HEARTBEAT' })
+}
+
+function canMissHeartbeats(socket: Pointer): boolean {
+  const isSet = (option: number): boolean => (readInteger(socket, option) ?? 0) > 0
+  if (!isSet(zmq.HEARTBEAT_IVL) || !isSet(zmq.RCVHWM) || isSet(zmq.CONFLATE) || isPatched()) return false
+  return RECEIVERS.includes(readInteger(socket, zmq.TYPE) ?? -1)
+}

@@ -6,7 +6,7 @@
 
 import { v5 } from './index.ts'
 
-export { capability, createSocket, socket, version } from './index.ts'
+export { capability, createSocket, curveKeypair, proxy, socket, version } from './index.ts'
 export * from './v5/constants.ts'
 
 /** The class of the sockets. It can also be called as `Socket.call(this, type)`. */
@@ -17,10 +17,6 @@ export type Socket = v5.EmitterSocket
 export type SocketType = v5.SocketType
 /** The settings of the default context. */
 export const Context: typeof v5.Context = v5.Context
-/** Returns a new pair of CURVE keys. */
-export const curveKeypair: typeof v5.curveKeypair = v5.curveKeypair
-/** Forwards the messages of two sockets to each other. */
-export const proxy: typeof v5.proxy = v5.proxy
 /** The names of the monitor's events, by their numbers. */
 export const events: typeof v5.events = v5.events
 /** The numbers of the options, by their short names. */

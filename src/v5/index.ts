@@ -10,6 +10,7 @@ import { context } from '../sockets/context/index.ts'
 import { hasCode } from './errors.ts'
 import { EmitterSocket } from './socket.ts'
 
+export type { Binding, Outgoing } from './binding.ts'
 export type { Callback } from './errors.ts'
 export { events } from './monitor.ts'
 export {

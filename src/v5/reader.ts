@@ -1,6 +1,6 @@
 import type { EventEmitter } from 'node:events'
 import { queueMicrotask } from '../common/timers.ts'
-import type { Socket } from '../sockets/base/socket.ts'
+import { internals, type Socket } from '../sockets/base/socket.ts'
 import type { Readable } from '../sockets/mixins/readable.ts'
 import { hasCode, withBareText } from './errors.ts'
 
@@ -45,14 +45,21 @@ export class Reader {
 
   /** Returns the next message that was not emitted, or null. */
   read(): Buffer[] | null {
-    if (this.#next < this.#messages.length) return this.#messages[this.#next++] ?? null
+    if (this.#socket.closed) return null
+    const message = this.#next < this.#messages.length ? this.#messages[this.#next++] : this.#take()
+    if (message) this.#onReceive()
+    return message ?? null
+  }
+
+  /** Unlike `tryReceive`, it also works while `consume` waits. */
+  #take(): Buffer[] | undefined {
+    const { core, receiver } = internals(this.#socket)
+    core.scheduleServe()
     try {
-      const message = this.#socket.tryReceive()
-      if (message) this.#onReceive()
-      return message
+      return receiver.take()
     } catch (error) {
-      if (hasCode(error, 'EFSM')) return null
-      throw error
+      if (hasCode(error, 'EFSM')) return undefined
+      throw withBareText(error)
     }
   }
 
@@ -73,7 +80,7 @@ export class Reader {
     return this.#next < this.#messages.length && this.#consuming !== null && !this.#socket.closed
   }
 
-  /** If a listener throws, that is an uncaught exception, and the other messages follow. */
+  /** What a listener throws is emitted as `error`, and the other messages follow. */
   readonly #emitAll = (): void => {
     try {
       while (this.#canEmit) {
@@ -82,6 +89,8 @@ export class Reader {
         if (frames.length === 1) this.#emitter.emit('message', frames[0])
         else this.#emitter.emit('message', ...frames)
       }
+    } catch (error) {
+      this.#emitter.emit('error', error)
     } finally {
       this.#isScheduled = false
       if (this.#next === this.#messages.length) [this.#messages, this.#next] = [[], 0]

@@ -3,11 +3,12 @@ import type { EventEmitter } from 'node:events'
 import { types } from 'node:util'
 import { invalidType } from '../common/errors.ts'
 import { queueMicrotask } from '../common/timers.ts'
-import type { Socket } from '../sockets/base/socket.ts'
+import { internals, type Socket } from '../sockets/base/socket.ts'
 import { Queue } from '../sockets/io/queue.ts'
 import { closedError } from '../sockets/io/waiting.ts'
 import type { Writable } from '../sockets/mixins/writable.ts'
 import { type Callback, hasCode, withBareText } from './errors.ts'
+import { type Backlog, Writability } from './writability.ts'
 
 type Frame = Uint8Array | string
 
@@ -16,16 +17,27 @@ interface Entry {
   readonly callback: Callback | undefined
 }
 
-/** Sends at once if libzmq takes the message, and otherwise queues it, without a limit. */
-export class SendQueue {
+/** The outcome of a message, for its callback or the `error` event. */
+interface Result {
+  readonly callback: Callback | undefined
+  readonly error?: Error
+}
+
+/**
+ * Sends at once if libzmq takes the message, and otherwise queues it, without a limit. As in version 5, each `send` also
+ * forwards the queue, and reports the results before it returns.
+ */
+export class SendQueue implements Backlog {
   readonly #socket: Socket & Writable
   readonly #emitter: EventEmitter
+  readonly #writability: Writability
   readonly #entries = new Queue<Entry>()
+  readonly #results = new Queue<Result>()
   /** The frames that were sent with `ZMQ_SNDMORE`, and their callbacks. */
   #frames: Frame[] = []
   #callbacks: Callback[] = []
-  /** The first entry waits for room in libzmq's queue. */
-  #isSending = false
+  #isReporting = false
+  #isReportScheduled = false
   /** A `req` or `rep` socket must receive first. */
   #mustReceive = false
   #isPaused = false
@@ -34,6 +46,12 @@ export class SendQueue {
   constructor(socket: Socket & Writable, emitter: EventEmitter) {
     this.#socket = socket
     this.#emitter = emitter
+    this.#writability = new Writability(internals(socket).core)
+  }
+
+  /** The number of queued messages. */
+  get size(): number {
+    return this.#entries.size
   }
 
   /** Keeps frames until {@link send} completes their message. */
@@ -48,9 +66,14 @@ export class SendQueue {
       return
     }
     const frames = framesOf(message)
-    if (this.#socket.closed) this.#discard(callback)
-    else if (this.#entries.size > 0 || this.#isBlocked || !this.#trySend(frames, callback))
+    if (this.#socket.closed) {
+      this.#discardMessage(callback)
+      return
+    }
+    if (this.#entries.size > 0 && !this.#writability.isFull) this.#flush()
+    if (this.#entries.size > 0 || this.#isBlocked || !this.#trySend(frames, callback))
       this.#enqueue(frames, callback)
+    if (this.#results.size > 0) this.#report()
   }
 
   #sendAppended(message: unknown, callback: Callback | undefined): void {
@@ -58,8 +81,8 @@ export class SendQueue {
     const [frames, callbacks] = [this.#frames, this.#callbacks]
     this.#frames = []
     this.#callbacks = []
-    const callAll: Callback = (error) => {
-      for (const each of callbacks) each.call(this.#emitter, error)
+    const callAll: Callback = (...outcome) => {
+      for (const each of callbacks) each.apply(this.#emitter, outcome)
     }
     this.send(frames, callbacks.length > 0 ? callAll : undefined)
   }
@@ -67,6 +90,7 @@ export class SendQueue {
   set isPaused(value: boolean) {
     this.#isPaused = value
     this.#flush()
+    if (!value) this.#report()
   }
 
   /** The socket has received a message, so a `req` or `rep` may send again. */
@@ -74,14 +98,27 @@ export class SendQueue {
     if (!this.#mustReceive) return
     this.#mustReceive = false
     this.#flush()
+    this.#scheduleReport()
+  }
+
+  retry(): void {
+    const { core } = internals(this.#socket)
+    this.#flush(() => core.takeBudget())
+    this.#scheduleReport()
   }
 
   /** Closes the socket. libzmq gets the messages for which it has room; the others are reported as lost. */
   close(): void {
     this.#hasWarned = this.#socket.linger === 0
-    this.isPaused = false
+    this.#isPaused = false
+    this.#flush()
     this.#socket.close()
-    if (!this.#isSending) this.#discardAll()
+    this.discard()
+  }
+
+  discard(): void {
+    for (const { callback } of this.#entries.drain()) this.#discardMessage(callback)
+    this.#scheduleReport()
   }
 
   get #isBlocked(): boolean {
@@ -92,65 +129,79 @@ export class SendQueue {
   #trySend(message: Frame | Frame[], callback: Callback | undefined): boolean {
     try {
       if (!this.#socket.trySend(message)) return false
-      if (callback) this.#finish(callback)
+      if (callback) this.#addResult({ callback })
     } catch (error) {
       this.#mustReceive = hasCode(error, 'EFSM')
       if (this.#mustReceive) return false
-      this.#finish(callback, withBareText(error))
+      this.#addResult({ callback, error: withBareText(error) })
     }
     return true
   }
 
   #enqueue(frames: Frame | Frame[], callback: Callback | undefined): void {
     const message = Array.isArray(frames) ? frames.map(copyOf) : copyOf(frames)
+    if (!this.#isBlocked) this.#writability.start(this)
     this.#entries.push({ message, callback: callback && AsyncResource.bind(callback) })
-    if (this.#entries.size === 1) this.#flush()
   }
 
-  #flush(): void {
-    if (this.#isSending || this.#socket.closed) return
+  /** Forwards queued messages, and waits for room if some are left. It calls none of the program's functions. */
+  #flush(mayContinue = (): boolean => true): void {
+    if (this.#socket.closed) return
     for (let next = this.#entries.peek(); next && !this.#isBlocked; next = this.#entries.peek()) {
-      if (this.#trySend(next.message, next.callback)) this.#entries.shift()
-      else if (!this.#mustReceive) {
-        void this.#sendWhenWritable(next)
-        return
-      }
-    }
-  }
-
-  async #sendWhenWritable({ message, callback }: Entry): Promise<void> {
-    this.#isSending = true
-    try {
-      await this.#socket.send(message)
+      if (!mayContinue() || !this.#trySend(next.message, next.callback)) break
       this.#entries.shift()
-      if (callback) this.#finish(callback)
-    } catch (error) {
-      if (!this.#socket.closed) {
-        this.#entries.shift()
-        this.#finish(callback, withBareText(error))
-      }
     }
-    this.#isSending = false
-    if (this.#socket.closed) this.#discardAll()
-    else this.#flush()
-  }
-
-  #discardAll(): void {
-    for (const { callback } of this.#entries.drain()) this.#discard(callback)
+    if (this.#entries.size === 0 || this.#isBlocked) this.#writability.stop()
+    else this.#writability.start(this)
   }
 
   /** Not an `error` event: programs for version 5 send to closed sockets, and have no listener for that. */
-  #discard(callback: Callback | undefined): void {
-    if (callback) this.#finish(callback, closedError())
-    if (callback || this.#hasWarned) return
-    this.#hasWarned = true
-    process.emitWarning('Messages were discarded because their socket was closed before it could send them')
+  #discardMessage(callback: Callback | undefined): void {
+    if (callback) {
+      this.#addResult({ callback, error: closedError() })
+      this.#scheduleReport()
+    } else if (!this.#hasWarned) {
+      this.#hasWarned = true
+      process.emitWarning('Messages were discarded because their socket was closed before it could send them')
+    }
   }
 
-  #finish(callback: Callback | undefined, error?: Error): void {
+  #addResult(result: Result): void {
+    // The result of a send in a callback is reported by the outer call, which has another async context
+    const callback = this.#isReporting && result.callback && AsyncResource.bind(result.callback)
+    this.#results.push(callback ? { ...result, callback } : result)
+  }
+
+  /** Throws if an error has neither a callback nor a listener. A callback that sends again causes no recursion. */
+  #report(): void {
+    if (this.#isReporting) return
+    this.#isReporting = true
+    try {
+      for (let next = this.#results.shift(); next; next = this.#results.shift()) this.#reportResult(next)
+    } finally {
+      this.#isReporting = false
+      this.#scheduleReport()
+    }
+  }
+
+  #reportResult({ callback, error }: Result): void {
+    if (!callback) {
+      this.#emitter.emit('error', error)
+      return
+    }
+    try {
+      callback.apply(this.#emitter, error ? [error] : [])
+    } catch (thrown) {
+      this.#emitter.emit('error', thrown)
+    }
+  }
+
+  #scheduleReport(): void {
+    if (this.#isReportScheduled || this.#results.size === 0) return
+    this.#isReportScheduled = true
     queueMicrotask(() => {
-      if (callback) callback.call(this.#emitter, error)
-      else this.#emitter.emit('error', error)
+      this.#isReportScheduled = false
+      this.#report()
     })
   }
 }
@@ -159,13 +210,13 @@ function framesOf(message: unknown): Frame | Frame[] {
   return Array.isArray(message) ? Array.from(message, frameOf) : frameOf(message)
 }
 
-/** As in zeromq.js, `null` is an empty frame, and every other value that is not bytes becomes a string. */
+/** As in version 5, every value that is not bytes becomes a string, including `null`. */
 function frameOf(value: unknown): Frame {
   if (typeof value === 'string' || types.isUint8Array(value)) return value
   if (types.isAnyArrayBuffer(value)) return new Uint8Array(value)
   if (ArrayBuffer.isView(value)) return new Uint8Array(value.buffer, value.byteOffset, value.byteLength)
   try {
-    return value === null ? '' : String(value)
+    return String(value)
   } catch {
     throw invalidType('message', 'bytes, or a value that can be converted to a string', value)
   }

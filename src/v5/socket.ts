@@ -1,6 +1,7 @@
 import { EventEmitter } from 'node:events'
 import { CzmqError, invalidType } from '../common/errors.ts'
 import { queueMicrotask } from '../common/timers.ts'
+import { type Binding, createBinding, createOutgoing, type Outgoing } from './binding.ts'
 import { ZMQ_SNDMORE, ZMQ_SUBSCRIBE, ZMQ_UNSUBSCRIBE } from './constants.ts'
 import { type Callback, withBareText } from './errors.ts'
 import { getOption, type Option, type OptionValue, options, setOption } from './options.ts'
@@ -19,6 +20,10 @@ export class EmitterSocket extends EventEmitter {
   [property: string]: any
   /** The name of the socket's type. */
   declare type: SocketType
+  /** The members of version 5's native socket that packages use, such as `state`. */
+  declare _zmq: Binding
+  /** The queue of {@link send}, with its `length`. */
+  declare _outgoing: Outgoing
   declare private [STATE]: State
 
   /** @throws TypeError `ERR_INVALID_ARG_VALUE` for a type that does not exist. */
@@ -69,8 +74,9 @@ export class EmitterSocket extends EventEmitter {
    * sent yet is copied and queued, without a limit.
    *
    * @param flags - With `ZMQ_SNDMORE`, the next call continues the message.
-   * @param callback - Called when libzmq has taken the message. Without it, a failure is emitted as `error`.
-   * @throws {@link CzmqError} `ENOTSUP` for a `pull` or `sub` socket.
+   * @param callback - Called when libzmq has taken the message, which may be during this call. Without it, a failure is
+   *   emitted as `error`.
+   * @throws {@link CzmqError} `ENOTSUP` for a `pull` or `sub` socket; a failure that has neither a callback nor a listener.
    */
   send(message: unknown, flags?: number | null, callback?: Callback): this {
     const { queue } = this[STATE]
@@ -81,7 +87,7 @@ export class EmitterSocket extends EventEmitter {
     return this
   }
 
-  /** Returns the frames of the next message, or `null` if there is none. For a socket that is paused. */
+  /** Returns the frames of the next message, or `null` if there is none. That message is not emitted. */
   read(): Buffer[] | null {
     return this[STATE].reader?.read() ?? null
   }
@@ -178,7 +184,12 @@ export const Socket: typeof EmitterSocket = new Proxy(EmitterSocket, {
 EmitterSocket.prototype.constructor = Socket
 
 function initialise(socket: EmitterSocket, type: SocketType): void {
-  Object.defineProperty(socket, STATE, { value: new State(type, socket) })
+  const state = new State(type, socket)
+  Object.defineProperties(socket, {
+    [STATE]: { value: state },
+    _zmq: { value: createBinding(state), writable: true, configurable: true },
+    _outgoing: { value: createOutgoing(state), writable: true, configurable: true },
+  })
   socket.type = type
 }
 
@@ -198,7 +209,7 @@ function attempt<S>(socket: S, call: () => void): S {
 }
 
 /** Calls back outside the promise, so that what the program throws is an uncaught exception. */
-function settle<S extends EventEmitter>(
+function settle<S extends EmitterSocket>(
   socket: S,
   call: Promise<unknown>,
   event: [name: string, address: string],
@@ -210,9 +221,16 @@ function settle<S extends EventEmitter>(
   }
   const fail = (error: Error): unknown =>
     callback ? callback.call(socket, error) : socket.emit('error', error)
+  const state: State = Reflect.get(socket, STATE)
+  const finish = (report: () => void): void =>
+    queueMicrotask(() => {
+      state.pendingCalls--
+      report()
+    })
+  state.pendingCalls++
   call.then(
-    () => queueMicrotask(succeed),
-    (error: unknown) => queueMicrotask(() => fail(withBareText(error))),
+    () => finish(succeed),
+    (error: unknown) => finish(() => fail(withBareText(error))),
   )
   return socket
 }

@@ -58,6 +58,8 @@ export class State {
   readonly reader: Reader | null
   /** Null if the type cannot send. */
   readonly queue: SendQueue | null
+  /** The number of unfinished calls of `bind` and `unbind`. */
+  pendingCalls = 0
   readonly #emitter: EventEmitter
   #observer: Observer | null = null
   #wasUnrefed = false
@@ -82,8 +84,8 @@ export class State {
     this.#isPaused = value
     if (value) this.reader?.pause()
     else this.reader?.resume()
-    if (this.queue) this.queue.isPaused = value
     this.#updateTimer()
+    if (this.queue) this.queue.isPaused = value
   }
 
   set hasRef(value: boolean) {

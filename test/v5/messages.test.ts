@@ -21,7 +21,7 @@ describe('messages of version 5', () => {
       .send([null, Uint8Array.of(65).buffer])
     assert.deepEqual(
       await once(pull, 'message'),
-      ['ü', '1.5', 'true', '', 'A'].map((each) => Buffer.from(each)),
+      ['ü', '1.5', 'true', 'null', 'A'].map((each) => Buffer.from(each)),
     )
   })
 
@@ -85,14 +85,65 @@ describe('messages of version 5', () => {
     const router = socket('router').setsockopt(zmq.ZMQ_ROUTER_MANDATORY, 1)
     const error = await sent(router, ['nobody', 'hello'])
     assert.match(String(error?.message), /^(Host unreachable|No route to host)$/)
-    const [emitted] = (await once(router.send(['nobody', 'hello']), 'error')) as [{ code: string }]
-    assert.equal(emitted.code, 'EHOSTUNREACH')
+    assert.throws(() => router.send(['nobody', 'hello']), { code: 'EHOSTUNREACH' })
+    const codes: unknown[] = []
+    router.on('error', ({ code }: NodeJS.ErrnoException) => codes.push(code)).send(['nobody', 'hello'])
+    assert.deepEqual(codes, ['EHOSTUNREACH'])
   })
 
-  it('fail after the send timeout, and the next one is tried', async () => {
-    const push = socket('push').setsockopt(zmq.ZMQ_SNDTIMEO, 1)
-    for (const error of await Promise.all([sent(push, 'a'), sent(push, 'b')]))
-      assert.equal((error as NodeJS.ErrnoException).code, 'EAGAIN')
+  it('go on after a listener or a callback has thrown, which is emitted as an error', async () => {
+    const [push, pull] = [socket('push'), socket('pull')]
+    const errors: string[] = []
+    for (const each of [push, pull]) each.on('error', ({ message }: Error) => errors.push(message))
+    const received = collect(pull, 3)
+    pull.on('message', (frame: Buffer) => assert.notEqual(String(frame), 'bad', 'listener'))
+    push.send('first', 0, () => assert.fail('callback'))
+    join(push.send('bad').send('last'), pull)
+    assert.deepEqual(await received, ['first', 'bad', 'last'])
+    assert.deepEqual(errors, ['callback', 'listener'])
+  })
+
+  it('stay queued beyond the send timeout', async () => {
+    const [push, pull] = [socket('push').setsockopt(zmq.ZMQ_SNDTIMEO, 0), socket('pull')]
+    const results = Promise.all([sent(push, 'a'), sent(push, 'b')])
+    await nextIteration()
+    join(push, pull)
+    assert.deepEqual(await Promise.all([collect(pull, 2), results]), [
+      ['a', 'b'],
+      [undefined, undefined],
+    ])
+  })
+
+  it('are forwarded by each send, and can be read, without an event loop iteration', () => {
+    const push = socket('push').setsockopt(zmq.ZMQ_SNDHWM, 2).bindSync('inproc://v5-busy')
+    const [confirmed, received]: [string[], string[]] = [[], []]
+    const send = (text: string) => push.send(text, 0, () => confirmed.push(text))
+    numbers(10).forEach(send)
+    assert.deepEqual([push._outgoing.length, push._zmq.pending, confirmed], [10, true, []])
+    const pull = socket('pull').setsockopt(zmq.ZMQ_RCVHWM, 2).connect('inproc://v5-busy')
+    for (const each of numbers(30).slice(10)) {
+      send(each)
+      for (let frames = pull.read(); frames; frames = pull.read()) received.push(String(frames))
+    }
+    assert.deepEqual([received, confirmed], [numbers(30), numbers(30)])
+    assert.deepEqual([push._outgoing.length, push._zmq.pending], [0, false])
+    assert.equal(pull.close().read(), null)
+  })
+
+  it('that are queued are forwarded by close, if libzmq has room', async () => {
+    const push = socket('push', { linger: -1 }).bindSync('inproc://v5-close')
+    for (const each of numbers(900)) push.send(each)
+    const pull = socket('pull').connect('inproc://v5-close')
+    push.close()
+    assert.deepEqual(await collect(pull, 900), numbers(900))
+  })
+
+  it('can be sent from their callbacks without recursion', () => {
+    const pub = socket('pub')
+    let left = 20_000
+    const sendNext = (): unknown => left-- > 0 && pub.send('news', 0, sendNext)
+    sendNext()
+    assert.equal(left, -1)
   })
 
   it('call back in the context of their own call of send', async () => {

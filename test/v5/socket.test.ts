@@ -22,6 +22,18 @@ describe('sockets of version 5', () => {
     for (const name of Object.getOwnPropertyNames(theirs.Socket.prototype))
       assert.ok(name in zmq.Socket.prototype || ['_recv', '_send'].includes(name), name)
     assert.deepEqual([czmq.socket, czmq.createSocket, zmq.createSocket], [zmq.socket, zmq.socket, zmq.socket])
+    assert.deepEqual([czmq.proxy, czmq.curveKeypair], [czmq.v5.proxy, czmq.v5.curveKeypair])
+  })
+
+  it('have their state and their options in _zmq', async () => {
+    const pub = socket('pub')
+    const states = [pub._zmq.state, pub.bind('tcp://127.0.0.1:*')._zmq.state]
+    await new Promise((resolve) => pub.once('bind', () => resolve(states.push(pub._zmq.state))))
+    pub._zmq.setsockopt(zmq.ZMQ_LINGER, 7)
+    assert.deepEqual([pub.linger, pub._zmq.getsockopt(zmq.ZMQ_LAST_ENDPOINT)], [7, pub.last_endpoint])
+    pub._zmq.close()
+    states.push(pub._zmq.state)
+    assert.deepEqual(states, [zmq.STATE_READY, zmq.STATE_BUSY, zmq.STATE_READY, zmq.STATE_CLOSED])
   })
 
   it('exist for each type, and for no other', () => {
@@ -117,6 +129,20 @@ describe('sockets of version 5', () => {
       pull.close()
     `)
     assert.deepEqual([code, stdout, stderr], [0, 'late\n', ''])
+  })
+
+  it('keep the process alive while messages are queued, and no longer', async () => {
+    const { code, stdout, stderr } = await runCode(`
+      import { socket } from '$src/v5-compat.ts'
+      const [idle, busy] = ['idle', 'busy'].map((name) =>
+        socket('push', { linger: 0 }).bindSync('inproc://' + name).send(name, 0, () => console.log(name)),
+      )
+      setTimeout(() => {
+        globalThis.peers = ['idle', 'busy'].map((name) => socket('pull').connect('inproc://' + name).unref())
+        busy.send('more')
+      }, 20).unref()
+    `)
+    assert.deepEqual([code, stdout, stderr], [0, 'busy\nidle\n', ''])
   })
 
   it('keep the process alive if they can receive, even paused, until unref', async () => {

@@ -1,0 +1,46 @@
+import { STATE_BUSY, STATE_CLOSED, STATE_READY } from './constants.ts'
+import { getOption, type Option, type OptionValue, setOption } from './options.ts'
+import type { State } from './state.ts'
+
+/** The members of version 5's native socket that packages use. */
+export interface Binding {
+  /** `STATE_READY`, `STATE_BUSY` during `bind` and `unbind`, or `STATE_CLOSED`. */
+  readonly state: number
+  /** Whether messages are queued. */
+  readonly pending: boolean
+  /** Returns an option. */
+  getsockopt(option: Option): number | string | null
+  /** Sets an option. */
+  setsockopt(option: Option, value: OptionValue): void
+  /** Closes the socket. */
+  close(): void
+}
+
+/** Version 5's queue of messages that libzmq has not taken yet. */
+export interface Outgoing {
+  /** The number of messages. */
+  readonly length: number
+}
+
+export function createBinding(state: State): Binding {
+  return {
+    get state() {
+      if (state.socket.closed) return STATE_CLOSED
+      return state.pendingCalls > 0 ? STATE_BUSY : STATE_READY
+    },
+    get pending() {
+      return (state.queue?.size ?? 0) > 0
+    },
+    getsockopt: (option) => getOption(state.socket, option),
+    setsockopt: (option, value) => setOption(state.socket, option, value),
+    close: () => state.close(),
+  }
+}
+
+export function createOutgoing({ queue }: State): Outgoing {
+  return {
+    get length() {
+      return queue?.size ?? 0
+    },
+  }
+}

@@ -1,0 +1,62 @@
+import { POLLOUT } from '../raw/generated/constants.ts'
+import type { Core, WaitQueue } from '../sockets/io/core.ts'
+
+/** The queue of messages that waits for a socket. */
+export interface Backlog {
+  /** Passes messages to libzmq while the socket's budget lasts. */
+  retry: () => void
+  /** Called if the socket is closed during the wait. */
+  discard: () => void
+}
+
+/**
+ * Waits until a socket has room, without taking a message out of the backlog. It refers to the backlog only while it waits,
+ * so an idle socket can be garbage-collected.
+ */
+export class Writability implements WaitQueue {
+  awaitedEvents = 0
+  readonly #core: Core
+  #backlog: Backlog | null = null
+
+  constructor(core: Core) {
+    this.#core = core
+    core.add(this)
+  }
+
+  get waiting(): boolean {
+    return this.#backlog !== null
+  }
+
+  /** Whether the socket has no room for any peer. Asking costs less than copying a large message in vain. */
+  get isFull(): boolean {
+    this.#core.markUsed(this)
+    return (this.#core.events() & POLLOUT) === 0
+  }
+
+  start(backlog: Backlog): void {
+    if (this.waiting) return
+    this.#core.wait()
+    this.#backlog = backlog
+  }
+
+  stop(): void {
+    if (!this.waiting) return
+    this.#backlog = null
+    // Lets the process exit if no other call waits
+    this.#core.scheduleServe()
+  }
+
+  /** Retries even if the socket has no room, because the attempt may report an error. */
+  serve(): void {
+    this.#backlog?.retry()
+    if (!this.waiting) return
+    this.awaitedEvents = this.isFull ? POLLOUT : 0
+    if (this.awaitedEvents === 0) this.#backlog?.retry()
+    if (this.waiting) this.#core.wait()
+  }
+
+  end(): void {
+    this.#backlog?.discard()
+    this.#backlog = null
+  }
+}

@@ -2,6 +2,12 @@ import assert from 'node:assert/strict'
 import { liveHandles } from '../../src/index.ts'
 import { freePort } from './port.ts'
 
+/** Node 21 and later warn about a delay that is negative or not a number, and users would see that. */
+const timerWarnings: string[] = []
+process.on('warning', ({ name, stack = name }) => {
+  if (/^Timeout(?:Negative|NaN)Warning$/.test(name)) timerWarnings.push(stack)
+})
+
 export const mochaHooks = {
   async beforeAll(): Promise<void> {
     process.env.CZMQ_TEST_ABSENT ??= `tcp://127.0.0.1:${await freePort('tcp')}`
@@ -10,5 +16,6 @@ export const mochaHooks = {
   /** Every test leaves nothing behind: what it makes it destroys. */
   afterEach(): void {
     assert.equal(liveHandles(), 0, 'handles that the test did not destroy')
+    assert.deepEqual(timerWarnings.splice(0), [])
   },
 }

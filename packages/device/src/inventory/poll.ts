@@ -90,11 +90,12 @@ class Polls {
   }
 
   #plan(turn: Turn): void {
+    const delay = Math.max(turn.at - performance.now(), 0)
     const timer = setTimeout(() => {
       this.#timers.delete(timer)
       this.#due.add(turn)
       this.#start()
-    }, turn.at - performance.now())
+    }, delay)
     this.#timers.add(timer)
     this.#start()
   }

@@ -55,8 +55,9 @@ export class Locator {
         const endpoints = new Set(records.flatMap((each) => each.address))
         return { channels: await this.#someOf(records, options.balance), endpoints }
       }
-      if (performance.now() >= end) throw await this.#notFound(name, providing.length > 0)
-      await new Promise((resolve) => setTimeout(resolve, Math.min(PAUSE, end - performance.now())))
+      const remaining = end - performance.now()
+      if (remaining <= 0) throw await this.#notFound(name, providing.length > 0)
+      await new Promise((resolve) => setTimeout(resolve, Math.min(PAUSE, remaining)))
     }
   }
 

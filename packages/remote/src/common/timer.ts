@@ -16,7 +16,7 @@ export function after(time: number, action: () => void): NodeJS.Timeout {
       if (left > 0) timer.refresh()
       else action()
     },
-    isForEver(time) ? LONGEST_TIMER : time / steps,
+    isForEver(time) ? LONGEST_TIMER : Math.max(time, 0) / steps,
   )
   return timer
 }

@@ -75,7 +75,8 @@ describe('the pipeline example', () => {
     const outcome = await runPipeline([makeFolder(manyFiles(500)), '--workers', '2'])
     const seconds = Number(cell(outcome, 'seconds'))
     const messages = Number(cell(outcome, 'messages/s')) * seconds
-    assert.ok(Math.abs(messages - 1000) < 1000 * (0.001 / seconds), `${messages} messages in ${seconds} s`)
+    // The time is rounded to milliseconds, and the rate to whole messages
+    assert.ok(Math.abs(messages - 1000) < 1 / seconds + seconds, `${messages} messages in ${seconds} s`)
   })
 
   it('makes the digest that sha256sum makes', async () => {

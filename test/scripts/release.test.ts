@@ -11,7 +11,8 @@ import { readPackage } from '../../scripts/release/read.mjs'
 import { sizeProblems } from '../../scripts/release/sizes.mjs'
 import { treeProblems } from '../../scripts/release/tree.mjs'
 import { manifestsOf, missingNatives, versionProblems } from '../../scripts/release/versions.mjs'
-import { type Machine, thisMachine } from '../../scripts/setup/machine.mjs'
+import { findProgram, type Machine, thisMachine } from '../../scripts/setup/machine.mjs'
+import { skipWithout } from '../helpers/skip.ts'
 
 const czmq = { name: 'czmq', version: '1.2.0', license: 'MIT' }
 const remote = { ...czmq, name: '@czmq/remote', peerDependencies: { czmq: '1.2.0' } }
@@ -88,7 +89,8 @@ describe('a release', () => {
     ])
   })
 
-  it('begins on main, with everything committed', () => {
+  it('begins on main, with everything committed', function () {
+    if (findProgram(machine, 'git') === null) skipWithout(this, 'git')
     const git = (...args: string[]): Buffer => execFileSync('git', args, { cwd: folder })
     git('init', '-q', '-b', 'main')
     assert.deepEqual(treeProblems(machine), [])

@@ -2,10 +2,21 @@
 
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
+import { resolve } from 'node:path'
 import { createInterface } from 'node:readline'
-import { Engines, module, python, Table } from '@czmq/engine'
+import { pathToFileURL } from 'node:url'
+import * as own from '@czmq/engine'
 
 export type Measurement = () => Promise<number>
+
+/** Measurements by name, ready to be run in turns, and how to end what they have started. */
+export interface Contestants {
+  measurements: Map<string, Measurement>
+  end(): Promise<unknown>
+}
+
+type Package = typeof own
+type Engines = own.Engines
 
 interface Mathematics {
   sqrt(value: number): number
@@ -55,11 +66,11 @@ class Peer {
   }
 }
 
-/** All measurements by name, ready to be run in turns, and how to end what they have started. */
-export async function contestants(): Promise<{
-  measurements: Map<string, Measurement>
-  end: () => Promise<void>
-}> {
+/** @param base - Another checkout, which is built; by default this one. */
+export async function engineContestants(base?: string): Promise<Contestants> {
+  const entry = base && pathToFileURL(resolve(base, 'packages/engine/dist/index.js')).href
+  const chosen = entry ? await foreign<Package>(entry) : own
+  const { Engines, module, python } = chosen
   const node = await Engines.start({ count: 2 })
   const pythons = await Engines.start({ language: 'python', count: 2, command: '/usr/bin/python3' })
   const one = pythons.slice(0, 1)
@@ -67,6 +78,32 @@ export async function contestants(): Promise<{
     node: await Engines.start({ count: 2, spin: 200 }),
     python: await Engines.start({ language: 'python', count: 1, command: '/usr/bin/python3', spin: 200 }),
   }
+  const { sqrt } = module<Mathematics>('math')
+  const twice = (value: number) => value * 2
+  const twicePython = python<(value: number) => number>('lambda value: value * 2')
+  const sum = python<(values: Float64Array) => number>('lambda values: float(values.sum())')
+  // The other engines and piscina have optimised their code in the first row
+  await Promise.all(numbers(15_000).map((each) => spinning.node.run(twice, each)))
+
+  const measurements = new Map<string, Measurement>([
+    ['node runs', () => together(15_000, (each) => node.run(twice, each))],
+    ['python runs', () => together(15_000, (each) => pythons.run(twicePython, each))],
+    ['node map', () => rate(300_000, () => node.map(twice, numbers(300_000)).toArray())],
+    ['python map', () => rate(300_000, () => pythons.map(twicePython, numbers(300_000)).toArray())],
+    ['node calls', () => oneByOne(500, (each) => node.run(twice, each))],
+    ['node spin', () => oneByOne(500, (each) => spinning.node.run(twice, each))],
+    ['python calls', () => oneByOne(500, (each) => one.run(sqrt, each))],
+    ['python spin', () => oneByOne(500, (each) => spinning.python.run(sqrt, each))],
+    ['python together', () => together(1500, (each) => one.run(sqrt, each))],
+    ['array', () => time(() => one.run(sum, MEGABYTES_32))],
+    ['interrupt', () => interrupted(node)],
+    ...tableMeasurements(one, chosen),
+  ])
+  const all = [node, pythons, spinning.node, spinning.python]
+  return { measurements, end: () => Promise.all(all.map((engines) => engines.close())) }
+}
+
+export async function otherContestants(): Promise<Contestants> {
   const { Piscina } = await foreign<{ Piscina: PiscinaClass }>('piscina')
   const pool = new Piscina({
     filename: new URL('twice.mjs', import.meta.url).href,
@@ -78,56 +115,24 @@ export async function contestants(): Promise<{
   const peers = { executor: await executor.ready(), joblib: await joblib.ready() }
   const { python: load } = await foreign<{ python: PythonOfPythonia }>('pythonia')
   const theirs = (await load('math')) as { sqrt(value: number): Promise<number> }
-  const { sqrt } = module<Mathematics>('math')
-  const twice = (value: number) => value * 2
-  const twicePython = python<(value: number) => number>('lambda value: value * 2')
-  const sum = python<(values: Float64Array) => number>('lambda values: float(values.sum())')
-  // The other engines and piscina have optimised their code in the first row
-  await Promise.all(numbers(15_000).map((each) => spinning.node.run(twice, each)))
-
   const measurements = new Map<string, Measurement>([
-    [
-      'node runs',
-      () => rate(15_000, () => Promise.all(numbers(15_000).map((each) => node.run(twice, each)))),
-    ],
-    ['piscina', () => rate(15_000, () => Promise.all(numbers(15_000).map((each) => pool.run(each))))],
-    [
-      'python runs',
-      () => rate(15_000, () => Promise.all(numbers(15_000).map((each) => pythons.run(twicePython, each)))),
-    ],
-    ['node map', () => rate(300_000, () => node.map(twice, numbers(300_000)).toArray())],
-    ['python map', () => rate(300_000, () => pythons.map(twicePython, numbers(300_000)).toArray())],
-    ['node calls', () => rate(500, () => oneByOne(500, (each) => node.run(twice, each)))],
-    ['node spin', () => rate(500, () => oneByOne(500, (each) => spinning.node.run(twice, each)))],
-    ['piscina calls', () => rate(500, () => oneByOne(500, (each) => pool.run(each)))],
-    ['python calls', () => rate(500, () => oneByOne(500, (each) => one.run(sqrt, each)))],
-    ['python spin', () => rate(500, () => oneByOne(500, (each) => spinning.python.run(sqrt, each)))],
-    ['pythonia calls', () => rate(500, () => oneByOne(500, (each) => theirs.sqrt(each)))],
-    [
-      'python together',
-      () => rate(1500, () => Promise.all(numbers(1500).map((each) => one.run(sqrt, each)))),
-    ],
-    [
-      'pythonia together',
-      () => rate(1500, () => Promise.all(numbers(1500).map((each) => theirs.sqrt(each)))),
-    ],
-    ['array', () => time(() => one.run(sum, MEGABYTES_32))],
+    ['piscina', () => together(15_000, (each) => pool.run(each))],
+    ['piscina calls', () => oneByOne(500, (each) => pool.run(each))],
+    ['pythonia calls', () => oneByOne(500, (each) => theirs.sqrt(each))],
+    ['pythonia together', () => together(1500, (each) => theirs.sqrt(each))],
     ['json', () => time(() => JSON.parse(JSON.stringify(Array.from(MEGABYTES_32))))],
-    ['interrupt', () => interrupted(node)],
-    ...tableMeasurements(one),
   ])
   if (peers.executor) measurements.set('executor', () => executor.run(4000))
   if (peers.joblib) measurements.set('joblib', () => joblib.run(20_000))
-  const end = async () => {
+  const end = () => {
     load.exit()
-    const closing = [node, pythons, spinning.node, spinning.python].map((engines) => engines.close())
-    await Promise.all([...closing, pool.destroy(), executor.end(), joblib.end()])
+    return Promise.all([pool.destroy(), executor.end(), joblib.end()])
   }
   return { measurements, end }
 }
 
 /** Five numeric columns to pandas and back. JSON has them as columns, too, which is its quickest form. */
-function tableMeasurements(engines: Engines): [string, Measurement][] {
+function tableMeasurements(engines: Engines, { python, Table }: Package): [string, Measurement][] {
   const column = (divisor: number) => numbers(ROWS).map((row) => ((row * 7919) % 100_003) / divisor)
   const columns = { id: numbers(ROWS), count: column(1), price: column(100), x: column(7), y: column(13) }
   const table = Table.from(
@@ -135,7 +140,7 @@ function tableMeasurements(engines: Engines): [string, Measurement][] {
       Object.fromEntries(Object.entries(columns).map(([name, values]) => [name, values[row]])),
     ),
   )
-  const same = python<(table: Table) => Table>('lambda table: table')
+  const same = python<(table: own.Table) => own.Table>('lambda table: table')
   const byJson = python<(text: string) => string>(`
 import json, pandas
 def by_json(text):
@@ -160,8 +165,14 @@ interface PythonOfPythonia {
   exit(): void
 }
 
-async function oneByOne(count: number, call: (value: number) => unknown): Promise<void> {
-  for (const each of numbers(count)) await call(each)
+function oneByOne(count: number, call: (value: number) => unknown): Promise<number> {
+  return rate(count, async () => {
+    for (const each of numbers(count)) await call(each)
+  })
+}
+
+function together(count: number, call: (value: number) => unknown): Promise<number> {
+  return rate(count, () => Promise.all(numbers(count).map((each) => call(each))))
 }
 
 /** From the interrupt to the error of a task that would never end. */

@@ -1,4 +1,4 @@
-// The table of @czmq/engine: `npm run benchmark:engine -- [--runs N] [--only NAME,…]`.
+// The table of @czmq/engine: `npm run benchmark:engine -- [--runs N] [--only NAME,…] [--base CHECKOUT]`.
 
 import { execFileSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
@@ -6,9 +6,11 @@ import { availableParallelism, loadavg } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { median, table, whole } from '../measure.ts'
+import { engineContestants, type Measurement, otherContestants } from './contestants.ts'
 import { ROWS, type Row } from './rows.ts'
 
 const HEAD = ['what, beside whom', 'engines', 'other', 'times as fast']
+const BASE_HEAD = ['measurement', 'engines', 'base', 'times as fast']
 
 /** Other packages are for this alone, so they are installed here. */
 function install(): void {
@@ -23,30 +25,57 @@ function lineOf({ title, unit, ours, other }: Row, samples: ReadonlyMap<string, 
   if (!others?.length) return [title, `${whole(median(own))} ${unit}`, '—', '—']
   const [mine, theirs] = [median(own), median(others)]
   const ratio = unit === 'ms' ? theirs / mine : mine / theirs
-  return [title, `${whole(mine)} ${unit}`, `${whole(theirs)} ${unit}`, ratio.toFixed(1)]
+  return [
+    title,
+    `${whole(mine)} ${unit}`,
+    `${whole(theirs)} ${unit}`,
+    ratio.toFixed(other.startsWith('base ') ? 2 : 1),
+  ]
+}
+
+/** Each measurement of the engines, followed by the same one of the base. */
+function paired(
+  own: ReadonlyMap<string, Measurement>,
+  base: ReadonlyMap<string, Measurement>,
+): [string, Measurement][] {
+  return ROWS.flatMap(({ ours }) => [
+    [ours, own.get(ours)],
+    [`base ${ours}`, base.get(ours)],
+  ]).filter((entry): entry is [string, Measurement] => entry[1] !== undefined)
 }
 
 async function main(): Promise<void> {
   const { values } = parseArgs({
-    options: { runs: { type: 'string', default: '7' }, only: { type: 'string' } },
+    options: { runs: { type: 'string', default: '7' }, only: { type: 'string' }, base: { type: 'string' } },
   })
-  install()
-  const { contestants } = await import('./contestants.ts')
-  const { measurements, end } = await contestants()
+  const { base } = values
+  if (base !== undefined && !existsSync(join(base, 'packages/engine/dist/index.js')))
+    throw new Error(`--base needs a checkout that is built, but ${base} has no packages/engine/dist`)
+  if (base === undefined) install()
+  const [own, other] = [
+    await engineContestants(),
+    await (base ? engineContestants(base) : otherContestants()),
+  ]
+  const all = base
+    ? paired(own.measurements, other.measurements)
+    : [...own.measurements, ...other.measurements]
   const only = values.only?.split(',')
-  const chosen = [...measurements].filter(([name]) => only?.includes(name) ?? true)
+  const chosen = all.filter(([name]) => only?.includes(name.replace(/^base /, '')) ?? true)
   const samples = new Map<string, number[]>(chosen.map(([name]) => [name, []]))
   for (const [, measure] of chosen) await measure()
   for (let run = 0; run < Number(values.runs); run++)
-    for (const [name, measure] of chosen) samples.get(name)?.push(await measure())
-  await end()
+    // A measurement suffers from the garbage of the one before it
+    for (const [name, measure] of run % 2 === 0 ? chosen : chosen.toReversed())
+      samples.get(name)?.push(await measure())
+  await Promise.all([own.end(), other.end()])
   console.log(
     `${availableParallelism()} processors, load ${loadavg()[0]?.toFixed(1)}, medians of ${values.runs} runs`,
   )
+  const rows = base ? ROWS.map((row) => ({ ...row, title: row.ours, other: `base ${row.ours}` })) : ROWS
   console.log(
     table(
-      HEAD,
-      ROWS.map((row) => lineOf(row, samples)),
+      base ? BASE_HEAD : HEAD,
+      rows.map((row) => lineOf(row, samples)),
     ),
   )
 }

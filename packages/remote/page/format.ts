@@ -1,5 +1,7 @@
 // Numbers and texts as the page writes them.
 
+import type { DownSince } from '../src/http/dashboard/views.ts'
+
 const whole = new Intl.NumberFormat('en', { maximumFractionDigits: 0 })
 const short = new Intl.NumberFormat('en', { maximumSignificantDigits: 3 })
 /** Stands for a value that is not known. */
@@ -31,6 +33,14 @@ export function duration(seconds: number): string {
   if (seconds < 0.9995) return `${decimal(seconds * 1000)} ms`
   if (seconds < 120) return `${decimal(seconds)} s`
   return seconds < 7200 ? `${decimal(seconds / 60)} min` : `${decimal(seconds / 3600)} h`
+}
+
+export function outage({ at, seconds, isExact }: DownSince): string {
+  const date = seconds < 12 * 3600 ? undefined : 'medium'
+  const time = new Date(at).toLocaleString('en-GB', { dateStyle: date, timeStyle: 'medium' })
+  const span =
+    seconds < 120 ? `${count(seconds)} s` : seconds < 7200 ? `${count(seconds / 60)} min` : duration(seconds)
+  return isExact ? `Since ${time}, for ${span}` : `Since ${time} or earlier, for at least ${span}`
 }
 
 /** A percentile. Below the lowest bucket of the metrics and above the highest, only the bound is known. */

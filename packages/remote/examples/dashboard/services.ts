@@ -39,7 +39,9 @@ export const payments = (failures: number) => ({
   async charge(account: string, amount: number) {
     await work(failures > 0 ? 400 : 90)
     if (Math.random() < failures)
-      throw Math.random() < 0.8 ? new Error('The bank does not reply') : new Busy('Too many')
+      throw Math.random() < 0.8
+        ? Object.assign(new Error('The bank does not reply'), { code: 'ETIMEDOUT' })
+        : new Busy('Too many')
     return { account, amount, accepted: true }
   },
   async balance(account: string) {

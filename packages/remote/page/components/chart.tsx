@@ -17,7 +17,10 @@ export interface ChartKind {
   readonly lines: readonly Line[]
   /** The least that the top of the axis stands for. */
   readonly least: number
+  /** Writes a value on the axis. */
   format(value: number): string
+  /** Writes a value in the legend, as the tile above the chart does. */
+  describe(value: number): string
 }
 
 const HEIGHT = 170
@@ -53,6 +56,8 @@ export function Chart({
       made.setData([history.map(([age]) => -age), ...values], false)
       made.setScale('x', { min: -span, max: 0 })
     })
+    // New data alone leave the legend as it was
+    plot.current?.setLegend({})
   }, [kind, history, span])
   return (
     <section class="card chart">
@@ -72,7 +77,7 @@ function ago(seconds: number): string {
   return whole === 0 ? 'now' : `−${Math.floor(whole / 60)}:${String(whole % 60).padStart(2, '0')}`
 }
 
-function optionsOf({ lines, least, format }: ChartKind, width: number): uPlot.Options {
+function optionsOf({ lines, least, format, describe }: ChartKind, width: number): uPlot.Options {
   const axis = {
     stroke: colour('--muted'),
     font: FONT,
@@ -104,7 +109,7 @@ function optionsOf({ lines, least, format }: ChartKind, width: number): uPlot.Op
           // Without a cursor, the legend shows the latest value
           value: (plot, value: number | null, series, index) => {
             const shown = index === null ? plot.data[series]?.at(-1) : value
-            return typeof shown === 'number' ? format(shown) : NONE
+            return typeof shown === 'number' ? describe(shown) : NONE
           },
         }),
       ),

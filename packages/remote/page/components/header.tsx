@@ -1,5 +1,5 @@
 import type { ComponentChildren, VNode } from 'preact'
-import type { Summary } from '../../src/http/dashboard/views.ts'
+import { PROBLEMS, type Summary } from '../../src/http/dashboard/views.ts'
 import { count } from '../format.ts'
 import { hrefOf, type Route } from '../route.ts'
 import { Text } from './text.tsx'
@@ -24,7 +24,10 @@ export function Header({ route: { view, query }, summary, isLive, isOffline, set
             <Tab
               href={hrefOf('overview')}
               isCurrent={view === 'overview' || view === 'instance'}
-              problems={summary.states.down + summary.states.failing}
+              problems={PROBLEMS.reduce(
+                (sum, each) => sum + summary.states[each],
+                summary.nameserverProblems,
+              )}
             >
               Overview
             </Tab>

@@ -22,7 +22,7 @@ export function OfferedTable({ table, showsInstance }: { table: TableView; shows
         <p class="empty">No rows.</p>
       ) : (
         <Scrollable label={`Table ${visible(title)}`}>
-          <table class="offered">
+          <table class="offered stacked">
             <thead>
               <tr>
                 {showsInstance && <th>Instance</th>}
@@ -38,12 +38,12 @@ export function OfferedTable({ table, showsInstance }: { table: TableView; shows
               {rows.map(({ instance, cells, problem }, at) => (
                 <tr key={at} class={problem === null ? '' : 'warning'}>
                   {showsInstance && (
-                    <td>
+                    <td class="instance">
                       <InstanceLink name={instance} />
                     </td>
                   )}
                   {columns.map((column, index) => (
-                    <td key={column.name} class={looks[index]}>
+                    <td key={column.name} class={looks[index]} data-label={visible(column.name)}>
                       {contentOf(cells[index] ?? null, column)}
                     </td>
                   ))}

@@ -1,6 +1,6 @@
 import type { ComponentChildren, VNode } from 'preact'
-import type { State } from '../../src/http/dashboard/views.ts'
-import { visible } from '../format.ts'
+import type { DownSince, InstanceRow, State } from '../../src/http/dashboard/views.ts'
+import { outage, visible } from '../format.ts'
 import { hrefOf } from '../route.ts'
 
 /** Text from a service. It may run from right to left, but cannot turn the text around it. */
@@ -31,6 +31,37 @@ export function StateBadge({ state }: { state: State }): VNode {
   return <span class={`badge ${state}`}>{LABELS[state]}</span>
 }
 
+interface NoteProps {
+  note: string
+  down: DownSince | null
+  cause?: string
+  look: string
+}
+
+/** Why an instance or a nameserver is in its state, and since when it is down. */
+export function Note({ note, down, cause, look }: NoteProps): VNode | null {
+  if (note === '' && down === null) return null
+  return (
+    <p class={look}>
+      {down && <strong>{outage(down)}. </strong>}
+      <Text>{note}</Text>
+      {cause && (
+        <>
+          . Most frequent error:{' '}
+          <strong>
+            <Text>{cause}</Text>
+          </strong>
+        </>
+      )}
+    </p>
+  )
+}
+
+/** What an instance is called: its name, or what it provides if the name was generated. */
+export function titleOf({ name, isUnnamed, interfaces }: InstanceRow): string {
+  return isUnnamed && interfaces.length > 0 ? interfaces.join(', ') : name
+}
+
 export function Tags({ tags }: { tags: readonly string[] }): VNode {
   return (
     <span class="tags">
@@ -43,10 +74,10 @@ export function Tags({ tags }: { tags: readonly string[] }): VNode {
   )
 }
 
-export function InstanceLink({ name }: { name: string }): VNode {
+export function InstanceLink({ name, title = name }: { name: string; title?: string }): VNode {
   return (
     <a href={hrefOf('instance', { name })}>
-      <Text>{name}</Text>
+      <Text>{title}</Text>
     </a>
   )
 }

@@ -3,10 +3,10 @@ import type { InstanceView } from '../../src/http/dashboard/views.ts'
 import { Chart, type ChartKind } from '../components/chart.tsx'
 import { PERIODS, spanOf, Tile } from '../components/figures.tsx'
 import { OfferedTable } from '../components/offered-table.tsx'
-import { MetricsHint, StateBadge, Tags, Text } from '../components/text.tsx'
+import { MetricsHint, Note, StateBadge, Tags, Text, titleOf } from '../components/text.tsx'
 import { count, decimal, duration, latency, percent, plural, rate } from '../format.ts'
 import { hrefOf } from '../route.ts'
-import { ErrorsByCode, Methods } from './methods.tsx'
+import { ErrorsByClass, Methods } from './methods.tsx'
 
 const CHARTS: readonly ChartKind[] = [
   {
@@ -17,18 +17,21 @@ const CHARTS: readonly ChartKind[] = [
     ],
     least: 1,
     format: decimal,
+    describe: rate,
   },
   {
     title: '95th percentile',
     lines: [{ label: 'p95', index: 4, colour: '--accent' }],
     least: 0.001,
     format: duration,
+    describe: latency,
   },
   {
     title: 'Calls in flight',
     lines: [{ label: 'In flight', index: 3, colour: '--accent' }],
     least: 4,
     format: decimal,
+    describe: count,
   },
 ]
 
@@ -37,7 +40,7 @@ export function InstancePage({ name, instance }: { name: string; instance: Insta
     <>
       <div class="title">
         <h1>
-          <Text>{name}</Text>
+          <Text>{instance ? titleOf(instance) : name}</Text>
         </h1>
         {instance && <StateBadge state={instance.state} />}
       </div>
@@ -51,14 +54,10 @@ export function InstancePage({ name, instance }: { name: string; instance: Insta
 }
 
 function Details({ instance }: { instance: InstanceView }): VNode {
-  const { name, state, note, hasMetrics, history, tables } = instance
+  const { name, state, note, down, cause, hasMetrics, history, tables } = instance
   return (
     <>
-      {note && (
-        <p class={`notice ${state}`}>
-          <Text>{note}</Text>
-        </p>
-      )}
+      <Note note={note} down={down} cause={cause} look={`notice ${state}`} />
       <Registration instance={instance} />
       {tables.map((table) => (
         <section class="card" key={table.title}>
@@ -83,8 +82,8 @@ function Details({ instance }: { instance: InstanceView }): VNode {
               <Chart key={kind.title} kind={kind} history={history} span={spanOf([instance])} />
             ))}
           </div>
+          <ErrorsByClass instance={instance} />
           <Methods instance={instance} />
-          <ErrorsByCode instance={instance} />
         </>
       ) : (
         <p class="card empty">
@@ -96,12 +95,20 @@ function Details({ instance }: { instance: InstanceView }): VNode {
 }
 
 function Registration({
-  instance: { name, addresses, interfaces, tags },
+  instance: { name, isUnnamed, addresses, interfaces, tags },
 }: {
   instance: InstanceView
 }): VNode {
   return (
     <dl class="facts">
+      {isUnnamed && (
+        <div>
+          <dt>Generated name</dt>
+          <dd>
+            <Text>{name}</Text>
+          </dd>
+        </div>
+      )}
       <div>
         <dt>Address</dt>
         <dd>

@@ -61,9 +61,15 @@ function MethodName({ row, instance }: { row: MethodRow; instance: string }): VN
   const method = row.method.replace(/^[.=]/, '')
   return (
     <>
-      <a href={hrefOf('calls', { interface: row.interface, instance, method })}>
-        <Text>{row.method.startsWith('=') ? `${method} =` : method}</Text>
-      </a>
+      {row.isWork ? (
+        <strong>
+          <Text>{row.method}</Text>
+        </strong>
+      ) : (
+        <a href={hrefOf('calls', { interface: row.interface, instance, method })}>
+          <Text>{row.method.startsWith('=') ? `${method} =` : method}</Text>
+        </a>
+      )}
       <div class="address">
         <Text>{row.interface}</Text>
       </div>
@@ -71,34 +77,43 @@ function MethodName({ row, instance }: { row: MethodRow; instance: string }): VN
   )
 }
 
-export function ErrorsByCode({ instance: { name, methods } }: { instance: InstanceView }): VNode | null {
+export function ErrorsByClass({ instance: { name, methods } }: { instance: InstanceView }): VNode | null {
   const errors = methods.flatMap((row) => row.errors.map((error) => ({ row, ...error })))
   if (errors.length === 0) return null
   errors.sort((one, other) => other.count - one.count)
   return (
     <section class="card">
-      <h2>Errors by code, since it started</h2>
-      <Scrollable label="Errors by code">
-        <table class="errors">
+      <h2>Errors by class and code, since it started</h2>
+      <Scrollable label="Errors by class and code">
+        <table class="errors stacked">
           <thead>
             <tr>
               <th>Method</th>
-              <th>Code</th>
+              <th>Error</th>
               <th class="number">Calls</th>
               <th class="number">Share</th>
             </tr>
           </thead>
           <tbody>
-            {errors.map(({ row, code, name: known, count: failed }) => (
-              <tr key={`${idOf(row)} ${code}`}>
+            {errors.map(({ row, code, name: className, count: failed }) => (
+              <tr key={`${idOf(row)} ${className} ${code}`}>
                 <th scope="row">
                   <MethodName row={row} instance={name} />
                 </th>
-                <td>
-                  <Text>{code}</Text> {known && <code>{known}</code>}
+                <td data-label="Error">
+                  <Text>{className}</Text>{' '}
+                  {code && (
+                    <code>
+                      <Text>{code}</Text>
+                    </code>
+                  )}
                 </td>
-                <td class="number">{count(failed)}</td>
-                <td class="number">{percent(failed / row.total)}</td>
+                <td class="number" data-label="Calls">
+                  {count(failed)}
+                </td>
+                <td class="number" data-label="Share">
+                  {percent(failed / row.total)}
+                </td>
               </tr>
             ))}
           </tbody>

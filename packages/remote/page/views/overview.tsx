@@ -1,10 +1,17 @@
-import type { VNode } from 'preact'
-import { type InstanceRow, MEASURES, type Reply, type Summary } from '../../src/http/dashboard/views.ts'
+import { Fragment, type VNode } from 'preact'
+import {
+  type Group,
+  type InstanceRow,
+  MEASURES,
+  type Reply,
+  type Summary,
+} from '../../src/http/dashboard/views.ts'
 import { FigureCells, HEADINGS, spanHeading, spanOf, Tile } from '../components/figures.tsx'
 import { Filter, Pager } from '../components/lists.tsx'
-import { InstanceLink, MetricsHint, StateBadge, Tags, Text } from '../components/text.tsx'
-import { count, percent, rate } from '../format.ts'
+import { InstanceLink, MetricsHint, Note, StateBadge, Tags, Text, titleOf } from '../components/text.tsx'
+import { count, percent, plural, rate } from '../format.ts'
 import { changeQuery, type Query } from '../route.ts'
+import { Nameservers } from './nameservers.tsx'
 
 export function Overview({
   query,
@@ -26,9 +33,21 @@ export function Overview({
     <>
       <div class="title">
         <h1>Overview</h1>
+        <label class="switch">
+          <input
+            type="checkbox"
+            name="group"
+            checked={query.group === 'interface'}
+            onChange={({ currentTarget }) =>
+              changeQuery({ group: currentTarget.checked ? 'interface' : '', offset: '' })
+            }
+          />
+          Group by interface
+        </label>
         <Filter value={query.filter} label="Filter by name, address, tag or state" />
       </div>
       <Totals summary={summary} />
+      {summary.nameserverProblems > 0 && <Nameservers rows={view.nameservers} />}
       <div class="card">
         {view.rows.length === 0 ? (
           <p class="empty">{emptyText(query, summary)}</p>
@@ -44,14 +63,20 @@ export function Overview({
               </tr>
             </thead>
             <tbody>
-              {view.rows.map((row) => (
-                <Row key={row.name} row={row} span={span} />
+              {view.rows.map(({ group, ...row }, index) => (
+                <Fragment key={`${group?.interface} ${row.name}`}>
+                  {group && group.interface !== view.rows[index - 1]?.group?.interface && (
+                    <GroupRow group={group} />
+                  )}
+                  <Row row={row} span={span} />
+                </Fragment>
               ))}
             </tbody>
           </table>
         )}
         <Pager slice={view} />
       </div>
+      {summary.nameserverProblems === 0 && <Nameservers rows={view.nameservers} />}
     </>
   )
 }
@@ -63,14 +88,18 @@ function emptyText({ filter }: Query, { hasNameserver }: Summary): string {
     : 'No instance is known.'
 }
 
-function Totals({ summary: { states, rate: calls, failures, inFlight } }: { summary: Summary }): VNode {
+function Totals({ summary }: { summary: Summary }): VNode {
+  const { states, nameserverProblems, rate: calls, failures, inFlight } = summary
   const { gone, up, ...others } = states
   const total = Object.values(states).reduce((sum, each) => sum + each, 0) - gone
-  const notUp = Object.entries(others).filter(([, amount]) => amount > 0)
+  const notUp = Object.entries(others)
+    .filter(([, amount]) => amount > 0)
+    .map(([state, amount]) => `${count(amount)}\u00a0${state}`)
+  if (nameserverProblems > 0) notUp.push(`${plural(nameserverProblems, 'nameserver')} with problems`)
   return (
     <dl class="tiles">
       <Tile label="Healthy instances" value={`${count(up)} of ${count(total)}`}>
-        {notUp.map(([state, amount]) => `${count(amount)}\u00a0${state}`).join(', ') || 'no problems'}
+        {notUp.join(', ') || 'no problems'}
       </Tile>
       <Tile label="Calls a second" value={rate(calls)}>
         on all instances
@@ -85,23 +114,35 @@ function Totals({ summary: { states, rate: calls, failures, inFlight } }: { summ
   )
 }
 
+function GroupRow({ group }: { group: Group }): VNode {
+  return (
+    <tr class="group">
+      <th colSpan={8} scope="rowgroup">
+        <strong>
+          <Text>{group.interface}</Text>
+        </strong>{' '}
+        <span class={group.healthy < group.instances ? 'bad' : 'muted'}>
+          {count(group.healthy)} of {count(group.instances)} healthy
+        </span>
+      </th>
+    </tr>
+  )
+}
+
 function Row({ row, span }: { row: InstanceRow; span: number }): VNode {
-  const { name, addresses, tags, state, note, hasMetrics, figures, history } = row
+  const { name, addresses, tags, state, note, down, cause, hasMetrics, figures, history } = row
+  const title = titleOf(row)
   return (
     <tr class={state}>
       <td class="state">
         <StateBadge state={state} />
       </td>
       <th scope="row">
-        <InstanceLink name={name} />
+        <InstanceLink name={name} title={title} />
         <div class="address">
-          <Text>{addresses.join(', ')}</Text>
+          <Text>{[...addresses, ...(title === name ? [] : [name])].join(', ')}</Text>
         </div>
-        {note && (
-          <div class="note">
-            <Text>{note}</Text>
-          </div>
-        )}
+        <Note note={note} down={down} cause={cause} look="note" />
       </th>
       <td class="labels">
         <Tags tags={tags} />

@@ -5,6 +5,7 @@ import type { Context } from '../client/context.ts'
 import { call, ping } from '../client/proxy.ts'
 import type { Remote } from '../client/remote-types.ts'
 import { BadRequest, ConnectionLost, RemoteError, ServiceNotAvailable, Timeout } from '../common/errors.ts'
+import { type ErrorClassCount, MOST_ERROR_CLASSES } from '../services/error-classes.ts'
 import { LATENCY_BUCKETS, METRICS, type MethodMetrics } from '../services/metrics.ts'
 import type { NameRecord } from '../services/nameserver-api.ts'
 import { FULL } from '../transport/client-socket.ts'
@@ -123,12 +124,18 @@ function checked(reply: unknown): Probed {
 
 const isCount = (value: unknown): boolean => Number.isFinite(value) && (value as number) >= 0
 
+function isErrorClassCount(value: unknown): boolean {
+  const { name, code, count } = Object(value) as ErrorClassCount
+  return typeof name === 'string' && typeof code === 'string' && isCount(count)
+}
+
 function isMethodMetrics(value: unknown): value is MethodMetrics {
   const {
     interface: name,
     method,
     calls,
     errors,
+    errorClasses = [],
     inFlight,
     seconds,
     buckets,
@@ -140,6 +147,9 @@ function isMethodMetrics(value: unknown): value is MethodMetrics {
     typeof errors === 'object' &&
     errors !== null &&
     Object.values(errors).every(isCount) &&
+    Array.isArray(errorClasses) &&
+    errorClasses.length <= MOST_ERROR_CLASSES + 1 &&
+    errorClasses.every(isErrorClassCount) &&
     Array.isArray(buckets) &&
     buckets.length === LATENCY_BUCKETS.length + 1 &&
     buckets.every(isCount)

@@ -9,7 +9,7 @@ import { type CallContext, currentOrNone, outsideCalls } from '../interface/call
 import { disposeOf } from '../interface/dispose.ts'
 import type { Hook } from '../interface/invocation.ts'
 import { About } from '../services/about.ts'
-import { type MethodMetrics, Metrics } from '../services/metrics.ts'
+import { type MethodMetrics, Metrics, type WorkMetrics } from '../services/metrics.ts'
 import { checkNameservers, checkReachable, isLocal, publicKeyOf } from '../transport/curve.ts'
 import { LARGEST_FRAME, MOST_VALUES } from '../transport/fragmentation.ts'
 import { HEARTBEAT, heartbeatOf } from '../transport/heartbeat.ts'
@@ -163,6 +163,17 @@ export class Daemon {
   /** The metrics of each method; empty unless the option `metrics` is set. */
   metrics(): MethodMetrics[] {
     return this.#metrics?.read() ?? []
+  }
+
+  /**
+   * Returns the counters for work that is not a call, such as the jobs of a queue. Metrics and the dashboard show it like a
+   * method of the interface. After 100 names, further ones share the entry `(other)`.
+   *
+   * @throws {@link ConfigurationError} without the option `metrics`.
+   */
+  workMetrics(interfaceName: string, name: string): WorkMetrics {
+    if (this.#metrics === null) throw new ConfigurationError('workMetrics needs a daemon with metrics: true')
+    return this.#metrics.work(interfaceName, name)
   }
 
   /** The addresses that it listens on, with the actual ports. */

@@ -45,8 +45,8 @@ export class FailureWatch {
     call.track(reader)
   }
 
-  countSuccess(): void {
-    this.#calls++
+  countSuccess(count: number = 1): void {
+    this.#calls += count
   }
 
   countFailure(): void {

@@ -4,6 +4,7 @@ import { current } from '../interface/call-context.ts'
 import { method, provides } from '../interface/expose.ts'
 import type { Hook, Invocation } from '../interface/invocation.ts'
 import type { Header } from '../protocol/messages.ts'
+import { countError, type ErrorClassCount } from './error-classes.ts'
 import { FailureWatch } from './failure-watch.ts'
 
 /** The interface by which a daemon's metrics are read. */
@@ -22,6 +23,10 @@ export interface MethodMetrics {
   calls: number
   /** How many have failed, by code. */
   errors: Record<number, number>
+  /** The same failures by class and code: at most 20 entries, and one for all others. Absent until a call fails, and from older daemons. */
+  errorClasses?: ErrorClassCount[]
+  /** True if these are not calls of a method, but work that {@link Daemon.workMetrics} counts. */
+  isWork?: true
   /** Calls that run. */
   inFlight: number
   /** How long all calls together took, in seconds: until the reply, or until a stream began. */
@@ -30,10 +35,24 @@ export interface MethodMetrics {
   buckets: number[]
 }
 
+/** Counts work that is not a call, such as a task that arrives in a stream. It is shown like the calls of a method. */
+export interface WorkMetrics {
+  /** Changes the number of pieces of work that run now. */
+  addInFlight(change: number): void
+  /** Counts `count` pieces that have succeeded, by default one. `seconds` is the time of each. */
+  succeeded(seconds: number, count?: number): void
+  /** Counts a piece that has failed. Only the `name` and `code` of the error are kept. */
+  failed(seconds: number, error: unknown): void
+}
+
+/** The maximum number of names of work. Further names share one entry for each interface. */
+const MOST_WORK_NAMES = 100
+
 /** Counts what a daemon does. */
 @provides(METRICS)
 export class Metrics {
   readonly #methods = new Map<string, MethodMetrics>()
+  readonly #work = new Map<string, WorkMetrics>()
   readonly #failures = new FailureWatch()
   readonly #isKnown: (interfaceName: string, method: string) => boolean
 
@@ -54,8 +73,28 @@ export class Metrics {
     return [...this.#methods.values()].map((each) => ({
       ...each,
       errors: { ...each.errors },
+      ...(each.errorClasses && { errorClasses: each.errorClasses.map((entry) => ({ ...entry })) }),
       buckets: [...each.buckets],
     }))
+  }
+
+  /** @internal */
+  work(interfaceName: string, wanted: string): WorkMetrics {
+    const idOf = (name: string): string => `work ${interfaceName} ${name}`
+    const name = this.#work.has(idOf(wanted)) || this.#work.size < MOST_WORK_NAMES ? wanted : '(other)'
+    const known = this.#work.get(idOf(name))
+    if (known) return known
+    const counted: MethodMetrics = { ...newMetrics([interfaceName, name]), isWork: true }
+    const work: WorkMetrics = {
+      addInFlight: (change) => {
+        counted.inFlight += change
+      },
+      succeeded: (seconds, count = 1) => this.#countSuccess(counted, seconds, count),
+      failed: (seconds, error) => this.#countFailure(counted, seconds, error),
+    }
+    this.#methods.set(idOf(name), counted)
+    this.#work.set(idOf(name), work)
+    return work
   }
 
   /** @internal */
@@ -66,12 +105,12 @@ export class Metrics {
     try {
       const result = next()
       if (!isPromise(result)) {
-        this.#record(counted, begin)
+        this.#countSuccess(counted, ended(counted, begin), 1)
         return result
       }
       return this.#later(counted, begin, result)
     } catch (error) {
-      this.#record(counted, begin, codeOf(error))
+      this.#countFailure(counted, ended(counted, begin), error)
       throw error
     }
   }
@@ -80,34 +119,32 @@ export class Metrics {
   readonly refused = (header: Header, error: Error, waited: number): void => {
     const name = (header.object ?? header.on) === undefined ? textOf(header.interface) : null
     const counted = this.#of({ interface: name, method: textOf(header.method) })
-    counted.inFlight++
-    this.#record(counted, performance.now() - waited, codeOf(error))
+    this.#countFailure(counted, waited / 1000, error)
   }
 
   async #later(counted: MethodMetrics, begin: number, result: Promise<unknown>): Promise<unknown> {
     try {
       const value = await result
-      this.#record(counted, begin)
+      this.#countSuccess(counted, ended(counted, begin), 1)
       return value
     } catch (error) {
-      this.#record(counted, begin, codeOf(error))
+      this.#countFailure(counted, ended(counted, begin), error)
       throw error
     }
   }
 
-  /** Counts a call that has ended; `code` is that of its error. */
-  #record(counted: MethodMetrics, begin: number, code?: number): void {
-    const seconds = (performance.now() - begin) / 1000
-    counted.inFlight--
-    counted.calls++
-    counted.seconds += seconds
-    const found = LATENCY_BUCKETS.findIndex((limit) => seconds <= limit)
-    const index = found === -1 ? LATENCY_BUCKETS.length : found
-    counted.buckets[index] = (counted.buckets[index] ?? 0) + 1
-    if (code !== undefined) counted.errors[code] = (counted.errors[code] ?? 0) + 1
-    if (counted.interface === METRICS) return
-    if (code === undefined) this.#failures.countSuccess()
-    else this.#failures.countFailure()
+  #countSuccess(counted: MethodMetrics, seconds: number, count: number): void {
+    addDurations(counted, seconds, count)
+    if (counted.interface !== METRICS) this.#failures.countSuccess(count)
+  }
+
+  #countFailure(counted: MethodMetrics, seconds: number, error: unknown): void {
+    const code = codeOf(error)
+    addDurations(counted, seconds, 1)
+    counted.errors[code] = (counted.errors[code] ?? 0) + 1
+    counted.errorClasses ??= []
+    countError(counted.errorClasses, error)
+    if (counted.interface !== METRICS) this.#failures.countFailure()
   }
 
   /** Callers make up names of methods: those share an entry. */
@@ -121,6 +158,20 @@ export class Metrics {
     this.#methods.set(id, made)
     return made
   }
+}
+
+/** Notes that a call no longer runs, and returns its seconds. */
+function ended(counted: MethodMetrics, begin: number): number {
+  counted.inFlight--
+  return (performance.now() - begin) / 1000
+}
+
+function addDurations(counted: MethodMetrics, seconds: number, count: number): void {
+  counted.calls += count
+  counted.seconds += seconds * count
+  const found = LATENCY_BUCKETS.findIndex((limit) => seconds <= limit)
+  const index = found === -1 ? LATENCY_BUCKETS.length : found
+  counted.buckets[index] = (counted.buckets[index] ?? 0) + count
 }
 
 function textOf(value: unknown): string {

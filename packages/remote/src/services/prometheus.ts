@@ -27,6 +27,16 @@ export function prometheusText(services: readonly ServiceMetrics[]): string {
         line('czmq_remote_errors_total', { ...labels, code }, count),
       ),
     ),
+    ...head(
+      'czmq_remote_errors_by_class_total',
+      'counter',
+      'Calls that have failed, by the class and code of the error.',
+    ),
+    ...all.flatMap(({ each, labels }) =>
+      (each.errorClasses ?? []).map(({ name, code, count }) =>
+        line('czmq_remote_errors_by_class_total', { ...labels, class: name, code }, count),
+      ),
+    ),
     ...head('czmq_remote_calls_in_flight', 'gauge', 'Calls in progress.'),
     ...all.map(({ each, labels }) => line('czmq_remote_calls_in_flight', labels, each.inFlight)),
     ...head('czmq_remote_call_seconds', 'histogram', 'Time until calls return.'),

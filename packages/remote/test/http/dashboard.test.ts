@@ -15,6 +15,7 @@ import {
 } from '../../src/index.ts'
 import { LATENCY_BUCKETS } from '../../src/services/metrics.ts'
 import { TestBed } from '../../src/testing.ts'
+import { freeAddress } from '../helpers/address.ts'
 import { deferred, until } from '../helpers/opened.ts'
 
 describe('the data of the dashboard', () => {
@@ -53,7 +54,7 @@ describe('the data of the dashboard', () => {
   }
   const offering = (name: string): Partial<DaemonOptions> => ({ data: { [TABLES]: name } })
 
-  it('has what fails first, with its errors by code, and nothing of the calls themselves', async () => {
+  it('has what fails first, with its errors by class, and nothing of the calls themselves', async () => {
     await start('/a/10', { 'com.foo.a': { run: () => 1 } }, { metadata: ['Fast'] })
     await start('/a/9', { 'com.foo.a': { run: () => 1 } }, { metrics: false })
     const { address } = await start('/z', { 'com.foo.z': { run: fail } })
@@ -76,7 +77,7 @@ describe('the data of the dashboard', () => {
     const { view } = await get('instance', 'name=/z')
     assert.deepEqual(
       view?.methods.map(({ errors }) => errors),
-      [[{ code: '1', name: 'UNKNOWN', count: 96 }]],
+      [[{ name: 'Error', code: '', count: 96 }]],
     )
     assert.doesNotMatch(JSON.stringify(view), /secret/)
     assert.equal((await get('instance', 'name=/none')).view, null)
@@ -97,7 +98,7 @@ describe('the data of the dashboard', () => {
     const { view } = await get('instance', 'name=/a')
     assert.deepEqual(
       view?.methods.map(({ method, errors }) => [method, errors.map(({ name }) => name)]),
-      [['run', ['BUSY']]],
+      [['run', ['Busy']]],
     )
   })
 
@@ -184,6 +185,45 @@ describe('the data of the dashboard', () => {
     await until(async () => (await states()) === 'checking,up')
     await other.close()
     await until(async () => (await states()).endsWith(',gone'))
+  })
+
+  it('has rows for nameservers, and knows since when one is down', async () => {
+    await using first = await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 0 })
+    const other = await Nameserver.start({ address: await freeAddress(), grace: 0 })
+    await using context = new Context({ nameserver: [first.address, other.address] })
+    await open({ context })
+    const row = async () =>
+      (await get('instances')).view.nameservers.find(({ address }) => address === other.address)
+    await until(async () => (await row())?.state === 'up')
+    const before = Date.now()
+    await other.close()
+    await until(async () => (await row())?.state === 'down')
+    const { at = 0, isExact } = (await row())?.down ?? {}
+    assert(isExact && at > before - 5000 && at <= Date.now())
+    assert.equal((await get('summary')).summary.nameserverProblems, 1)
+  })
+
+  it('groups instances by interface, with the failing group first', async () => {
+    await start('/both', { 'com.foo.a': { run: () => 1 }, 'com.foo.z': { run: () => 1 } })
+    const { address } = await start('/z', { 'com.foo.z': { run: fail } })
+    await assert.rejects(async () => bed.context.connect<{ run(): void }>(address, 'com.foo.z').run())
+    await open()
+    await rows()
+    const { view } = await get('instances', 'group=interface')
+    assert.deepEqual(
+      view.rows.map(({ group, name, cause }) => [
+        group?.interface,
+        group?.healthy,
+        group?.instances,
+        name,
+        cause,
+      ]),
+      [
+        ['com.foo.z', 1, 2, '/z', 'Error'],
+        ['com.foo.z', 1, 2, '/both', ''],
+        ['com.foo.a', 1, 1, '/both', ''],
+      ],
+    )
   })
 
   it('obeys the key, names and the rules of services', async () => {

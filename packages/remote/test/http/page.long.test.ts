@@ -7,13 +7,13 @@ import { build } from 'esbuild'
 import type { Browser, Page } from 'puppeteer-core'
 import { hasBrowser, launchBrowser, openPage } from '../../../../test/helpers/browser.ts'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
+import { checkAccessible, shows, textsOf } from '../../../../test/helpers/tab.ts'
 import { HttpGateway, type HttpGatewayOptions } from '../../src/http.ts'
 import { current, type Daemon, type DaemonOptions, METRICS, Nameserver, TABLES } from '../../src/index.ts'
 import { freeAddress } from '../helpers/address.ts'
 import { freshFolder } from '../helpers/folder.ts'
 import { opened, until } from '../helpers/opened.ts'
 import { typescript } from '../helpers/programs.ts'
-import { checkAccessible, shows, textsOf } from './tab.ts'
 
 describeWith('chromium', hasBrowser, 'the dashboard in a browser', function () {
   this.timeout(180_000)
@@ -54,7 +54,7 @@ describeWith('chromium', hasBrowser, 'the dashboard in a browser', function () {
     const program = join(import.meta.dirname, 'killed-service.ts')
     const killed = also(typescript(program, [await freeAddress(), nameserver, '/killed']))
     await start('/a-good', { run: () => 1 }, { metrics: false })
-    const { address } = await start('/failing', { run: () => Promise.reject(new Error('no')) })
+    const { address } = await start('/failing', { run: () => Promise.reject(new TypeError('no')) })
     await killed.says()
     const gateway = await open()
     await shows(page, '.tile', /3 of 3/)
@@ -62,7 +62,12 @@ describeWith('chromium', hasBrowser, 'the dashboard in a browser', function () {
     await killed.close()
     const failing = context().connect<{ run(): void }>(address, 'com.foo.x')
     await Promise.allSettled(Array.from({ length: 96 }, () => failing.run()))
-    await shows(page, 'tbody', /^Down\/killed.*Failing\/failing.*96 of 96 calls failed.*Up\/a-good/, 5000)
+    await shows(
+      page,
+      'tbody',
+      /^Down\/killed.*Since [\d:]+, for \d+ s.*Failing\/failing.*96 of 96 calls failed.*Up\/a-good/,
+      5000,
+    )
 
     await page.focus('.filter')
     await page.keyboard.type('failing')
@@ -71,10 +76,34 @@ describeWith('chromium', hasBrowser, 'the dashboard in a browser', function () {
     while (!(await page.evaluate('document.activeElement.matches("tbody a")')))
       await page.keyboard.press('Tab')
     await page.keyboard.press('Enter')
-    await shows(page, '.errors tr', /run.*UNKNOWN96100%/)
+    await shows(page, '.errors tr', /run.*TypeError 96100%/)
     assert.deepEqual(errors, [])
     await gateway.close()
     await shows(page, '[role=alert]', /The gateway does not respond/)
+  })
+
+  it('shows what an unnamed instance provides, groups by interface, and has legends that agree with the tiles', async () => {
+    const unnamed = await daemon({ nameserver, metrics: true, grace: 0 })
+    const work = unnamed.workMetrics('com.foo.x', 'job')
+    unnamed.provide('com.foo.x', { run: () => 1 })
+    await open()
+    await shows(page, '.nameservers tr', /^Uptcp:\/\/127\.0\.0\.1/)
+    await page.locator('[name=group]').click()
+    await shows(page, '.group', /^com\.foo\.x 1 of 1 healthy/)
+    await checkAccessible(page)
+    await shows(page, 'tbody a', /^com\.foo\.x$/)
+    await page.locator('tbody a').click()
+    await shows(page, '.u-legend', /In flight0$/)
+    // The page asks once more when it is paused, so the legend cannot catch up later
+    work.addInFlight(5)
+    await until(async () =>
+      JSON.stringify(await (await fetch(page.url().replace('#/', 'dashboard/'))).json()).includes(
+        '"inFlight":5',
+      ),
+    )
+    await page.locator('.live button').click()
+    await shows(page, '.tile', /^Calls in flight5/)
+    await shows(page, '.u-legend', /In flight5$/)
   })
 
   it('keeps names, tags, tables and results as text', async () => {
@@ -197,9 +226,9 @@ describeWith('chromium', hasBrowser, 'the dashboard in a browser', function () {
     const url = (await example.says()).replace('The dashboard is at ', '')
     const views: [fragment: string, selector: string, pattern: RegExp][] = [
       ['', 'tbody', /^Down\/shop\/mail.*Failing\/shop\/payments\/2.*Warning\/agent/],
-      ['table?title=Engines', 'tr', /\/engines\/lab\/1node.*busyreports.*MiB/],
+      ['table?title=Engines', 'tr', /\/engines\/lab\/1node.*busyrender.*reports.*MiB/],
       ['table?title=Devices', 'tbody', /edge-2.*ended the session.*core-1.*version 17\.9\.4/],
-      ['instance?name=/shop/payments/2', '.errors', /charge.*UNKNOWN/],
+      ['instance?name=/shop/payments/2', '.errors', /charge.*Error ETIMEDOUT/],
       ['calls?interface=com.shop.stock&method=symbols', '.result', /ZMQ/],
     ]
     for (const [fragment, selector, pattern] of views) {

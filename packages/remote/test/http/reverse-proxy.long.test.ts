@@ -4,8 +4,8 @@ import { createServer, request, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { hasBrowser, launchBrowser, openPage } from '../../../../test/helpers/browser.ts'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
+import { shows } from '../../../../test/helpers/tab.ts'
 import { gatewayTo } from './gateway.ts'
-import { shows } from './tab.ts'
 
 /** Serves a gateway below `/czmq`, and replaces the Host header, as nginx does by default. */
 function reverseProxy(target: URL): Server {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { type Counts, p95Of } from '../../src/http/dashboard/counts.ts'
+import { MainError } from '../../src/http/dashboard/main-error.ts'
 import { Series } from '../../src/http/dashboard/series.ts'
 
 /** All calls take 0.5 to 1 ms. */
@@ -39,5 +40,20 @@ describe('the figures of the dashboard', () => {
     assert.equal(p95Of(counts(0)), null)
     assert.equal(p95Of({ ...counts(100), buckets: [90, 10] }), 0.00075)
     assert.equal(p95Of({ ...counts(1), buckets: [...new Array<number>(14).fill(0), 1] }), 10)
+  })
+})
+
+describe('the most frequent error of an instance', () => {
+  it('is that of the last ten seconds, not of the last reading or of all time', () => {
+    const main = new MainError()
+    const read = (seconds: number, ...counts: number[]): string => {
+      const errorClasses = counts.map((count, index) => ({ name: 'Error', code: `E${index}`, count }))
+      main.read(1000 * seconds, [{ errorClasses } as never])
+      return main.label
+    }
+    assert.deepEqual(
+      [read(0, 900, 0), read(1, 900, 9), read(2, 901, 9), read(30, 901, 9)],
+      ['Error E0', 'Error E1', 'Error E1', 'Error E1'],
+    )
   })
 })

@@ -18,7 +18,7 @@ export class Dashboard {
     this.#monitor = new Monitor(context, exposure, health)
     this.#views = {
       summary: () => null,
-      instances: (query) => overview(this.#monitor.instances, query, exposure),
+      instances: (query) => overview(this.#monitor, query, exposure),
       instance: (query) => {
         const instance = this.#monitor.get(query.get('name') ?? '')
         return instance ? instanceView(instance, exposure) : null
@@ -31,9 +31,8 @@ export class Dashboard {
   async reply(name: string, query: URLSearchParams): Promise<Reply<keyof Views>> {
     if (!Object.hasOwn(this.#views, name)) throw new HttpFailure(404, 'The dashboard has no such view')
     await this.#monitor.view()
-    const { instances, hasNameserver } = this.#monitor
     const view = this.#views[name as keyof Views](query)
-    return { summary: summaryOf(instances, hasNameserver), view }
+    return { summary: summaryOf(this.#monitor), view }
   }
 
   close(): Promise<void> {

@@ -3,16 +3,20 @@ import type { Exposure } from '../../gateway/exposure.ts'
 import { METRICS, type MethodMetrics } from '../../services/metrics.ts'
 import { sumOf } from './counts.ts'
 import type { Instance } from './instance.ts'
+import { shortened } from './offered-tables.ts'
 import { HISTORY, Series } from './series.ts'
 import { compareNames, filterOf, sliceOf } from './slices.ts'
 import { tableView, titlesOf } from './table-views.ts'
 import {
   type Figures,
+  type Group,
   type InstanceRow,
   type InstanceView,
   MEASURES,
   type MethodRow,
-  type Slice,
+  type NameserverRow,
+  type OverviewView,
+  PROBLEMS,
   STATES,
   type Summary,
 } from './views.ts'
@@ -25,9 +29,25 @@ const CODE_NAMES: ReadonlyMap<string, string> = new Map(
   Object.entries(CODES).map(([name, code]) => [String(code), name]),
 )
 
-export function summaryOf(instances: readonly Instance[], hasNameserver: boolean): Summary {
+/** What the gateway knows at one moment. */
+export interface Known {
+  readonly instances: readonly Instance[]
+  readonly nameservers: readonly NameserverRow[]
+  readonly hasNameserver: boolean
+}
+
+export function summaryOf({ instances, nameservers, hasNameserver }: Known): Summary {
+  const nameserverProblems = nameservers.filter(({ state }) => PROBLEMS.includes(state)).length
   const states = Object.fromEntries(STATES.map((each) => [each, 0])) as Summary['states']
-  const summary = { hasNameserver, states, rate: 0, failures: 0, inFlight: 0, tables: titlesOf(instances) }
+  const summary = {
+    hasNameserver,
+    nameserverProblems,
+    states,
+    rate: 0,
+    failures: 0,
+    inFlight: 0,
+    tables: titlesOf(instances),
+  }
   for (const { state, series } of instances) {
     const { rate, errors, inFlight = 0 } = series.figures ?? {}
     states[state]++
@@ -38,12 +58,15 @@ export function summaryOf(instances: readonly Instance[], hasNameserver: boolean
   return summary
 }
 
-/** The overview: by state, or by the measure that the query names in `sort`, highest first; then in the given order. */
+/**
+ * The overview: by state, or by the measure that the query names in `sort`, highest first; then in the given order. With
+ * `group=interface`, an instance has a row under each of its interfaces.
+ */
 export function overview(
-  instances: readonly Instance[],
+  { instances, nameservers }: Known,
   query: URLSearchParams,
   exposure: Exposure,
-): Slice<InstanceRow> {
+): OverviewView {
   const matches = filterOf(query)
   const measure = MEASURES.find((each) => each === query.get('sort'))
   const rankOf = ({ state, series }: Instance): number =>
@@ -52,10 +75,42 @@ export function overview(
     .filter((each) => !query.get('filter') || matches(textOf(each, exposure)))
     .map((instance) => ({ instance, rank: rankOf(instance) }))
     .sort((one, other) => one.rank - other.rank)
-  return sliceOf(ranked, query, ({ instance }) => {
+  const listed: Listed[] = query.get('group') === 'interface' ? grouped(ranked, exposure) : ranked
+  const slice = sliceOf(listed, query, ({ instance, group }) => {
     instance.wantWithin(LISTED)
-    return rowOf(instance, SMALL)
+    return { ...rowOf(instance, exposure, SMALL), ...(group && { group }) }
   })
+  const isShown = ({ address, state }: NameserverRow): boolean =>
+    matches(`nameserver ${state} ${address.toLowerCase()}`)
+  return { ...slice, nameservers: nameservers.filter(isShown) }
+}
+
+interface Listed {
+  readonly instance: Instance
+  readonly rank: number
+  readonly group?: Group
+}
+
+/** Groups are in the order of their first rows' ranks, and then of their names. */
+function grouped(ranked: readonly Listed[], exposure: Exposure): Listed[] {
+  const groups = new Map<string, { group: Group; rank: number; members: Listed[] }>()
+  for (const { instance, rank } of ranked) {
+    const names = interfacesOf(instance, exposure)
+    for (const name of names.length > 0 ? names : [METRICS]) {
+      const entry = groups.get(name) ?? {
+        group: { interface: name, instances: 0, healthy: 0 },
+        rank,
+        members: [],
+      }
+      groups.set(name, entry)
+      entry.members.push({ instance, rank, group: entry.group })
+      if (instance.state !== 'gone') entry.group.instances++
+      if (instance.state === 'up') entry.group.healthy++
+    }
+  }
+  return [...groups.values()]
+    .sort((one, other) => one.rank - other.rank || compareNames(one.group.interface, other.group.interface))
+    .flatMap(({ members }) => members)
 }
 
 function textOf(instance: Instance, exposure: Exposure): string {
@@ -69,13 +124,18 @@ function interfacesOf({ record }: Instance, exposure: Exposure): string[] {
   return record.interfaces.filter((each) => each !== METRICS && exposure.has(each))
 }
 
-function rowOf({ record, state, note, series }: Instance, points: number): InstanceRow {
+function rowOf(instance: Instance, exposure: Exposure, points: number): InstanceRow {
+  const { record, state, note, series, down, cause } = instance
   return {
     name: record.service,
+    isUnnamed: record.service === `/auto/${record.boot}`,
+    interfaces: interfacesOf(instance, exposure),
     addresses: record.address,
     tags: record.metadata,
     state,
     note,
+    down,
+    cause,
     hasMetrics: record.interfaces.includes(METRICS),
     figures: series.figures,
     history: series.history(performance.now(), points),
@@ -87,13 +147,13 @@ export function instanceView(instance: Instance, exposure: Exposure): InstanceVi
   instance.wantWithin(OPENED)
   instance.detailedUntil = performance.now() + HISTORY
   const methods = instance.series.figures ? instance.methods.map((each) => methodRow(instance, each)) : []
-  const errorsOf = ({ figures }: MethodRow): number => figures.errors ?? 0
+  const shareOf = ({ figures }: MethodRow): number => figures.errors ?? 0
   const nameOf = ({ interface: name, method }: MethodRow): string => `${name} ${method}`
-  methods.sort((one, other) => errorsOf(other) - errorsOf(one) || compareNames(nameOf(one), nameOf(other)))
+  methods.sort((one, other) => shareOf(other) - shareOf(one) || compareNames(nameOf(one), nameOf(other)))
   const tables = titlesOf([instance]).flatMap(
     ({ title }) => tableView([instance], title, new URLSearchParams()) ?? [],
   )
-  return { ...rowOf(instance, LARGE), interfaces: interfacesOf(instance, exposure), methods, tables }
+  return { ...rowOf(instance, exposure, LARGE), methods, tables }
 }
 
 function methodRow(instance: Instance, method: MethodMetrics): MethodRow {
@@ -101,15 +161,26 @@ function methodRow(instance: Instance, method: MethodMetrics): MethodRow {
   return {
     interface: method.interface,
     method: method.method,
+    isWork: method.isWork === true,
     figures: series.figures ?? sinceStart(method),
     history: series.history(performance.now(), SMALL),
     total: method.calls,
-    errors: Object.entries(method.errors).map(([code, count]) => ({
-      code,
-      name: CODE_NAMES.get(code) ?? '',
-      count,
-    })),
+    errors: errorsOf(method),
   }
+}
+
+function errorsOf({ errors, errorClasses }: MethodMetrics): MethodRow['errors'] {
+  if (errorClasses)
+    return errorClasses.map(({ name, code, count }) => ({
+      name: shortened(name),
+      code: shortened(code),
+      count,
+    }))
+  return Object.entries(errors).map(([code, count]) => ({
+    name: '',
+    code: CODE_NAMES.get(code) ?? code,
+    count,
+  }))
 }
 
 function sinceStart(method: MethodMetrics): Figures {

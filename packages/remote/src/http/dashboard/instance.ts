@@ -7,9 +7,11 @@ import { TABLES, type TablesApi } from '../../services/tables.ts'
 import type { HandshakeQueue } from '../handshake-queue.ts'
 import { messageOf, type Probed, Prober, proxyAt } from '../probe.ts'
 import { sumOf } from './counts.ts'
+import { MainError } from './main-error.ts'
 import { type OfferedTable, offeredTables, shortened } from './offered-tables.ts'
+import { Outage } from './outage.ts'
 import { Series } from './series.ts'
-import type { State } from './views.ts'
+import type { DownSince, State } from './views.ts'
 
 /** Milliseconds between two requests for tables: at least, and for each of their rows. */
 const [TABLES_INTERVAL, ROW_INTERVAL] = [2000, 1]
@@ -32,6 +34,8 @@ export class Instance {
   detailedUntil = 0
   readonly #exposure: Exposure
   readonly #methodSeries = new Map<string, Series>()
+  readonly #outage = new Outage()
+  readonly #mainError = new MainError()
   #record: NameRecord
   #prober: Prober | null = null
   #probed: Probed | null = null
@@ -53,6 +57,7 @@ export class Instance {
     if (record.boot !== this.#record.boot || this.goneAt !== null) this.pause()
     if (record.boot !== this.#record.boot) {
       for (const each of this.#allSeries()) each.restart(performance.now())
+      this.#mainError.restart()
       this.methods = []
       this.tables = []
     }
@@ -65,6 +70,7 @@ export class Instance {
   pause(): void {
     this.#interrupt()
     this.#probed = null
+    this.#outage.note(null, 0)
   }
 
   /** It has left the nameserver. */
@@ -102,7 +108,7 @@ export class Instance {
 
   async #request(context: Context, epoch: number): Promise<void> {
     if (epoch !== this.#epoch) return
-    const begin = performance.now()
+    const [begin, date] = [performance.now(), Date.now()]
     if (begin >= this.#tablesDue) void this.#askForTables(context)
     this.wantedAt = Number.POSITIVE_INFINITY
     this.#prober ??= new Prober(context, this.#record, () => {
@@ -112,6 +118,7 @@ export class Instance {
     if (epoch !== this.#epoch) return
     this.askedAt = begin
     this.#probed = probed
+    this.#outage.note(probed.up, date)
     if (probed.methods) this.#count(probed.methods)
     else for (const each of this.#allSeries()) each.interrupt(performance.now())
   }
@@ -119,6 +126,7 @@ export class Instance {
   #count(all: readonly MethodMetrics[]): void {
     const now = performance.now()
     this.methods = this.#exposure.metricsOf(this.#record, all).filter((each) => !this.#isOwnCall(each))
+    this.#mainError.read(now, this.methods)
     this.series.add(now, sumOf(this.methods))
     const series = new Map(
       now < this.detailedUntil ? this.methods.map((each) => [each, this.seriesOf(each)]) : [],
@@ -167,6 +175,15 @@ export class Instance {
     if (up !== true) return up === null ? 'unknown' : 'checking'
     if ((this.series.figures?.errors ?? 0) >= FAILING) return 'failing'
     return this.tablesProblem !== null || this.tables.some(({ problems }) => problems > 0) ? 'warning' : 'up'
+  }
+
+  get down(): DownSince | null {
+    return this.#outage.since
+  }
+
+  /** The class and code of the error because of which it is failing, if that is known. */
+  get cause(): string {
+    return this.state === 'failing' ? shortened(this.#mainError.label) : ''
   }
 
   /** Explains its state, or why it has no figures. */

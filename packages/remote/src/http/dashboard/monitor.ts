@@ -7,9 +7,11 @@ import { HandshakeQueue } from '../handshake-queue.ts'
 import type { Health } from '../health.ts'
 import { messageOf } from '../probe.ts'
 import { Instance } from './instance.ts'
+import { NameserverRows } from './nameservers.ts'
 import { dueOf, SHORTEST_ROUND, TICK } from './schedule.ts'
 import { HISTORY } from './series.ts'
 import { compareNames } from './slices.ts'
+import type { NameserverRow } from './views.ts'
 
 /** Milliseconds without a request after which there is no viewer any more. The page asks every second. */
 const IDLE = 4000
@@ -42,6 +44,7 @@ export class Monitor {
   readonly #context: Context
   readonly #exposure: Exposure
   readonly #health: Health
+  readonly #nameservers: NameserverRows
   readonly #byName = new Map<string, Instance>()
   /** Null after a change of `#byName`. */
   #sorted: readonly Instance[] | null = null
@@ -59,6 +62,11 @@ export class Monitor {
     this.#context = context
     this.#exposure = exposure
     this.#health = health
+    this.#nameservers = new NameserverRows(context)
+  }
+
+  get nameservers(): NameserverRow[] {
+    return this.#nameservers.rows
   }
 
   /** In the order of their names. */
@@ -168,6 +176,7 @@ export class Monitor {
       this.#roundAt = now
       this.#forgetGone(now)
       void this.#checkNameserver()
+      void this.#nameservers.ask()
     }
     client.token = this.#context.token
     const registered = this.instances.filter(({ goneAt }) => goneAt === null)
@@ -202,6 +211,7 @@ export class Monitor {
     clearInterval(run.timer)
     run.stopped.abort()
     for (const each of this.instances) each.pause()
+    this.#nameservers.pause()
     this.#earlier = new Map(this.#byName)
     this.#byName.clear()
     this.#sorted = null

@@ -2,7 +2,7 @@ import { type Counts, difference, p95Of } from './counts.ts'
 import type { Figures, Point } from './views.ts'
 
 /** Milliseconds that figures are averaged over. */
-const WINDOW = 10_000
+export const WINDOW = 10_000
 /** Milliseconds that charts show. */
 export const HISTORY = 300_000
 
@@ -99,5 +99,5 @@ export class Series {
 }
 
 function rounded(value: number): number {
-  return value === 0 ? 0 : Number(value.toPrecision(4))
+  return value === 0 ? 0 : Number(value.toPrecision(6))
 }

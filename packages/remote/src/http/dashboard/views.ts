@@ -4,6 +4,9 @@
 export const STATES = ['down', 'failing', 'warning', 'unknown', 'checking', 'up', 'gone'] as const
 export type State = (typeof STATES)[number]
 
+/** The states that the page counts as problems. */
+export const PROBLEMS: readonly State[] = ['down', 'failing', 'warning']
+
 /** The numbers by which the overview can be sorted. */
 export const MEASURES = ['rate', 'inFlight', 'errors', 'p95'] as const
 export type Measure = (typeof MEASURES)[number]
@@ -27,18 +30,54 @@ export interface Figures {
 /** A moment in a chart, `age` seconds ago. `failures` are failed calls a second. A point without values is a gap. */
 export type Point = [age: number, rate?: number, failures?: number, inFlight?: number, p95?: number | null]
 
+/** The begin of an outage. */
+export interface DownSince {
+  /** By the gateway's `Date.now()`. */
+  at: number
+  seconds: number
+  /** False if the peer was already down when the gateway began to ask. */
+  isExact: boolean
+}
+
+export interface NameserverRow {
+  address: string
+  state: State
+  note: string
+  down: DownSince | null
+  /** In seconds. */
+  uptime: number | null
+  peers: { total: number; connected: number } | null
+}
+
+/** The instances that provide an interface. */
+export interface Group {
+  interface: string
+  instances: number
+  healthy: number
+}
+
 /** A row of the overview. */
 export interface InstanceRow {
   name: string
+  /** Whether its name was generated, so that only its interfaces say what it is. */
+  isUnnamed: boolean
+  interfaces: string[]
   addresses: string[]
   tags: string[]
   state: State
   /** Why it is in that state, or why it has no figures. */
   note: string
+  down: DownSince | null
+  /** The class and code of its most frequent recent error while it is failing; otherwise empty. */
+  cause: string
   /** Whether its daemon counts calls. */
   hasMetrics: boolean
   figures: Figures | null
   history: Point[]
+}
+
+export interface OverviewView extends Slice<InstanceRow & { group?: Group }> {
+  nameservers: NameserverRow[]
 }
 
 /** A part of a long list. */
@@ -57,6 +96,8 @@ export interface Summary {
   /** Whether a nameserver replies. */
   hasNameserver: boolean
   states: Record<State, number>
+  /** The number of nameservers whose state is a problem. */
+  nameserverProblems: number
   rate: number
   failures: number
   inFlight: number
@@ -66,16 +107,17 @@ export interface Summary {
 export interface MethodRow {
   interface: string
   method: string
+  /** Whether it counts work, which cannot be called. */
+  isWork: boolean
   figures: Figures
   history: Point[]
   /** Calls since the instance started. */
   total: number
-  /** Failed calls since then. */
-  errors: { code: string; name: string; count: number }[]
+  /** Failed calls since then, by class and code. An older daemon reports no class. */
+  errors: { name: string; code: string; count: number }[]
 }
 
 export interface InstanceView extends InstanceRow {
-  interfaces: string[]
   methods: MethodRow[]
   tables: TableView[]
 }
@@ -105,7 +147,7 @@ export interface TableView extends Slice<TableRow> {
 /** The view of each route below `/dashboard`. Null if there is no instance or table of that name. */
 export interface Views {
   summary: null
-  instances: Slice<InstanceRow>
+  instances: OverviewView
   instance: InstanceView | null
   table: TableView | null
 }

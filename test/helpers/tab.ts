@@ -40,5 +40,8 @@ export async function checkAccessible(page: Page): Promise<void> {
       violations.map(({ id, nodes: [{ html, failureSummary }] }) => [id, html, failureSummary].join(' ')))`)
     assert.deepEqual(violations, [], `${page.url()} in ${scheme}`)
     assert.equal(await page.evaluate('document.documentElement.scrollWidth <= innerWidth'), true, page.url())
+    const cutOff = `[...document.querySelectorAll('.problem, .errors td, .note')]
+      .filter((each) => each.getBoundingClientRect().right > innerWidth).map((each) => each.textContent)`
+    assert.deepEqual(await page.evaluate(cutOff), [], page.url())
   }
 }

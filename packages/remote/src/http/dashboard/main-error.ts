@@ -1,0 +1,39 @@
+import type { MethodMetrics } from '../../services/metrics.ts'
+import { WINDOW } from './series.ts'
+
+type Totals = ReadonlyMap<string, number>
+
+/** Finds the most frequent error of the period that an instance's figures cover. */
+export class MainError {
+  /** Its class and code; empty if none is known. */
+  label = ''
+  /** The readings of the window; the first may be older. */
+  #window: { time: number; totals: Totals }[] = []
+
+  read(time: number, methods: readonly MethodMetrics[]): void {
+    const totals = totalsOf(methods)
+    while ((this.#window[1]?.time ?? time) <= time - WINDOW) this.#window.shift()
+    const before = this.#window[0]?.totals
+    this.#window.push({ time, totals })
+    let most = 0
+    for (const [label, total] of totals) {
+      const added = total - (before?.get(label) ?? 0)
+      if (added > most) [this.label, most] = [label, added]
+    }
+  }
+
+  /** The counters begin at zero again. */
+  restart(): void {
+    this.label = ''
+    this.#window = []
+  }
+}
+
+function totalsOf(methods: readonly MethodMetrics[]): Totals {
+  const totals = new Map<string, number>()
+  for (const { name, code, count } of methods.flatMap(({ errorClasses = [] }) => errorClasses)) {
+    const label = `${name} ${code}`.trim()
+    totals.set(label, (totals.get(label) ?? 0) + count)
+  }
+  return totals
+}

@@ -1,0 +1,56 @@
+// Counts errors by their class and code. Messages are never kept, because they may contain the data of callers.
+
+import { CODES, RemoteError } from '../common/errors.ts'
+
+/** The number of a method's errors with one class and code. */
+export interface ErrorClassCount {
+  /** The name of the class, such as `TypeError`; `(other)` for those beyond the limit, and for values that are not errors. */
+  name: string
+  /** Such as `ECONNREFUSED`, of the error or else of its cause; empty if there is none. */
+  code: string
+  count: number
+}
+
+/** The maximum number of entries for a method, besides `(other)`. */
+export const MOST_ERROR_CLASSES = 20
+const OTHER = '(other)'
+/** Anything else may be a sentence or a path. */
+const LABEL = /^[\w$.-]{1,64}$/
+const KNOWN_CODES: ReadonlySet<unknown> = new Set(Object.values(CODES))
+
+export function countError(counts: ErrorClassCount[], error: unknown): void {
+  const find = (name: string, code: string) => counts.find((each) => each.name === name && each.code === code)
+  let [name, code] = labelsOf(error)
+  if (counts.length >= MOST_ERROR_CLASSES && !find(name, code)) [name, code] = [OTHER, '']
+  const known = find(name, code)
+  if (known) known.count++
+  else counts.push({ name, code, count: 1 })
+}
+
+function labelsOf(error: unknown): [name: string, code: string] {
+  try {
+    if (typeof error !== 'object' || error === null) return [OTHER, '']
+    const { name, constructor: made, cause } = error as Error
+    // Most classes that extend Error inherit its name
+    const own = name === 'Error' && made !== Object ? made?.name || name : name
+    return [labelOf(own) || OTHER, codeOf(error) || codeOf(cause)]
+  } catch {
+    // A getter has thrown
+    return [OTHER, '']
+  }
+}
+
+function codeOf(error: unknown): string {
+  // The name of a DOMException says more than its number
+  if (error instanceof DOMException) return ''
+  const { code } = Object(error) as { code?: unknown }
+  // The codes of the protocol have a class each
+  return error instanceof RemoteError && error.constructor !== RemoteError && KNOWN_CODES.has(code)
+    ? ''
+    : labelOf(code)
+}
+
+function labelOf(value: unknown): string {
+  const text = typeof value === 'string' || typeof value === 'number' ? String(value) : ''
+  return LABEL.test(text) ? text : ''
+}

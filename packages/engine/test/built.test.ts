@@ -40,6 +40,9 @@ describe('the package as it is built', () => {
         encoding: 'utf8',
         timeout: 60_000,
       })
-      match(stdout, /^The program of engines, .*node\.cjs, is missing\. .* --external:@czmq\/engine\n$/)
+      match(
+        stdout,
+        /^The program of engines, .*node\.cjs, is missing\. .* --external:@czmq\/engine\. With Next\.js, .* serverExternalPackages\n$/,
+      )
     })
 })

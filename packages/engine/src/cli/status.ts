@@ -46,9 +46,9 @@ function textOf({ service, tags, languages, count, engines }: HostStatus): strin
   const offered = Object.entries(languages).map(([language, version]) => `${language} ${version}`)
   const marks = tags.length > 0 ? ` [${tags.join(', ')}]` : ''
   const head = `${service}${marks}: ${count} engines for each program, ${offered.join(' or ')}`
-  const lines = engines.map(({ language, version, pid, done, waiting, memory, session }) => {
+  const lines = engines.map(({ language, version, pid, done, failed, waiting, memory, session }) => {
     const name = `${language} ${version}`.padEnd(16)
-    const work = `${String(done).padStart(9)} tasks done  ${waiting > 0 ? 'busy' : 'idle'}`
+    const work = `${String(done).padStart(9)} tasks done${failed ? `, ${failed} failed` : ''}  ${waiting > 0 ? 'busy' : 'idle'}`
     const size = `${Math.round(memory / 2 ** 20)} MiB`.padStart(9)
     return `  ${name} pid ${String(pid).padEnd(8)}${work}${size}${session && `  session ${session}`}`
   })

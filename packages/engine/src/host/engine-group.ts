@@ -6,25 +6,30 @@ import { threadsFor } from './environment.ts'
 import { Host } from './host.ts'
 import type { EngineOptions } from './options.ts'
 import { type EngineStatus, type EngineUser, SharedEngine } from './shared-engine.ts'
+import { TaskMetrics } from './task-metrics.ts'
 
 export interface GroupOptions {
   /** Whether several programs use them, and they stay when none does. */
   isShared: boolean
   /** So many engines each program can have. */
   most: number
+  /** Counts their tasks. */
+  metrics?: TaskMetrics
 }
 
 export class EngineGroup {
   /** So many engines each program can have. */
   readonly most: number
   readonly #isShared: boolean
+  readonly #metrics: TaskMetrics
   readonly #host = new Host((message) => this.#receive(message))
   /** By the host's numbers. */
   readonly #engines = new Map<number, SharedEngine>()
   /** Numbers of functions that engines know. */
   readonly #functions = new Set<number>()
 
-  constructor({ isShared, most }: GroupOptions) {
+  constructor({ isShared, most, metrics = new TaskMetrics() }: GroupOptions) {
+    this.#metrics = metrics
     this.#isShared = isShared
     this.most = most
   }
@@ -40,7 +45,7 @@ export class EngineGroup {
     for (const engine of this.#engines.values())
       if (!engine.isUsedBy(program) && JSON.stringify(engine.options) === wanted) return engine
     const number = this.#host.start({ threads: threadsFor(availableParallelism(), this.most), ...options })
-    const engine = new SharedEngine(number, options)
+    const engine = new SharedEngine(number, options, this.#metrics)
     this.#engines.set(number, engine)
     return engine
   }
@@ -61,18 +66,24 @@ export class EngineGroup {
   /** A program has closed an engine. If nobody else can use it, the engine ends, which its program is told. */
   stop(program: EngineUser, engine: SharedEngine): void {
     if (this.#isShared) this.leave(program, engine)
-    else void this.#host.stop(engine.number)
+    else this.#end(engine)
+  }
+
+  #end(engine: SharedEngine): void {
+    engine.ending()
+    void this.#host.stop(engine.number)
   }
 
   /** A program no longer uses an engine. What has begun goes on if the engine stays. */
   leave(program: EngineUser, engine: SharedEngine): void {
     for (const task of engine.leave(program))
       this.#host.send({ kind: KIND.CANCEL, task, body: 'null', engine: engine.number })
-    if (!this.#isShared) void this.#host.stop(engine.number)
+    if (!this.#isShared) this.#end(engine)
   }
 
   /** Ends all engines. */
   async close(): Promise<void> {
+    for (const engine of this.#engines.values()) engine.ending()
     await this.#host.close()
   }
 

@@ -1,9 +1,8 @@
 // What this machine has to offer.
 
 import { execFile } from 'node:child_process'
-import { readFile } from 'node:fs/promises'
 import { promisify } from 'node:util'
-import { isWindows, NO_PYTHON } from './platform.ts'
+import { NO_PYTHON } from './platform.ts'
 
 const run = promisify(execFile)
 
@@ -27,18 +26,5 @@ async function versionOfPython(): Promise<string | null> {
     return stdout.trim()
   } catch {
     return null
-  }
-}
-
-/** Bytes of memory that a process has; 0 if that cannot be found out. */
-export async function memoryOf(pid: number): Promise<number> {
-  if (isWindows) return 0
-  try {
-    if (process.platform !== 'linux')
-      return 1024 * Number((await run('ps', ['-o', 'rss=', '-p', String(pid)])).stdout)
-    const status = await readFile(`/proc/${pid}/status`, 'utf8')
-    return 1024 * Number(/^VmRSS:\s*(\d+)/m.exec(status)?.[1] ?? 0)
-  } catch {
-    return 0
   }
 }

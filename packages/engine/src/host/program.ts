@@ -1,16 +1,18 @@
 // A program elsewhere that uses engines of this machine, by a stream of bytes in each direction.
 
-import { type DeathBody, type Incoming, KIND, type Outgoing, TASKS } from '../message/message.ts'
+import { type DeathBody, type Incoming, KIND, type Outgoing, TASKS, TIMED_OUT } from '../message/message.ts'
 import { MessageReader } from '../message/reader.ts'
 import { pack } from '../message/writer.ts'
 import type { EngineGroup } from './engine-group.ts'
 import { type EngineOptions, MOST_RETIRED } from './options.ts'
 import type { SharedEngine } from './shared-engine.ts'
+import { TaskNames } from './task-names.ts'
 
 export class Program {
   readonly #group: EngineGroup
   readonly #write: (pieces: Buffer[]) => void
   readonly #reader = new MessageReader()
+  readonly #names = new TaskNames()
   /** By the program's numbers. */
   readonly #engines = new Map<number, SharedEngine>()
   /** Numbers of functions: those of the program, and those that engines know. */
@@ -78,14 +80,19 @@ export class Program {
   }
 
   #pass({ kind, task, frames: [body = Buffer.alloc(0), ...frames] }: Incoming, engine: SharedEngine): void {
-    const number = this.#numberOf(kind, task, engine)
+    const number = TASKS.has(kind)
+      ? engine.ask(this, task, this.#names.nameOf(kind, body))
+      : this.#numberOf(kind, task, engine)
     if (number === undefined || (kind === KIND.INTERRUPT && engine.worksForOthers(this))) return
+    if (kind === KIND.DEFINE) this.#names.define(task, body)
+    else if (kind === KIND.CANCEL)
+      engine.cancelled(number, String(body) === TIMED_OUT ? 'timeout' : 'unwanted')
+    else if (kind === KIND.RESTART) engine.ending()
     const own = kind === KIND.RUN || kind === KIND.LIST ? this.#withFunction(body) : body
     this.#group.send({ kind, task: number, body: own, frames, engine: engine.number })
   }
 
   #numberOf(kind: number, task: number, engine: SharedEngine): number | undefined {
-    if (TASKS.has(kind)) return engine.ask(this, task)
     if (kind === KIND.DEFINE) return this.#functionFor(task)
     return task === 0 ? 0 : engine.asked(this, task)
   }

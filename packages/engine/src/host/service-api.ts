@@ -2,6 +2,8 @@
 
 import type { Languages } from './machine.ts'
 import type { EngineStatus } from './shared-engine.ts'
+import type { TaskCounts } from './task-metrics.ts'
+import type { Usage } from './usage.ts'
 
 /** The interface by which programs use the engines of a host. */
 export const ENGINES = 'org.czmq.engines'
@@ -15,9 +17,7 @@ export interface AttachOptions {
 }
 
 /** An engine of a host. */
-export interface HostedEngine extends EngineStatus {
-  /** Bytes of memory. */
-  memory: number
+export interface HostedEngine extends EngineStatus, Usage {
   /** Empty for engines of a single program. */
   session: string
 }
@@ -37,6 +37,8 @@ export interface HostStatus extends HostData {
   service: string
   tags: string[]
   engines: HostedEngine[]
+  /** Since the host started. */
+  tasks: TaskCounts
 }
 
 /** What a host does for programs. */

@@ -6,11 +6,15 @@ import { ByteStream } from '../message/byte-stream.ts'
 import { KIND } from '../message/message.ts'
 import { type Access, checkAccess, privately } from './access.ts'
 import { EngineGroup } from './engine-group.ts'
-import { findLanguages, memoryOf } from './machine.ts'
+import { findLanguages } from './machine.ts'
 import { listeningAt } from './places.ts'
 import { Program } from './program.ts'
 import { type AttachOptions, ENGINES, type HostData, type HostStatus } from './service-api.ts'
 import { tablesOf } from './tables.ts'
+import { TaskMetrics } from './task-metrics.ts'
+import { UsageMeter } from './usage.ts'
+
+type About = Omit<HostStatus, 'engines' | 'tasks'>
 
 export interface ServiceOptions
   extends Access,
@@ -29,16 +33,19 @@ interface Use {
 
 export class EngineService implements AsyncDisposable {
   readonly #daemon: Daemon
-  readonly #about: Omit<HostStatus, 'engines'>
+  readonly #about: About
   readonly #log: (line: string) => void
+  readonly #metrics: TaskMetrics
+  readonly #usage = new UsageMeter()
   readonly #uses = new Map<string, Use>()
   /** Engines with the names of their sessions; those of single programs have none. */
   readonly #groups = new Map<EngineGroup, string>()
 
-  private constructor(daemon: Daemon, about: Omit<HostStatus, 'engines'>, log: (line: string) => void) {
+  private constructor(daemon: Daemon, about: About, log: (line: string) => void) {
     this.#daemon = daemon
     this.#about = about
     this.#log = log
+    this.#metrics = new TaskMetrics((name) => daemon.workMetrics(ENGINES, `task ${name}`))
   }
 
   /** @throws ConfigurationError (rejects with) if anybody could use engines */
@@ -114,7 +121,11 @@ export class EngineService implements AsyncDisposable {
   #groupFor(session: string): EngineGroup {
     const known = session === '' ? undefined : this.#named(session)
     if (known !== undefined) return known
-    const group = new EngineGroup({ isShared: session !== '', most: this.#about.count })
+    const group = new EngineGroup({
+      isShared: session !== '',
+      most: this.#about.count,
+      metrics: this.#metrics,
+    })
     this.#groups.set(group, session)
     return group
   }
@@ -125,10 +136,13 @@ export class EngineService implements AsyncDisposable {
 
   /** What its engines do. */
   async status(): Promise<HostStatus> {
-    const engines = [...this.#groups].flatMap(([group, session]) =>
-      group.status.map(async (engine) => ({ ...engine, session, memory: await memoryOf(engine.pid) })),
+    const all = [...this.#groups].flatMap(([group, session]) =>
+      group.status.map((engine) => ({ ...engine, session })),
     )
-    return { ...this.#about, engines: await Promise.all(engines) }
+    const usage = await this.#usage.measure(all.map(({ pid }) => pid))
+    const engines = all.map((engine, index) => ({ ...engine, memory: 0, cpu: null, ...usage[index] }))
+    const { done, failed } = this.#metrics
+    return { ...this.#about, engines, tasks: { done, failed } }
   }
 
   /** Ends the engines of a session; false if there is none of that name. */

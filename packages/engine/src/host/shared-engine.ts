@@ -2,6 +2,7 @@
 
 import { ANSWERS, type DeathBody, type Incoming, KIND, type Outgoing } from '../message/message.ts'
 import type { EngineOptions } from './options.ts'
+import type { TaskCounts, TaskMetrics } from './task-metrics.ts'
 
 /** What an engine needs of a program that uses it. */
 export interface EngineUser {
@@ -14,18 +15,26 @@ interface Asked {
   readonly program: EngineUser
   /** Its number there. */
   readonly task: number
+  /** That of its function. */
+  readonly name: string
+  /** When it began, by `performance.now()`; null while it waits. */
+  begin: number | null
+  /** Why it is being stopped. */
+  stopped: 'timeout' | 'unwanted' | null
 }
 
 /** What is known of an engine. */
-export interface EngineStatus {
+export interface EngineStatus extends TaskCounts {
   language: string
   version: string
   pid: number
-  /** Tasks that were answered; a list of short items is one. */
-  done: number
   /** Tasks that it has. */
   waiting: number
+  /** The functions that run now, the oldest first. */
+  running: { name: string; seconds: number }[]
 }
+
+const TIMEOUT = { type: 'TimeoutError' }
 
 export class SharedEngine {
   readonly number: number
@@ -36,11 +45,15 @@ export class SharedEngine {
   readonly #asked = new Map<number, Asked>()
   /** The body of READY, while it is that. */
   #info: Buffer | null = null
-  #done = 0
+  readonly #metrics: TaskMetrics
+  readonly #counts: TaskCounts = { done: 0, failed: 0 }
+  /** The number of tasks that have begun, which are the first ones. */
+  #running = 0
   #lastTask = 0
 
   /** @param number by which the host knows it */
-  constructor(number: number, options: EngineOptions) {
+  constructor(number: number, options: EngineOptions, metrics: TaskMetrics) {
+    this.#metrics = metrics
     this.number = number
     this.options = options
   }
@@ -48,7 +61,10 @@ export class SharedEngine {
   get status(): EngineStatus | null {
     if (this.#info === null) return null
     const { language, version, pid } = JSON.parse(String(this.#info)) as EngineStatus
-    return { language, version, pid, done: this.#done, waiting: this.#asked.size }
+    const running = [...this.#asked.values()].flatMap(({ name, begin }) =>
+      begin === null ? [] : [{ name, seconds: (performance.now() - begin) / 1000 }],
+    )
+    return { language, version, pid, ...this.#counts, waiting: this.#asked.size, running }
   }
 
   isUsedBy(program: EngineUser): boolean {
@@ -89,9 +105,40 @@ export class SharedEngine {
   }
 
   /** @returns the number of a task for the host */
-  ask(program: EngineUser, task: number): number {
-    this.#asked.set(++this.#lastTask, { program, task })
+  ask(program: EngineUser, task: number, name: string): number {
+    this.#asked.set(++this.#lastTask, { program, task, name, begin: null, stopped: null })
+    this.#beginNext()
     return this.#lastTask
+  }
+
+  #beginNext(): void {
+    if (this.#running >= this.options.concurrency) return
+    for (const asked of this.#asked.values()) {
+      if (asked.begin !== null) continue
+      asked.begin = performance.now()
+      this.#running++
+      this.#metrics.addRunning(asked.name, 1)
+      return
+    }
+  }
+
+  /** Notes that a task no longer runs, and returns the milliseconds that it ran. */
+  #finish({ name, begin }: Asked): number {
+    if (begin === null) return 0
+    this.#running--
+    this.#metrics.addRunning(name, -1)
+    return performance.now() - begin
+  }
+
+  /** @param task the host's number */
+  cancelled(task: number, reason: 'timeout' | 'unwanted'): void {
+    const asked = this.#asked.get(task)
+    if (asked !== undefined) asked.stopped ??= reason
+  }
+
+  /** Its process is ended on purpose, so its tasks are no failures. */
+  ending(): void {
+    for (const asked of this.#asked.values()) asked.stopped ??= 'unwanted'
   }
 
   /** @returns the number that the host knows a task by; undefined if it was answered */
@@ -113,20 +160,45 @@ export class SharedEngine {
     for (const [program, engine] of this.#programs) program.say({ kind, task: 0, body, engine })
   }
 
-  #sayOne({ kind, task, time, frames: [body = Buffer.alloc(0), ...frames] }: Incoming): void {
+  #sayOne(message: Incoming): void {
+    const {
+      kind,
+      task,
+      time,
+      frames: [body = Buffer.alloc(0), ...frames],
+    } = message
     const asked = this.#asked.get(task)
     if (asked === undefined) return
     if (ANSWERS.has(kind)) {
       this.#asked.delete(task)
-      this.#done++
+      this.#count(asked, message)
+      this.#beginNext()
     }
     const engine = this.#programs.get(asked.program)
     if (engine !== undefined) asked.program.say({ kind, task: asked.task, time, body, frames, engine })
   }
 
+  #count(asked: Asked, answer: Incoming): void {
+    const time = this.#finish(asked)
+    if (asked.stopped === 'timeout') this.#metrics.countFailure(asked.name, time, TIMEOUT, this.#counts)
+    else if (asked.stopped === null && answer.kind !== KIND.DROPPED)
+      this.#metrics.countAnswer(asked.name, answer, this.#counts)
+  }
+
   #died({ frames: [body] }: Incoming): void {
     const death = JSON.parse(String(body)) as DeathBody
     const begun = (death.begun ?? []).flatMap((task) => this.#asked.get(task) ?? [])
+    const died = { type: 'EngineDied', code: death.signal ?? death.exitCode ?? '' }
+    for (const asked of this.#asked.values()) {
+      const time = this.#finish(asked)
+      if (asked.stopped !== 'unwanted' && begun.includes(asked))
+        this.#metrics.countFailure(
+          asked.name,
+          time,
+          asked.stopped === 'timeout' ? TIMEOUT : died,
+          this.#counts,
+        )
+    }
     this.#info = null
     this.#asked.clear()
     for (const [program, engine] of this.#programs) {

@@ -3,7 +3,7 @@
 import type { Table } from '@czmq/remote'
 import type { HostedEngine, HostStatus } from './service-api.ts'
 
-export function tablesOf({ languages, processors, memory, engines }: HostStatus): Table[] {
+export function tablesOf({ languages, processors, memory, engines, tasks }: HostStatus): Table[] {
   const sum = (of: (engine: HostedEngine) => number): number =>
     engines.reduce((all, each) => all + of(each), 0)
   const host = {
@@ -12,33 +12,31 @@ export function tablesOf({ languages, processors, memory, engines }: HostStatus)
     engines: engines.length,
     busy: sum(({ waiting }) => Number(waiting > 0)),
     'open tasks': sum(({ waiting }) => waiting),
-    'tasks done': sum(({ done }) => done),
+    'tasks done': tasks.done,
+    'tasks failed': tasks.failed,
     // 0 stands for a size that is not known
     'memory of engines': sum((each) => each.memory) || null,
     'memory of host': memory,
   }
   return [
     { title: 'Hosts', rows: [host], units: { 'memory of engines': 'bytes', 'memory of host': 'bytes' } },
-    { title: 'Engines', rows: engines.map(rowOf), units: { memory: 'bytes' } },
+    { title: 'Engines', rows: engines.map(rowOf), units: { 'running for': 'seconds', memory: 'bytes' } },
   ]
 }
 
-function rowOf({
-  language,
-  version,
-  pid,
-  session,
-  waiting,
-  done,
-  memory,
-}: HostedEngine): Table['rows'][number] {
+function rowOf(engine: HostedEngine): Table['rows'][number] {
+  const { language, version, pid, session, waiting, running, done, failed, cpu, memory } = engine
   return {
     language: `${language} ${version}`,
     state: waiting > 0 ? 'busy' : 'idle',
+    function: [...new Set(running.map(({ name }) => name))],
+    'running for': running[0]?.seconds ?? null,
+    'CPU %': cpu === null ? null : Math.round(100 * cpu),
     session,
     process: pid,
     'open tasks': waiting,
     'tasks done': done,
+    'tasks failed': failed,
     memory: memory || null,
   }
 }

@@ -20,6 +20,8 @@ export type Use = 'map' | 'starmap' | 'setup' | 'stream'
 /** The body of DEFINE. */
 export type DefineBody = Definition & {
   use?: Use
+  /** For the metrics of a host. */
+  name?: string
   args?: unknown[]
   /** Whether the engine sends LOADED when it has loaded the function. */
   announce?: boolean

@@ -43,6 +43,9 @@ export const PROTOCOL = 3
 /** The first version that has each feature. `uses` stands for `Use`, PAUSE, LOADED and tables. */
 export const SINCE = { uses: 2, tuples: 3, successors: 3 } as const
 
+/** The body of CANCEL for a task that has failed by its timeout. Other cancelled tasks are no failures in the metrics of a host. */
+export const TIMED_OUT = '"timeout"'
+
 /** A message to be written. */
 export interface Outgoing {
   kind: number

@@ -5,11 +5,11 @@ import {
   ANSWERS,
   type DeathBody,
   type EngineInfo,
-  type ErrorBody,
   type Incoming,
   KIND,
   type ReadyBody,
   SINCE,
+  TIMED_OUT,
 } from '../message/message.ts'
 import { type Spinner, spinnerFor } from '../runtime/spinner.ts'
 import type { KnownFunction } from '../tasks/known.ts'
@@ -21,9 +21,10 @@ import { onAbort } from './on-abort.ts'
 import { ProcessState, type Replacement } from './process-state.ts'
 import { Processes } from './processes.ts'
 import { type Sent, SentJobs } from './sent-jobs.ts'
+import { settleAnswered, settleLost } from './settle.ts'
 import { type Setup, SetupJob } from './setup.ts'
 import { Statistics } from './statistics.ts'
-import { abortReason, withCause } from './stop-reasons.ts'
+import { abortReason } from './stop-reasons.ts'
 
 export type Job = jobs.Job<EngineQueue>
 export type Work = jobs.Work<EngineQueue>
@@ -239,7 +240,8 @@ export class EngineQueue {
   #stop(task: number, sent: Sent<EngineQueue>, error: unknown): void {
     if (sent.reason !== null) return
     sent.reason = { error }
-    this.#link.send({ kind: KIND.CANCEL, task, body: 'null', engine: sent.process })
+    const body = error instanceof DOMException && error.name === 'TimeoutError' ? TIMED_OUT : 'null'
+    this.#link.send({ kind: KIND.CANCEL, task, body, engine: sent.process })
   }
 
   /** Interrupts what runs, whoever wants it. */
@@ -309,10 +311,12 @@ export class EngineQueue {
     if (kind !== KIND.DIED) return
     const death = JSON.parse(String(frames[0])) as DeathBody
     this.#processes.died(engine, death)
-    // Its host would replace it. Not at once, because the host is still reporting the death
-    if (!death.final) queueMicrotask(() => void this.#link.stop(engine))
-    if (!death.final) this.statistics.died++
-    this.#buryAll(engine, death)
+    if (!death.final) {
+      this.statistics.died++
+      // Its host would replace it. Not at once, because the host is still reporting the death
+      queueMicrotask(() => void this.#link.stop(engine))
+    }
+    settleLost(this.#jobs.takeAll(engine), death, this)
     this.#jobs.watch()
     this.offer()
     this.#tellIdle()
@@ -361,28 +365,10 @@ export class EngineQueue {
     this.#spinner?.end()
     if (this.#sent.size > 0) this.#spinner?.begin()
     if (this.#process.isReady && sent.process === this.number) this.lifetime.measure(this.statistics.memory)
-    this.#settle(sent, message)
+    settleAnswered(sent, message, this)
     this.#jobs.watch()
     this.offer()
     this.#tellIdle()
-  }
-
-  #settle({ job, reason, isExposed }: Sent<EngineQueue>, message: Incoming): void {
-    if (reason !== null) {
-      job.stopped(reason.error, this)
-      return
-    }
-    if (!isExposed && message.kind === KIND.ERROR && this.#isStray(message)) {
-      const problem = 'An interrupt for the previous task arrived too late, and ended this task'
-      job.died({ signal: 'SIGINT', exitCode: null, output: '', final: false, problem }, this)
-      return
-    }
-    job.answered(message, this)
-  }
-
-  /** Whether an interrupt for the task before has hit this one. */
-  #isStray({ frames }: Incoming): boolean {
-    return (JSON.parse(String(frames[0])) as ErrorBody).interrupted === true
   }
 
   #died(cause: DeathBody): void {
@@ -392,27 +378,12 @@ export class EngineQueue {
     if (!this.#process.isEnding) this.statistics.died++
     this.#process.died(cause, (death) => {
       this.#processes.died(this.number, death)
-      this.#buryAll(this.number, death)
+      settleLost(this.#jobs.takeAll(this.number), death, this)
     })
-    if (cause.final) for (const work of [...this.#works]) work.left()
-    if (cause.final) for (const number of this.#processes.retired) void this.#link.stop(number)
-    this.#tellIdle()
-  }
-
-  /** Settles the jobs of a process that has ended. */
-  #buryAll(process: number, death: DeathBody): void {
-    const lost = [...this.#sent].filter(([, sent]) => sent.process === process)
-    const begun = new Set(death.begun ?? this.#sent.keys())
-    for (const [task] of lost) this.#jobs.take(task)
-    for (const [task, sent] of lost.reverse()) this.#bury(sent, begun.has(task), death)
-  }
-
-  #bury({ job, reason }: Sent<EngineQueue>, hasBegun: boolean, death: DeathBody): void {
-    if (reason === null) {
-      hasBegun ? job.died(death, this) : job.returned()
-      return
+    if (cause.final) {
+      for (const work of [...this.#works]) work.left()
+      for (const number of this.#processes.retired) void this.#link.stop(number)
     }
-    const { error } = reason
-    job.stopped(hasBegun ? withCause(error, new EngineDied(job.name, this.name, death)) : error, this)
+    this.#tellIdle()
   }
 }

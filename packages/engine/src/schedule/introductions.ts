@@ -3,6 +3,7 @@ import type { KnownFunction } from '../tasks/known.ts'
 
 /** Functions that an engine keeps. It has far fewer tasks at once, so none of these misses its function. */
 const MOST = 10_000
+const LONGEST_NAME = 60
 const NONE: readonly Outgoing[] = []
 
 /** Which functions an engine was told of. A program may make new ones without end, such as `python(`lambda x: x * ${factor}`)`. */
@@ -41,8 +42,10 @@ export class Introductions {
   }
 }
 
-function definitionOf({ id, definition, binding }: KnownFunction): Outgoing {
-  const body = JSON.stringify({ ...definition, announce: true, use: binding?.use })
+function definitionOf({ id, name, definition, binding }: KnownFunction): Outgoing {
+  // A host reads the first two for its metrics. Of the URL of a module, the file says enough
+  const shortName = name.slice(name.lastIndexOf('/') + 1).slice(-LONGEST_NAME)
+  const body = JSON.stringify({ use: binding?.use, name: shortName, ...definition, announce: true })
   if (binding === undefined) return { kind: KIND.DEFINE, task: id, body }
   return {
     kind: KIND.DEFINE,

@@ -59,6 +59,13 @@ export class SentJobs<Engine> {
     return sent
   }
 
+  /** Takes the jobs of a process. */
+  takeAll(process: number): [task: number, Sent<Engine>][] {
+    const taken = [...this.all].filter(([, sent]) => sent.process === process)
+    for (const [task] of taken) this.take(task)
+    return taken
+  }
+
   /** Starts the clocks of jobs that run now: neither waiting nor loading their function counts. */
   watch(): void {
     let running = this.#concurrency

@@ -1,0 +1,57 @@
+// Counts the tasks of a host, by the names of their functions.
+
+import type { WorkMetrics } from '@czmq/remote'
+import { type ErrorBody, type Incoming, KIND } from '../message/message.ts'
+
+/** Numbers of tasks. Each item of a list is one. */
+export interface TaskCounts {
+  /** Tasks with a result. */
+  done: number
+  /** Tasks that have thrown, timed out, or died with their engine. */
+  failed: number
+}
+
+export class TaskMetrics implements TaskCounts {
+  done = 0
+  failed = 0
+  readonly #open: (name: string) => WorkMetrics | null
+
+  /** @param open returns the daemon's counters for a name, if there is a daemon */
+  constructor(open: (name: string) => WorkMetrics | null = () => null) {
+    this.#open = open
+  }
+
+  addRunning(name: string, change: number): void {
+    this.#open(name)?.addInFlight(change)
+  }
+
+  /** Counts VALUE, VALUES or ERROR, also in `counts`. */
+  countAnswer(name: string, { kind, time, frames: [body] }: Incoming, counts: TaskCounts): void {
+    if (kind === KIND.ERROR) {
+      this.countFailure(name, time, JSON.parse(String(body)), counts)
+      return
+    }
+    const [values, errors] =
+      kind === KIND.VALUES
+        ? (JSON.parse(String(body)) as [unknown[], Record<string, ErrorBody>])
+        : [[null], {}]
+    const failures = Object.values(errors)
+    const [each, done] = [time / values.length, values.length - failures.length]
+    this.done += done
+    counts.done += done
+    if (done > 0) this.#open(name)?.succeeded(each / 1000, done)
+    for (const error of failures) this.countFailure(name, each, error, counts)
+  }
+
+  /** @param time milliseconds that the task ran */
+  countFailure(
+    name: string,
+    time: number,
+    { type, code, cause }: Omit<ErrorBody, 'message'>,
+    counts: TaskCounts,
+  ): void {
+    this.failed++
+    counts.failed++
+    this.#open(name)?.failed(time / 1000, { name: type, code: code ?? cause?.code })
+  }
+}

@@ -1,0 +1,70 @@
+// The memory and CPU use of the processes of engines.
+
+import { execFile } from 'node:child_process'
+import { readFile } from 'node:fs/promises'
+import { promisify } from 'node:util'
+import { isWindows } from './platform.ts'
+
+const run = promisify(execFile)
+
+export interface Usage {
+  /** Bytes of memory; 0 if that is not known. */
+  memory: number
+  /** Its recent CPU use, where 1 is a whole core; null if that is not known. */
+  cpu: number | null
+}
+
+/** The CPU time of a process at a moment, both in seconds since it started. */
+interface Sample {
+  readonly used: number
+  readonly age: number
+}
+
+const UNKNOWN: Usage = { memory: 0, cpu: null }
+/** Linux reports times in hundredths of a second on all platforms that Node.js supports. */
+const TICKS = 100
+/** Seconds that CPU use is averaged over, at least. */
+const SHORTEST_PERIOD = 1
+
+export class UsageMeter {
+  /** The two latest samples of each process that are far enough apart. */
+  readonly #samples = new Map<number, [earlier: Sample, later: Sample]>()
+
+  /** Measures these processes, and forgets all others. */
+  measure(pids: readonly number[]): Promise<Usage[]> {
+    for (const pid of this.#samples.keys()) if (!pids.includes(pid)) this.#samples.delete(pid)
+    return Promise.all(pids.map((pid) => this.#usageOf(pid).catch(() => UNKNOWN)))
+  }
+
+  async #usageOf(pid: number): Promise<Usage> {
+    if (isWindows) return UNKNOWN
+    if (process.platform !== 'linux') {
+      const { stdout } = await run('ps', ['-o', 'rss=', '-o', '%cpu=', '-p', String(pid)])
+      const [size = 0, percent = 0] = stdout
+        .trim()
+        .split(/\s+/)
+        .map((each) => Number(each.replace(',', '.')))
+      return { memory: 1024 * size, cpu: percent / 100 }
+    }
+    const files = [`/proc/${pid}/status`, `/proc/${pid}/stat`, '/proc/uptime']
+    const [status = '', stat = '', uptime = ''] = await Promise.all(
+      files.map((file) => readFile(file, 'utf8')),
+    )
+    // The fields after the name of the process, numbered as in proc(5)
+    const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
+    const seconds = (field: number): number => Number(fields[field - 3]) / TICKS
+    const sample = { used: seconds(14) + seconds(15), age: Number.parseFloat(uptime) - seconds(22) }
+    return {
+      memory: 1024 * Number(/^VmRSS:\s*(\d+)/m.exec(status)?.[1] ?? 0),
+      cpu: this.#shareOf(pid, sample),
+    }
+  }
+
+  #shareOf(pid: number, now: Sample): number | null {
+    const start = { used: 0, age: 0 }
+    let [earlier, later] = this.#samples.get(pid) ?? [start, start]
+    if (now.age - later.age >= SHORTEST_PERIOD) [earlier, later] = [later, now]
+    this.#samples.set(pid, [earlier, later])
+    return now.age > earlier.age ? (now.used - earlier.used) / (now.age - earlier.age) : null
+  }
+}

@@ -1,0 +1,39 @@
+// Reports to a job how it has ended in its engine.
+
+import { type DeathBody, type ErrorBody, type Incoming, KIND } from '../message/message.ts'
+import { EngineDied } from './errors.ts'
+import type { Sent } from './sent-jobs.ts'
+import { withCause } from './stop-reasons.ts'
+
+/** The engine has sent its answer. */
+export function settleAnswered<Engine>(
+  { job, reason, isExposed }: Sent<Engine>,
+  answer: Incoming,
+  engine: Engine,
+): void {
+  if (reason !== null) job.stopped(reason.error, engine)
+  else if (!isExposed && isInterrupted(answer)) {
+    const problem = 'An interrupt for the previous task arrived too late, and ended this task'
+    job.died({ signal: 'SIGINT', exitCode: null, output: '', final: false, problem }, engine)
+  } else job.answered(answer, engine)
+}
+
+function isInterrupted({ kind, frames }: Incoming): boolean {
+  return kind === KIND.ERROR && (JSON.parse(String(frames[0])) as ErrorBody).interrupted === true
+}
+
+/** The process that had these jobs has ended. The last one comes first, because each is put back at the front of its queue. */
+export function settleLost<Engine extends { name: string }>(
+  lost: readonly [task: number, Sent<Engine>][],
+  death: DeathBody,
+  engine: Engine,
+): void {
+  for (const [task, { job, reason }] of lost.toReversed()) {
+    const hasBegun = death.begun?.includes(task) ?? true
+    if (reason !== null) {
+      const { error } = reason
+      job.stopped(hasBegun ? withCause(error, new EngineDied(job.name, engine.name, death)) : error, engine)
+    } else if (hasBegun) job.died(death, engine)
+    else job.returned()
+  }
+}

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { C } from '../../src/index.ts'
 import { type Outcome, runCode } from '../helpers/child.ts'
+import { skipWithout } from '../helpers/skip.ts'
 
 /** Runs a program in which `attempt` prints the code and the message of an error. */
 async function run(body: string): Promise<Outcome> {
@@ -97,7 +98,7 @@ describe('the end of a task', () => {
   })
 
   it('is left to the destructor of zactor_set_destructor', async function () {
-    if (!('zactor_set_destructor' in C)) this.skip()
+    if (!('zactor_set_destructor' in C)) skipWithout(this, 'draft functions in CZMQ')
     const { code, stdout } = await run(`
       const actor = C.zactor_new((pipe) => { C.zsock_signal(pipe, 0); console.log(C.zstr_recv(pipe)) }, null)
       C.zactor_set_destructor(actor, (self) => { C.zstr_send(self, 'goodbye'); C.zsock_wait(self) })
@@ -107,7 +108,7 @@ describe('the end of a task', () => {
   })
 
   it('is not waited for after a signal, once the warning is printed', async function () {
-    if (process.platform === 'win32') this.skip()
+    if (process.platform === 'win32') skipWithout(this, 'POSIX signals')
     const { stdout, stderr } = await runCode(
       `import { zactor, zsock, zstr } from '$src/index.ts'
       process.on('SIGINT', () => {})

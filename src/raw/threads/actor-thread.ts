@@ -139,9 +139,10 @@ export class ActorThread {
       const hasEnded = this.#hasEnded()
       const ready = poll(items, hasEnded ? 0 : isLate ? TIME_SLICE_MS : FLAG_INTERVAL_MS)
       if (hasEnded && ready <= 0) return isDone()
-      isInterrupted ||= (ready === -1 && isSignalled()) || isCtrlCPending()
+      isInterrupted ||= ready === -1
       const now = monotonicTime()
-      if (now >= deadline || (isLate && isInterrupted)) return false
+      // isSignalled consumes an interrupt, so an early one is left for the program's next wait
+      if (now >= deadline || (isLate && ((isInterrupted && isSignalled()) || isCtrlCPending()))) return false
       if (isLate || now < warningTime) continue
       isLate = true
       warn(`waiting for an actor that ${problem}`)

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
-import { addon } from '../../../src/raw/library/addon.ts'
 import { runCode } from '../../helpers/child.ts'
+import { describeIf } from '../../helpers/skip.ts'
+import { hasAddon } from '../../helpers/tools.ts'
 
 /** Runs a program in which `sweep()` frees every dropped object. Freed memory is overwritten. */
 async function run(body: string): Promise<string> {
@@ -16,11 +17,7 @@ async function run(body: string): Promise<string> {
   return stdout
 }
 
-describe('while a program blocks', () => {
-  beforeEach(function () {
-    if (!addon()) this.skip()
-  })
-
+describeIf('the addon', hasAddon)('while a program blocks', () => {
   it('dropped objects are freed without a forced collection, also if they have grown', async () => {
     await run(`
       const original = zcert.new()

@@ -21,18 +21,17 @@ s_send_copy (bound_t *self, const void *data, size_t size, int flags)
     return result;
 }
 
+//  Sends a block of the pool without a copy. Takes the block, even if sending fails.
 static int
-s_send_large (bound_t *self, const void *data, size_t size, int flags)
+s_send_block (bound_t *self, void *block, size_t size, int flags)
 {
     functions_t *zmq = &self->instance->zmq;
     message_t message;
-    void *block = send_pool_allocate (size);
-    if (!block)
-        return s_send_copy (self, data, size, flags);
-    memcpy (block, data, size);
     if (zmq->msg_init_data (&message, block, size, send_pool_free, NULL) != 0) {
+        int reason = errno;
         send_pool_free (block, NULL);
-        return s_send_copy (self, data, size, flags);
+        errno = reason;
+        return -1;
     }
     int result;
     do
@@ -44,6 +43,31 @@ s_send_large (bound_t *self, const void *data, size_t size, int flags)
         errno = reason;
     }
     return result;
+}
+
+static int
+s_send_large (bound_t *self, const void *data, size_t size, int flags)
+{
+    void *block = send_pool_allocate (size);
+    if (!block)
+        return s_send_copy (self, data, size, flags);
+    memcpy (block, data, size);
+    return s_send_block (self, block, size, flags);
+}
+
+//  Encodes a string of `size` bytes into the block that libzmq takes.
+static napi_status
+s_send_large_text (napi_env env, bound_t *self, napi_value frame, size_t size, int flags, int *result)
+{
+    char *block = (char *) send_pool_allocate (size + 1);
+    if (!block)
+        return napi_generic_failure;
+    napi_status status = napi_get_value_string_utf8 (env, frame, block, size + 1, &size);
+    if (status == napi_ok)
+        *result = s_send_block (self, block, size, flags);
+    else
+        send_pool_free (block, NULL);
+    return status;
 }
 
 enum { SHORT_TEXT = 1024 };
@@ -58,6 +82,8 @@ s_send_text (napi_env env, bound_t *self, napi_value frame, int flags, int *resu
     napi_status status = napi_get_value_string_utf8 (env, frame, brief, SHORT_TEXT, &size);
     if (status == napi_ok && size >= SHORT_TEXT - 4) {      //  It may have been cut before a character of 4 bytes
         status = napi_get_value_string_utf8 (env, frame, NULL, 0, &size);
+        if (status == napi_ok && size >= SHARED_SIZE)
+            return s_send_large_text (env, self, frame, size, flags, result);
         text = status == napi_ok? (char *) malloc (size + 1): NULL;
         if (!text)
             return napi_generic_failure;

@@ -49,6 +49,18 @@ describe('frames of about the size of a batch, and larger ones,', () => {
     })
   }
 
+  it('arrive as UTF-8 if they are strings, also after waiting for a peer', async () => {
+    // From 64 KiB on, a string is encoded into a block of the pool
+    const texts = [65_535, 65_536, 131_072].flatMap((size) =>
+      ['x', '\0', '€', '😀', '\ud800'].map((last) => 'a'.repeat(size - Buffer.byteLength(last)) + last),
+    )
+    const messages = texts.map((text) => [text, text.slice(1)])
+    const sending = push.sendMany(messages)
+    await join(pull, push)
+    const expected = messages.map((frames) => frames.map((text) => Buffer.from(text)))
+    await Promise.all([sending, expectMessages(pull, expected)])
+  })
+
   it('arrive unchanged with CURVE, between heartbeats', async () => {
     secure(pull, push)
     pull.receiveHighWaterMark = 0

@@ -4,6 +4,7 @@ import { connect } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Dealer, liveHandles, Pull, Push } from '../../src/index.ts'
 import { describePatched } from '../helpers/patched.ts'
+import { skipWithout } from '../helpers/skip.ts'
 import { eventually, keysOf } from '../security/authentication.ts'
 import { closeAll, open, upTo } from '../sockets/ends.ts'
 import * as zmtp from '../system/attacks/zmtp.ts'
@@ -92,7 +93,7 @@ describePatched('a receiver of the native packages that is behind', () => {
   for (const address of ['tcp://127.0.0.1:*', 'ipc://*']) {
     it(`reads the system's buffer after the sender at ${address} has closed`, async function () {
       // Other systems discard the buffer after a reset
-      if (process.platform !== 'linux') this.skip()
+      if (process.platform !== 'linux') skipWithout(this, 'Linux')
       const receiver = open(new Pull({ ...SMALL_QUEUE, heartbeatInterval: 300, heartbeatTimeout: 30_000 }))
       const sender = open(new Push())
       receiver.connect(await sender.bind(address))

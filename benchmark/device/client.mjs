@@ -4,7 +4,15 @@ import { execFileSync } from 'node:child_process'
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { device, Inventory, secret } from '@czmq/device'
+import { pathToFileURL } from 'node:url'
+
+/** `--base` names another build. */
+const dist = join(
+  process.env.CZMQ_DEVICE_CHECKOUT || join(import.meta.dirname, '../..'),
+  'packages/device/dist',
+)
+/** @type {typeof import('@czmq/device')} */
+const { device, Inventory, secret } = await import(pathToFileURL(join(dist, 'index.js')).href)
 
 const [job = '', port = '', count = '1'] = process.argv.slice(2)
 // A machine that computes something else is no failure here
@@ -28,7 +36,7 @@ const jobs = {
     const [hosts, folder] = [join(top, 'hosts.csv'), join(top, 'configs')]
     const rows = numbers.map((number) => `sw${number},${router.url},lovelace,enable`)
     writeFileSync(hosts, ['name,url,password,enable', ...rows].join('\n'))
-    const main = join(import.meta.dirname, '../../packages/device/dist/cli/main.js')
+    const main = join(dist, 'cli/main.js')
     const backup = () => {
       execFileSync(process.execPath, [
         main,
@@ -76,7 +84,7 @@ const jobs = {
 }
 
 /**
- * @param {Inventory} inventory
+ * @param {import('@czmq/device').Inventory} inventory
  * @param {(device: import('@czmq/device').Device) => Promise<unknown>} work
  */
 async function all(inventory, work) {

@@ -1,9 +1,10 @@
-// The table of @czmq/device: `npm run benchmark:device -- [--runs N] [--backup]`. Both clients get the same imitation of a router.
+// The table of @czmq/device: `npm run benchmark:device -- [--runs N] [--backup] [--files] [--base CHECKOUT]`. All clients get the same imitation of a router.
 
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
+import { existsSync } from 'node:fs'
 import { availableParallelism, loadavg } from 'node:os'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { createInterface } from 'node:readline'
 import { parseArgs } from 'node:util'
 import { median, table, whole } from '../measure.ts'
@@ -11,7 +12,7 @@ import { transfers } from './transfer.ts'
 
 /** Milliseconds, milliseconds of processor time, and the largest memory in MiB. */
 type Sample = readonly [time: number, processor: number, memory: number]
-type Client = 'device' | 'netmiko'
+type Client = 'device' | 'netmiko' | 'base'
 
 interface Row {
   readonly title: string
@@ -21,8 +22,8 @@ interface Row {
   readonly value: 0 | 1
 }
 
-const ALL = { device: 300, netmiko: 300 }
-const ONE = { device: 1, netmiko: 1 }
+const ALL = { device: 300, netmiko: 300, base: 300 }
+const ONE = { device: 1, netmiko: 1, base: 1 }
 const ROWS: readonly Row[] = [
   { title: '300 devices: login, enable, a command', job: 'many', counts: ALL, value: 0 },
   { title: 'processor time of that', job: 'many', counts: ALL, value: 1 },
@@ -32,20 +33,37 @@ const ROWS: readonly Row[] = [
   {
     title: 'a command in an open session',
     job: 'commands',
-    counts: { device: 50, netmiko: 5 },
+    counts: { device: 50, netmiko: 5, base: 50 },
     value: 0,
   },
 ]
 const CLIENTS: Readonly<Record<Client, readonly [string, string]>> = {
   device: [process.execPath, 'client.mjs'],
+  base: [process.execPath, 'client.mjs'],
   // Of Debian's package python3-netmiko
   netmiko: ['/usr/bin/python3', 'netmiko_client.py'],
 }
 
+const { values } = parseArgs({
+  options: {
+    runs: { type: 'string', default: '3' },
+    backup: { type: 'boolean' },
+    files: { type: 'boolean' },
+    base: { type: 'string' },
+    'without-netmiko': { type: 'boolean' },
+  },
+})
+/** The clients that @czmq/device is compared with. */
+const OTHERS: readonly Client[] = [
+  ...(values['without-netmiko'] ? [] : ['netmiko' as const]),
+  ...(values.base ? ['base' as const] : []),
+]
+
 function run(client: Client, job: string, port: number, count: number): Sample {
+  const env = { ...process.env, CZMQ_DEVICE_CHECKOUT: client === 'base' ? resolve(values.base ?? '') : '' }
   const [command, file] = CLIENTS[client]
   const args = [join(import.meta.dirname, file), job, String(port), String(count)]
-  return JSON.parse(execFileSync(command, args, { encoding: 'utf8', timeout: 300_000 })) as Sample
+  return JSON.parse(execFileSync(command, args, { encoding: 'utf8', env, timeout: 300_000 })) as Sample
 }
 
 async function startRouter(): Promise<{ child: ChildProcess; port: number }> {
@@ -56,7 +74,7 @@ async function startRouter(): Promise<{ child: ChildProcess; port: number }> {
   return { child, port: Number(port) }
 }
 
-/** What both clients need for the job of a row, in turns; other rows may have the same job. */
+/** What all clients need for the job of a row, in turns; other rows may have the same job. */
 class Measurements {
   readonly #done = new Map<string, Record<Client, Sample[]>>()
   readonly #port: number
@@ -76,40 +94,38 @@ class Measurements {
   }
 
   #measure(job: string, counts: Row['counts']): Record<Client, Sample[]> {
-    const samples: Record<Client, Sample[]> = { device: [], netmiko: [] }
+    const samples: Record<Client, Sample[]> = { device: [], netmiko: [], base: [] }
     for (let each = 0; each < this.#runs; each++)
-      for (const client of ['device', 'netmiko'] as const)
+      for (const client of ['device', ...OTHERS] as const)
         samples[client].push(run(client, job, this.#port, counts[client]))
     return samples
   }
 }
 
 function lineOf(row: Row, measurements: Measurements): string[] {
-  const [own, other] = [measurements.median(row, 'device'), measurements.median(row, 'netmiko')]
-  const ratio = other / Math.max(own, 1)
-
-  return [row.title, `${whole(own)} ms`, `${whole(other)} ms`, ratio.toFixed(1)]
+  const own = measurements.median(row, 'device')
+  const others = OTHERS.map((client) => measurements.median(row, client))
+  return [
+    row.title,
+    `${whole(own)} ms`,
+    ...others.flatMap((other) => [`${whole(other)} ms`, (other / Math.max(own, 1)).toFixed(2)]),
+  ]
 }
 
 async function main(): Promise<void> {
-  const { values } = parseArgs({
-    options: {
-      runs: { type: 'string', default: '3' },
-      backup: { type: 'boolean' },
-      files: { type: 'boolean' },
-    },
-  })
   if (values.files) return console.log(await transfers(Number(values.runs)))
   const { child, port } = await startRouter()
   try {
     const measurements = new Measurements(port, Number(values.runs))
-    const lines = ROWS.filter(({ job }) => !values.backup || job === 'backup').map((row) =>
+    // Older versions have no such command
+    const hasBackup = !values.base || existsSync(join(values.base, 'packages/device/src/cli/backup.ts'))
+    const lines = ROWS.filter(({ job }) => (job === 'backup' ? hasBackup : !values.backup)).map((row) =>
       lineOf(row, measurements),
     )
     const load = loadavg()[0]?.toFixed(1)
     console.log(`${availableParallelism()} processors, load ${load}, medians of ${values.runs} runs`)
-    console.log(table(['what', '@czmq/device', 'netmiko', 'times as fast'], lines))
-    if (values.backup) return
+    console.log(table(['what', '@czmq/device', ...OTHERS.flatMap((name) => [name, 'times as fast'])], lines))
+    if (values.backup || values.base) return
     const [, , memory] = run('device', 'sessions', port, 300)
     console.log(`300 sessions at once: ${memory} MiB, the whole process`)
     const [ten, hundred] = [run('device', 'output', port, 10), run('device', 'output', port, 100)]

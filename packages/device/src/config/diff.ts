@@ -1,5 +1,6 @@
 import { type Change, Comparison } from './comparison.ts'
 import { type Edit, linesOf } from './edits.ts'
+import { enablingLast } from './enabling.ts'
 import { type Dialect, type Grammar, matched } from './grammar.ts'
 import { excerptOf, nothingWanted, unreadable } from './source.ts'
 import { grouped, type Statement, without } from './statement.ts'
@@ -24,7 +25,7 @@ export function diffBlocks(running: string, wanted: string, dialect: Dialect): s
   const [from, to] = [allFrom.filter(isWritable), allTo.filter(isWritable)]
   if (to.length === 0) throw nothingWanted()
   checkDifferent(without(from, to), without(to, from), grammar)
-  const edits = inSequence(new Comparison(dialect).of(from, to), to, grammar)
+  const edits = enablingLast(inSequence(new Comparison(dialect).of(from, to), to, grammar), from)
   const notes = omissions(without(allFrom, from), without(allTo, to))
   return [...linesOf(edits), ...notes.map((note) => `${dialect.comment} ${note}`)]
 }

@@ -77,9 +77,6 @@ interface GigabitEthernet0/2
  ip address 10.2.0.1 255.255.255.0
 `
     deepEqual(ios(running, wanted), [
-      'interface GigabitEthernet0/2',
-      ' no shutdown',
-      'exit',
       'interface GigabitEthernet0/1',
       ' no speed 100',
       'exit',
@@ -91,8 +88,35 @@ interface GigabitEthernet0/2
       'exit',
       'interface GigabitEthernet0/2',
       ' ip address 10.2.0.1 255.255.255.0',
+      ' no shutdown',
       'exit',
     ])
+  })
+
+  it('brings interfaces and neighbours up after everything else', () => {
+    const running = 'interface Gi0/1\n shutdown\nrouter bgp 1\n neighbor a remote-as 2\n neighbor a shutdown'
+    const wanted = `interface Gi0/1\n ip access-group A in\ninterface Vlan7\n no shutdown
+router bgp 1\n neighbor a remote-as 2\nip access-list extended A\n deny ip any any`
+    deepEqual(
+      ios(running, wanted).filter((line) => line !== 'exit'),
+      [
+        ...[
+          'ip access-list extended A',
+          ' deny ip any any',
+          'interface Gi0/1',
+          ' ip access-group A in',
+          'interface Vlan7',
+        ],
+        ...[
+          'router bgp 1',
+          ' no neighbor a shutdown',
+          'interface Gi0/1',
+          ' no shutdown',
+          'interface Vlan7',
+          ' no shutdown',
+        ],
+      ],
+    )
   })
 
   it('keeps the order of access lists', () => {

@@ -24,7 +24,7 @@ export function lines(text: string): string[] {
 
 /**
  * What a device has sent since the last `clear`, as a terminal of unlimited width would show it. The result does not depend on how the
- * text is divided into pieces. The cursor never goes up: a line that has ended is final. No request of the device is answered.
+ * text is divided into pieces. A line that has ended changes only if the cursor goes up to it and down again, as in a progress display. No request of the device is answered.
  */
 export class Screen {
   /** How many characters were received. */
@@ -45,6 +45,10 @@ export class Screen {
   #row: number | null = null
   #rowOfLine: number | null = null
   #column = 0
+  /** How many rows the cursor has gone up. */
+  #up = 0
+  /** Has the line been erased since then? */
+  #isErased = false
   #watcher: Watcher | null = null
 
   /** @returns whether there is something to see: bells and zeros keep a session open */
@@ -85,7 +89,10 @@ export class Screen {
   #sequence(parameters: string, final: string): void {
     const line = this.#line
     const [first = 0, second = 0] = parameters.split(';').map((each) => Number(each) || 0)
-    if (final === 'C') line.moveBy(first || 1)
+    if (final === 'K') this.#isErased = true
+    if (final === 'A' || final === 'F') this.#moveUp(first || 1)
+    else if (final === 'B') this.#moveUp(-(first || 1))
+    else if (final === 'C') line.moveBy(first || 1)
     else if (final === 'D') line.moveBy(-(first || 1))
     else if (final === 'G') line.moveTo((first || 1) - 1)
     else if (final === 'K') line.erase(first === 0 ? 'behind' : first === 1 ? 'before' : 'all')
@@ -97,7 +104,28 @@ export class Screen {
     }
   }
 
+  /** In the last row, the cursor cannot go further down. */
+  #moveUp(rows: number): void {
+    const up = this.#up
+    if (up > 0 && !this.#line.isEmpty) this.#replaceLine(this.#recent.length - up)
+    this.#up = Math.max(0, up + rows)
+    this.#isErased = false
+  }
+
+  /** What has been written replaces a recent line. The first line may be an echo, which is not part of the output. */
+  #replaceLine(at: number): void {
+    const old = this.#recent[at]
+    if (old === undefined || at === 0) {
+      this.#endLine()
+      return
+    }
+    const { shown } = this.#line
+    this.#recent[at] = this.#isErased ? shown : shown + old.slice(shown.length)
+    this.#line = new Line()
+  }
+
   #endLine(): void {
+    this.#up = 0
     const { shown, written, beforeCursor } = this.#line
     if (beforeCursor !== null) this.#cut.set(this.count, beforeCursor)
     if (this.#cut.size > 0) this.#cut.delete(this.count - RECENT)
@@ -119,6 +147,7 @@ export class Screen {
     this.#head = ''
     this.#watcher = watcher
     this.#passed = 0
+    this.#up = 0
     this.length = 0
     this.count = 0
   }

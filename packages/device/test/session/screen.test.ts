@@ -55,6 +55,14 @@ describe('the screen', () => {
     deepEqual(lines('\x1b[3;1Hone\x1b[1;1H\x1b[3;4H!\x1b[4;3Htwo'), ['one!', '  two'])
   })
 
+  it('shows the last state of a progress display, and what follows it in a line of its own', () => {
+    const step = (up: number, text: string) => `\x1b[${up}A\x1b[2K\r${text}\r\x1b[${up}B`
+    const steps = `${step(2, 'a: 10 of 20 MB')}${step(1, 'b: 1 MB')}${step(2, 'a: done')}`
+    deepEqual(lines(`pull\r\na\r\nb\r\n${steps}Loaded`), ['pull', 'a: done', 'b: 1 MB', 'Loaded'])
+    deepEqual(lines(`echo\r\n${step(1, 'a: done')}Loaded`), ['echo', 'a: done', 'Loaded'])
+    deepEqual(lines('one\r\x1b[9999Btwo'), ['two'])
+  })
+
   it('keeps all of a long line in which the cursor goes back again and again', () => {
     equal(lines('ab\b'.repeat(35_000))[0], `${'a'.repeat(35_000)}b`)
   })

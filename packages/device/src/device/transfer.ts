@@ -2,18 +2,10 @@ import { createHash, type Hash } from 'node:crypto'
 import { DeviceError, TransferFailed } from '../target/errors.ts'
 import { copy, type Job } from '../transfer/copier.ts'
 import { argumentOf, inFolder, isFolderName } from '../transfer/names.ts'
-import type {
-  Copied,
-  Report,
-  Sink,
-  Source,
-  Transfer,
-  TransferOptions,
-  Transferred,
-} from '../transfer/types.ts'
+import type { Report, Sink, Source, TransferOptions, Transferred } from '../transfer/types.ts'
 import type { Connection } from './connection.ts'
 import { inMode } from './in-mode.ts'
-import type { Reply } from './reply.ts'
+import { checksumAtDevice, hasOnlyGrown } from './verification.ts'
 
 /** The shortest time between two reports, in ms. */
 const INTERVAL = 100
@@ -47,14 +39,8 @@ export async function transfer(
     }
     const job: Job = { ...(hash ? hashed(end, hash) : end), remote, report }
     const guard = () => connection.guard()
-    const { protocol, ...copied } = await copy(job, {
-      channel,
-      protocol: options.protocol,
-      transfer: data,
-      signal,
-      timeout,
-      guard,
-    })
+    const how = { channel, protocol: options.protocol, transfer: data, signal, timeout, guard }
+    const { protocol, ...copied } = await copy(job, how)
     progress?.({ bytes: copied.bytes, total: copied.bytes })
     const result = { remote: copied.places[0]?.name ?? remote, bytes: copied.bytes, protocol, checksum: null }
     if (!checksum || !hash) return result
@@ -62,11 +48,24 @@ export async function transfer(
     const limits = { signal, timeout: Math.min(Math.ceil(timeout + copied.bytes / SLOWEST), 2 ** 31 - 1) }
     const run = (command: string) =>
       inMode(connection, connection.profile.behaviour.start, () => connection.run(command, limits))
-    return {
-      ...result,
-      remote: await verified(copied, own, { ...data, checksum }, run),
-      checksum: `${checksum.algorithm}:${own}`,
+    const sumBy = (command: string) => checksumAtDevice(copied, own, { ...data, command }, run)
+    let found = await sumBy(checksum.command)
+    // A log may have grown since it was copied
+    if (found.sum !== own && 'sink' in end) {
+      if (checksum.prefix !== undefined) found = await sumBy(checksum.prefix)
+      else if (
+        await hasOnlyGrown(
+          { remote, bytes: copied.bytes, algorithm: checksum.algorithm, sum: own },
+          { ...how, protocol },
+        )
+      )
+        return result
     }
+    if (found.sum !== own)
+      throw new TransferFailed(
+        `${JSON.stringify(found.name)} has the ${checksum.algorithm} checksum ${found.sum} on the device, but the copied bytes have ${own}`,
+      )
+    return { ...result, remote: found.name, checksum: `${checksum.algorithm}:${own}` }
   } catch (error) {
     throw error instanceof DeviceError ? connection.endpoint.explained(error, delivered) : error
   }
@@ -98,37 +97,4 @@ function throttle(progress: TransferOptions['progress']): Report {
     last = performance.now()
     progress({ bytes, total })
   }
-}
-
-/**
- * Resolves to the name of the device's file that has this checksum.
- *
- * @throws TransferFailed if it has another one, or the device tells none
- */
-async function verified(
-  { places }: Copied,
-  own: string,
-  data: Transfer & Required<Pick<Transfer, 'checksum'>>,
-  run: (command: string) => Promise<Reply>,
-): Promise<string> {
-  const said: string[] = []
-  for (const { name, path } of places) {
-    const { command, algorithm } = data.checksum
-    const reply = await run(
-      command.replace(/%[fp]/g, (which) => argumentOf(which === '%f' ? name : path, data)),
-    )
-    // The output may repeat the name, which may look like a checksum
-    const words = reply.ok ? reply.text.toLowerCase().split(/[\s=]+/) : []
-    const sums = words.filter((word) => word.length === own.length && /^[\da-f]+$/.test(word))
-    const theirs = sums.find((sum) => sum !== name.toLowerCase()) ?? sums[1]
-    if (theirs === own) return name
-    if (theirs !== undefined)
-      throw new TransferFailed(
-        `${JSON.stringify(name)} has the ${algorithm} checksum ${theirs} on the device, but the copied bytes have ${own}`,
-      )
-    said.push(`${JSON.stringify(reply.command)} printed ${JSON.stringify(reply.text.trim().slice(-200))}`)
-  }
-  throw new TransferFailed(
-    `The device told no checksum, so the copy is not verified: ${said[0]}. To do without it, set checksum to false`,
-  )
 }

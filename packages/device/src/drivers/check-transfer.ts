@@ -9,8 +9,9 @@ export function* mistakesOfTransfer(transfer: Transfer): Iterable<Mistake> {
   yield* mistakesOfFields('transfer', transfer, ['checksum', 'shell'])
   const { checksum } = transfer
   if (checksum === undefined) return
-  yield* mistakesOfFields('transfer.checksum', checksum, ['command', 'algorithm'])
+  yield* mistakesOfFields('transfer.checksum', checksum, ['command', 'prefix', 'algorithm'])
   yield* mistakesOfLine('transfer.checksum.command', checksum.command)
+  if (checksum.prefix !== undefined) yield* mistakesOfLine('transfer.checksum.prefix', checksum.prefix)
   if (!/%[fp]/.test(checksum.command)) yield ['transfer.checksum.command', 'has no %f or %p for the file']
   if (!ALGORITHMS.includes(checksum.algorithm))
     yield ['transfer.checksum.algorithm', `is not one of ${ALGORITHMS.join(', ')}`]

@@ -59,7 +59,7 @@ export async function sftpUpload(
   return { bytes: source.size, places: [{ name, path: await client.absolute(name) }] }
 }
 
-/** Copies a file from the device, and compares the bytes with the size that it had before. */
+/** Copies a file from the device, with at least as many bytes as it had before. A log may grow meanwhile. */
 export async function sftpDownload(
   client: SftpClient,
   name: string,
@@ -80,8 +80,8 @@ export async function sftpDownload(
   for await (const piece of piecesOf(client, handle, { what, size })) {
     block.push(...piece)
     bytes += lengthOf(piece)
-    // Files that a system makes when they are read have the size 0
-    if (size && bytes > size) checkSize(name, size, bytes)
+    // It has grown, and may never end. Files that a system makes when they are read have the size 0
+    if (size && bytes > size) break
     if (bytes - written >= BLOCK) {
       await sink(block.splice(0))
       written = bytes
@@ -90,7 +90,8 @@ export async function sftpDownload(
   }
   if (block.length > 0) await sink(block)
   await client.done(client.send(TYPE.close, handle), what)
-  checkSize(name, size || null, bytes)
+  const hasGrown = size && bytes > size && ((await client.status(name))?.size ?? 0) >= bytes
+  if (!hasGrown) checkSize(name, size || null, bytes)
   return { bytes, places: [{ name, path }] }
 }
 

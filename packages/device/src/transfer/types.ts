@@ -38,7 +38,12 @@ export interface Transferred {
 /** How the files of a kind of device are named and verified. */
 export interface Transfer {
   /** A command that prints a checksum in hexadecimal. `%f` is the file as it was named; `%p` is its absolute path, if SFTP has told that. */
-  checksum?: { readonly command: string; readonly algorithm: 'md5' | 'sha1' | 'sha256' | 'sha512' }
+  checksum?: {
+    readonly command: string
+    /** The same for the first `%n` bytes, for a file that has grown since it was copied. */
+    readonly prefix?: string
+    readonly algorithm: 'md5' | 'sha1' | 'sha256' | 'sha512'
+  }
   /** Commands are read by a shell, so any name can be quoted. Otherwise a name in a command may have only letters, digits and `_@+=:,./-`. */
   shell?: boolean
 }

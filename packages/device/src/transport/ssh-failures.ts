@@ -68,7 +68,7 @@ export function failureOf(
 ): DeviceError {
   const said = log
     .split(/\r?\n/)
-    .filter((line) => !line.startsWith('debug'))
+    .filter((line) => !/^(debug|Transferred: sent |Bytes per second: |Authenticated to )/.test(line))
     .join('\n')
   // After the login, what is in the log is about the connection alone
   const failures = isLoggedIn(log) ? [] : FAILURES

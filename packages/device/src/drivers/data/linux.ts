@@ -14,6 +14,7 @@ export const linux: DriverData = {
     // A relative name is in the home folder, wherever the session is. BSD and macOS have other programs
     checksum: {
       command: `sh -c 'cd; test -f "$0" && (sha256sum || shasum -a 256 || sha256) <"$0"' %p`,
+      prefix: `sh -c 'cd; test -f "$0" && head -c %n <"$0" | (sha256sum || shasum -a 256 || sha256)' %p`,
       algorithm: 'sha256',
     },
   },

@@ -1,0 +1,52 @@
+import { createHash } from 'node:crypto'
+import { TransferFailed } from '../target/errors.ts'
+import { type CopyOptions, copy } from '../transfer/copier.ts'
+import { argumentOf } from '../transfer/names.ts'
+import type { Copied, Sink, Transfer } from '../transfer/types.ts'
+import type { Reply } from './reply.ts'
+
+/**
+ * Resolves to the name of the copied file on the device, and to the checksum that a command prints for it.
+ *
+ * @param own the checksum of the copied bytes, whose length tells a checksum from other words
+ * @throws TransferFailed if the device prints none
+ */
+export async function checksumAtDevice(
+  { places, bytes }: Copied,
+  own: string,
+  data: Transfer & { command: string },
+  run: (command: string) => Promise<Reply>,
+): Promise<{ name: string; sum: string }> {
+  const said: string[] = []
+  for (const { name, path } of places) {
+    const fill = (which: string) =>
+      which === '%n' ? String(bytes) : argumentOf(which === '%f' ? name : path, data)
+    const reply = await run(data.command.replace(/%[fp]|%n\b/g, fill))
+    // The output may repeat the name, which may look like a checksum
+    const words = reply.ok ? reply.text.toLowerCase().split(/[\s=]+/) : []
+    const sums = words.filter((word) => word.length === own.length && /^[\da-f]+$/.test(word))
+    const sum = sums.find((each) => each !== name.toLowerCase()) ?? sums[1]
+    if (sum !== undefined) return { name, sum }
+    said.push(`${JSON.stringify(reply.command)} printed ${JSON.stringify(reply.text.trim().slice(-200))}`)
+  }
+  throw new TransferFailed(
+    `The device told no checksum, so the copy is not verified: ${said[0]}. To do without it, set checksum to false`,
+  )
+}
+
+/** Reads a file again, and resolves to whether it is longer now and begins with the bytes that were copied. */
+export async function hasOnlyGrown(
+  first: { remote: string; bytes: number; algorithm: string; sum: string },
+  options: CopyOptions,
+): Promise<boolean> {
+  const hash = createHash(first.algorithm)
+  let left = first.bytes
+  const sink: Sink = async (pieces) => {
+    for (const piece of pieces) {
+      hash.update(piece.subarray(0, left))
+      left = Math.max(0, left - piece.length)
+    }
+  }
+  const { bytes } = await copy({ remote: first.remote, sink, report: () => {} }, options)
+  return bytes > first.bytes && hash.digest('hex') === first.sum
+}

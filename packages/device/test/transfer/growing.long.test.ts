@@ -1,0 +1,46 @@
+import { equal, ok, rejects } from 'node:assert/strict'
+import { createHash } from 'node:crypto'
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describeWith } from '../../../../test/helpers/describe-with.ts'
+import { device, driver } from '../../src/index.ts'
+import { type FileServer, HAS_FILE_SERVER, startFileServer } from '../bed/file-server.ts'
+
+const START = Buffer.from('an old line\n'.repeat(50_000))
+
+for (const protocol of ['sftp', 'scp'] as const)
+  describeWith('sshd', HAS_FILE_SERVER, `a log that is downloaded by ${protocol}`, () => {
+    let server: FileServer
+    before(async () => {
+      server = await startFileServer(protocol)
+      const checksum = { command: 'sha256sum %p', algorithm: 'sha256' } as const
+      driver({ name: 'whole-files', extends: 'linux', transfer: { shell: true, checksum } })
+    })
+    after(() => server.stop())
+
+    /** `change` is called at the start and at the end of the copy. */
+    async function download(name: string, change: (log: string, bytes: number) => void) {
+      const [log, local] = [join(server.home, 'log'), join(server.home, 'copy')]
+      writeFileSync(log, START)
+      await using host = device({ ...server.place, driver: name })
+      const result = await host.download('log', local, {
+        protocol,
+        progress: ({ bytes }) => change(log, bytes),
+      })
+      return { ...result, copy: readFileSync(local) }
+    }
+
+    for (const name of ['linux', 'whole-files']) {
+      it(`has what was there at the start, although it grows: ${name}`, async () => {
+        const { copy, checksum } = await download(name, (log) => appendFileSync(log, 'a new line\n'))
+        ok(copy.subarray(0, START.length).equals(START))
+        equal(checksum, name === 'linux' ? `sha256:${createHash('sha256').update(copy).digest('hex')}` : null)
+      })
+
+      it(`fails if it is rewritten: ${name}`, () =>
+        rejects(
+          download(name, (log, bytes) => bytes === START.length && writeFileSync(log, `new${START}`)),
+          { name: 'TransferFailed', message: /checksum/ },
+        ))
+    }
+  })

@@ -1,12 +1,14 @@
 import { hostname } from 'node:os'
 import { Context, current, Daemon, type DaemonOptions, TABLES, type TablesApi } from '@czmq/remote'
 import type { Device } from '../device/device.ts'
+import { collectWarnings } from '../device/guard.ts'
 import { Reply } from '../device/reply.ts'
+import { emitWarning, type Warning } from '../device/warnings.ts'
 import type { Inventory } from '../inventory/inventory.ts'
 import { checkAccess } from './access.ts'
 import { ClaimedDevices } from './claimed-devices.ts'
 import { failureToSend } from './failures.ts'
-import { type AgentApi, type Answer, DEVICES, optionsFrom } from './messages.ts'
+import { type AgentApi, type Answer, changeOptionsFrom, DEVICES, optionsFrom } from './messages.ts'
 import { tablesOf } from './tables.ts'
 import { copyFor } from './transfers.ts'
 
@@ -104,13 +106,20 @@ export class Agent implements AsyncDisposable {
       name: string,
       work: (device: Device, signal: AbortSignal) => Promise<T>,
     ): Promise<Answer<T>> => {
+      const warnings: Warning[] = []
       try {
         // Throws for a device of the inventory that cannot be used
         if (names.has(name)) devices.get(name)
-        const value = await this.#claimed.deviceFor(name).run(work, current().signal)
+        const value = await this.#claimed
+          .deviceFor(name)
+          .run(
+            (device, signal) => collectWarnings(device, warnings, () => work(device, signal)),
+            current().signal,
+          )
         const { mode, reached } = devices.get(name)
-        return { value, mode, reached }
+        return { value, mode, reached, warnings }
       } catch (error) {
+        for (const each of warnings) emitWarning(name, each)
         throw failureToSend(error)
       }
     }
@@ -127,16 +136,17 @@ export class Agent implements AsyncDisposable {
         drive(name, async (device, signal) =>
           Reply.partsOf(await device.run(command, optionsFrom(options, signal))),
         ),
-      configure: (name, lines, sent = {}) =>
-        drive(name, async (device, signal) => {
-          const { onError, confirm, save } = sent
-          const own = Object.entries({ onError, confirm, save }).filter(([, value]) => value !== undefined)
-          const options = { ...optionsFrom(sent, signal), ...Object.fromEntries(own) }
-          return (await device.configure(lines, options)).map(Reply.partsOf)
-        }),
+      configure: (name, lines, sent) =>
+        drive(name, async (device, signal) =>
+          (await device.configure(lines, changeOptionsFrom(sent, signal))).map(Reply.partsOf),
+        ),
+      confirm: (name, sent) =>
+        drive(name, async (device, signal) =>
+          (await device.confirm(changeOptionsFrom(sent, signal))).map(Reply.partsOf),
+        ),
       diff: (name, wanted) => drive(name, (device) => device.diff(wanted)),
       save: (name, options) =>
-        drive(name, (device, signal) => done(device.save(optionsFrom(options, signal)))),
+        drive(name, (device, signal) => done(device.save(changeOptionsFrom(options, signal)))),
       backup: (name, sent) =>
         drive(name, (device, signal) =>
           device.backup({ ...optionsFrom(sent, signal), secrets: sent?.secrets ?? 'keep' }),

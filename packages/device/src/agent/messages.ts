@@ -1,6 +1,7 @@
 import type { BackupOptions } from '../device/backup.ts'
 import type { CommandOptions, ConfigureOptions } from '../device/options.ts'
 import type { ReplyParts } from '../device/reply.ts'
+import type { Warning } from '../device/warnings.ts'
 import { slowPart } from '../drivers/repetition.ts'
 import { readSecret, secret } from '../target/secret.ts'
 import type { Sent, SentTransfer } from './transfers.ts'
@@ -13,6 +14,8 @@ export interface Answer<T> {
   readonly value: T
   readonly mode: string | null
   readonly reached: string | null
+  /** For the client to emit. Older agents send none. */
+  readonly warnings?: readonly Warning[]
 }
 
 /** What can be done with a device; its name comes first. */
@@ -26,8 +29,9 @@ export interface AgentApi {
     lines: string | readonly string[],
     options?: SentConfigureOptions,
   ): Promise<Answer<ReplyParts[]>>
+  confirm(device: string, options?: SentConfigureOptions): Promise<Answer<ReplyParts[]>>
   diff(device: string, wanted: string | readonly string[]): Promise<Answer<string[]>>
-  save(device: string, options?: SentOptions): Promise<Answer<null>>
+  save(device: string, options?: SentConfigureOptions): Promise<Answer<null>>
   backup(device: string, options?: SentOptions & Pick<BackupOptions, 'secrets'>): Promise<Answer<string>>
   detect(device: string): Promise<Answer<string>>
   transfer(device: string, sent: SentTransfer): Promise<Answer<Sent>>
@@ -41,7 +45,7 @@ export interface SentOptions extends Omit<CommandOptions, 'signal' | 'answers'> 
   readonly answers?: readonly SentAnswer[]
 }
 
-export type SentConfigureOptions = SentOptions & Pick<ConfigureOptions, 'onError' | 'confirm' | 'save'>
+export type SentConfigureOptions = SentOptions & Omit<ConfigureOptions, keyof CommandOptions>
 
 /** An answer that is a secret is in a field that logs hide. */
 interface SentAnswer {
@@ -69,11 +73,7 @@ export async function optionsToSend({ signal: _, answers, ...others }: CommandOp
  */
 export function optionsFrom(sent: SentOptions | undefined, signal: AbortSignal): CommandOptions {
   const { answers, timeout, newPrompt } = sent ?? {}
-  const slow = answers?.find(({ question }) => slowPart(question) !== null)
-  if (slow !== undefined)
-    throw new TypeError(
-      `${slow.question} has nested quantifiers, which can take forever. Do not repeat a group that contains a repetition`,
-    )
+  checkPatterns(answers?.map(({ question }) => question))
   return {
     signal,
     ...(timeout !== undefined && { timeout }),
@@ -85,4 +85,26 @@ export function optionsFrom(sent: SentOptions | undefined, signal: AbortSignal):
       ]),
     }),
   }
+}
+
+/** The same for a call that changes the device. */
+export function changeOptionsFrom(
+  sent: SentConfigureOptions | undefined,
+  signal: AbortSignal,
+): ConfigureOptions {
+  const { onError, onUnclear, remarks, confirm, save } = sent ?? {}
+  checkPatterns(remarks)
+  const own = Object.entries({ onError, onUnclear, remarks, confirm, save })
+  return {
+    ...optionsFrom(sent, signal),
+    ...Object.fromEntries(own.filter(([, value]) => value !== undefined)),
+  }
+}
+
+function checkPatterns(patterns: readonly RegExp[] = []): void {
+  const slow = patterns.find((each) => slowPart(each) !== null)
+  if (slow !== undefined)
+    throw new TypeError(
+      `${slow} has nested quantifiers, which can take forever. Do not repeat a group that contains a repetition`,
+    )
 }

@@ -1,10 +1,18 @@
 import type { Context } from '@czmq/remote'
 import type { BackupOptions } from '../device/backup.ts'
 import type { Device } from '../device/device.ts'
+import { asDifference, linesFrom } from '../device/difference.ts'
 import { type Copier, filesOf } from '../device/files.ts'
-import type { ConfigureOptions } from '../device/options.ts'
-import { type CommandOptions, checkCommand } from '../device/options.ts'
+import {
+  type ChangeOptions,
+  type CommandOptions,
+  type ConfigureOptions,
+  type ConfirmOptions,
+  checkCommand,
+  checkOptions,
+} from '../device/options.ts'
 import type { Reply } from '../device/reply.ts'
+import { emitWarning } from '../device/warnings.ts'
 import { replyFrom } from './failures.ts'
 import { type Answer, optionsToSend } from './messages.ts'
 import { Route } from './route.ts'
@@ -22,6 +30,7 @@ export function remoteDevice(context: Context, name: string): Device {
     const answer = await route.call(question, signal)
     mode = answer.mode
     reached = answer.reached
+    for (const each of answer.warnings ?? []) emitWarning(name, each)
     return answer.value
   }
   const call = async (command: string, options: CommandOptions = {}): Promise<string> => {
@@ -38,9 +47,21 @@ export function remoteDevice(context: Context, name: string): Device {
     lines: string | readonly string[],
     options: ConfigureOptions = {},
   ): Promise<Reply[]> => {
+    checkOptions('configure()', options)
+    const text = linesFrom(lines)
     const sent = await optionsToSend(options)
-    const replies = await ask((agent) => agent.configure(name, lines, sent), options.signal)
+    const replies = await ask((agent) => agent.configure(name, text, sent), options.signal)
+    if (options.onUnclear === 'stop' && replies.some(({ unclear }) => unclear === undefined))
+      emitWarning(name, {
+        code: 'CZMQ_DEVICE_OLD_AGENT',
+        message: 'The agent does not know onUnclear, and has taken unclear replies for success. Update it',
+      })
     return replies.map(replyFrom)
+  }
+  const confirm = async (options: ConfirmOptions = {}): Promise<Reply[]> => {
+    checkOptions('confirm()', options)
+    const sent = await optionsToSend(options)
+    return (await ask((agent) => agent.confirm(name, sent), options.signal)).map(replyFrom)
   }
   const done = async (question: (agent: AgentCalls) => PromiseLike<Answer<null>>): Promise<void> => {
     await ask(question)
@@ -56,12 +77,15 @@ export function remoteDevice(context: Context, name: string): Device {
     ...filesOf(name, copier, (work) => work()),
     run,
     configure,
-    diff: (wanted: string | readonly string[]) => ask((agent) => agent.diff(name, wanted)),
-    save: async (options: CommandOptions = {}) => {
+    confirm,
+    diff: (wanted: string | readonly string[]) => ask((agent) => agent.diff(name, wanted)).then(asDifference),
+    save: async (options: ChangeOptions = {}) => {
+      checkOptions('save()', options)
       const sent = await optionsToSend(options)
       await ask((agent) => agent.save(name, sent), options.signal)
     },
     backup: async (options: BackupOptions = {}) => {
+      checkOptions('backup()', options)
       const sent = await optionsToSend(options)
       return ask((agent) => agent.backup(name, sent), options.signal)
     },

@@ -7,7 +7,7 @@ import { print } from './output.ts'
 
 /** What the command line says of an agent. */
 export interface AgentFlags extends DeviceFlags {
-  nameserver: string[]
+  nameserver?: string[]
   address: string[]
   advertise?: string[]
   certificate?: string
@@ -22,8 +22,8 @@ export interface AgentFlags extends DeviceFlags {
 
 /** `agent`: drives devices for programs elsewhere, until a signal comes. */
 export async function agent(flags: AgentFlags): Promise<void> {
-  const { nameserver, address, advertise, certificate, clients, insecure, service, lease, grace, every } =
-    flags
+  const nameserver = nameserversOf(flags)
+  const { address, advertise, certificate, clients, insecure, service, lease, grace, every } = flags
   const given = {
     advertise,
     certificate,
@@ -48,6 +48,14 @@ export async function agent(flags: AgentFlags): Promise<void> {
     await made.close()
   }
   endInOrder()
+}
+
+/** Programs find devices only through nameservers, so an agent that would register nowhere does not start. */
+function nameserversOf({ nameserver }: AgentFlags): string[] {
+  const all =
+    nameserver ?? (process.env.CZMQ_REMOTE_NAMESERVER ?? '').split(',').filter((each) => each !== '')
+  if (all.length > 0) return all
+  throw new UsageError('The agent would register nowhere. Use --nameserver, or set CZMQ_REMOTE_NAMESERVER')
 }
 
 /** The output of a command for each fact. */

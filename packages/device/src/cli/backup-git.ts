@@ -1,6 +1,7 @@
 import { execFile } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { DeviceError } from '../target/errors.ts'
 import { environmentWithout } from '../transport/environment.ts'
 import { UsageError } from './ending.ts'
@@ -10,6 +11,9 @@ const ELSEWHERE = /^GIT_(DIR|WORK_TREE|INDEX_FILE|COMMON_DIR|OBJECT_DIRECTORY)$/
 /** For machines where git knows no user. */
 const IDENTITY = ['-c', 'user.name=czmq-device', '-c', 'user.email=czmq-device@localhost']
 const MOST_NAMED = 100
+/** Another backup holds a lock of the repository, or has just committed the same files. */
+const CONCURRENT = /\.lock\b|cannot lock ref|nothing (added )?to commit|no changes added to commit/
+const [ATTEMPTS, RETRY_MS] = [6, 100]
 
 /** The history of a folder of backups, kept by the system's git. */
 export class History {
@@ -42,6 +46,18 @@ export class History {
    */
   async commit(files: Iterable<string>): Promise<string | null> {
     const present = new Set([...files].filter((file) => existsSync(join(this.#folder, file))))
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return await this.#commit(present)
+      } catch (error) {
+        if (attempt === ATTEMPTS || !(error instanceof DeviceError) || !CONCURRENT.test(error.message))
+          throw error
+        await sleep(attempt * RETRY_MS)
+      }
+    }
+  }
+
+  async #commit(present: ReadonlySet<string>): Promise<string | null> {
     await this.#git(['update-index', '--add', '-z', '--stdin'], present)
     const staged = await this.#git(['diff', '--cached', '--name-only', '--no-renames', '--relative', '-z'])
     const changed = staged.split('\0').filter((file) => present.has(file))
@@ -61,7 +77,11 @@ export class History {
     const env = Object.fromEntries(
       Object.entries(environmentWithout([])).filter(([name]) => !ELSEWHERE.test(name)),
     )
-    const options = { cwd: this.#folder, env, maxBuffer: Number.POSITIVE_INFINITY }
+    const options = {
+      cwd: this.#folder,
+      env: { ...env, LANGUAGE: 'en' },
+      maxBuffer: Number.POSITIVE_INFINITY,
+    }
     return new Promise((resolve, reject) => {
       const child = execFile('git', ['--literal-pathspecs', ...args], options, (error, stdout, stderr) => {
         if (error === null) resolve(stdout)
@@ -70,7 +90,7 @@ export class History {
         else
           reject(
             new DeviceError(
-              `git failed in ${this.#folder}: ${stderr.trim() || `its status is ${error.code}`}`,
+              `git failed in ${this.#folder}: ${stderr.trim() || stdout.trim().slice(-500) || `its status is ${error.code}`}`,
             ),
           )
       })

@@ -9,7 +9,7 @@ import { print } from './output.ts'
 import { printable } from './printable.ts'
 import { failed, type Result } from './result.ts'
 import { type OutputFlags, workOn } from './run.ts'
-import { columns } from './table.ts'
+import { list } from './table.ts'
 
 export interface BackupFlags extends OutputFlags {
   secrets?: 'keep' | 'hide'
@@ -40,12 +40,19 @@ async function round(inventory: Inventory, path: string, flags: BackupFlags): Pr
   })
   const history = flags.git ? await History.open(path) : null
   const { secrets = 'keep' } = flags
-  const work: Work<Change> = async (device, { name }, signal) =>
-    folder.save(name, await device.backup({ secrets, signal }))
+  const saved: string[] = []
+  const work: Work<Change> = async (device, { name }, signal) => {
+    const change = await folder.save(name, await device.backup({ secrets, signal }))
+    saved.push(change.file)
+    return change
+  }
   const time = flags.every === undefined ? '' : `${new Date().toISOString().replace(/\.\d+/, '')} `
   const toResult = (outcome: Outcome<Change>) => resultOf(outcome, time.trim())
   await workOn(inventory, work, toResult, { ...flags, summary: (results) => summaryOf(results, time) })
-  const commit = await history?.commit(folder.files.values()).catch(reportFailure)
+  // The file of a device that has failed may be from a run that kept secrets
+  const commit = await history
+    ?.commit(secrets === 'hide' ? saved : folder.files.values())
+    .catch(reportFailure)
   if (commit && !flags.json) await print(`Committed as ${commit}\n`)
 }
 
@@ -77,5 +84,5 @@ function summaryOf(results: readonly Result[], time: string): string {
     return length > 0 ? [`${length} ${kind}`] : []
   })
   const all = `${results.length} ${results.length === 1 ? 'device' : 'devices'}`
-  return `${columns(changed)}${time}${all}${sums.length > 0 ? ': ' : ''}${sums.join(', ')}\n`
+  return `${list(['DEVICE', 'CHANGE'], changed)}${time}${all}${sums.length > 0 ? ': ' : ''}${sums.join(', ')}\n`
 }

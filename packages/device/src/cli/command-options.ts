@@ -1,5 +1,15 @@
 import type { Command } from 'commander'
-import { answers, duration, encoding, existingFile, pairs, positive, several, variable } from './parsing.ts'
+import {
+  answers,
+  duration,
+  encoding,
+  existingFile,
+  pairs,
+  patterns,
+  positive,
+  several,
+  variable,
+} from './parsing.ts'
 
 /** Which devices, and how to log in there. */
 export function withDevices(command: Command): Command {
@@ -51,4 +61,12 @@ export function withEach(command: Command): Command {
   return command
     .option('-l, --limit <number>', 'how many devices are asked at once; 100 by default', positive)
     .option('-j, --json', 'print a line of JSON for each device, as soon as it has replied')
+}
+
+/** For commands that change devices. */
+export function withChange(command: Command): Command {
+  return withEach(withDevices(command))
+    .option('--save', 'also keep the configuration for the next start')
+    .option('--strict', 'handle an unclear reply as a refusal; by default it is only reported')
+    .option('--remark <pattern>', 'a reply that means success (can be repeated)', patterns)
 }

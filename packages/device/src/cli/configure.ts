@@ -1,16 +1,22 @@
 import { templateWith } from '../config/template.ts'
-import type { ConfigureOptions } from '../device/options.ts'
-import type { Reply } from '../device/reply.ts'
+import { trialNeedsSession } from '../device/guard.ts'
+import { hideSecrets } from '../device/hide-secrets.ts'
+import type { ConfigureOptions, ConfirmOptions } from '../device/options.ts'
+import { Reply } from '../device/reply.ts'
 import type { Entry } from '../inventory/entry.ts'
 import { fieldValue } from '../inventory/filter.ts'
-import type { Outcome } from '../inventory/run.ts'
+import type { Outcome, Work } from '../inventory/run.ts'
 import { Unevaluated } from '../inventory/values.ts'
+import { InvalidDriver } from '../target/errors.ts'
 import { devicesOf } from './devices.ts'
 import { failed, type Result } from './result.ts'
 import { type OutputFlags, workOn } from './run.ts'
+import { summaryOf } from './summary.ts'
 
 export interface ConfigureFlags extends OutputFlags, Pick<ConfigureOptions, 'onError' | 'confirm' | 'save'> {
   diff?: true
+  strict?: true
+  remark?: RegExp[]
 }
 
 /** `configure`: sends the lines of a file, in which `${site}` is the value of that field of the inventory; or compares them. */
@@ -22,18 +28,36 @@ export async function configure(file: string, flags: ConfigureFlags): Promise<vo
   const lines = new Map(usable.map((entry) => [entry.name, fill((name) => valueFor(entry, name))]))
   const linesFor = ({ name }: Entry) => lines.get(name) ?? []
   if (flags.diff) return workOn(inventory, (device, entry) => device.diff(linesFor(entry)), difference, flags)
-  const { onError, confirm, save } = flags
-  const options = {
-    ...(onError !== undefined && { onError }),
-    ...(confirm !== undefined && { confirm }),
-    ...(save !== undefined && { save }),
+  const { onError, confirm: minutes } = flags
+  const options = { ...optionsOf(flags), ...(onError && { onError }), ...(minutes && { confirm: minutes }) }
+  const work: Work<Reply[]> = async (device, entry, signal) => {
+    if (minutes !== undefined && (await trialNeedsSession(device, signal)))
+      throw new InvalidDriver(
+        'The device rolls a trial commit back when its session ends, so no line was sent. Leave out --confirm, or use configure() and confirm() in one program',
+      )
+    // An empty list would confirm a trial commit
+    const own = linesFor(entry)
+    return device.configure(own.length === 0 ? '' : own, { ...options, signal })
   }
-  await workOn(
-    inventory,
-    (device, entry, signal) => device.configure(linesFor(entry), { ...options, signal }),
-    change,
-    flags,
-  )
+  const trial = ` on trial: the device rolls back in ${counted(minutes ?? 0, 'minute')} unless czmq-device confirm follows`
+  const describe = ({ length }: readonly Reply[]) =>
+    `${counted(length, 'line')} sent${minutes && length > 0 ? trial : ''}`
+  await workOn(inventory, work, (outcome) => change(outcome, describe, flags), { ...flags, summary })
+}
+
+/** `confirm`: confirms the trial commit of each device. */
+export async function confirm(flags: ConfigureFlags): Promise<void> {
+  const work: Work<Reply[]> = (device, _, signal) => device.confirm({ ...optionsOf(flags), signal })
+  const describe = (replies: readonly Reply[]) =>
+    replies.every(({ ok }) => ok) ? 'confirmed' : 'confirmation sent'
+  await workOn(await devicesOf(flags), work, (outcome) => change(outcome, describe, flags), {
+    ...flags,
+    summary,
+  })
+}
+
+function optionsOf({ save, strict, remark }: ConfigureFlags): ConfirmOptions {
+  return { ...(save && { save }), ...(strict && { onUnclear: 'stop' }), ...(remark && { remarks: remark }) }
 }
 
 function valueFor(entry: Entry, name: string): unknown {
@@ -55,16 +79,54 @@ function difference({ device, value, error }: Outcome<string[]>): Result {
   }
 }
 
-function change({ device, value, error }: Outcome<Reply[]>): Result {
+function change(
+  { device, value, error }: Outcome<Reply[]>,
+  describe: (replies: readonly Reply[]) => string,
+  { strict, confirm: minutes }: ConfigureFlags,
+): Result {
   if (error) return failed(device, error)
-  const refused = value.filter(({ ok }) => !ok).map(({ command, text }) => `${command.trim()}: ${text}`)
+  const refused = value
+    .filter(({ ok, unclear }) => !ok && (strict || !unclear))
+    .map(Reply.hidden)
+    .map(({ command, text }) => `${hideSecrets(command.trim(), {})}: ${hideSecrets(text, {})}`)
   const ok = refused.length === 0
-  const replies = value.map((reply) => ({ command: reply.command, ok: reply.ok, text: reply.text }))
+  const { length: unclear } = value.filter((reply) => reply.unclear)
+  const replies = value.map((reply) => ({
+    command: reply.command,
+    ok: reply.ok,
+    ...(reply.unclear && { unclear: true }),
+    text: reply.text,
+  }))
+  const doubt = unclear > 0 ? `, ${counted(unclear, 'unclear reply', 'unclear replies')}` : ''
   return {
     device,
-    text: ok ? `${value.length} ${value.length === 1 ? 'line' : 'lines'} sent` : refused.join('\n'),
+    text: ok ? `${describe(value)}${doubt}` : refused.join('\n'),
     rows: null,
-    failure: ok ? null : `${refused.length} of ${value.length} lines were refused`,
-    json: { device, ok, replies },
+    failure: ok
+      ? null
+      : `${refused.length} of ${value.length} lines were refused${strict && unclear > 0 ? ' or unclear' : ''}`,
+    json: {
+      device,
+      ok,
+      ...(unclear > 0 && { unclear }),
+      ...(minutes && value.length > 0 && { rollbackMinutes: minutes }),
+      replies,
+    },
   }
+}
+
+/** A line for each device, and the sum of their unclear replies. */
+function summary(results: readonly Result[], isSingle: boolean): string {
+  const counts = results.flatMap(({ json }) => (typeof json.unclear === 'number' ? [json.unclear] : []))
+  const sum = counted(
+    counts.reduce((all, each) => all + each, 0),
+    'unclear reply',
+    'unclear replies',
+  )
+  const total = isSingle || counts.length === 0 ? '' : `${sum} from ${counted(counts.length, 'device')}\n`
+  return summaryOf(results, isSingle) + total
+}
+
+function counted(count: number, one: string, many = `${one}s`): string {
+  return `${count} ${count === 1 ? one : many}`
 }

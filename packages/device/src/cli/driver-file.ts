@@ -6,7 +6,7 @@ import type { Driver, DriverData } from '../drivers/types.ts'
 import { InvalidDriver } from '../target/errors.ts'
 
 /** Fields whose texts are patterns if they are written as `/…/`: JSON has no regular expressions. */
-const PATTERNS = ['when', 'prompt', 'refusals', 'relearn', 'logs']
+const PATTERNS = ['when', 'prompt', 'refusals', 'remarks', 'relearn', 'logs']
 
 /** Whether a file is a program, which can only have drivers in it. */
 export function isProgram(file: string): boolean {

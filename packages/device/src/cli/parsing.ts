@@ -4,17 +4,33 @@ import { isEncoding } from '../target/encoding.ts'
 
 /** Texts of the command line, as values. What is wrong is an error of usage. */
 
-const UNITS: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 }
+const UNITS: Readonly<Record<string, number>> = { '': 1, ms: 1, s: 1000, m: 60_000, h: 3_600_000 }
 /** The longest that a timer takes. */
 const LONGEST = 2 ** 31 - 1
 
-/** `'500ms'`, `'2s'` or `'1.5m'`, in ms. */
+/** `'500'`, `'500ms'`, `'2s'` or `'1.5m'`, in ms. */
 export function duration(text: string): number {
-  const [, number = '', unit = ''] = /^(\d+(?:\.\d+)?)(ms|s|m|h)$/.exec(text) ?? []
+  const [, number = '', unit = ''] = /^(\d+(?:\.\d+)?)(ms|s|m|h|)$/.exec(text) ?? []
   const milliseconds = Math.round(Number(number) * (UNITS[unit] ?? 0))
   if (milliseconds < 1 || milliseconds > LONGEST)
-    throw new InvalidArgumentError('Use a time such as 500ms, 30s or 5m.')
+    throw new InvalidArgumentError('Use a time such as 500ms, 30s or 5m. A number alone is in ms.')
   return milliseconds
+}
+
+/** `'5'`, `'5m'`, `'300s'` or `'1h'`, in whole minutes. */
+export function minutes(text: string): number {
+  const value = /^\d+$/.test(text) ? positive(text) : duration(text) / 60_000
+  if (!Number.isInteger(value)) throw new InvalidArgumentError('Use whole minutes, such as 5 or 5m.')
+  return value
+}
+
+/** Regular expressions, for options that can be repeated. */
+export function patterns(text: string, before: readonly RegExp[] | undefined): RegExp[] {
+  try {
+    return [...(before ?? []), new RegExp(text)]
+  } catch {
+    throw new InvalidArgumentError('Use a regular expression.')
+  }
 }
 
 /** A whole number, 1 or more. */

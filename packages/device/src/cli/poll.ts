@@ -9,7 +9,9 @@ import { table } from './table.ts'
 /** `poll`: a command again and again, until Ctrl-C. */
 export async function poll(words: readonly string[], flags: OutputFlags & { every: number }): Promise<void> {
   const inventory = await devicesOf(flags)
-  const width = Math.max(...[...inventory].map(({ name }) => name.length))
+  const hasHeadings = process.stdout.isTTY && !flags.json
+  const width = Math.max(hasHeadings ? 'DEVICE'.length : 0, ...[...inventory].map(({ name }) => name.length))
+  if (hasHeadings) await print(`TIME     ${'DEVICE'.padEnd(width)}  RESULT\n`)
   const options = {
     every: flags.every,
     signal: interruption,

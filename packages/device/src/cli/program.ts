@@ -2,11 +2,11 @@ import { readFileSync } from 'node:fs'
 import { Command, Option } from 'commander'
 import type { AgentFlags } from './agent.ts'
 import type { BackupFlags } from './backup.ts'
-import { withAnswers, withDevices, withEach, withOutput } from './command-options.ts'
+import { withAnswers, withChange, withDevices, withEach, withOutput } from './command-options.ts'
 import type { ConfigureFlags } from './configure.ts'
 import type { DeviceFlags } from './devices.ts'
 import { explainMissing } from './missing.ts'
-import { duration, existingFile, pairs, positive, several } from './parsing.ts'
+import { duration, existingFile, minutes, pairs, several } from './parsing.ts'
 import type { AnswerFlags } from './record.ts'
 import type { OutputFlags } from './run.ts'
 import { transferCommands } from './transfer-commands.ts'
@@ -19,6 +19,7 @@ Examples:
   czmq-device backup configs --inventory hosts.csv --user ada --ask-password --git
   czmq-device agent --inventory hosts.csv --nameserver 'tcp://n0:2012#<key>' --address 'tcp://n1:*' --certificate n1 --clients keys
 
+A time is a number of ms, or has a unit: 2000, 2s, 5m, 1h.
 Put a command with options of its own in quotes. Results go to stdout, failures to stderr.
 Exit codes: 0, 1 if a device failed, 2 for wrong usage, 130 after Ctrl-C (0 for agent).`
 
@@ -35,6 +36,7 @@ export function program(): Command {
     runCommand(),
     pollCommand(),
     configureCommand(),
+    confirmCommand(),
     ...transferCommands(),
     backupCommand(),
     recordCommand(),
@@ -75,14 +77,14 @@ function pollCommand(): Command {
 }
 
 function configureCommand(): Command {
-  return withEach(withDevices(new Command('configure')))
+  return withChange(new Command('configure'))
     .description('Send the lines of a template in configuration mode, with values of the inventory in it.')
     .argument('<file>')
     .addOption(
       new Option(
         '--diff',
         'send nothing: print the lines that would make the configuration equal to the file',
-      ).conflicts(['onError', 'confirm', 'save']),
+      ).conflicts(['onError', 'confirm', 'save', 'strict', 'remark']),
     )
     .addOption(
       new Option('--on-error <what>', 'what to do if a line is refused; stop by default').choices([
@@ -91,11 +93,23 @@ function configureCommand(): Command {
         'discard',
       ]),
     )
-    .option('--confirm <minutes>', 'let the device roll the lines back after this time', positive)
-    .option('--save', 'also keep the configuration for the next start')
+    .option(
+      '--confirm <minutes>',
+      'let the device roll the lines back after this time, unless czmq-device confirm follows',
+      minutes,
+    )
     .action(async (file: string, flags: ConfigureFlags) => {
       const { configure } = await import('./configure.ts')
       await configure(file, flags)
+    })
+}
+
+function confirmCommand(): Command {
+  return withChange(new Command('confirm'))
+    .description('Confirm the trial commits of configure --confirm, so that the devices keep them.')
+    .action(async (flags: ConfigureFlags) => {
+      const { confirm } = await import('./configure.ts')
+      await confirm(flags)
     })
 }
 
@@ -145,9 +159,9 @@ function agentCommand(): Command {
     .description(
       'Drive devices for programs elsewhere, until Ctrl-C. Agents with the same devices share them. Needs the packages czmq and @czmq/remote.',
     )
-    .requiredOption(
+    .option(
       '-n, --nameserver <address>',
-      'where agents and programs find each other; with #<key> if it has a certificate (can be repeated)',
+      'where agents and programs find each other; with #<key> if it has a certificate (can be repeated); CZMQ_REMOTE_NAMESERVER by default',
       several,
     )
     .requiredOption(

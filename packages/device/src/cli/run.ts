@@ -1,4 +1,6 @@
+import { collectWarnings } from '../device/guard.ts'
 import type { Reply } from '../device/reply.ts'
+import type { Warning } from '../device/warnings.ts'
 import type { Inventory } from '../inventory/inventory.ts'
 import type { Outcome, Work } from '../inventory/run.ts'
 import { Cancelled } from '../target/errors.ts'
@@ -27,7 +29,7 @@ interface WorkOptions extends Pick<OutputFlags, 'limit' | 'json'> {
   /** More for the line of progress. */
   detail?: () => string
   /** What is printed at the end, instead of each device's text. */
-  summary?: (results: readonly Result[]) => string
+  summary?: (results: readonly Result[], isSingle: boolean) => string
 }
 
 /** Does something with all devices, shows how far that is, and prints the results. */
@@ -35,15 +37,18 @@ export async function workOn<T>(
   inventory: Inventory,
   work: Work<T>,
   toResult: (outcome: Outcome<T>) => Result,
-  { limit, json, detail, summary }: WorkOptions,
+  { limit, json, detail, summary = summaryOf }: WorkOptions,
 ): Promise<void> {
   const names = [...inventory].map(({ name }) => name)
   const progress = new Progress(names.length, detail)
   const results = new Map<string, Result>()
   const stopped: Cancelled[] = []
+  const warnings = new Map(names.map((name): [string, Warning[]] => [name, []]))
   const watched: Work<T> = (device, entry, signal) => {
     progress.begin()
-    return work(device, entry, signal).finally(() => progress.leave())
+    return collectWarnings(device, warnings.get(entry.name) ?? [], () => work(device, entry, signal)).finally(
+      () => progress.leave(),
+    )
   }
   const options = { signal: interruption, ...(limit !== undefined && { limit }) }
   for await (const outcome of inventory.run(watched, options)) {
@@ -53,13 +58,15 @@ export async function workOn<T>(
     progress.end(result.failure !== null)
     if (!json) continue
     progress.clear()
-    await printJson(result.json)
+    const messages = warnings.get(outcome.device)?.map(({ message }) => message) ?? []
+    await printJson(messages.length === 0 ? result.json : { ...result.json, warnings: messages })
     progress.resume()
   }
   progress.clear()
   // In the order of the inventory, whichever was first
   const sorted = names.flatMap((name) => results.get(name) ?? [])
-  if (!json) await print(summary?.(sorted) ?? summaryOf(sorted, names.length === 1))
+  for (const [name, all] of warnings) for (const { message } of all) note(`${name}: ${message}`)
+  if (!json) await print(summary(sorted, names.length === 1))
   if (!json) reportFailures(sorted, names.length)
   if (sorted.some(({ failure }) => failure !== null)) markFailure()
   if (isInterrupted()) reportStopped(stopped)

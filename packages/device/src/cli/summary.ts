@@ -1,6 +1,6 @@
 import { printable } from './printable.ts'
 import type { Result } from './result.ts'
-import { columns, table } from './table.ts'
+import { list, table } from './table.ts'
 
 /** What is longer than this has a block of its own. */
 const SHORT = 120
@@ -20,7 +20,9 @@ export function summaryOf(results: readonly Result[], isSingle: boolean): string
   const isShort = ({ text }: Result) => !text.includes('\n') && text.length <= SHORT
   const short = texts.filter(isShort).map(({ device, text }) => [device, text].map(printable))
   const long = texts.filter((each) => !isShort(each))
-  return [...parsed, ...(short.length > 0 ? [columns(short)] : []), ...blocks(long)].join('\n')
+  return [...parsed, ...(short.length > 0 ? [list(['DEVICE', 'RESULT'], short)] : []), ...blocks(long)].join(
+    '\n',
+  )
 }
 
 /** Equal outputs are printed once. */

@@ -13,6 +13,11 @@ export function columns(lines: readonly (readonly string[])[]): string {
     .join('')
 }
 
+/** Columns that have headings on a terminal. Programs that read a pipe get only the values. */
+export function list(headings: readonly string[], lines: readonly (readonly string[])[]): string {
+  return columns(process.stdout.isTTY && lines.length > 0 ? [headings, ...lines] : lines)
+}
+
 /** A table with the names of its columns above. */
 export function table(rows: readonly Row[]): string {
   const names = [...new Set(rows.flatMap((row) => Object.keys(row)))]

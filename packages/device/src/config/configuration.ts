@@ -27,7 +27,9 @@ export interface Configuration {
   accept?: string
   /** The device rolls back as soon as the mode `config` is left, so the session stays in it until the commit is confirmed. */
   confirmsInMode?: true
-  /** Finds the name of a candidate that waits to be confirmed: the first group of `name` in the output of `command`. */
+  /** The line that the device prints above each prompt while a commit waits to be confirmed. */
+  countdown?: RegExp
+  /** Finds the names of candidates that wait to be confirmed: the first group of `name` in each line of the output of `command`. */
   unconfirmed?: { command: string; name: RegExp }
   /** Leads to the top level of the configuration, if `discard` needs that. */
   top?: string

@@ -1,9 +1,8 @@
-import { HIDDEN } from '../config/source.ts'
-import { secrets as everywhere } from '../drivers/data/secrets.ts'
 import type { Backup } from '../drivers/types.ts'
 import { hasLine } from '../session/refusal.ts'
 import { InvalidDriver } from '../target/errors.ts'
 import type { Connection } from './connection.ts'
+import { hideSecrets } from './hide-secrets.ts'
 import { inMode } from './in-mode.ts'
 import type { CommandOptions } from './options.ts'
 import { Reply } from './reply.ts'
@@ -16,21 +15,33 @@ export interface BackupOptions extends Pick<CommandOptions, 'timeout' | 'signal'
 /** A few sentences, and nothing else: "The system is not ready". */
 const MESSAGE = /^(?:[% ]*[A-Z][A-Za-z]*[:,]? .*(?:\n+|$)){1,3}$/
 
+/** What devices show in place of a secret that they withhold. */
+const MASK = /\/\* SECRET-DATA \*\/|(?<=[\s"'=])(\*{3,}|<removed>|FortinetPasswordMask|ENC XXXX)(?=[\s"';]|$)/
+
 /** The whole configuration, without volatile lines. */
 export async function backup(connection: Connection, options: BackupOptions): Promise<string> {
   const { secrets = 'keep', ...limits } = options
   if (secrets !== 'keep' && secrets !== 'hide')
     throw new TypeError(`secrets is ${String(secrets)}, not 'keep' or 'hide'`)
-  const { backup: data, behaviour, names } = await connection.knownProfile(options.signal)
+  const { backup: data, behaviour, name } = await connection.knownProfile(options.signal)
   if (data === null)
     throw new InvalidDriver(
-      `The driver ${names[0]} has no command that shows the configuration of ${connection.name}. Name the device's driver, such as cisco-ios, or add the field backup to a driver`,
+      `The driver ${name} has no command that shows the configuration of ${connection.name}. Name the device's driver, such as cisco-ios, or add the field backup to a driver`,
     )
   await connection.open(options.signal)
   const reply = await inMode(connection, data.mode ?? behaviour.start, () => shown(connection, data, limits))
   const text = withoutVolatile(reply.text, data)
   const defect = defectOf(text, data)
-  if (reply.ok && defect === null) return secrets === 'hide' ? hideSecrets(text, data) : text
+  if (reply.ok && defect === null) {
+    if (secrets === 'hide') return hideSecrets(text, data)
+    const evidence = evidenceOfWithheld(reply, data)
+    if (evidence !== null)
+      connection.warn(
+        'CZMQ_DEVICE_SECRETS_WITHHELD',
+        `The backup cannot restore the device: the output of ${JSON.stringify(reply.command)} ${evidence}. Log in as a user who may read secrets`,
+      )
+    return text
+  }
   // The error may be printed or logged
   const parts = { ...Reply.partsOf(reply), text: hideSecrets(reply.text, data), ok: false }
   const error = connection.replies.refusal(new Reply(parts, parts.platform))
@@ -68,24 +79,11 @@ function defectOf(text: string, data: Backup): string | null {
   return hasLine([lines.at(-1)?.trimEnd() ?? ''], [end]) ? null : 'does not have its last line'
 }
 
-/** The text with as many lines as before, and without secrets. */
-export function hideSecrets(text: string, { secrets = [] }: Pick<Backup, 'secrets'>): string {
-  return [...secrets, ...everywhere].reduce<string>(
-    (rest, each) =>
-      each instanceof RegExp
-        ? mask(rest, each)
-        : rest.replace(globalOf(each.within), (part) => mask(part, each.secret)),
-    text,
-  )
-}
-
-function mask(text: string, pattern: RegExp): string {
-  return text.replace(globalOf(pattern), (found: string, group: unknown) => {
-    const kept = typeof group === 'string' ? group : ''
-    return kept + found.slice(kept.length).replace(/\S.*/g, HIDDEN)
-  })
-}
-
-function globalOf(pattern: RegExp): RegExp {
-  return pattern.global ? pattern : new RegExp(pattern, `${pattern.flags}g`)
+/** What shows that the device has withheld secrets, or null. */
+function evidenceOfWithheld({ command, text }: Reply, data: Backup): string | null {
+  const masked = text
+    .split('\n')
+    .find((line) => MASK.test(line) && (line.includes('SECRET-DATA') || !MASK.test(hideSecrets(line, data))))
+  if (masked !== undefined) return `has ${MASK.exec(masked)?.[0].slice(0, 20)} in place of a secret`
+  return hasLine([`${command}\n${text}`], data.withheld ?? []) ? 'leaves secrets out' : null
 }

@@ -1,45 +1,69 @@
 import type { Configuration } from '../config/configuration.ts'
 import { newMark } from '../session/shell-prompt.ts'
-import { InvalidDriver } from '../target/errors.ts'
+import { InvalidDriver, NothingToConfirm } from '../target/errors.ts'
+import { ChangeLog } from './change-log.ts'
 import type { Connection } from './connection.ts'
 import { inMode, returnTo } from './in-mode.ts'
 import type { ConfigureOptions } from './options.ts'
 import type { Reply } from './reply.ts'
 
 /** The last line of a configuration as devices show it. It would leave a candidate before its commit. */
-const END = /^\s*(end|return)\s*$/
+export const END: RegExp = /^\s*(end|return)\s*$/
 /** The line above the prompt at the top level of a configuration. */
 const TOP = /\[(edit|\/|\w+:\/)?\]\n/
+/** What the names of this package's candidates begin with. */
+const OWN_PREFIX = 'czmq-'
+/** Replies that are not failures if no line was sent. */
+const NOTHING_TO_DO = [/^No (configuration to commit|confirm pending)/]
+/** How a device without named candidates refuses the command for one. */
+const UNKNOWN_COMMAND = /\b(invalid|incomplete|unavailable|unknown|unrecognized)\b/i
 
 /** One change of a device's configuration: its lines, its commit, and its save. */
 export class Change {
-  readonly replies: Reply[] = []
   readonly #connection: Connection
   readonly #configuration: Configuration
   readonly #options: ConfigureOptions
+  readonly #log: ChangeLog
   /** The name of the candidate, on devices that name them. */
-  #name = `czmq-${newMark()}`
+  #name = `${OWN_PREFIX}${newMark()}`
   #hasCandidate = false
 
   constructor(connection: Connection, configuration: Configuration, options: ConfigureOptions) {
     this.#connection = connection
     this.#configuration = configuration
     this.#options = options
+    this.#log = new ChangeLog(connection, options)
   }
 
-  async apply(lines: readonly string[]): Promise<void> {
-    const connection = this.#connection
-    await connection.open(this.#options.signal)
-    const before = connection.mode
-    await connection.keepingState(async () => {
-      try {
-        const isConfirming = lines.length === 0 && this.#options.confirm === undefined
-        await (isConfirming ? this.#confirm(before) : this.#edit(lines, before))
-      } catch (error) {
-        // The first failure counts
-        await this.#leave(before).catch(() => {})
-        throw error
-      }
+  get replies(): Reply[] {
+    return this.#log.replies
+  }
+
+  apply(lines: readonly string[]): Promise<void> {
+    return this.#returning(null, (before) => this.#edit(lines, before))
+  }
+
+  /**
+   * Confirms the trial commit that waits.
+   *
+   * @param ifNone with `'commit'`, an empty change is committed instead, which confirms one on most devices
+   */
+  confirm(ifNone: 'fail' | 'commit'): Promise<void> {
+    const { trial } = this.#connection
+    return this.#returning(trial.waiting?.before ?? null, async (before) => {
+      const { accept, session } = this.#configuration
+      const now = this.#connection.mode
+      const loss = trial.takeLoss()
+      if (loss !== null) throw this.#nothingToConfirm(loss)
+      const name = await this.#findWaiting(ifNone)
+      if (name === null && ifNone === 'fail') throw this.#nothingToConfirm()
+      if (name === null && session !== undefined && now !== 'config') return this.#leave(before)
+      if (name === null || accept === undefined) return this.#edit([], before, now)
+      this.#name = name
+      await (session === undefined ? this.#enter() : this.#toStart())
+      await this.#log.command(this.#filled(accept), ifNone === 'commit' ? NOTHING_TO_DO : [])
+      trial.set(null)
+      await this.#leave(before)
     })
   }
 
@@ -47,15 +71,34 @@ export class Change {
     const { save, saveIn } = this.#configuration
     const connection = this.#connection
     if (save === undefined) return
-    await inMode(connection, saveIn ?? connection.profile.behaviour.start, () => this.#own(save))
+    const mode = saveIn ?? connection.profile.behaviour.start
+    await inMode(connection, mode, () => this.#log.command(this.#filled(save)), this.#log.enter)
   }
 
-  async #edit(lines: readonly string[], before: string | null): Promise<void> {
+  /** Calls `work` with the mode to return to, which is the present one by default. After a failure, it returns there. */
+  async #returning(mode: string | null, work: (before: string | null) => Promise<void>): Promise<void> {
+    const connection = this.#connection
+    await connection.open(this.#options.signal)
+    const before = mode ?? connection.mode
+    await connection.keepingState(async () => {
+      try {
+        await work(before)
+      } catch (error) {
+        // The first failure counts
+        if (!connection.trial.isHeld) await returnTo(connection, before).catch(() => {})
+        throw error
+      }
+    })
+  }
+
+  /** @param now the mode in which the caller is, if it is not the one to return to */
+  async #edit(lines: readonly string[], before: string | null, now = before): Promise<void> {
     await this.#enter()
-    await this.#checkCandidate(before)
+    await this.#checkCandidate(now)
     try {
+      await this.#connection.checkLengths(lines, this.#options.signal)
       for (const line of lines) await this.#line(line)
-      if (this.#hasCandidate) await this.#commit(before)
+      if (this.#hasCandidate) await this.#commit(before, lines.length === 0 ? NOTHING_TO_DO : [])
     } catch (error) {
       await this.#discard().catch(() => {})
       throw error
@@ -63,32 +106,37 @@ export class Change {
     await this.#leave(before)
   }
 
-  /** Confirms the commit that waits for it. If none is known, an empty change is committed, which confirms one on most devices. */
-  async #confirm(before: string | null): Promise<void> {
+  /** The name of the candidate whose commit waits, or null if none can wait. Another session may have made the commit. */
+  async #findWaiting(ifNone: 'fail' | 'commit'): Promise<string | null> {
     const connection = this.#connection
-    const { accept, session, unconfirmed, confirmsInMode } = this.#configuration
-    const waiting = connection.unconfirmed
-    // Another session may have committed, unless the commit ends with its session
-    const other = () => (unconfirmed !== undefined || confirmsInMode ? this.#findUnconfirmed() : this.#name)
-    const name = waiting?.name ?? (await other())
-    if (accept === undefined || name === undefined) return this.#edit([], waiting?.before ?? before)
-    this.#name = name
-    await (session === undefined ? this.#enter() : this.#toStart())
-    await this.#own(accept)
-    connection.unconfirmed = null
-    await this.#leave(waiting?.before ?? before)
+    const { unconfirmed, confirmsInMode, countdown } = this.#configuration
+    const { waiting } = connection.trial
+    if (countdown !== undefined && (waiting?.hasCountdown ?? ifNone === 'fail')) {
+      // The last prompt may be old
+      await connection.run('', {})
+      if (connection.hasCountdown) return this.#name
+      connection.trial.set(null)
+      throw this.#nothingToConfirm()
+    }
+    if (waiting !== null) return waiting.name
+    if (unconfirmed === undefined) return confirmsInMode ? null : this.#name
+    await this.#toStart()
+    const { text } = await connection.run(unconfirmed.command, {})
+    const names = text.split('\n').map((line) => line.match(unconfirmed.name)?.[1])
+    return names.find((name) => name?.startsWith(OWN_PREFIX)) ?? null
   }
 
-  async #findUnconfirmed(): Promise<string | undefined> {
-    const { unconfirmed } = this.#configuration
-    if (unconfirmed === undefined) return undefined
-    await this.#toStart()
-    return (await this.#connection.run(unconfirmed.command, {})).text.match(unconfirmed.name)?.[1]
+  #nothingToConfirm(loss: string | null = null): NothingToConfirm {
+    const { name: device } = this.#connection
+    const { unconfirmed, confirmsInMode } = this.#configuration
+    const which = confirmsInMode ? ' of this session' : unconfirmed === undefined ? '' : ' of this package'
+    const reason = loss ?? `No trial commit${which} waits at ${device}. It may have been rolled back`
+    return new NothingToConfirm(`${reason}. Nothing was confirmed`, { device })
   }
 
   async #toStart(): Promise<void> {
     const { start } = this.#connection.profile.behaviour
-    if (start !== null) await this.#connection.enter(start)
+    if (start !== null) await this.#log.enter(start)
   }
 
   /** Leads to the mode for lines. A device to whose mode `config` no step leads takes them in any mode. */
@@ -98,15 +146,17 @@ export class Change {
     if (connection.mode === 'config' || !connection.profile.behaviour.modes.leadsTo('config')) return
     if (session !== undefined) {
       await this.#toStart()
-      await connection.run(this.#filled(session), {})
+      const reply = connection.replies.ofChange(await connection.exchange(this.#filled(session), {}))
+      // Without the candidate, each line would apply at once
+      if (connection.mode !== 'config' && !reply.ok && !UNKNOWN_COMMAND.test(reply.text))
+        throw connection.replies.refusal(reply, this.replies)
     }
     await connection.enter('config')
   }
 
   /** A commit that waits to be confirmed may need the session to stay where it is. */
   async #leave(before: string | null): Promise<void> {
-    const isHeld = this.#connection.unconfirmed !== null && this.#configuration.confirmsInMode === true
-    if (!isHeld || this.#connection.mode !== 'config') await returnTo(this.#connection, before)
+    if (!this.#connection.trial.isHeld) await returnTo(this.#connection, before, this.#log.enter)
   }
 
   async #checkCandidate(before: string | null): Promise<void> {
@@ -121,7 +171,7 @@ export class Change {
       )
     // What is in the candidate of a caller who is in this mode already is the caller's own
     if (pending === undefined || before === 'config') return
-    const reply = await connection.run(pending, {})
+    const reply = connection.replies.of(await connection.exchange(pending, {}))
     if (reply.text.search(changes) < 0) return
     // Otherwise changes of others would be committed or dropped with ours
     const error = connection.replies.refusal(reply)
@@ -133,22 +183,30 @@ export class Change {
     if (this.#hasCandidate && END.test(line)) return
     // The text may have an "end" or an "exit" too many
     if (this.#connection.mode !== 'other') await this.#enter()
-    const said = await this.#connection.run(line, this.#options)
-    const reply = this.#connection.replies.asLine(said)
-    if (!reply.ok && this.#options.onError !== 'continue')
-      throw this.#connection.replies.refusal(reply, this.replies)
-    this.replies.push(reply)
+    await this.#log.line(line)
   }
 
-  async #commit(before: string | null): Promise<void> {
+  async #commit(before: string | null, remarks: readonly RegExp[]): Promise<void> {
     const connection = this.#connection
-    const { commit = '', confirm = '', commitIn } = this.#configuration
-    const isFinal = this.#options.confirm === undefined
-    await (commitIn === undefined ? this.#enter() : connection.enter(commitIn))
-    await this.#own(isFinal ? commit : confirm)
-    connection.unconfirmed = isFinal
-      ? null
-      : { name: this.#name, before: connection.unconfirmed?.before ?? before }
+    const { trial } = connection
+    const { commit = '', confirm = '', accept, commitIn, confirmsInMode = false } = this.#configuration
+    const minutes = this.#options.confirm
+    await (commitIn === undefined ? this.#enter() : this.#log.enter(commitIn))
+    await this.#log.command(this.#filled(minutes === undefined ? commit : confirm), remarks)
+    if (minutes !== undefined)
+      return trial.set({
+        name: this.#name,
+        before: trial.waiting?.before ?? before,
+        deadline: Date.now() + minutes * 60_000,
+        needsSession: confirmsInMode,
+        hasCountdown: connection.hasCountdown,
+      })
+    const isWaiting = trial.waiting !== null && Date.now() < trial.waiting.deadline
+    if (!isWaiting || accept === undefined || confirmsInMode) return trial.set(null)
+    connection.warn(
+      'CZMQ_DEVICE_UNCONFIRMED',
+      'An earlier trial commit still waits, and its rollback would undo these lines, too. Call confirm()',
+    )
   }
 
   async #discard(): Promise<void> {
@@ -159,15 +217,6 @@ export class Change {
     else if (connection.mode !== 'config' && connection.profile.behaviour.modes.leadsTo('config')) return
     if (top !== undefined && !TOP.test(connection.prompt)) await connection.run(top, {})
     await connection.run(discard, { answers })
-  }
-
-  /** Sends a command of the driver, which has to succeed. */
-  async #own(command: string): Promise<void> {
-    const answers = [...(this.#options.answers ?? []), ...(this.#configuration.answers ?? [])]
-    const said = await this.#connection.run(this.#filled(command), { ...this.#options, answers })
-    const reply = this.#connection.replies.asLine(said)
-    if (!reply.ok) throw this.#connection.replies.refusal(reply, this.replies)
-    this.replies.push(reply)
   }
 
   #filled(command: string): string {

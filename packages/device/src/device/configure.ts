@@ -1,9 +1,9 @@
 import type { Configuration } from '../config/configuration.ts'
 import { InvalidDriver } from '../target/errors.ts'
-import { Change } from './change.ts'
+import { Change, END } from './change.ts'
 import { configurationOf, linesToSend } from './configuration-lines.ts'
 import type { Connection } from './connection.ts'
-import { type CommandOptions, type ConfigureOptions, checkNumber } from './options.ts'
+import { type ChangeOptions, type ConfigureOptions, type ConfirmOptions, checkNumber } from './options.ts'
 import type { Reply } from './reply.ts'
 
 const ON_ERROR: readonly unknown[] = ['stop', 'continue', 'discard', undefined]
@@ -23,13 +23,32 @@ export async function configure(
   const lines = linesToSend(text, configuration)
   for (const line of lines) connection.endpoint.checkEncoding(line)
   const change = new Change(connection, configuration, options)
-  await change.apply(lines)
+  const isEmptyList = typeof text !== 'string' && text.length === 0
+  if (isEmptyList && options.confirm === undefined) await change.confirm('commit')
+  else if (isEmptyList || !isNothing(lines, configuration)) await change.apply(lines)
+  else await connection.open(options.signal)
+  if (options.save) await change.save()
+  return change.replies
+}
+
+/** A text without settings is not committed, because that could confirm a trial commit. */
+function isNothing(lines: readonly string[], { commit }: Configuration): boolean {
+  return lines.every((line) => commit !== undefined && END.test(line))
+}
+
+/** Confirms the trial commit that waits. */
+export async function confirm(connection: Connection, options: ConfirmOptions): Promise<Reply[]> {
+  const configuration = await configurationOf(connection, options.signal)
+  if (configuration.confirm === undefined)
+    throw new InvalidDriver(`The driver of ${connection.name} has no trial commits, so nothing was confirmed`)
+  const change = new Change(connection, configuration, options)
+  await change.confirm('fail')
   if (options.save) await change.save()
   return change.replies
 }
 
 /** Keeps the running configuration for the next start. */
-export async function save(connection: Connection, options: CommandOptions): Promise<void> {
+export async function save(connection: Connection, options: ChangeOptions): Promise<void> {
   const configuration = await configurationOf(connection, options.signal)
   checkOptions(connection.name, configuration, { save: true })
   await new Change(connection, configuration, options).save()
@@ -55,6 +74,6 @@ function checkOptions(name: string, configuration: Configuration, options: Confi
     )
   if (confirm !== undefined && options.save && configuration.save !== undefined)
     throw new TypeError(
-      'A configuration that is saved before it is confirmed would return at the next start. Save it with configure([], { save: true })',
+      'A configuration that is saved before it is confirmed would return at the next start. Save it with confirm({ save: true })',
     )
 }

@@ -1,8 +1,9 @@
+import { LineTooLong } from '../session/long-lines.ts'
 import type { Rule } from '../session/machine.ts'
 import { Observer } from '../session/observer.ts'
-import type { RefusedStep, Session } from '../session/session.ts'
+import type { RefusedStep, Session, StepLimits } from '../session/session.ts'
 import { Ended } from '../session/terminal.ts'
-import { ConnectionLost, DeviceError, ModeUnreachable, Timeout } from '../target/errors.ts'
+import { ConnectionLost, DeviceError, InvalidTemplate, ModeUnreachable, Timeout } from '../target/errors.ts'
 import type { Destination, Route } from '../target/place.ts'
 import { Continuity } from './continuity.ts'
 import { detect } from './detect.ts'
@@ -12,19 +13,22 @@ import type { Guard } from './guard.ts'
 import { endOfLogin, silentProgram } from './login-failures.ts'
 import type { CommandOptions, DeviceOptions } from './options.ts'
 import { OwnRules } from './own-rules.ts'
-import { Replies } from './replies.ts'
+import { Replies, type Said } from './replies.ts'
 import type { Reply } from './reply.ts'
 import { sessionOf } from './session-of.ts'
+import { Trial } from './trial.ts'
+import { emitWarning, type Warning } from './warnings.ts'
 
-/** In the mode `config`, these commands are not lines of a configuration. */
-const SHOWING = /^\s*(do|run|sh(ow?)?|dis(p\w*)?|more|get|info|compare)\s/
+/** In the mode `config`, these commands run others, which are not lines of a configuration. */
+const RUNNING = /^\s*(do|run)\s/
 
 /** A device and its session, which is opened when it is needed. */
 export class Connection {
   readonly name: string
   readonly rules: Map<string, Rule> = new OwnRules()
-  /** The name of the candidate whose commit waits to be confirmed, and the mode to return to then. */
-  unconfirmed: { readonly name: string; readonly before: string | null } | null = null
+  readonly trial: Trial
+  /** See {@link collectWarnings}. */
+  warnings: Warning[] | null = null
   /** See {@link guardDevice}. */
   guard: Guard = () => {}
   /** The last host that has let us in. */
@@ -42,10 +46,11 @@ export class Connection {
     const to = route.target
     this.#to = to
     this.#options = options
-    this.#choice = new DriverChoice(to.driver)
+    this.#choice = new DriverChoice(to.driver, typeof to.platform === 'string' ? to.platform : to.driver)
     this.endpoint = new Endpoint(route, options)
     const { name, redactor } = this.endpoint
     this.name = name
+    this.trial = new Trial(name, (message) => this.warn('CZMQ_DEVICE_ROLLED_BACK', message))
     this.observer = new Observer(this.#title(), to.address.user, redactor)
     this.replies = new Replies({
       name,
@@ -63,6 +68,16 @@ export class Connection {
   /** The last prompt, with the line above it if that says where the device is. */
   get prompt(): string {
     return this.#session?.position.prompt ?? ''
+  }
+
+  /** Does the last prompt say that a trial commit waits to be confirmed? */
+  get hasCountdown(): boolean {
+    return this.#session?.hasCountdown ?? false
+  }
+
+  warn(code: Warning['code'], message: string): void {
+    if (this.warnings === null) emitWarning(this.name, { code, message })
+    else this.warnings.push({ code, message })
   }
 
   /** What the driver says about the device. With `autodetect`, it is that of `common` until the first login. */
@@ -90,6 +105,7 @@ export class Connection {
    */
   async open(signal: AbortSignal = new AbortController().signal, command = ''): Promise<Session> {
     if (this.#session !== null && this.mode !== null) return this.#session
+    this.trial.release()
     const lost = this.#continuity.take(command)
     if (lost !== null && 'what' in lost) throw this.#lost(lost.what)
     const session = await this.#logIn(signal).catch((error: unknown) => {
@@ -116,8 +132,6 @@ export class Connection {
     const { session, replay } = sessionOf(this.endpoint.route, context, parts)
     this.#session = session
     this.reached = null
-    // The device has rolled back with the session
-    if (this.profile.configuration?.confirmsInMode) this.unconfirmed = null
     let isUsable = true
     try {
       await session.logIn(signal, this.#rules())
@@ -174,37 +188,67 @@ export class Connection {
     const session = this.#session
     this.#session = null
     this.#continuity.forget()
+    this.trial.release()
     await session?.close()
   }
 
   async run(command: string, options: CommandOptions): Promise<Reply> {
     this.endpoint.checkEncoding(command)
+    await this.open(options.signal, command)
+    const isLine = this.mode === 'config' && !RUNNING.test(command)
+    const said = await this.exchange(command, options)
+    const reply = isLine ? this.replies.ofLine(said) : this.replies.of(said)
+    const { accept, commit } = this.profile.configuration ?? {}
+    if (reply.ok && this.trial.isHeld && [accept, commit].includes(command.trim())) this.trial.set(null)
+    return reply
+  }
+
+  /** Runs a command, and leaves the verdict to the caller. */
+  async exchange(command: string, options: CommandOptions): Promise<Said> {
     const session = await this.open(options.signal, command)
-    const isLine = this.mode === 'config' && !SHOWING.test(command)
     const start = performance.now()
+    const { maxOutput = this.#options.maxOutput, timeout = this.#options.timeout } = options
     try {
-      const request = { maxOutput: this.#options.maxOutput, timeout: this.#options.timeout, ...options }
-      const output = await session.run(command, this.#rules(), request)
+      const output = await session.run(command, this.#rules(), { ...options, maxOutput, timeout })
       this.#continuity.note(session.mode === null ? null : session.position, command, output.status === 0)
-      const reply = this.replies.of(command, output, performance.now() - start)
-      return isLine ? this.replies.asLine(reply) : reply
+      if (this.mode !== 'config') this.trial.release()
+      return { command, output, duration: performance.now() - start }
     } catch (error) {
-      throw await this.#failed(session, error, 'unknown')
+      throw await this.#failedCommand(session, error)
     }
   }
 
+  /** @throws InvalidTemplate unless each of these commands would arrive whole in the present mode */
+  async checkLengths(commands: readonly string[], signal?: AbortSignal): Promise<void> {
+    const session = await this.open(signal)
+    try {
+      for (const each of commands)
+        await session.checkLength(each, this.#rules(), { timeout: this.timeout, signal })
+    } catch (error) {
+      throw await this.#failedCommand(session, error)
+    }
+  }
+
+  async #failedCommand(session: Session, error: unknown): Promise<unknown> {
+    if (!(error instanceof LineTooLong)) return this.#failed(session, error, 'unknown')
+    const isBegun = error.linesSent > 0
+    const message = `${error.message}. ${isBegun ? 'Only the lines before it were' : 'Nothing was'} sent. Copy long text with upload()`
+    return new InvalidTemplate(message, this.endpoint.about(session, isBegun && 'unknown'))
+  }
+
   /** Leads to a mode by the driver's shortest path. */
-  async enter(mode: string): Promise<void> {
+  async enter(mode: string, onLeaving?: StepLimits['onLeaving']): Promise<void> {
     const session = await this.open()
     let refused: RefusedStep | null
     try {
-      refused = await session.enter(mode, this.#rules(), { timeout: this.#options.timeout })
+      refused = await session.enter(mode, this.#rules(), { timeout: this.#options.timeout, onLeaving })
     } catch (error) {
       // Nothing was sent
       if (error instanceof ModeUnreachable) throw Object.assign(error, this.endpoint.about(session, false))
       throw await this.#failed(session, error, 'unknown')
     }
     this.#continuity.note(session.position)
+    if (this.mode !== 'config') this.trial.release()
     if (refused !== null) throw this.replies.refusedStep(refused)
   }
 
@@ -221,6 +265,7 @@ export class Connection {
   async #failed(session: Session, cause: unknown, delivered: false | 'unknown'): Promise<unknown> {
     const about = this.endpoint.about(session, delivered)
     if (this.#session === session) this.#session = null
+    this.trial.release()
     await session.abandon()
     const error = cause instanceof Ended ? (cause.failure ?? endOfLogin(session.screen)) : cause
     if (!(error instanceof DeviceError)) return error

@@ -2,15 +2,18 @@ import type { Rule } from '../session/machine.ts'
 import type { Topic } from '../session/observer.ts'
 import { routeOf, type Target } from '../target/place.ts'
 import { type BackupOptions, backup } from './backup.ts'
-import { configure, save } from './configure.ts'
+import { configure, confirm, save } from './configure.ts'
 import { Connection } from './connection.ts'
-import { difference } from './difference.ts'
+import { asDifference, difference, linesFrom } from './difference.ts'
 import { type Copier, type Files, filesOf, withCopier } from './files.ts'
 import { guardable } from './guard.ts'
 import {
+  type ChangeOptions,
   type CommandOptions,
   type ConfigureOptions,
+  type ConfirmOptions,
   checkCommand,
+  checkOptions,
   type DeviceOptions,
   withDefaults,
 } from './options.ts'
@@ -37,12 +40,20 @@ export interface Device extends AsyncDisposable, Files {
    */
   enter(mode: string): Promise<void>
   /**
-   * Sends the lines of a configuration one by one, and returns to the mode before. Resolves to their replies.
+   * Sends the lines of a configuration one by one, and returns to the mode before. Resolves to their replies. A reply
+   * that is neither a known remark nor a known refusal has `ok: false` and `unclear: true`, and causes a warning.
    *
    * @throws CommandFailed if the device refuses a line: `reply` is that of the line, `replies` are those before it
    * @throws InvalidTemplate for a line that cannot be sent, and InvalidDriver for an option that the device does not have; nothing was sent then
    */
   configure(lines: string | readonly string[], options?: ConfigureOptions): Promise<Reply[]>
+  /**
+   * Confirms the trial commit of `configure(lines, { confirm })`, so that the device does not roll it back. Resolves to the replies.
+   *
+   * @throws NothingToConfirm if none waits, or if it is too late
+   * @throws InvalidDriver if the device has no trial commits
+   */
+  confirm(options?: ConfirmOptions): Promise<Reply[]>
   /**
    * Resolves to the lines that turn the running configuration into the desired one. That must be complete: anything that it
    * omits is removed.
@@ -53,9 +64,10 @@ export interface Device extends AsyncDisposable, Files {
    *
    * @throws CommandFailed if the device does not report success
    */
-  save(options?: CommandOptions): Promise<void>
+  save(options?: ChangeOptions): Promise<void>
   /**
-   * Resolves to the whole configuration, without lines that change by themselves, such as times and sizes.
+   * Resolves to the whole configuration, without lines that change by themselves, such as times and sizes. If the
+   * device has withheld its secrets, a warning says so.
    *
    * @throws CommandFailed if the device refuses to show it, or the output is incomplete
    * @throws InvalidDriver if the driver has no command for it
@@ -65,7 +77,7 @@ export interface Device extends AsyncDisposable, Files {
   detect(): Promise<string>
   /** Logs in now, and not with the first command. If a session was lost, this accepts that its mode and directory are lost, too. */
   open(): Promise<void>
-  /** Ends the session. The next command would open another one. */
+  /** Ends the session. The next command would open another one. If that rolls a trial commit back, a warning says so. */
   close(): Promise<void>
   /**
    * Calls `listener` with each new state of the session: `connecting`, `login`, `learning`, a mode or `closed`; or with all text that
@@ -127,21 +139,25 @@ export function device(target: Target | readonly Target[], options: DeviceOption
     run,
     enter,
     configure: async (text: string | readonly string[], about: ConfigureOptions = {}) => {
-      checkCommand('', about)
-      const lines = Array.isArray(text) ? [...text] : text
+      checkOptions('configure()', about)
+      const lines = linesFrom(text)
       return queue.run(() => configure(connection, lines, about))
     },
-    save: async (about: CommandOptions = {}) => {
-      checkCommand('', about)
+    confirm: async (about: ConfirmOptions = {}) => {
+      checkOptions('confirm()', about)
+      return queue.run(() => confirm(connection, about))
+    },
+    save: async (about: ChangeOptions = {}) => {
+      checkOptions('save()', about)
       return queue.run(() => save(connection, about))
     },
     backup: async (about: BackupOptions = {}) => {
-      checkCommand('', about)
+      checkOptions('backup()', about)
       return queue.run(() => backup(connection, about))
     },
     detect: () => queue.run(() => connection.detect()),
     diff: async (wanted: string | readonly string[]) =>
-      queue.run(() => difference(connection, [wanted].flat().join('\n'))),
+      queue.run(() => difference(connection, [wanted].flat().join('\n'))).then(asDifference),
     open,
     close,
     on,

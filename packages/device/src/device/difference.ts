@@ -11,3 +11,18 @@ export async function difference(connection: Connection, wanted: string): Promis
   if (!running.ok) throw connection.replies.refusal(running)
   return diff(running.text, wanted, configuration)
 }
+
+/** The results of `diff`. */
+const differences = new WeakSet<readonly string[]>()
+
+/** Marks lines as a result of `diff`. */
+export function asDifference(lines: string[]): string[] {
+  differences.add(lines)
+  return lines
+}
+
+/** A copy of what `configure` was given. `[]` confirms a trial commit, but a `diff` that finds nothing does not ask for that. */
+export function linesFrom(text: string | readonly string[]): string | readonly string[] {
+  if (!Array.isArray(text)) return text
+  return text.length === 0 && differences.has(text) ? '' : [...text]
+}

@@ -17,8 +17,9 @@ const AUTODETECT = 'autodetect'
 
 /** A driver, with what it has of those that it extends. */
 export interface Profile {
-  /** Its name, and then its aliases. */
-  readonly names: readonly string[]
+  readonly name: string
+  /** The names by which templates are found: the one that the user gave, then the driver's name and its aliases. */
+  readonly platforms: readonly string[]
   readonly behaviour: Behaviour
   readonly configuration: Configuration | null
   readonly backup: Backup | null
@@ -30,15 +31,17 @@ export interface Profile {
 /** The driver of one device. With `autodetect`, and with a driver that has variants, the first login decides. */
 export class DriverChoice {
   profile: Profile
+  readonly #platform: string
   #driver: Driver
   #isAutomatic: boolean
   #isSettled = false
 
   /** @throws DriverNotFound */
-  constructor(name: string) {
+  constructor(name: string, platform: string = name) {
+    this.#platform = platform
     this.#driver = findDriver(name)
     this.#isAutomatic = keyOf(name) === AUTODETECT
-    this.profile = profileOf(this.#driver)
+    this.profile = profileOf(this.#driver, platform)
     if (this.#isAutomatic) this.profile = withAllLogins(this.profile)
   }
 
@@ -57,17 +60,24 @@ export class DriverChoice {
     const { prompt } = session.position
     const variant = Object.entries(this.#driver.variants ?? {}).find(([, each]) => prompt.search(each) >= 0)
     if (variant !== undefined) this.#driver = findDriver(variant[0])
-    this.profile = profileOf(this.#driver)
+    this.profile = profileOf(this.#driver, this.#platform)
     this.#isAutomatic = false
     this.#isSettled = true
   }
 }
 
-function profileOf(driver: Driver): Profile {
+/** The index of ntc-templates has netmiko's spelling, in lower case and mostly without an ending for the protocol. */
+function namesOfPlatform(platform: string): string[] {
+  const key = keyOf(platform)
+  return key === AUTODETECT ? [] : [platform, key]
+}
+
+function profileOf(driver: Driver, platform: string): Profile {
   const behaviour = behaviourOf(driver)
   const { modes } = behaviour
   return {
-    names: [driver.name, ...(driver.aliases ?? [])],
+    name: driver.name,
+    platforms: [...new Set([...namesOfPlatform(platform), driver.name, ...(driver.aliases ?? [])])],
     behaviour,
     configuration: configurationOf(driver),
     backup: backupOf(driver),

@@ -2,7 +2,7 @@ import { DeviceError } from '../target/errors.ts'
 import { fromFile, toFile } from '../transfer/local-files.ts'
 import { checkName } from '../transfer/names.ts'
 import type { TransferOptions, Transferred } from '../transfer/types.ts'
-import { checkCommand } from './options.ts'
+import { checkOptions } from './options.ts'
 import type { End } from './transfer.ts'
 
 /** What a device does with files. */
@@ -83,7 +83,7 @@ export function filesOf(
 export function checkTransfer(remote: string, options: TransferOptions): void {
   const { protocol, progress } = options
   checkName('remote', remote)
-  checkCommand('', options)
+  checkOptions('a transfer', options)
   if (!['sftp', 'scp', undefined].includes(protocol))
     throw new TypeError(`protocol is ${String(protocol)}, not 'sftp' or 'scp'`)
   if (progress !== undefined && typeof progress !== 'function')

@@ -1,4 +1,5 @@
 import { Cancelled } from '../target/errors.ts'
+import { checkNames } from '../target/names.ts'
 import type { Secret } from '../target/secret.ts'
 
 /** Times are in ms. */
@@ -21,19 +22,48 @@ export interface CommandOptions {
   signal?: AbortSignal
   /** The command changes the prompt, or starts a program with another one, in a way that no driver knows. */
   newPrompt?: boolean
+  /** The largest output, in characters; that of the device by default. */
+  maxOutput?: number
 }
 
-export interface ConfigureOptions extends CommandOptions {
+/** Options of calls that change a device. */
+export interface ChangeOptions extends CommandOptions {
+  /**
+   * What to do if a reply is unclear: neither empty, nor a known remark, nor a known refusal. `'warn'`, the default, emits a warning
+   * and goes on. `'stop'` handles it as a refusal.
+   */
+  onUnclear?: 'warn' | 'stop'
+  /** Replies that mean success, besides the driver's. The lines that a pattern matches are accepted; it may span several. */
+  remarks?: readonly RegExp[]
+}
+
+/** Options of `confirm()`. */
+export interface ConfirmOptions extends ChangeOptions {
+  /** Also keep the configuration for the next start. */
+  save?: boolean
+}
+
+export interface ConfigureOptions extends ConfirmOptions {
   /**
    * What to do if a line is refused. `'stop'`, the default, sends no further line. `'continue'` sends the others, and the
    * line's reply has `ok: false`. `'discard'` is like `'stop'`, but requires a device with a candidate configuration. Both
    * discard the candidate.
    */
   onError?: 'stop' | 'continue' | 'discard'
-  /** The device rolls the lines back after this many minutes, unless `configure([])` confirms them. */
+  /** The device rolls the lines back after this many minutes, unless `confirm()` follows. */
   confirm?: number
-  /** Also keep the configuration for the next start. */
-  save?: boolean
+}
+
+const COMMAND = ['answers', 'timeout', 'signal', 'newPrompt', 'maxOutput']
+const CHANGE = [...COMMAND, 'onUnclear', 'remarks']
+/** The names of the options, by method. */
+const NAMES = {
+  'a command': COMMAND,
+  'save()': CHANGE,
+  'confirm()': [...CHANGE, 'save'],
+  'configure()': [...CHANGE, 'save', 'onError', 'confirm'],
+  'backup()': [...COMMAND, 'secrets'],
+  'a transfer': ['progress', 'protocol', 'checksum', 'timeout', 'signal'],
 }
 
 const DEFAULTS: Required<DeviceOptions> = {
@@ -45,8 +75,10 @@ const DEFAULTS: Required<DeviceOptions> = {
 
 /** @throws RangeError for a value that is not a positive number */
 export function withDefaults(options: DeviceOptions): Required<DeviceOptions> {
+  const names = Object.keys(DEFAULTS)
+  checkNames('option of device()', options, names)
   const all = { ...DEFAULTS, ...options }
-  for (const [name, value] of Object.entries(all)) checkNumber(name, value)
+  for (const name of names) checkNumber(name, Reflect.get(all, name))
   return all
 }
 
@@ -57,8 +89,19 @@ export function checkNumber(name: string, value: unknown): void {
 }
 
 /** Checks what a caller has given, before anything is opened. */
-export function checkCommand(command: unknown, { timeout, answers, signal }: CommandOptions): void {
+export function checkCommand(command: unknown, options: CommandOptions): void {
   if (typeof command !== 'string') throw new TypeError(`The command is ${typeof command}, not a string`)
+  checkOptions('a command', options)
+}
+
+/** The same for the options of any method. */
+export function checkOptions(method: keyof typeof NAMES, options: ChangeOptions): void {
+  checkNames(`option of ${method}`, options, NAMES[method])
+  const { timeout, answers, signal, onUnclear = 'warn', remarks = [] } = options
+  if (onUnclear !== 'warn' && onUnclear !== 'stop')
+    throw new TypeError(`onUnclear is ${String(onUnclear)}, not 'warn' or 'stop'`)
+  if (!Array.isArray(remarks) || !remarks.every((each) => each instanceof RegExp))
+    throw new TypeError('remarks is not an array of regular expressions')
   if (timeout !== undefined) checkNumber('timeout', timeout)
   const unclear = answers?.find(([question]) => !(question instanceof RegExp))
   if (unclear !== undefined)

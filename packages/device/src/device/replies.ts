@@ -1,8 +1,9 @@
-import { hasLine } from '../session/refusal.ts'
 import type { Output, RefusedStep } from '../session/session.ts'
 import { AuthenticationFailed, type Circumstances, type DeviceError } from '../target/errors.ts'
 import type { Profile } from './driver-choice.ts'
+import { hideSecrets } from './hide-secrets.ts'
 import { CommandFailed, Reply } from './reply.ts'
+import { verdictOf } from './verdict.ts'
 
 const INCOMPLETE = 'The command is not complete: a quote, a bracket or a block in it is not closed'
 /** A line that says why a device has refused a command. */
@@ -17,6 +18,14 @@ export interface Source {
   circumstances(): Circumstances
 }
 
+/** A command and what the device said to it. */
+export interface Said {
+  readonly command: string
+  readonly output: Output
+  /** In ms. */
+  readonly duration: number
+}
+
 /** Makes the replies of a device, and the errors for those that are not `ok`. */
 export class Replies {
   readonly #source: Source
@@ -25,15 +34,25 @@ export class Replies {
     this.#source = source
   }
 
-  of(command: string, { text, status, isComplete, isRefused }: Output, duration: number): Reply {
+  of({ command, output: { text, status, isComplete, isRefused }, duration }: Said): Reply {
     const ok = isComplete && !isRefused && (status ?? 0) === 0
     return this.#made({ command, text: isComplete ? text : INCOMPLETE, status, duration, ok })
   }
 
-  /** The same reply to a line of a configuration, which a device has more ways to refuse. */
-  asLine(reply: Reply): Reply {
-    const refusals = this.#source.profile().configuration?.refusals ?? []
-    return reply.ok && hasLine(reply.text.split('\n'), refusals) ? this.#made({ ...reply, ok: false }) : reply
+  /**
+   * The reply to a change, which is accepted, refused or unclear.
+   *
+   * @param remarks the caller's
+   */
+  ofChange(said: Said, remarks?: readonly RegExp[]): Reply {
+    const verdict = verdictOf(said, this.#source.profile(), remarks)
+    return this.#made({ ...this.of(said), ok: verdict === 'accepted', unclear: verdict === 'unclear' })
+  }
+
+  /** The reply to a command that the caller sends in the mode `config`. It may be any command, so only text that begins like an error is unclear. */
+  ofLine(said: Said): Reply {
+    const reply = this.ofChange(said)
+    return reply.unclear && !/^%/m.test(reply.text) ? this.of(said) : reply
   }
 
   /** @param replies those of the lines before it */
@@ -43,8 +62,22 @@ export class Replies {
     return new CommandFailed(messageOf(hidden), about)
   }
 
+  /** The warning for an unclear reply. Configuration lines have secrets that the package was not told about. */
+  warning(reply: Reply): string {
+    const { command, text } = Reply.hidden(reply)
+    const data = this.#source.profile().backup ?? {}
+    const hidden = this.#made({
+      ...reply,
+      command: hideSecrets(command, data),
+      text: hideSecrets(text, data),
+    })
+    return `${messageOf(hidden)}. Check whether the device has made the change`
+  }
+
   refusedStep({ step, output }: RefusedStep): DeviceError {
-    const error = this.refusal(this.of(step.send, { ...output, isRefused: true }, 0))
+    const error = this.refusal(
+      this.of({ command: step.send, output: { ...output, isRefused: true }, duration: 0 }),
+    )
     if (step.secret === undefined) return error
     const { name, stack, message, reply, replies, ...about } = error
     return new AuthenticationFailed(message, about)
@@ -52,11 +85,13 @@ export class Replies {
 
   #made(parts: ConstructorParameters<typeof Reply>[0]): Reply {
     const { name, profile, hide } = this.#source
-    return new Reply(parts, { platforms: profile().names, hostname: name }, hide)
+    return new Reply(parts, { platforms: profile().platforms, hostname: name }, hide)
   }
 }
 
-function messageOf({ command, status, text }: Reply): string {
+function messageOf({ command, status, text, unclear }: Reply): string {
+  if (unclear)
+    return `The reply to ${JSON.stringify(command)} is unclear: ${JSON.stringify(text.trim().slice(0, 1000))}`
   const lines = text.slice(-4000).trim().split('\n')
   const said = (status === null && lines.findLast((line) => REASON.test(line))) || lines.at(-1)
   const reason = status === null ? '' : ` with exit status ${status}`

@@ -7,8 +7,11 @@ export interface Platform {
   readonly hostname: string
 }
 
+/** Older agents send no `unclear`. */
+type Fields = Omit<Reply, 'toString' | 'rows' | 'unclear'> & { readonly unclear?: boolean }
+
 /** What a {@link Reply} is made of. */
-export interface ReplyParts extends Omit<Reply, 'toString' | 'rows'> {
+export interface ReplyParts extends Fields {
   readonly platform: Platform
 }
 
@@ -17,8 +20,10 @@ export class Reply {
   readonly command: string
   /** What it printed, without echo, prompt and escape sequences. */
   readonly text: string
-  /** `false` if the device refused the command, or its exit status is not 0. */
+  /** `false` if the device refused the command, its exit status is not 0, or the reply is unclear. */
   readonly ok: boolean
+  /** `true` if the reply to a change is neither a known remark nor a known refusal. The device may or may not have made the change. */
+  readonly unclear: boolean
   /** The exit status, if a shell ran the command; otherwise null. */
   readonly status: number | null
   /** In ms. */
@@ -29,7 +34,7 @@ export class Reply {
 
   /** @param hide hides the secrets of the device in a text */
   constructor(
-    { command, text, ok, status, duration }: Omit<Reply, 'toString' | 'rows'>,
+    { command, text, ok, unclear = false, status, duration }: Fields,
     device: Platform,
     hide: (text: string) => string = (shown) => shown,
   ) {
@@ -38,12 +43,13 @@ export class Reply {
     this.command = command
     this.text = text
     this.ok = ok
+    this.unclear = unclear
     this.status = status
     this.duration = duration
   }
 
   /**
-   * The rows that a template of TextFSM finds in the output. Without one, it is that of ntc-templates for the driver and the command,
+   * The rows that a template of TextFSM finds in the output. Without one, it is that of ntc-templates for the platform and the command,
    * in the folder `NTC_TEMPLATES_DIR`.
    *
    * @throws InvalidTemplate if there is none, if it is wrong, or if it does not fit the output
@@ -64,8 +70,8 @@ export class Reply {
 
   /** What another process needs to make the same reply. @internal */
   static partsOf(reply: Reply): ReplyParts {
-    const { command, text, ok, status, duration } = reply
-    return { command, text, ok, status, duration, platform: reply.#device }
+    const { command, text, ok, unclear, status, duration } = reply
+    return { command, text, ok, unclear, status, duration, platform: reply.#device }
   }
 }
 

@@ -35,6 +35,7 @@ export function sessionOf(
     ...context,
     transport: guarded(seen, guard),
     behaviour,
+    isReplay: replay !== null,
     // After the login, a command may have started any program
     isShell: () => replay?.isShell ?? (isLocalShell && session.mode === null),
     onState: (state) => observer.state(state),

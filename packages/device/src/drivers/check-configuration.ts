@@ -17,7 +17,7 @@ const COMMANDS = [
   'accept',
   'top',
 ] as const
-const PATTERNS = ['candidate', 'changes'] as const
+const PATTERNS = ['candidate', 'changes', 'countdown'] as const
 const OTHERS = ['autosave', 'confirmsInMode', 'unconfirmed', 'answers']
 const LISTS = {
   ignored: true,

@@ -33,15 +33,16 @@ function* mistakesOfBackup(backup: Backup): Iterable<Mistake> {
     'begin',
     'end',
     'omissions',
+    'withheld',
     'volatile',
     'secrets',
   ])
-  const { commands, begin, end, omissions = [], volatile = [], secrets = [] } = backup
+  const { commands, begin, end, omissions = [], withheld = [], volatile = [], secrets = [] } = backup
   if (!Array.isArray(commands) || commands.length === 0)
     return yield ['backup.commands', 'is not a list of commands']
   for (const [index, each] of commands.entries()) yield* mistakesOfLine(`backup.commands[${index}]`, each)
   yield* mistakesOfPatterns('backup', { begin, end })
-  for (const [field, patterns] of Object.entries({ omissions, volatile }))
+  for (const [field, patterns] of Object.entries({ omissions, withheld, volatile }))
     for (const [index, each] of patterns.entries())
       yield* mistakesOfPattern(`backup.${field}[${index}]`, each)
   for (const [index, each] of secrets.entries()) {

@@ -18,6 +18,7 @@ const FIELDS: readonly string[] = [
   'tearDown',
   'rules',
   'refusals',
+  'remarks',
   'relearn',
   'logs',
   'checks',
@@ -48,7 +49,7 @@ function* mistakesOf(data: DriverData, inherited: Inherited): Iterable<Mistake> 
   if (unknown !== undefined) yield [unknown, `is not a field. Valid fields: ${FIELDS.join(', ')}`]
   for (const [index, alias] of (data.aliases ?? []).entries())
     if (typeof alias !== 'string' || !NAME.test(alias)) yield [`aliases[${index}]`, 'is not a name']
-  for (const field of ['refusals', 'relearn', 'logs'] as const)
+  for (const field of ['refusals', 'remarks', 'relearn', 'logs'] as const)
     for (const [index, each] of (data[field] ?? []).entries())
       yield* mistakesOfPattern(`${field}[${index}]`, each)
   for (const field of ['setUp', 'tearDown'] as const)

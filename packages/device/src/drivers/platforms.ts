@@ -1,11 +1,12 @@
 const words = (text: string): readonly string[] => text.trim().split(/\s+/)
 
 /**
- * Names that netmiko, Ansible, NAPALM and NetBox have for platforms, by the driver of their family. Those under `common` have no
+ * Names that netmiko, ntc-templates, Ansible, NAPALM and NetBox have for platforms, by the driver of their family. Those under `common` have no
  * driver. A driver's own name or alias takes precedence.
  */
 export const PLATFORMS: Readonly<Record<string, readonly string[]>> = {
   'cisco-nxos': words('cisco_nexus'),
+  'watchguard-fireware': words('watchguard_firebox'),
   'huawei-vrp': words('cloudengine'),
   'nokia-sros': words('nokia.sros.classic'),
   vyos: words('vyos.vyos.vyos vyatta_vyos brocade_vyos ubiquiti_edgerouter edgeos community.network.edgeos'),
@@ -29,6 +30,8 @@ export const PLATFORMS: Readonly<Record<string, readonly string[]>> = {
     silverpeak_vxoa sixwind_os sophos_sfos supermicro_smis telcosystems_binos teldat_cit terminal_server
     ubiquiti_edge ubiquiti_edgeswitch ubiquiti_unifiswitch vertiv_mph
     yamaha zte_zxros zyxel_os
+
+    aethra_atosnt cisco_fxos cisco_nvfis edgecore extreme_slxos fsas_sir huawei_ont vmware_nsxv
 
     dellos6 dellos9 dellos10 dellemc.os6.os6 dellemc.os9.os9 dellemc.os10.os10 dellemc.enterprise_sonic.sonic
     exos ironware slxos voss community.network.exos community.network.ironware

@@ -97,7 +97,21 @@ function lookUp<T>(all: ReadonlyMap<string, T>, key: string): T | undefined {
 export function behaviourOf(driver: Driver): Behaviour {
   const { modes, start = null, setUp = [], tearDown = [], rules, ...lines } = inherit(ancestry(driver))
   const { refusals = [], checks = [], relearn = [], logs = [] } = lines
-  return { modes: new Modes(modes), start, setUp, tearDown, rules, refusals, checks, relearn, logs }
+  const remarks = ancestry(driver).flatMap((each) => each.remarks ?? [])
+  const countdown = lines.configuration?.countdown
+  return {
+    modes: new Modes(modes),
+    start,
+    setUp,
+    tearDown,
+    rules,
+    refusals,
+    remarks,
+    countdown,
+    checks,
+    relearn,
+    logs,
+  }
 }
 
 function inherit(line: readonly Driver[]): Omit<DriverData, 'name' | 'rules'> & { rules: Rules } {

@@ -16,6 +16,8 @@ export interface Backup {
   begin?: RegExp
   /** Lines by which the device says that it has left out a part of the configuration. */
   omissions?: readonly RegExp[]
+  /** Signs that the device has left its secrets out. They are matched against the command, a line break, and the whole output. */
+  withheld?: readonly RegExp[]
   /** Lines that change by themselves, and are left out. */
   volatile?: readonly RegExp[]
   /**
@@ -55,6 +57,11 @@ export interface DriverData {
   rules?: Readonly<Record<string, Rule>>
   /** Lines by which the device refuses a command. */
   refusals?: readonly RegExp[]
+  /**
+   * What the device says about configuration lines, commits and saves that it has accepted. The lines that a pattern matches are
+   * accepted; it may span several. The remarks of the driver that this one extends apply, too.
+   */
+  remarks?: readonly RegExp[]
   /** How replies to commits, saves and the like are judged. */
   checks?: readonly Check[]
   /** Commands that change the prompt, or start a program with another one. */

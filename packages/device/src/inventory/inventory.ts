@@ -2,6 +2,7 @@ import { type Device, device } from '../device/device.ts'
 import { checkNumber, type DeviceOptions, withDefaults } from '../device/options.ts'
 import type { Reply } from '../device/reply.ts'
 import { InvalidInventory } from '../target/errors.ts'
+import { checkNames } from '../target/names.ts'
 import type { Target } from '../target/place.ts'
 import type { Secret } from '../target/secret.ts'
 import { byName, draftFor, type Entry } from './entry.ts'
@@ -52,8 +53,10 @@ export class Inventory implements Iterable<Entry> {
    */
   static async read(
     file: string,
-    { defaults = {}, vaultPassword }: { defaults?: InventoryDefaults; vaultPassword?: Secret } = {},
+    given: { defaults?: InventoryDefaults; vaultPassword?: Secret } = {},
   ): Promise<Inventory> {
+    checkNames('option of Inventory.read()', given, ['defaults', 'vaultPassword'])
+    const { defaults = {}, vaultPassword } = given
     const { options, place } = partsOf(defaults)
     return new Inventory(await readEntries(file, place, vaultPassword), options, new Map())
   }
@@ -63,8 +66,9 @@ export class Inventory implements Iterable<Entry> {
    *
    * @throws InvalidUrl, UnsupportedProtocol or DriverNotFound
    */
-  static of(targets: Iterable<Target>, { defaults = {} }: { defaults?: InventoryDefaults } = {}): Inventory {
-    const { options, place } = partsOf(defaults)
+  static of(targets: Iterable<Target>, given: { defaults?: InventoryDefaults } = {}): Inventory {
+    checkNames('option of Inventory.of()', given, ['defaults'])
+    const { options, place } = partsOf(given.defaults ?? {})
     const drafts = [...targets].map((target, index) => draftFor(target, index + 1, place))
     const complain = (name: string, [first, second]: readonly [number, number]) =>
       new InvalidInventory(
@@ -101,10 +105,9 @@ export class Inventory implements Iterable<Entry> {
    */
   run(command: string, options?: RunOptions): AsyncIterable<Outcome<string>>
   run<T>(work: Work<T>, options?: RunOptions): AsyncIterable<Outcome<T>>
-  run<T>(
-    work: string | Work<T>,
-    { limit = 100, signal }: RunOptions = {},
-  ): AsyncIterable<Outcome<T | string>> {
+  run<T>(work: string | Work<T>, options: RunOptions = {}): AsyncIterable<Outcome<T | string>> {
+    checkNames('option of run()', options, ['limit', 'signal'])
+    const { limit = 100, signal } = options
     if (typeof work !== 'string' && typeof work !== 'function')
       throw new TypeError(`run() needs a command or a function, not ${typeof work}`)
     checkLimit(limit)
@@ -126,7 +129,9 @@ export class Inventory implements Iterable<Entry> {
    * @example
    * for await (const { device, value } of inventory.poll('uptime', { every: 30_000 })) console.log(device, value?.text)
    */
-  poll(command: string, { every, limit = 100, signal }: PollOptions): AsyncIterable<Outcome<Reply>> {
+  poll(command: string, options: PollOptions): AsyncIterable<Outcome<Reply>> {
+    checkNames('option of poll()', options, ['every', 'limit', 'signal'])
+    const { every, limit = 100, signal } = options
     if (typeof command !== 'string') throw new TypeError(`poll() needs a command, not ${typeof command}`)
     checkNumber('every', every)
     checkLimit(limit)

@@ -1,5 +1,5 @@
 import { isIPv6 } from 'node:net'
-import { findDriver, isGeneric } from '../drivers/registry.ts'
+import { findDriver, isGeneric, keyOf } from '../drivers/registry.ts'
 import { isEncoding } from '../target/encoding.ts'
 import { InvalidInventory } from '../target/errors.ts'
 import { destinationOf, type Place, routeOf, type Target } from '../target/place.ts'
@@ -61,7 +61,7 @@ export function placeOf(fields: Fields, row: Row, defaults: PlaceDefaults): Plac
       host: written.includes('://') || given !== 'local' ? address.host : '',
       port: ownPort ?? port ?? null,
     }),
-    driver,
+    ...driverFields(named),
     ...(password !== undefined && { password: secret(password) }),
     ...(Object.keys(own).length > 0 && { secrets: { ...others.secrets, ...own } }),
     ...(identity !== undefined && { identity }),
@@ -90,7 +90,8 @@ export function normalised(target: Target, defaults: PlaceDefaults): Place {
       host: address.host,
       port: address.port ?? port ?? null,
     }),
-    driver: driverName((isDefault ? others.driver : undefined) ?? driver),
+    ...driverFields((isDefault ? others.driver : undefined) ?? driver),
+    ...(place.platform !== undefined && { platform: place.platform }),
     ...(Object.keys(secrets).length > 0 && { secrets }),
     ...(password !== null && { password: secret(password) }),
     ...(jump !== undefined && { jump: jumpsOf(jump, others) }),
@@ -101,6 +102,12 @@ export function normalised(target: Target, defaults: PlaceDefaults): Place {
 function encodingIn(data: Fields['data']): Pick<Place, 'encoding'> {
   const encoding = Object.entries(data).find(([name]) => plain(name) === 'encoding')?.[1]
   return isEncoding(encoding) ? { encoding } : {}
+}
+
+/** The name that the inventory has stays with the device, unless it is the driver's own. */
+function driverFields(name: string): Pick<Place, 'driver' | 'platform'> {
+  const driver = driverName(name)
+  return keyOf(name) === driver ? { driver } : { driver, platform: name }
 }
 
 /** `autodetect` is an alias of `common`, but makes the device look for its driver. */

@@ -1,5 +1,7 @@
 import { setMaxListeners } from 'node:events'
 import type { Device } from '../device/device.ts'
+import { holdsTrial } from '../device/guard.ts'
+import { ROLLED_BACK } from '../device/trial.ts'
 import { anySignal } from '../session/any-signal.ts'
 import { Cancelled, DeviceError } from '../target/errors.ts'
 import { holdJumpHosts } from '../transport/jump-host.ts'
@@ -97,7 +99,10 @@ async function outcomeOf<T>(
     const device = deviceOf(entry)
     const wasOpen = device.mode !== null
     try {
-      return { device: name, value: await work(device, entry, signal) }
+      const value = await work(device, entry, signal)
+      if (!wasOpen && holdsTrial(device))
+        throw new DeviceError(`${ROLLED_BACK}. Call confirm() before the function returns`, { device: name })
+      return { device: name, value }
     } finally {
       if (!wasOpen) await device.close()
     }

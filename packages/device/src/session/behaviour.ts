@@ -15,6 +15,10 @@ export interface Behaviour {
   readonly rules: readonly (readonly Rule[])[]
   /** Lines by which the device refuses a command. */
   readonly refusals: readonly RegExp[]
+  /** What the device says about configuration lines, commits and saves that it has accepted. */
+  readonly remarks: readonly RegExp[]
+  /** The line that stands above each prompt while a trial commit waits to be confirmed. */
+  readonly countdown: RegExp | undefined
   /** How replies to commits, saves and the like are judged. */
   readonly checks: readonly Check[]
   /** Commands that change the prompt, or start a program with another one. */

@@ -4,13 +4,16 @@ import { type Dialogue, Unanswered } from './dialogue.ts'
 import type { Echoing } from './echo.ts'
 import { type End, Exchange, type ExchangeParts, LEAVING } from './exchange.ts'
 import { learnPrompt } from './learn.ts'
+import { DELIVERIES, type Delivery, longestLineOf, probeOf, SHORT_LINE_BYTES } from './long-lines.ts'
 import type { Rules } from './machine.ts'
 import { leadOf, outputOf } from './output.ts'
-import { Prompts, RENEWED } from './prompts.ts'
+import { Prompts, RENEWED, UNSURE } from './prompts.ts'
 import { type Dialect, dialectOfPrompt, dialectOfReply, shellPrompt } from './shell-prompt.ts'
 import { Ended, type Limits, type Terminal } from './terminal.ts'
 
 const [INTERRUPT, ERASE_LINE] = ['\x03', '\x15']
+/** A prompt has at most this many lines. */
+const PROMPT_LINES = 5
 
 export interface Answer {
   readonly text: string
@@ -18,6 +21,8 @@ export interface Answer {
   readonly status: number | '+' | null
   /** A rule says that the command has failed, or the device shows it again to be corrected. */
   readonly hasFailed?: boolean
+  /** The questions that were answered. They are part of `text`. */
+  readonly questions?: readonly string[]
   /** It has failed with a question that has no answer, so nothing else can be sent. */
   readonly isStuck?: boolean
 }
@@ -34,6 +39,10 @@ export interface ConversationOptions {
 /** Exchanges lines for what the device prints, and knows by its prompts which mode it is in. */
 export class Conversation {
   readonly prompts: Prompts
+  /** Does the line of a waiting trial commit stand above the last prompt? */
+  hasCountdown = false
+  /** How the present shell gets long lines, and the length for which that has been tried. */
+  longLines: { readonly delivery: Delivery; readonly bytes: number } | null = null
   readonly #options: ConversationOptions
   readonly #shell = shellPrompt()
   #behaviour: Behaviour
@@ -67,18 +76,35 @@ export class Conversation {
   ): Promise<Answer> {
     const { dialogue } = this.#options
     const isNew = limits.newPrompt === true || this.#behaviour.relearn.some((each) => line.search(each) >= 0)
-    const exchange = this.#exchangeOf(line, isNew ? 'soon' : null)
+    const isLong = this.prompts.isShell && longestLineOf(line) > SHORT_LINE_BYTES
+    if (isLong && this.longLines?.delivery === 'read')
+      await this.exchange(this.#shell.reader(this.#dialect), rules, limits)
+    const exchange = this.#exchangeOf(line, isNew ? 'soon' : null, isLong)
     try {
       const end = await this.#run(exchange, rules, limits)
       const text = this.#outputOf(line, exchange, end)
       const hasFailed = dialogue.hasFailed || end === 'retyped'
+      const { questions } = dialogue
       if (end === 'new') await this.learn(rules, limits, this.prompts.isShell ? 'shell' : 'other')
       // A rule may have led to another state
       dialogue.enter(this.mode)
-      return { text, status: isShellEnd(end) ? end.shell.status : null, hasFailed }
+      return { text, status: isShellEnd(end) ? end.shell.status : null, hasFailed, questions }
     } catch (error) {
       return this.#lastOf(line, exchange, error)
     }
+  }
+
+  /** Tries how a line of this length reaches the shell whole, and sets `longLines`. */
+  async tryLongLines(bytes: number, rules: Rules, limits: Limits): Promise<void> {
+    const { terminal } = this.#options
+    const deliveries = this.longLines?.delivery === 'read' ? (['read'] as const) : DELIVERIES[this.#dialect]
+    for (const delivery of deliveries) {
+      this.longLines = { delivery, bytes }
+      if ((await this.exchange(probeOf(bytes), rules, limits)).status === 0) return
+      // The rest of a line that was cut may get a prompt of its own
+      await terminal.until(() => ({ value: null, quiet: UNSURE }), limits)
+    }
+    this.longLines = null
   }
 
   /** The answer to a command after which there is no prompt. */
@@ -96,8 +122,10 @@ export class Conversation {
     const { terminal, dialogue, settle, isShell } = this.#options
     const { modes, logs } = this.#behaviour
     const prompt = await learnPrompt({ terminal, dialogue, modes, logs, settle }, rules, limits)
-    this.prompts.show(prompt, prompt.lead.at(-1))
+    const lead = this.#withoutCountdown(prompt.lead)
+    this.prompts.show({ ...prompt, lead }, lead.at(-1))
     // It may be another program
+    this.longLines = null
     this.#echoing = 'unknown'
     const dialect = dialectOfPrompt(terminal.screen.head)
     const isKnown = dialect !== null || isShell?.() === true
@@ -134,14 +162,23 @@ export class Conversation {
     await dialogue.until({ line: () => terminal.screen.waiting, find }, rules, limits)
   }
 
-  #exchangeOf(line: string, newPrompt: ExchangeParts['newPrompt']): Exchange {
+  #exchangeOf(line: string, newPrompt: ExchangeParts['newPrompt'], isLong = false): Exchange {
     const { terminal, dialogue } = this.#options
     const { prompts } = this
     const inShell = this.#dialect === 'fish' ? 'first line' : 'optional'
     const echoing = prompts.isShell ? inShell : this.#echoing
     const { logs } = this.#behaviour
     dialogue.begin()
-    return new Exchange(line, { terminal, dialogue, prompts, shell: this.#shell, logs, echoing, newPrompt })
+    return new Exchange(line, {
+      terminal,
+      dialogue,
+      prompts,
+      shell: this.#shell,
+      logs,
+      echoing,
+      newPrompt,
+      isLong,
+    })
   }
 
   async #run(exchange: Exchange, rules: Rules, limits: Limits): Promise<End> {
@@ -151,7 +188,7 @@ export class Conversation {
     if (end === 'retyped') this.#options.terminal.type(ERASE_LINE)
     if (typeof end === 'string') return end
     if ('shell' in end) this.prompts.showShell(end.shell)
-    else this.#showPrompt(end.prompt, exchange.above)
+    else this.#showPrompt(end.prompt, this.#withoutCountdown(exchange.above))
     return end
   }
 
@@ -162,9 +199,18 @@ export class Conversation {
     this.prompts.show(isSame ? prompt : { ...prompt, lead: leadOf(above, last?.lead ?? []) }, above.at(-1))
   }
 
+  /** The line of a waiting trial commit belongs to the prompt, but appears and disappears while the prompt stays the same. */
+  #withoutCountdown<Lines extends readonly string[]>(lines: Lines): Lines | string[] {
+    const { countdown } = this.#behaviour
+    if (countdown === undefined) return lines
+    const at = lines.slice(-PROMPT_LINES).findLastIndex((line) => line.search(countdown) >= 0)
+    this.hasCountdown = at >= 0
+    return at < 0 ? lines : lines.toSpliced(Math.max(0, lines.length - PROMPT_LINES) + at, 1)
+  }
+
   /** @param end how it ended, or null if no prompt has followed */
   #outputOf(command: string, exchange: Exchange, end: End | null): string {
-    const lines = exchange.lines(end)
+    const lines = this.#withoutCountdown(exchange.lines(end))
     const logs = this.prompts.isShell ? [] : this.#behaviour.logs
     if (end === null) return outputOf(lines, { command, logs })
     const { isAnswered } = this.#options.dialogue

@@ -33,8 +33,8 @@ export interface Looker<T> {
 export class Dialogue {
   /** Has a rule said that the command has failed? */
   hasFailed = false
-  /** Has a question been answered with a line? */
-  isAnswered = false
+  /** The questions that were answered with a line. */
+  questions: string[] = []
   /** Numbers of the lines on the screen whose questions are not output. */
   hidden: number[] = []
   modes: Modes
@@ -51,8 +51,13 @@ export class Dialogue {
   /** A new command. */
   begin(): void {
     this.hasFailed = false
-    this.isAnswered = false
+    this.questions = []
     this.hidden = []
+  }
+
+  /** Has a question been answered with a line? */
+  get isAnswered(): boolean {
+    return this.questions.length > 0
   }
 
   /** `connecting`, `login`, `learning`, a state to which a rule has led, or a mode. */
@@ -135,7 +140,7 @@ export class Dialogue {
     // The line of a pager is no output, the question of a program is
     if (isKey(rule.send) && line === screen.waiting) screen.removePager(pagerLength(rule, line))
     else screen.pass()
-    this.isAnswered ||= !isKey(rule.send)
+    if (!isKey(rule.send)) this.questions.push(line)
     if (sending !== undefined) terminal.type(await this.#textOf(sending))
   }
 

@@ -26,6 +26,8 @@ export interface ExchangeParts {
   readonly echoing: Echoing
   /** Any line may be the prompt that ends the reply: `soon` if another prompt is expected, `late` if it is only possible. */
   readonly newPrompt: 'soon' | 'late' | null
+  /** The line is typed in pieces. */
+  readonly isLong: boolean
 }
 
 /** One typed line, or a text of several, and its reply. What arrives before the echo belongs to something else. */
@@ -43,9 +45,9 @@ export class Exchange {
 
   /** Types the line, and waits for the end of its reply. */
   run(rules: Rules, limits: Limits): Promise<End> {
-    const { terminal, dialogue } = this.#parts
+    const { terminal, dialogue, isLong } = this.#parts
     terminal.screen.clear(this.echo.watch)
-    terminal.type(`${this.#typed}\r`)
+    terminal.type(`${this.#typed}\r`, { isLong })
     const looker = {
       line: () => this.#line(),
       find: (line: string) => this.#find(line),

@@ -41,9 +41,9 @@ export function observed(transport: Transport, observer: Observer, notes: readon
         throw error
       }
     },
-    write(text) {
+    write(text, options) {
       observer.typed(String(text))
-      transport.write(text)
+      transport.write(text, options)
     },
     close() {
       isOurs = true

@@ -42,9 +42,19 @@ export function isRefusal(text: string, refusals: readonly RegExp[]): boolean {
   return all.length <= SHORT && hasLine(all, [REFUSED, ERROR, MARK])
 }
 
+/** Does one of these lines refuse a command, in the driver's words or in the usual ones? */
+export function hasRefusal(lines: readonly string[], refusals: readonly RegExp[]): boolean {
+  return hasLine(lines, [...refusals, REFUSED, ERROR, MARK])
+}
+
+/** The checks that apply to a command. */
+export function checksFor(command: string, checks: readonly Check[]): Check[] {
+  return checks.filter((each) => command.trim().search(each.command) >= 0)
+}
+
 /** Does a reply fail a check for its command? */
 export function failsCheck(command: string, text: string, checks: readonly Check[]): boolean {
-  const own = checks.filter((each) => command.trim().search(each.command) >= 0)
+  const own = checksFor(command, checks)
   if (own.length === 0 || text.trim() === '') return false
   const lines = text.split('\n')
   return own.some(

@@ -5,6 +5,13 @@ import type { Behaviour } from './behaviour.ts'
 import { Conversation } from './conversation.ts'
 import { Dialogue } from './dialogue.ts'
 import type { Keyring } from './keyring.ts'
+import {
+  LineTooLong,
+  longestLineOf,
+  MAX_LINE_BYTES,
+  SHORT_LINE_BYTES,
+  TERMINAL_LINE_BYTES,
+} from './long-lines.ts'
 import { type Rule, ruleForEvent } from './machine.ts'
 import type { Way } from './modes.ts'
 import { SECRET_QUESTION } from './password-question.ts'
@@ -32,6 +39,8 @@ export interface SessionOptions {
   settle: number
   /** Is the far end known to be a shell, whatever its prompt looks like? */
   isShell?: (() => boolean) | undefined
+  /** The transport plays a transcript, which has every line whole. */
+  isReplay?: boolean | undefined
   /** Is told each new state. */
   onState?: ((state: string) => void) | undefined
 }
@@ -49,6 +58,10 @@ export interface Output {
   /** `false` if a shell did not run the command, because a quote, a bracket or a block in it has no end. */
   readonly isComplete: boolean
   readonly isRefused: boolean
+  /** It is refused whatever its text is: by a rule, or because the device shows the line again. */
+  readonly hasFailed?: boolean
+  /** The questions that were answered. They are part of `text`. */
+  readonly questions?: readonly string[]
 }
 
 /** Where in its command line a device is. */
@@ -56,6 +69,11 @@ export interface Position {
   readonly mode: string
   readonly prompt: string
   readonly isShell: boolean
+}
+
+export interface StepLimits extends Limits {
+  /** Is called with each line that is sent in the mode `config`, and with its output. */
+  onLeaving?: ((line: string, output: Output) => void) | undefined
 }
 
 /** A step to another mode that the device has refused, and what it said. */
@@ -95,6 +113,11 @@ export class Session {
   get position(): Position {
     const { mode, text, isShell } = this.#conversation.prompts
     return { mode, prompt: text, isShell }
+  }
+
+  /** Does the last prompt say that a trial commit waits to be confirmed? */
+  get hasCountdown(): boolean {
+    return this.#conversation.hasCountdown
   }
 
   /** The last 20 lines, without secrets. */
@@ -154,7 +177,20 @@ export class Session {
   async run(command: string, own: readonly Rule[], request: Request): Promise<Output> {
     const texts: string[] = []
     let output: Output = { text: '', status: null, isComplete: true, isRefused: false }
-    for (const line of command.split(/\r?\n/)) {
+    const lines = command.split(/\r?\n/)
+    const longest = Math.max(
+      0,
+      ...(request.answers ?? []).map(([, each]) => (typeof each === 'string' ? Buffer.byteLength(each) : 0)),
+    )
+    if (longest > TERMINAL_LINE_BYTES && this.position.isShell)
+      throw new LineTooLong(longest, `but a terminal may cut an answer after ${TERMINAL_LINE_BYTES}`)
+    const lastLong = lines.findLastIndex((line) => Buffer.byteLength(line) > SHORT_LINE_BYTES)
+    for (const [index, line] of lines.entries()) {
+      // A line may have started another program. A probe must not become part of a quote or a block
+      if (output.isComplete && index <= lastLong && (index === 0 || this.#conversation.longLines === null))
+        await this.checkLength(lines.slice(index).join('\n'), own, request).catch((error: unknown) => {
+          throw error instanceof LineTooLong ? Object.assign(error, { linesSent: index }) : error
+        })
       output = await this.#line(line, own, request)
       if (output.text !== '') texts.push(output.text)
       if (output.isRefused || (output.status ?? 0) !== 0) break
@@ -164,12 +200,32 @@ export class Session {
     return { ...output, text: texts.join('\n') }
   }
 
+  /** @throws LineTooLong unless each line of a command would arrive whole */
+  async checkLength(command: string, own: readonly Rule[], limits: Limits): Promise<void> {
+    const bytes = longestLineOf(command)
+    const { behaviour, isReplay } = this.#options
+    if (bytes <= SHORT_LINE_BYTES || isReplay) return
+    const conversation = this.#conversation
+    const { isShell, mode } = this.position
+    if (bytes > MAX_LINE_BYTES) throw new LineTooLong(bytes, `and the limit is ${MAX_LINE_BYTES}`)
+    if (!isShell) {
+      // The command line that a driver describes has an editor. Any other program may read from a plain terminal
+      if (bytes <= TERMINAL_LINE_BYTES || (mode !== 'other' && behaviour.modes.names.length > 0)) return
+      throw new LineTooLong(bytes, `but a terminal may cut it after ${TERMINAL_LINE_BYTES}`)
+    }
+    if (bytes > (conversation.longLines?.bytes ?? 0))
+      await conversation.tryLongLines(bytes, [own, ...behaviour.rules], { ...limits, maxOutput: undefined })
+    if (conversation.longLines === null) throw new LineTooLong(bytes, 'and this shell would cut it')
+    if (conversation.longLines.delivery === 'read' && /[\r\n]/.test(command))
+      throw new LineTooLong(bytes, 'and this shell takes such a line only as a command of its own')
+  }
+
   /**
    * Leads to a mode by the shortest path. Resolves to the step that the device has refused, or to null.
    *
    * @throws ModeUnreachable if the driver has no path
    */
-  async enter(mode: string, own: readonly Rule[], limits: Limits): Promise<RefusedStep | null> {
+  async enter(mode: string, own: readonly Rule[], limits: StepLimits): Promise<RefusedStep | null> {
     const { modes } = this.#options.behaviour
     const path = modes.path(this.#conversation.mode, mode)
     if (path === null) throw new ModeUnreachable(modes.adviceFor(this.#conversation.mode, mode))
@@ -181,11 +237,17 @@ export class Session {
   }
 
   /** A step is repeated as long as it only leads to another level of the same mode. */
-  async #step({ first, send }: Way, own: readonly Rule[], limits: Limits): Promise<Output> {
-    if (first !== undefined) await this.#line(first, own, limits)
+  async #step({ first, send }: Way, own: readonly Rule[], limits: StepLimits): Promise<Output> {
+    const type = async (line: string) => {
+      const isLeaving = this.#conversation.mode === 'config'
+      const output = await this.#line(line, own, limits)
+      if (isLeaving) limits.onLeaving?.(line, output)
+      return output
+    }
+    if (first !== undefined) await type(first)
     for (let level = 1; ; level++) {
       const before = this.position
-      const output = await this.#line(send, own, limits)
+      const output = await type(send)
       const { mode, prompt } = this.position
       const isLevel = mode === before.mode && prompt.replace(/\d/g, '') !== before.prompt.replace(/\d/g, '')
       if (!isLevel || output.isRefused || level === LEVELS) return output
@@ -229,14 +291,17 @@ export class Session {
     const secret = behaviour.modes.secretOf(line)
     const step: Rule[] = secret === null ? [] : [{ when: SECRET_QUESTION, send: { secret } }]
     const rules = [answers, own, step, ...behaviour.rules]
-    const { text, status, hasFailed, isStuck } = await this.#conversation.exchange(line, rules, request)
+    const answer = await this.#conversation.exchange(line, rules, request)
+    const { text, status, hasFailed = false, questions = [], isStuck } = answer
     if (isStuck) await this.abandon()
     const isFailure = () => isRefusal(text, behaviour.refusals) || failsCheck(line, text, behaviour.checks)
     return {
       text,
       status: status === '+' ? null : status,
       isComplete: status !== '+',
-      isRefused: hasFailed === true || (status === null && isFailure()),
+      isRefused: hasFailed || (status === null && isFailure()),
+      hasFailed,
+      questions,
     }
   }
 }

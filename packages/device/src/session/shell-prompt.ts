@@ -40,6 +40,8 @@ export interface ShellState {
 export interface ShellPrompt {
   /** Sets it. The quotes keep the echo of this line from looking like the prompt. */
   command(dialect: Dialect): string
+  /** A command for POSIX shells and fish that shows the prompt for more, reads a line, and runs it. */
+  reader(dialect: Dialect): string
   /** Reads it at the end of a line. */
   read(line: string): ShellState | null
   /** Is this line the prompt with something behind it? */
@@ -83,6 +85,10 @@ export function shellPrompt(): ShellPrompt {
   const [anywhere, end] = [new RegExp(source), new RegExp(`${source}$`)]
   return {
     command: (dialect) => COMMANDS[dialect](id),
+    reader(dialect) {
+      const read = `printf "_""${id}:+:> " >&2; IFS= read -r line && printf %s "$line"`
+      return dialect === 'fish' ? ` eval (sh -c '${read}')` : ` eval "$(${read})"`
+    },
     read(line) {
       const [, status, user] = end.exec(line.slice(-64)) ?? []
       if (status === undefined) return null

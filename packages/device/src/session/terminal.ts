@@ -1,7 +1,7 @@
 import { StringDecoder } from 'node:string_decoder'
 import { Cancelled, type DeviceError, OutputTooLarge, Timeout } from '../target/errors.ts'
 import { Screen } from './screen.ts'
-import type { Listener, Transport } from './transport.ts'
+import type { Listener, Transport, WriteOptions } from './transport.ts'
 
 /** What was found on the screen. It is true if nothing else is received for `quiet` ms. */
 export interface Finding<T> {
@@ -52,8 +52,8 @@ export class Terminal implements Listener {
     return this.#ended === null
   }
 
-  type(text: string): void {
-    if (this.isOpen) this.#transport.write(text)
+  type(text: string, options?: WriteOptions): void {
+    if (this.isOpen) this.#transport.write(text, options)
   }
 
   data(bytes: Uint8Array): void {

@@ -1,6 +1,7 @@
 import { isAscii } from 'node:buffer'
 import type { Encoding } from '../target/encoding.ts'
 import { InvalidTemplate } from '../target/errors.ts'
+import { inPieces } from './long-lines.ts'
 import type { Transport } from './transport.ts'
 
 /** A transport that delivers valid UTF-8 and takes text, whatever the device's encoding is. */
@@ -20,14 +21,14 @@ export function transcoded(transport: Transport, encoding: Encoding): Transport 
         },
         signal,
       ),
-    write(data) {
+    write(data, options) {
       const text = String(data)
       // It may be a password, so the character is not named
       if (encoding.missingIn(text) !== null)
         throw new InvalidTemplate(
           `An answer has a character that the encoding ${encoding.name} does not have`,
         )
-      transport.write(encoding.encode(text))
+      transport.write(encoding.encode(options?.isLong ? inPieces(text) : text))
     },
     close: () => transport.close(),
     keepAlive: (isNeeded) => transport.keepAlive(isNeeded),

@@ -66,6 +66,8 @@ export class Timeout extends DeviceError {}
 export class ConnectionLost extends DeviceError {}
 /** The driver has no way to the mode. */
 export class ModeUnreachable extends DeviceError {}
+/** No trial commit waits to be confirmed: there was none, or the device has rolled it back. */
+export class NothingToConfirm extends DeviceError {}
 /** A command printed more than `maxOutput`. */
 export class OutputTooLarge extends DeviceError {}
 /** A file could not be copied, or the copy could not be verified. */

@@ -1,5 +1,6 @@
 import { isEncoding } from './encoding.ts'
 import { InvalidUrl } from './errors.ts'
+import { checkNames, unknownNames } from './names.ts'
 import { isWindows } from './platform.ts'
 import { type Secret, secret } from './secret.ts'
 import { type Address, parseUrl } from './url.ts'
@@ -15,6 +16,8 @@ export interface Place {
   name?: string
   /** The name of a driver; `common` if neither this nor the URL names one. */
   driver?: string
+  /** The name by which `rows()` looks for templates first; by default, the name that was given for the driver. */
+  platform?: string
   /** The encoding of the device's text, in both directions: `'gbk'` or `'latin1'`, for example. The default is UTF-8. */
   encoding?: string
   password?: Secret
@@ -47,6 +50,11 @@ export interface Place {
    */
   onward?: 'tunnel' | 'shell'
 }
+
+const FIELDS = Object.keys({
+  ...{ url: 0, name: 0, driver: 0, platform: 0, encoding: 0, password: 0, secrets: 0, hostKey: 0, legacy: 0 },
+  ...{ transport: 0, identity: 0, knownHosts: 0, sshConfig: 0, jump: 0, onward: 0 },
+} satisfies Record<keyof Place, 0>)
 
 /** A target whose URL has been read. */
 export interface Destination extends Omit<Place, 'url' | 'driver' | 'password' | 'secrets' | 'jump'> {
@@ -101,9 +109,10 @@ function placesOf(targets: Target | readonly Target[]): Place[] {
 
 /** @throws InvalidUrl or UnsupportedProtocol */
 export function destinationOf(target: Target): Destination {
-  const { url, driver, password, secrets, jump, ...options } =
-    typeof target === 'string' ? ({ url: target } satisfies Place as Place) : target
-  if (typeof url !== 'string') throw new InvalidUrl('The url of the target is missing')
+  const place: Place = typeof target === 'string' ? { url: target } : target
+  const { url, driver, password, secrets, jump, ...options } = place
+  if (typeof url !== 'string') throw missingUrl(place)
+  checkNames('field of a target', place, FIELDS)
   if (/^SHA256:[\w+/]{43}=?$|^new$|^known$/.test(options.hostKey ?? 'new') === false)
     throw new InvalidUrl(
       `hostKey is ${JSON.stringify(options.hostKey)}, not 'new', 'known' or a fingerprint like 'SHA256:…'`,
@@ -129,6 +138,23 @@ export function destinationOf(target: Target): Destination {
     },
     hop: hopOf(address),
   }
+}
+
+/** The error shows the form to use, with the values of netmiko's fields if the target has these. It never shows a password. */
+function missingUrl(place: object): InvalidUrl {
+  unknownNames('field of a target', place, ['url'])
+  const find = (...names: string[]) =>
+    names
+      .map((name): unknown => Reflect.get(place, name))
+      .find((each) => /^[\w.-]+$/.test(String(each ?? '')))
+  const [driver, port] = [find('device_type', 'driver', 'platform') ?? 'DRIVER', find('port')]
+  const protocol = String(driver).endsWith('_telnet') ? 'telnet' : 'ssh'
+  const login = `${find('username', 'user') ?? 'USER'}@${find('host', 'ip', 'hostname') ?? 'HOST'}`
+  const url = `${protocol}://${login}${port === undefined ? '' : `:${port}`}`
+  const enable = 'secret' in place ? ", secrets: { enable: secret('…') }" : ''
+  return new InvalidUrl(
+    `The url of the target is missing. Write device({ url: '${url}', driver: '${driver}', password: secret('…')${enable} })`,
+  )
 }
 
 function hopOf({ protocol, user, host, port }: Omit<Address, 'password'>): string {

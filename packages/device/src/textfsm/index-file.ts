@@ -45,7 +45,9 @@ export class TemplateIndex {
   find({ platforms, command, hostname }: Origin): readonly string[] {
     const typed = command.trim().replace(/\s+/g, ' ')
     const others = hostname === undefined ? {} : { hostname }
-    for (const platform of platforms.flatMap((name) => [name, name.replaceAll('-', '_')]))
+    const names = new Set(platforms.flatMap((name) => [name, name.replaceAll('-', '_')]))
+    // As netmiko does for cisco_wlc
+    for (const platform of [...names, ...[...names].map((name) => `${name}_ssh`)])
       for (const ignoreCase of [false, true]) {
         const found = this.#entries.find((entry) =>
           this.#fits(entry, { platform, command: typed, ...others }, ignoreCase),

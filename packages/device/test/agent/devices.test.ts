@@ -7,6 +7,7 @@ import { Reply } from '../../src/device/reply.ts'
 import { Cancelled, CommandFailed, type Device, Inventory, secret, Timeout } from '../../src/index.ts'
 import { type Box, startBox } from '../bed/box.ts'
 import { testFolder } from '../bed/folder.ts'
+import { warningsOf } from '../bed/warnings.ts'
 
 /** Waits for something that no event tells. */
 async function until(isSo: () => boolean): Promise<void> {
@@ -96,15 +97,26 @@ describe('devices that an agent drives', () => {
   })
 
   it('are configured from afar', async () => {
-    const replies = await sw7.configure(['hostname sw7', 'version'])
-    deepEqual(
-      replies.map(({ command, ok: isOk }) => [command, isOk]),
-      [
-        ['hostname sw7', true],
-        ['version', true],
-      ],
+    const warnings = await warningsOf(async () =>
+      deepEqual(
+        (await sw7.configure(['hostname sw7', 'version'])).map((each) => [
+          each.command,
+          each.ok,
+          each.unclear,
+        ]),
+        [
+          ['hostname sw7', true, false],
+          ['version', false, true],
+        ],
+      ),
     )
-    await rejects(sw7.configure('version\nbogus'), (error) => {
+    deepEqual(
+      warnings.map((each) => each.slice(0, 38)),
+      ['sw7: The reply to "version" is unclear'],
+    )
+    await rejects(sw7.configure('version', { onUnclear: 'stop' }), /is unclear/)
+    await rejects(sw7.confirm(), { name: 'InvalidDriver' })
+    await rejects(sw7.configure('version\nbogus', { remarks: [/^Version[\s\S]*/] }), (error) => {
       ok(error instanceof CommandFailed)
       deepEqual([error.reply.command, error.replies.length], ['bogus', 1])
       return true

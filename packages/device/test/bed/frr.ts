@@ -15,6 +15,8 @@ const RELOAD = process.env.FRR_RELOAD ?? join(PROGRAMS, 'frr-reload.py')
 export const HAS_FRR: boolean = existsSync(join(PROGRAMS, 'staticd')) && process.getuid?.() === 0
 export const HAS_FRR_RELOAD: boolean = HAS_FRR && existsSync(RELOAD)
 
+export type Daemon = 'staticd' | 'bgpd' | 'ospfd'
+
 export interface Router {
   readonly port: number
   /** Where its files are. */
@@ -26,15 +28,17 @@ export interface Router {
 
 /**
  * A router: one daemon of FRRouting, by default that for static routes. Without its `zebra` it changes no route of the machine. That for
- * BGP listens to no neighbour.
+ * BGP listens to no neighbour. Daemons that are started in one folder share a `vtysh`.
  */
-export async function startRouter(daemon: 'staticd' | 'bgpd' = 'staticd'): Promise<Router> {
-  const { path, remove } = testFolder()
+export async function startRouter(
+  daemon: Daemon = 'staticd',
+  { path, remove } = testFolder(),
+): Promise<Router> {
   const at = (name: string) => join(path, name)
   chmodSync(path, 0o777)
   writeFileSync(at('conf'), 'hostname sw1\npassword zebra\nenable password zebrapw\n', { mode: 0o644 })
   const port = await freePort('tcp')
-  const files = ['-f', at('conf'), '-i', at('pid'), '--vty_socket', path, '-z', at('zserv.api')]
+  const files = ['-f', at('conf'), '-i', at(`${daemon}.pid`), '--vty_socket', path, '-z', at('zserv.api')]
   const args = ['-u', 'frr', '-g', 'frr', '-A', '127.0.0.1', '-P', String(port), ...files]
   const own = daemon === 'bgpd' ? ['-Z', '-p', '0'] : []
   const router = spawn(join(PROGRAMS, daemon), [...args, ...own], { stdio: 'ignore' })

@@ -1,6 +1,6 @@
 import { deepEqual, doesNotMatch, equal, ok, rejects } from 'node:assert/strict'
 import { inspect } from 'node:util'
-import { hideSecrets } from '../../src/device/backup.ts'
+import { hideSecrets } from '../../src/device/hide-secrets.ts'
 import { backupOf, findDriver } from '../../src/drivers/registry.ts'
 import { fixed, withScript } from '../bed/scripted.ts'
 

@@ -160,11 +160,13 @@ describe('configure', () => {
     ])
   })
 
-  it('confirms a commit of another program on EOS', async () => {
+  it('confirms a commit of another program on EOS only if this package has made it', async () => {
     const script = fixed('sw#', {
-      show: '  Name    State\n  early   completed\n  late    pendingCommitTimer',
+      show: '  Name    State\n  early   completed\n  late    pendingCommitTimer\n  czmq-0a1b2c3d pendingCommitTimer',
     })
-    equal((await typedFor(script, 'eos', [[[], {}]])).at(-1), 'configure session late commit')
+    equal((await typedFor(script, 'eos', [[[], {}]])).at(-1), 'configure session NAME commit')
+    const foreign = fixed('sw#', { show: '  late    pendingCommitTimer' })
+    deepEqual(await typedFor(foreign, 'eos', [[[], {}]]), ['show configuration sessions'])
   })
 
   it('does not save what is not confirmed', async () =>

@@ -120,7 +120,10 @@ describe('Inventory.read', () => {
   ]
   for (const [title, name, content] of same)
     it(`reads the same from a file with ${title}`, async () => {
-      deepEqual(await contentOf(name, content), await contentOf('clean.csv', CSV))
+      // Each tool has its own name for the platform
+      const plain = (entries: Awaited<ReturnType<typeof contentOf>>) =>
+        entries.map((each) => ({ ...each, target: { ...each.target, platform: undefined } }))
+      deepEqual(plain(await contentOf(name, content)), plain(await contentOf('clean.csv', CSV)))
     })
 
   const wrong: readonly [name: string, content: string | Buffer, message: RegExp][] = [

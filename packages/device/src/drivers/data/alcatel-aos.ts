@@ -4,6 +4,11 @@ import type { DriverData } from '../types.ts'
 export const alcatelAos: DriverData = {
   name: 'alcatel-aos',
   refusals: [/^ERROR: /],
+  remarks: [
+    /^File \S+ replaced\.$/,
+    /^This file may be overwritten if "takeover"/,
+    /^(Please wait|Flash Synchronization process completed)/,
+  ],
   configuration: {
     show: 'show configuration snapshot',
     save: 'write memory',

@@ -4,6 +4,7 @@ import type { DriverData } from '../types.ts'
 export const apcAos: DriverData = {
   name: 'apc-aos',
   checks: [{ command: /^/, failure: /^E1\d\d: / }],
+  remarks: [/^E00[0-2]: (Success|Successfully Issued|Reboot required)/],
   configuration: { show: 'about', autosave: true, comment: ';', diff: false },
   detect: { command: 'about', prompt: /^apc> ?$/, output: /^E000: Success[\s\S]*^Hardware Factory/m },
 }

@@ -2,6 +2,7 @@ import type { DriverData } from '../types.ts'
 import { aristaEosGrammar } from './arista-eos-grammar.ts'
 import { ciscoLikeRefusals, fileCommands, SAVE } from './failures.ts'
 import { ladder } from './ladder.ts'
+import { ciscoLikeRemarks } from './replies.ts'
 
 /** Switches of Arista. */
 export const aristaEos: DriverData = {
@@ -10,6 +11,11 @@ export const aristaEos: DriverData = {
   modes: ladder,
   start: 'privileged',
   setUp: ['terminal length 0', 'terminal width 32767'],
+  remarks: [
+    ...ciscoLikeRemarks,
+    /^! (Access VLAN does not exist|portfast should only be enabled|Interface \S+ IP address .* removed due to|IP(v6)? (unicast )?routing (is )?not enabled|Change will take effect only after)/,
+    /not found in current VLAN/,
+  ],
   configuration: {
     show: 'show running-config',
     save: 'write memory',
@@ -20,7 +26,7 @@ export const aristaEos: DriverData = {
     accept: 'configure session %n commit',
     unconfirmed: { command: 'show configuration sessions', name: /^[ *]*(\S+) +pendingCommitTimer/m },
     discard: 'abort',
-    refusals: [/^% /],
+    refusals: [/^% /, /^Maximum number of pending sessions/, /' +returned error code: ?\d/],
     grammar: aristaEosGrammar,
   },
   refusals: ciscoLikeRefusals,
@@ -28,6 +34,7 @@ export const aristaEos: DriverData = {
     fileCommands,
     { command: SAVE, success: /Copy completed successfully|\[OK\]/ },
     { command: /^(configure session \S+ )?commit\b/, failure: /^% / },
+    { command: /^(conf\w* (replace|checkpoint restore)|rollback)\b/, failure: /^% / },
   ],
   backup: {
     commands: ['show running-config'],

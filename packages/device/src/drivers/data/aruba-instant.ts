@@ -11,6 +11,7 @@ export const arubaInstant: DriverData = {
   start: 'privileged',
   refusals: [...ciscoLikeRefusals, /^% Parse error/],
   checks: [{ command: /^commit apply/, success: /configuration committed/i }],
+  remarks: [/^committing configuration/i],
   configuration: {
     show: 'show running-config',
     commit: 'commit apply',

@@ -1,5 +1,6 @@
 import type { DriverData } from '../types.ts'
 import { ciscoLikeRefusals, fileCommands, SAVE } from './failures.ts'
+import { ciscoLikeRemarks } from './replies.ts'
 
 /** Wireless controllers of Aruba. */
 export const arubaOs: DriverData = {
@@ -19,6 +20,7 @@ export const arubaOs: DriverData = {
   setUp: ['no paging'],
   refusals: [...ciscoLikeRefusals, /^(% Parse error|Error:)/],
   checks: [fileCommands, { command: SAVE, success: /Configuration Saved/i }],
+  remarks: [...ciscoLikeRemarks, /^Saving Configuration/],
   configuration: {
     show: 'show running-config',
     save: 'write memory',
@@ -30,7 +32,7 @@ export const arubaOs: DriverData = {
     end: /^end$/,
     volatile: [/^Building Configuration/i, /^controller config \d+/],
     // The password of a VRRP group
-    secrets: [/(^ +authentication +)\S+$/m],
+    secrets: [/(^ *authentication +)\S+(?= *$)/m],
   },
   detect: { command: 'show version', output: /^ArubaOS \(MODEL: Aruba(?!S\d)/m },
 }

@@ -14,6 +14,9 @@ export const broadcomEfos: DriverData = {
   setUp: ['terminal length 0'],
   refusals: [...ciscoLikeRefusals, /^(Command not found|Error!)/],
   checks: [{ command: /^write memory/, success: /Configuration Saved/i }],
+  remarks: [
+    /^(This operation may take a few minutes|Management interfaces will not be available|Config file '.*' created successfully)/,
+  ],
   configuration: {
     show: 'show running-config',
     save: 'write memory',

@@ -1,6 +1,7 @@
 import type { DriverData } from '../types.ts'
 import { ciscoLikeRefusals, fileCommands, SAVE } from './failures.ts'
 import { ladder } from './ladder.ts'
+import { ciscoLikeRemarks } from './replies.ts'
 
 /** Firewalls with Cisco ASA. */
 export const ciscoAsa: DriverData = {
@@ -15,7 +16,13 @@ export const ciscoAsa: DriverData = {
     // It is asked when the mode for configurations is first entered; "ask later" decides nothing
     reporting: { when: /\[Y\]es, \[N\]o, \[A\]sk later: ?$/, send: 'A' },
   },
-  configuration: { show: 'show running-config', save: 'write memory', refusals: [/^ERROR: /], diff: false },
+  remarks: [...ciscoLikeRemarks, /^(INFO: |Cryptochecksum: )/],
+  configuration: {
+    show: 'show running-config',
+    save: 'write memory',
+    refusals: [/^ *ERROR: /i, /^Removing.* not allowed, it is being used/],
+    diff: false,
+  },
   backup: {
     // Only the first one shows the keys of tunnels, and only the second one works in a context
     commands: ['more system:running-config', 'show running-config'],

@@ -1,5 +1,6 @@
 import type { Configuration } from '../../config/configuration.ts'
 import { ciscoIosGrammar } from './cisco-ios-grammar.ts'
+import { ciscoLikeRemarks, percentRefusal, plainRefusal } from './replies.ts'
 
 /** Cisco IOS and IOS XE. */
 export const ciscoIosConfiguration: Configuration = {
@@ -8,9 +9,28 @@ export const ciscoIosConfiguration: Configuration = {
   // The first save after an upgrade asks this
   answers: [[/Overwrite the previous NVRAM configuration\? ?\[confirm\] ?$/, '']],
   refusals: [
-    // All that begins so is an error, except messages of the log and these remarks
-    /^%(?! ?([A-Z][\w-]*-\d-|Warning|Informational|Generating|Access VLAN|Only classful|Interface .* removed due to))/i,
+    percentRefusal,
+    plainRefusal,
     /^Command (rejected|authorization failed)/i,
+    /^% ?(Please (define|create|remove|configure|disable|enable)|Remove |IP addresses may not|Policy commands not)/,
+    /^(BGP is already running|Extended VLAN\(s\) not allowed|VTP VLAN configuration not allowed|Default VLAN \d+ may not)/,
+    /' +returned error code: ?\d/,
   ],
   grammar: ciscoIosGrammar,
 }
+
+/** What Cisco IOS and IOS XE say about lines and saves that they accept. */
+export const ciscoIosRemarks: readonly RegExp[] = [
+  ...ciscoLikeRemarks,
+  /^% ?(Informational|Generating|Only classful|Applying VLAN changes|The key modulus size|You already have RSA keys|They will be replaced)/i,
+  /^% ?Interface .* removed due to/,
+  /^%Warning: (portfast should only|this command enables portfast).*(\n .*)?(\n .*)?(\n .*)?/,
+  /^%Portfast (has been|will be) configured .*(\n .*)?(\n .*)?/,
+  /^(The name for the keys will be|Creating a port-channel interface|Interface \S+ set to default configuration)/,
+  /^(\[OK\]|Compressed configuration from|Uncompressed configuration from)/,
+  /^Warning: Attempting to overwrite an NVRAM configuration.*\n.*version of the system image/,
+  /^(Setting device to VTP|Device mode already VTP|Changing VTP domain name|Domain name already set|Setting device VTP password)/,
+  /^ *Please ensure reference bandwidth is consistent|^% OSPF: Reference bandwidth is changed/,
+  /^(% OSPF: )?Reload or use "clear ip ospf process"/,
+  /^(Enter macro commands one per line|Total number of passes: )/,
+]

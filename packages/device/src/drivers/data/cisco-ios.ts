@@ -1,5 +1,5 @@
 import type { DriverData } from '../types.ts'
-import { ciscoIosConfiguration } from './cisco-ios-configuration.ts'
+import { ciscoIosConfiguration, ciscoIosRemarks } from './cisco-ios-configuration.ts'
 import { ciscoLikeRefusals, fileCommands, SAVE } from './failures.ts'
 import { ladder } from './ladder.ts'
 
@@ -20,7 +20,16 @@ export const ciscoIos: DriverData = {
   },
   configuration: ciscoIosConfiguration,
   refusals: ciscoLikeRefusals,
-  checks: [fileCommands, { command: SAVE, success: /\[OK\]|bytes copied/ }],
+  remarks: ciscoIosRemarks,
+  checks: [
+    fileCommands,
+    { command: SAVE, success: /\[OK\]|bytes copied/ },
+    {
+      command: /^(do )?conf\w* (rep|rev)\w* (?!trigger|timer)/,
+      success: /^Rollback Done/,
+      failure: /^Rollback aborted|failed to apply/,
+    },
+  ],
   backup: {
     commands: ['show running-config'],
     end: /^end$/,

@@ -1,5 +1,9 @@
 import type { DriverData } from '../types.ts'
 import { ciscoLikeRefusals, fileCommands } from './failures.ts'
+import { ciscoLikeRemarks, percentRefusal } from './replies.ts'
+
+/** The time, which IOS XR prints before the reply to many commands. */
+const TIME = /^[A-Z][a-z]{2} [A-Z][a-z]{2} +\d+ [\d:.]+ \S+$/
 
 /** Routers with Cisco IOS XR. */
 export const ciscoXr: DriverData = {
@@ -19,16 +23,24 @@ export const ciscoXr: DriverData = {
     unconfirmed: { when: /Do you wish to exit\? \[no\]: ?$/, send: 'no', fail: 'CommandFailed' },
   },
   refusals: ciscoLikeRefusals,
-  checks: [fileCommands, { command: /^commit\b/, failure: /^% ?(Failed|Error|Cannot|Invalid|Commit)/i }],
+  checks: [
+    fileCommands,
+    { command: /^commit\b/, failure: /^% ?(Failed|Error|Cannot|Invalid|Commit)/i },
+    { command: /^rollback configuration /, success: /successfully rolled back/i, failure: /^% |failed/ },
+  ],
+  remarks: [
+    ...ciscoLikeRemarks,
+    TIME,
+    /^% ?(No (modifications|configuration changes)|Confirming commit)/,
+    /^(Loading|\d+ (bytes parsed|items committed) in|Updating|Updated Commit database|Committing)\b/,
+  ],
   configuration: {
     show: 'show running-config',
     commit: 'commit',
     confirm: 'commit confirmed minutes %m',
     confirmsInMode: true,
     discard: 'abort',
-    refusals: [
-      /^%(?! ?(Warning|No (modifications|configuration changes)|Confirming commit|[A-Z][\w-]*-\d-))/,
-    ],
+    refusals: [percentRefusal, /show configuration failed/],
     grammar: { text: [/^banner [\w-]+ (\S)/] },
     diff: false,
   },
@@ -36,7 +48,7 @@ export const ciscoXr: DriverData = {
     commands: ['show running-config'],
     end: /^end$/,
     volatile: [
-      /^[A-Z][a-z]{2} [A-Z][a-z]{2} +\d+ [\d:.]+ \S+$/,
+      TIME,
       /^(Building configuration|!! (Last configuration change|No configuration change since))/,
     ],
   },

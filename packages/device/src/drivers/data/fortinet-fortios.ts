@@ -12,7 +12,16 @@ export const fortinetFortios: DriverData = {
     /^(command parse error|Command fail|Unknown action|value parse error|object check operator error)/i,
   ],
   rules: { banner: { in: ['login', 'learning'], when: /\(Press 'a' to accept\): ?$/, send: { key: 'a' } } },
-  configuration: { show: 'show', autosave: true, comment: '#', diff: false },
+  remarks: [/^new entry '.*' added$/],
+  configuration: {
+    show: 'show',
+    autosave: true,
+    refusals: [
+      /^(node_check_object fail|entry not found in datasource|Attribute '.*' MUST be set|object set operator error)/,
+    ],
+    comment: '#',
+    diff: false,
+  },
   backup: {
     mode: 'exec',
     // An output that is filtered has no pager

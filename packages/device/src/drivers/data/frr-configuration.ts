@@ -69,10 +69,21 @@ export const frrConfiguration: Configuration = {
   show: 'show running-config',
   save: 'write memory',
   refusals: [
-    // All that begins so is an error, except these remarks
-    /^% (?!Warning|OSPF: Reference bandwidth|Echo mode works|Changes will be|New range will|Refusing to remove a non-existent|.* deprecated)/,
-    /^BGP is already running/,
-    /^Can't \w+ .*configuration file/,
+    // FRRouting also complains about lines for which it reports success, so only these words are sure
+    /^% ?(Configuration failed|Failed|Command (incomplete|is too long)|Malformed|Inconsistent|Can't find|There is no)/,
+    /^% (Specify .* first|(Create|Configure) the .* first|Cannot have local-as|.* cannot be (deleted|configured together))/,
+    /^% (Community name conflict|\w+ router-id doesn't match|Listen range overlaps|hold time value|Prefix\/distribute list)/,
+    /^(Please remove all|There is already same|Can't find specified (network|interface) area|\S+ (instance )?is (already|not) running)/,
+    /^can't (open logfile|compile regexp)|^Can't \w+ .*configuration file/,
   ],
   grammar,
 }
+
+/** What FRRouting says about lines and saves that it accepts. */
+export const frrRemarks: readonly RegExp[] = [
+  /^% (Warning: ownership|Echo mode works|Changes will be|New range will|Refusing to remove a non-existent|.* deprecated)/,
+  /^% OSPF: Reference bandwidth is changed|^ *Please ensure reference bandwidth is consistent/,
+  /^(For this router-id change to take effect|Graceful restart configuration changed|Static Route to \S+ not installed currently)/,
+  /^The route-map '.*' does not exist\.$/,
+  /^(Building Configuration|Note: this version of vtysh never writes)/,
+]

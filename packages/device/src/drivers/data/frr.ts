@@ -1,6 +1,6 @@
 import type { DriverData } from '../types.ts'
 import { SAVE } from './failures.ts'
-import { frrConfiguration } from './frr-configuration.ts'
+import { frrConfiguration, frrRemarks } from './frr-configuration.ts'
 import { ladder } from './ladder.ts'
 
 /** FRRouting, by telnet to one of its daemons or in `vtysh`. */
@@ -10,6 +10,7 @@ export const frr: DriverData = {
   modes: ladder,
   start: 'privileged',
   setUp: ['terminal length 0'],
+  remarks: frrRemarks,
   configuration: frrConfiguration,
   checks: [
     { command: SAVE, success: /\[OK\]|[Cc]onfiguration saved to/, failure: /^(Can't |% )|\bfailed\b/ },

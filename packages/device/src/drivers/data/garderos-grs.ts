@@ -1,4 +1,5 @@
 import type { DriverData } from '../types.ts'
+import { refusals } from './failures.ts'
 
 /** Routers of Garderos. */
 export const garderosGrs: DriverData = {
@@ -9,13 +10,19 @@ export const garderosGrs: DriverData = {
     config: { prompt: /%h\([^)]+\)#$/, to: { exec: 'exit' } },
   },
   start: 'exec',
+  refusals: [...refusals, /^No running configuration found/],
+  remarks: [/^Set\.$/],
+  checks: [
+    { command: /^commit$/, success: /Values will be reloaded/ },
+    { command: /^write startup/, success: /Values are persistently saved/ },
+  ],
   configuration: {
-    show: 'show running-config',
-    save: 'write startup-config',
+    show: 'show configuration running',
+    save: 'write startup-configuration',
     commit: 'commit',
     commitIn: 'exec',
     comment: '#',
     diff: false,
   },
-  backup: { commands: ['show running-config'] },
+  backup: { commands: ['show configuration running', 'show running-config'] },
 }

@@ -1,4 +1,5 @@
 import type { DriverData } from '../types.ts'
+import { plainRefusal } from './replies.ts'
 
 /** Routers and switches of H3C and HPE with Comware. */
 export const hpComware: DriverData = {
@@ -12,11 +13,20 @@ export const hpComware: DriverData = {
   setUp: ['screen-length disable'],
   refusals: [/^ *% ?(Unrecognized|Incomplete|Ambiguous|Too many|Wrong) /],
   checks: [{ command: /^save\b/, success: /successfully/i, failure: /\b(failed|can't|cannot)\b/i }],
+  remarks: [
+    /^ *(Validating file|The current configuration will be (saved|written)|Slot \d+:$|Chassis \d+ Slot \d+:$)/,
+    /^ *(New local user added|Please input banner content)/,
+    /^ *Please wait\.* ?Done/,
+  ],
   configuration: {
     show: 'display current-configuration',
     save: 'save force',
     comment: '#',
-    refusals: [/^ *(% |Error: |Failed to |Permission denied)/],
+    refusals: [
+      /^ *(% |Error: |Failed to |Permission denied)/,
+      plainRefusal,
+      /\boverlaps with\b|^ *(Operation failed|This operation is not supported)/,
+    ],
     grammar: { text: [/^header \w+ (\S)/] },
     diff: false,
   },

@@ -19,7 +19,12 @@ export const hpProcurve: DriverData = {
     grammar: { text: [/^banner (?:motd|exec) (\S)/] },
     diff: false,
   },
-  backup: { commands: ['show running-config'], volatile: [/^Running configuration:/] },
+  backup: {
+    commands: ['show running-config'],
+    volatile: [/^Running configuration:/],
+    // Without include-credentials
+    withheld: [/^password (manager|operator) *$/m],
+  },
   detect: { command: 'show version', output: /^ *Image stamp:/m },
 }
 

@@ -1,5 +1,6 @@
 import type { DriverData } from '../types.ts'
 import { refusals } from './failures.ts'
+import { warning } from './replies.ts'
 
 /** Routers and switches of Huawei. */
 export const huaweiVrp: DriverData = {
@@ -24,6 +25,11 @@ export const huaweiVrp: DriverData = {
     { command: /^save\b/, success: /successfully/i, failure: /^ *Error:/ },
     { command: /^commit\b/, failure: /^ *Error:/ },
   ],
+  remarks: [
+    warning,
+    /^ *Info: (This operation may take a few seconds.*done|Succeeded in|Please input the file name|The system enters the trial configuration mode|The system will revert)/i,
+    /^ *(The current configuration will be written|Now saving the current configuration|It will take several minutes to save|Note: The configuration file will take effect)/,
+  ],
   configuration: {
     show: 'display current-configuration',
     save: 'save',
@@ -38,7 +44,7 @@ export const huaweiVrp: DriverData = {
       [/input the file name.*\]: ?$/i, ''],
     ],
     comment: '#',
-    refusals: [/^ *Error:/],
+    refusals: [/^ *Error(\[\d+\])?:/i, /^Failed to generate committed config/],
     grammar: { text: [/^header \w+ information (\S)/] },
     diff: false,
   },

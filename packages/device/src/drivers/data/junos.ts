@@ -15,10 +15,20 @@ export const junos: DriverData = {
   rules: {
     uncommitted: { when: /^Exit with uncommitted changes\? /, send: 'no', fail: 'CommandFailed' },
   },
+  remarks: [
+    /^(\{[\w:-]+\})?\[edit.*\]$|^\{[\w:-]+\}$/,
+    /^(Exiting configuration mode|load complete$|commit confirmed will be automatically rolled back|The configuration has been changed but not committed)/,
+    // What is deleted is absent already
+    /^warning: statement not found/,
+    // Each member of a chassis or cluster reports for itself
+    /^(re|fpc|node|member)\d+(-re\d)?: *$/,
+  ],
   configuration: {
     show: 'show configuration | display set',
     commit: 'commit',
     confirm: 'commit confirmed %m',
+    countdown: /^# commit confirmed will be rolled back in /,
+    refusals: [/^'.*' is ambiguous/],
     discard: 'rollback 0',
     top: 'top',
     pending: 'show | compare',
@@ -33,13 +43,13 @@ export const junos: DriverData = {
       success: /^(commit complete|configuration check succeeds|commit at will be executed)/,
       failure: /^error: /,
     },
-    { command: /^(load|save|file|request)\b/, failure: /^error: |^load complete \(\d+ errors?\)/i },
+    { command: /^(load|rollback|save|file|request)\b/, failure: /^error: |^load complete \(\d+ errors?\)/i },
   ],
   backup: {
     // Without "omit", what has "apply-flags omit" is left out
     commands: ['show configuration | display omit', 'show configuration', 'show configuration | display set'],
     end: /^(\}|(set|deactivate|protect) .*)$/,
-    omissions: [/\/\* ACCESS-DENIED \*\//],
+    omissions: [/\/\* (ACCESS-DENIED|OMITTED) \*\//],
     volatile: [/^## Last (commit|changed): /],
   },
   detect: { command: 'show version', output: /^(Junos: \d|JUNOS .*\[\d)/m },

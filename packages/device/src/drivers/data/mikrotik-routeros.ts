@@ -6,7 +6,7 @@ export const mikrotikRouteros: DriverData = {
   aliases: ['mikrotik_routeros', 'routeros', 'community.routeros.routeros'],
   modes: { exec: { prompt: /\[%h\] .*>$/ } },
   refusals: [
-    /^(bad command name|syntax error|expected |input does not match|no such item|invalid value|failure: )/,
+    /^(bad command name|syntax error|expected |input does not match|no such item|invalid value|failure: |not enough permissions|ambiguous value|value of \S+ (is )?out of range)/,
   ],
   rules: {
     licence: {
@@ -20,7 +20,12 @@ export const mikrotikRouteros: DriverData = {
     // Version 7 leaves secrets out unless it is asked, and version 6 refuses the option
     commands: ['/export show-sensitive', '/export'],
     omissions: [/^# ?(error exporting|interrupted)\b/],
-    volatile: [/^# .* by RouterOS /, /^# (poe-out status|inactive time|managed by CAPsMAN|channel: )/],
+    volatile: [
+      /^# .* by RouterOS /,
+      /^# (poe-out status|inactive time|managed by CAPsMAN|channel: )/,
+      /^# (received packet from \S+ bad format|\S+ not ready$|Firmware upgraded successfully|.* please restart the device in order to apply)/,
+    ],
+    withheld: [/^\/export\n(.*\n)?#.* by RouterOS ([7-9]|\d\d)\./],
     secrets: [
       {
         within: /^\/snmp community\b[\s\S]*?(?=^\/|$(?![\s\S]))/m,

@@ -1,6 +1,7 @@
 import type { DriverData } from '../types.ts'
 
 const refusals = [/^(Error|MINOR|MAJOR|CRITICAL): /]
+const saving = /^Writing (configuration|file) to /
 const volatile = [/^# (Generated|Finished|Last modified|Commit ID| {2}Committed) /]
 
 /** Routers of Nokia with the classic command line. If the login leads to the MD-CLI, its driver takes over. */
@@ -16,6 +17,7 @@ export const nokiaSros: DriverData = {
   // Each command line refuses the command of the other one
   setUp: ['environment no more', 'environment more false'],
   refusals,
+  remarks: [saving],
   checks: [
     { command: /^\/?admin save\b/, success: /Completed|\bOK\b/, failure: /^(Error|MINOR|MAJOR|CRITICAL): / },
   ],
@@ -49,6 +51,11 @@ export const nokiaSrosMd: DriverData = {
     uncommitted: { when: /^Discard uncommitted changes\? \[y,n\] ?$/, send: 'n', fail: 'CommandFailed' },
   },
   refusals,
+  remarks: [
+    saving,
+    /^INFO: CLI #\d+: (Entering|Exiting|Uncommitted changes are (discarded|kept) on|Commit confirmed)/,
+    /^(Saving configuration\W* OK|Completed\.)$/,
+  ],
   checks: [{ command: /^\/?(commit|validate|admin save)\b/, failure: /^(Error|MINOR|MAJOR|CRITICAL): / }],
   configuration: {
     show: 'admin show configuration',

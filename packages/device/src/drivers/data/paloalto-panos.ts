@@ -18,6 +18,11 @@ export const paloaltoPanos: DriverData = {
       failure: /^(Commit failed|Validation Error)/i,
     },
   ],
+  remarks: [
+    /^(\[edit.*\]$|Exiting configuration mode|Commit job \d+ is in progress|[.\d%]+$)/,
+    // Warnings in any words follow the result of a commit
+    /^Configuration committed successfully[\s\S]*/,
+  ],
   configuration: {
     show: 'show config running',
     commit: 'commit',

@@ -1,6 +1,7 @@
 import type { DriverData } from '../types.ts'
 import { fileCommands } from './failures.ts'
 import { ladder } from './ladder.ts'
+import { plainRefusal, warning } from './replies.ts'
 
 /** ICX switches of Ruckus and Brocade. */
 export const ruckusFastiron: DriverData = {
@@ -11,10 +12,16 @@ export const ruckusFastiron: DriverData = {
   setUp: ['skip-page-display'],
   refusals: [/^(Invalid input|Incomplete command|Ambiguous input|Unrecognized command|Error ?[-:])/i],
   checks: [fileCommands],
+  remarks: [
+    warning,
+    /^(Added|Deleted) (un)?tagged port/,
+    /^\.*(Write startup-config done|Flash Memory Write|Copy Done|Flash to Flash Done|There is no change to the configuration)/,
+    /^\.+$/,
+  ],
   configuration: {
     show: 'show running-config',
     save: 'write memory',
-    refusals: [/^(Invalid input|Error\b)/i],
+    refusals: [plainRefusal, /^(Flash access in progress|Already a http operation is in progress)|\bErrno\b/],
     diff: false,
   },
   backup: { commands: ['show running-config'], end: /^end$/, volatile: [/^Current configuration:/] },

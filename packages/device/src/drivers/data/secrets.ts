@@ -6,19 +6,24 @@
 
 const WORDS = 'passw(?:or)?d|passphrase|passcode|pwd|secret|psk|phash|key|token|credentials?'
 /** A name that says that its value is secret: `httpdPassword`, `pre-shared-key`, `rocommunity`. */
-const NAME = String.raw`[\w.-]{0,40}(?:${WORDS}|community|pass|hash|prv|pin)[\w.-]{0,20}`
+const NAME = String.raw`[\w.-]{0,40}(?:${WORDS}|community|pass|hash|prv|pin|pw(?![a-z]))[\w.-]{0,20}`
 const QUOTED = String.raw`"(?:\\[^]|[^"\\]){0,65536}"|'[^'\n]*'`
 /** How a secret is stored, between the keyword and the secret. */
 const KIND = String.raw`(?: (?:\d{1,2}|ENC|ascii|ascii-text|hex|hexadecimal|cipher|ciphertext|plaintext|simple|plain|encrypted|clear|hash|md5|sha\d*|irreversible-cipher|secret|set-key|value)(?= \S)){0,4}`
 /** The word "key", except in lines that have no secret behind it. */
 const KEY = String.raw`key(?<!(?:\b(?:crypto|ssh) |\bpublic[ -]|\bauthorized-|\btrusted-|\bhost-|^ {0,64}(?:description|remark) .{0,200})key)(?! chain | \d{1,2} *\{?$)`
-const KEYWORD = String.raw`(?:passw(?:or)?d|passphrase|passcode|pwd|secret|(?<![a-z\d])psk|phash|${KEY}|token|credentials?|[-_]pass|-pw|-passwords|\b(?:cak|pmk)|(?:key|secret|password)[-_](?:(?:octet-)?string|hash|value|text|data|hex)|(?:key|passwd|password|secret)\d|wep\w*|cipher|ciphertext|securityname)`
+const KEYWORD = String.raw`(?:passw(?:or)?d|passphrase|passcode|pwd|secret|(?<![a-z\d])psk|phash|${KEY}|token|credentials?|[-_]pass|-pw|-passwords|\b(?:cak|pmk)|(?:key|secret|password)[-_](?:(?:octet-)?string|hash|value|text|data|hex)|(?:key|passwd|password|secret)\d|wep\w*|cipher|ciphertext|securityname|pre-share(?! *$)(?<!^ *authentication pre-share))`
 /** Behind these words, `password` is the topic of a setting. */
 const SETTING = String.raw`(?! {1,64}(?:\{|(?:encryption|strength-check|min(?:imum)?-length|policy|recovery|expir\w+|complexity(?:-check)?)(?![^\s;])))`
 /** Communities of BGP are no secrets. */
 const BGP = String.raw`(?<!\b(?:set|match|then|from|add|delete|apply|policy-options|send|ip|bgp) )community(?! +(?:\[|\{|\d+:\d|add |set |delete |\S+ members ))`
 /** A community behind words that say how it is stored. These are masked with it: a community can be named `write` or `clear`. */
 const COMMUNITY = String.raw`(?:(?:read|write|create|name|string|simple|cipher|encrypted|clear|\d) ){0,3}(?:${QUOTED}|[^\s;]+)`
+
+/** The name of an algorithm that takes a key. */
+const ALGORITHM = String.raw`(?:(?:auth|priv|hmac|keyed)[-_])?(?:md5|sha-?\d{0,3}(?:-\d{3})?|3?des|aes-?\d{0,3})`
+/** What follows such a name if there is no key: another algorithm, or a further setting. */
+const NOT_A_KEY = String.raw`(?:<hidden>|[{\[:]|[a-z_-]{0,20}key[a-z_-]{0,20} \S|\d{1,4}\b|(?:hmac|sha|md5|aes|3?des|esp|ah)(?![a-z])|key-?(?:chain|id)|(?:group|mode|level|address|priv|privacy|auth|authentication|encryption|hash|access|lifetime|transport|tunnel)(?![^\s;]))`
 
 export const secrets: readonly RegExp[] = [
   String.raw`(-----BEGIN [A-Z\d ]*(?:PRIVATE KEY|Static key V\d)-----)(?:(?!-----END )[^]){0,65536}`,
@@ -35,6 +40,10 @@ export const secrets: readonly RegExp[] = [
   String.raw`(^ *(?:standby|vrrp|ip nhrp|glbp)(?: \d+)? authentication +|^ {4,}authentication (?=\S+$))(?!md5 |text |message-digest|\{)\S.*`,
   String.raw`(\b(?:authentication|encryption) ipsec spi \d+ |^ *(?:localip|masterip|conductorip|peer-ip-address) \S+ ipsec |^mgmt-user (?!ssh-pubkey )\S+ )\S.*`,
   String.raw`(^ *snmpv3 community .{0,80}? name +)(?:${QUOTED}|\S+)`,
+  String.raw`((?<!^ *(?:description|remark|!|#).{0,200}) ${ALGORITHM}(?: \d{1,3}){0,2} +)(?!${NOT_A_KEY})(?:${QUOTED}|[^\s;](?:.*[^\s;])?)`,
+  // Communities outside the lines for the agent
+  String.raw`(^ *rmon event \d+ (?:.{0,200} )?trap +|\bset community +(?="))${COMMUNITY}`,
+  String.raw`(^ *snmp (?:trap[ -]?)?(?:host|receiver|destination) (?!.* community )\S+(?: (?:traps?|informs?|(?:version )?v?(?:1|2c?)(?= )|(?:udp-)?port \d+)){0,4} +)${COMMUNITY}`,
   // An option of a program
   String.raw`(=key,)\S+`,
   String.raw`(^user \S+ )\S+(?= (?:portal|radius)$)`,

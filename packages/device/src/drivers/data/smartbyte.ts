@@ -1,6 +1,7 @@
 import type { DriverData } from '../types.ts'
 import { ciscoLikeRefusals, fileCommands } from './failures.ts'
 import { ladder } from './ladder.ts'
+import { ciscoLikeRemarks } from './replies.ts'
 
 /** Switches of SmartByte. They show their configuration in any mode. */
 export const smartbyte: DriverData = {
@@ -9,6 +10,7 @@ export const smartbyte: DriverData = {
   setUp: ['terminal length 0'],
   refusals: ciscoLikeRefusals,
   checks: [fileCommands],
+  remarks: [...ciscoLikeRemarks, /^(\[OK\]|Configuration saved)/],
   configuration: {
     show: 'show running-config',
     save: 'write',

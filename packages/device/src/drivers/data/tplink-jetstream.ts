@@ -13,6 +13,7 @@ export const tplinkJetstream: DriverData = {
   start: 'privileged',
   refusals: [/^(Error|Bad command|Invalid parameter|Incomplete command)/],
   checks: [fileCommands],
+  remarks: [/^ *(Start to save user config|Saving user config OK)/],
   configuration: {
     show: 'show running-config',
     save: 'copy running-config startup-config',

@@ -1,6 +1,7 @@
 import type { DriverData } from '../types.ts'
 import { ciscoLikeRefusals, fileCommands } from './failures.ts'
 import { ladder } from './ladder.ts'
+import { ciscoLikeRemarks } from './replies.ts'
 
 /** OLTs of V-SOL. Most of their commands work only in the mode `config`. */
 export const vsolOlt: DriverData = {
@@ -11,6 +12,7 @@ export const vsolOlt: DriverData = {
   refusals: ciscoLikeRefusals,
   logs: [/^\d{4}\/\d\d\/\d\d \d\d:\d\d:\d\d {2,}\S/],
   checks: [fileCommands],
+  remarks: [...ciscoLikeRemarks, /^(\[OK\]|Configuration saved)/],
   configuration: {
     show: 'show running-config',
     save: 'write',

@@ -16,9 +16,18 @@ export const vyos: DriverData = {
   checks: [
     {
       command: /^commit\b/,
-      failure: /^(Commit failed|\[\[.*\]\] failed|Configuration system temporarily locked)/,
+      failure:
+        /^(Commit failed|\[\[.*\]\] failed|Configuration system temporarily locked|Failed to generate committed config)/,
     },
+    { command: /^confirm$/, failure: /^No confirm pending/ },
     { command: /^save\b/, failure: /\b(error|failed|cannot|denied|no space left)\b/i },
+  ],
+  remarks: [
+    /^(Saving configuration to |Done$|No configuration changes to commit|Warning: configuration changes have not been saved)/,
+    /^ *(Configuration path: .* already exists|The specified configuration node already exists|Nothing to delete)/,
+    /^(commit-confirm will automatically re|Initialized commit-confirm|(Reboot|Reload) timer stopped)/,
+    // The name of the part that is being committed
+    /^\[ .* \]$/,
   ],
   configuration: {
     show: 'show configuration commands',

@@ -1,0 +1,25 @@
+import { HIDDEN } from '../config/source.ts'
+import { secrets as everywhere } from '../drivers/data/secrets.ts'
+import type { Backup } from '../drivers/types.ts'
+
+/** The text with as many lines as before, and without secrets. */
+export function hideSecrets(text: string, { secrets = [] }: Pick<Backup, 'secrets'>): string {
+  return [...secrets, ...everywhere].reduce<string>(
+    (rest, each) =>
+      each instanceof RegExp
+        ? mask(rest, each)
+        : rest.replace(globalOf(each.within), (part) => mask(part, each.secret)),
+    text,
+  )
+}
+
+function mask(text: string, pattern: RegExp): string {
+  return text.replace(globalOf(pattern), (found: string, group: unknown) => {
+    const kept = typeof group === 'string' ? group : ''
+    return kept + found.slice(kept.length).replace(/\S.*/g, HIDDEN)
+  })
+}
+
+function globalOf(pattern: RegExp): RegExp {
+  return pattern.global ? pattern : new RegExp(pattern, `${pattern.flags}g`)
+}

@@ -1,0 +1,67 @@
+// An accepted configuration line usually has no reply. So any text in a reply needs an explanation before the line counts as done.
+
+import { isLog } from '../session/logs.ts'
+import { checksFor, failsCheck, hasLine, hasRefusal } from '../session/refusal.ts'
+import type { Output } from '../session/session.ts'
+import type { Profile } from './driver-choice.ts'
+
+export type Verdict = 'accepted' | 'refused' | 'unclear'
+
+/** Commands that only display something, also in the mode `config`. Their output is not about a change. */
+const DISPLAYING = /^\s*((do|run)\s+)?((sho?|dis(p\w*)?|more)\s|(show|get|info|compare|pwd|where)(\s|$))/
+/** Only the beginning of a line is matched, because a device can send lines of any length. */
+const MAX_LINE_LENGTH = 2000
+
+/**
+ * Judges the whole reply to a configuration line, a commit, a save, or a step that leaves a block.
+ *
+ * @param remarks the caller's, which take precedence over everything that the driver knows
+ */
+export function verdictOf(
+  { command, output }: { command: string; output: Output },
+  { behaviour, configuration }: Profile,
+  remarks: readonly RegExp[] = [],
+): Verdict {
+  if (output.hasFailed || !output.isComplete || (output.status ?? 0) !== 0) return 'refused'
+  if (output.text === '') return 'accepted'
+  if (DISPLAYING.test(command)) return output.isRefused ? 'refused' : 'accepted'
+  const lines = output.text.split('\n').map((line) => line.slice(0, MAX_LINE_LENGTH))
+  const said = withoutRemarks(lines, remarks)
+  const isDeclared = said.length < lines.length
+  const checks = checksFor(command, behaviour.checks)
+  const successes = checks.map(({ success }) => success)
+  // What the caller has declared stands in for the driver's words of success
+  const required = isDeclared ? checks.map(({ success: _, ...rest }) => rest) : checks
+  if (output.status === null && failsCheck(command, said.join('\n'), required)) return 'refused'
+  const isOurs = ownLinesOf(command, output)
+  const rest = withoutRemarks(said, behaviour.remarks).filter(
+    (line) => line.trim() !== '' && !isOurs(line.trim()) && !isLog(line, behaviour.logs),
+  )
+  if (hasLine(rest, configuration?.refusals ?? [])) return 'refused'
+  // In a shell, the exit status is the verdict
+  if (output.status === 0) return 'accepted'
+  if (hasRefusal(rest, behaviour.refusals)) return 'refused'
+  return rest.every((line) => hasLine([line], successes)) ? 'accepted' : 'unclear'
+}
+
+/** The lines that no remark matches. A remark may span several lines. */
+function withoutRemarks(lines: readonly string[], remarks: readonly RegExp[]): readonly string[] {
+  if (remarks.length === 0) return lines
+  const text = lines.join('\n')
+  const isMatched = new Uint8Array(text.length)
+  for (const { source, flags } of remarks)
+    for (const { 0: match, index } of text.matchAll(new RegExp(source, `${flags.replace(/[gmy]/g, '')}gm`)))
+      isMatched.fill(1, index + match.length - match.trimStart().length, index + match.trimEnd().length)
+  let start = 0
+  return lines.filter(({ length }) => {
+    start += length + 1
+    return !isMatched.subarray(start - length - 1, start - 1).includes(1)
+  })
+}
+
+/** Recognises questions that were answered, and typed lines that the device has repeated, such as those of a banner. */
+function ownLinesOf(command: string, { questions = [] }: Output): (line: string) => boolean {
+  const typed = new Set(command.split('\r').map((line) => line.trim()))
+  const asked = questions.map((each) => each.trim()).filter((each) => each !== '')
+  return (line) => typed.has(line.replace(/^> ?/, '')) || asked.some((each) => line.includes(each))
+}

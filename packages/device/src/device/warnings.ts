@@ -1,0 +1,9 @@
+/** Something that the caller should know about a call that has succeeded. */
+export interface Warning {
+  readonly code: `CZMQ_DEVICE_${string}`
+  readonly message: string
+}
+
+export function emitWarning(device: string, { code, message }: Warning): void {
+  process.emitWarning(`${device}: ${message}`, { code })
+}

@@ -1,0 +1,34 @@
+/** The unknown names for which a warning has been emitted. */
+const reported = new Set<string>()
+/** A program that makes up names must not fill the memory. */
+const MAX_REPORTED = 1000
+
+/**
+ * Checks the names in an object of fields or options. A name that is not like any known one causes a warning, once.
+ *
+ * @param what the kind of name, such as `option of configure()`
+ * @throws TypeError for a name that differs from a known one only in letter case, `_` or `-`
+ */
+export function checkNames(what: string, given: object, known: readonly string[]): void {
+  for (const name of unknownNames(what, given, known)) {
+    const message = `${JSON.stringify(name)} is not a known ${what}, and is ignored. Valid names: ${known.join(', ')}`
+    if (reported.has(message) || reported.size >= MAX_REPORTED) continue
+    reported.add(message)
+    process.emitWarning(message, { code: 'CZMQ_DEVICE_UNKNOWN_NAME' })
+  }
+}
+
+/** The same check, which returns the other unknown names. */
+export function unknownNames(what: string, given: object, known: readonly string[]): string[] {
+  const unknown = Object.keys(given).filter((name) => !known.includes(name))
+  for (const name of unknown) {
+    const meant = known.find((each) => lettersOf(each) === lettersOf(name))
+    if (meant !== undefined)
+      throw new TypeError(`${JSON.stringify(name)} is not a known ${what}. Write ${meant}`)
+  }
+  return unknown
+}
+
+function lettersOf(name: string): string {
+  return name.toLowerCase().replace(/[_-]/g, '')
+}

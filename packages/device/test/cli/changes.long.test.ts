@@ -1,0 +1,137 @@
+import { deepEqual, doesNotMatch, equal, match } from 'node:assert/strict'
+import { execFile, execFileSync } from 'node:child_process'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import { type Box, startBox, type Talk } from '../bed/box.ts'
+import { czmqDevice } from '../bed/command.ts'
+import { testFolder } from '../bed/folder.ts'
+import { itNeeding } from '../bed/programs.ts'
+
+describe('czmq-device', () => {
+  const { path, remove } = testFolder()
+  let box: Box
+  let session = ''
+  before(async () => {
+    const leave = (talk: Talk) => {
+      talk.prompt = 'r1#'
+    }
+    box = await startBox({
+      prompt: 'r1#',
+      commands: {
+        configure: (talk, rest) => {
+          if (rest.endsWith('commit')) session = ''
+          else
+            talk.prompt =
+              rest === 'terminal' ? 'r1(config)#' : `r1(config-s-${rest.slice('session '.length)})#`
+        },
+        commit: (talk) => {
+          session = /czmq-\w+/.exec(String(talk.prompt))?.[0] ?? ''
+          if (session !== '') leave(talk)
+        },
+        end: leave,
+        odd: ({ say }) => say('The moon is full\r\n'),
+        show: ({ say }, what) =>
+          say(
+            what === 'running-config'
+              ? 'enable password Tulip\r\nend\r\n'
+              : `${session || 'other'} pendingCommitTimer\r\n`,
+          ),
+      },
+    })
+  })
+  after(async () => {
+    await box.stop()
+    remove()
+  })
+
+  const urlOf = (driver: string) => `telnet://127.0.0.1:${box.port}/${driver}`
+  const file = (name: string, text: string) => {
+    writeFileSync(join(path, name), text)
+    return join(path, name)
+  }
+  const hosts = (...drivers: string[]) =>
+    file('hosts.csv', ['name,url', ...drivers.map((each, at) => `r${at},${urlOf(each)}`)].join('\n'))
+
+  it('prints and counts unclear replies, which are failures with --strict', async () => {
+    const args = ['configure', file('lines', 'odd\nnext\n'), '-i', hosts('ios', 'ios'), '--timeout', '30000']
+    const { code, out, err } = await czmqDevice(args)
+    deepEqual(
+      [code, out],
+      [
+        0,
+        'r0  2 lines sent, 1 unclear reply\nr1  2 lines sent, 1 unclear reply\n2 unclear replies from 2 devices\n',
+      ],
+    )
+    match(err, /^r0: The reply to "odd" is unclear: "The moon is full".*\nr1: .*\n$/)
+    equal((await czmqDevice([...args, '--strict'])).code, 1)
+    equal((await czmqDevice([...args, '--strict', '--remark', 'moon'])).code, 0)
+  })
+
+  it('confirms a trial commit only by confirm, and only one of its own', async () => {
+    const host = ['-H', urlOf('eos')]
+    match(
+      (await czmqDevice(['configure', file('lines', 'line\n'), '--confirm', '5m', ...host])).out,
+      /on trial: .* 5 minutes/,
+    )
+    equal((await czmqDevice(['configure', file('lines', ''), ...host])).out, '0 lines sent\n')
+    deepEqual(await czmqDevice(['confirm', ...host]), { code: 0, out: 'confirmed\n', err: '' })
+    const { code, err } = await czmqDevice(['confirm', ...host])
+    deepEqual([code, /Nothing was confirmed/.test(err)], [1, true])
+  })
+
+  it('refuses --confirm before any line is sent if the commit would end with the session', async () => {
+    const { code, err } = await czmqDevice([
+      'configure',
+      file('lines', 'never\n'),
+      '--confirm',
+      '5',
+      '-H',
+      urlOf('iosxr'),
+    ])
+    deepEqual([code, /no line was sent/.test(err), box.typed.includes('never')], [1, true, false])
+  })
+
+  it('warns if a program exits while its session holds a trial commit', async () => {
+    const program = `require('./dist/index.cjs').device('${urlOf('iosxr')}').configure('line', { confirm: 5 })`
+    const { stderr } = await promisify(execFile)(process.execPath, ['-e', program], {
+      cwd: join(import.meta.dirname, '../..'),
+    })
+    match(stderr, /CZMQ_DEVICE_ROLLED_BACK.*before the process exits/)
+  })
+
+  itNeeding(['git'], 'commits no old file with secrets in a run that hides them', async () => {
+    const folder = join(path, 'configs')
+    await czmqDevice(['backup', folder, '-i', hosts('ios', 'ios')])
+    equal(
+      (await czmqDevice(['backup', folder, '-i', hosts('ios', 'common'), '--git', '--secrets', 'hide'])).code,
+      1,
+    )
+    const history = execFileSync('git', ['-C', folder, 'log', '--patch'], { encoding: 'utf8' })
+    match(history, /<hidden>/)
+    doesNotMatch(history, /Tulip/)
+  })
+
+  itNeeding(['git'], 'does not fail if another backup has just committed the same files', async () => {
+    const folder = join(path, 'shared')
+    const git = execFileSync('sh', ['-c', 'command -v git'], { encoding: 'utf8' }).trim()
+    const twice = `#!/bin/sh\ncase "$*" in *' commit '*) ${git} -c user.name=a -c user.email=a@example.org commit -qm other </dev/null;; esac\nexec ${git} "$@"\n`
+    writeFileSync(join(path, 'git'), twice, { mode: 0o755 })
+    const env = { PATH: `${path}:${process.env.PATH}` }
+    const { code, err } = await czmqDevice(['backup', folder, '-i', hosts('ios'), '--git'], { env })
+    deepEqual([code, err], [0, ''])
+  })
+
+  itNeeding(['script'], 'has headings above a list on a terminal', async () =>
+    match(
+      (await czmqDevice(['run', 'odd', '-i', hosts('ios', 'ios')], { terminal: true })).out,
+      /DEVICE {2}RESULT\r\nr0 {6}The moon/,
+    ),
+  )
+
+  it('does not start an agent that would register nowhere', async () => {
+    const args = ['agent', '-i', hosts('ios'), '--address', `ipc://${path}/agent`]
+    const { code, err } = await czmqDevice(args, { env: { CZMQ_REMOTE_NAMESERVER: '' } })
+    deepEqual([code, /register nowhere.*CZMQ_REMOTE_NAMESERVER/.test(err)], [2, true])
+  })
+})

@@ -1,0 +1,82 @@
+import { deepEqual, doesNotMatch, equal, match } from 'node:assert/strict'
+import { fixed, together, withScript } from '../bed/scripted.ts'
+import { warningsOf } from '../bed/warnings.ts'
+
+describe('a backup hides the secrets in ordinary settings of', () => {
+  const cases: Record<string, [driver: string, prompt: string, lines: string[], last: string]> = {
+    'an Aruba controller': [
+      'aruba-os',
+      '(wlc) #',
+      ['ike authentication pre-share Tulip ', 'authentication Tulip '],
+      'end',
+    ],
+    pfSense: [
+      'pfsense',
+      'fw#',
+      ['ldap_bindpw', 'oinkcode', 'oinkmastercode', 'etpro_code', 'etprocode', 'dns_acmepw'].map(
+        (tag) => `<${tag}>Tulip</${tag}>`,
+      ),
+      '</pfsense>',
+    ],
+    'other platforms': [
+      'ios',
+      'r1#',
+      [
+        'hostname r1',
+        ' ipv6 ospf authentication spi 256 sha1 7 Tulip',
+        ' ip ospf md5 1 Tulip',
+        'snmp-server user ada ops auth-md5 Tulip priv-des Tulip',
+        'rmon event 1 log trap Tulip owner ada',
+        'snmp host 192.0.2.1 version 2c Tulip',
+        ' set community "Tulip"',
+      ],
+      'end',
+    ],
+  }
+  together(cases, ([driver, prompt, lines, last]) => {
+    const text = [...lines, last].join('\n')
+    return withScript(fixed(prompt, { show: text, cat: text }), { driver }, async ({ host }) => {
+      const hidden = await host.backup({ secrets: 'hide' })
+      doesNotMatch(hidden, /Tulip/)
+      equal(hidden.split('\n').length, lines.length + 1)
+    })
+  })
+})
+
+describe('a backup', () => {
+  const withheld: Record<string, [prompt: string, outputs: Record<string, string>]> = {
+    junos: ['ops@r1> ', { show: 'system {\n    encrypted-password /* SECRET-DATA */; ## SECRET-DATA\n}' }],
+    asa: [
+      'fw#',
+      { more: 'Command authorization failed', show: 'hostname fw\n ikev1 pre-shared-key *****\n: end' },
+    ],
+    routeros: [
+      '[ops@r1] > ',
+      {
+        '/export show-sensitive': 'not enough permissions (9)',
+        '/export': '# 2024-01-01 by RouterOS 7.16\n/ip dns',
+      },
+    ],
+  }
+  for (const [driver, [prompt, outputs]] of Object.entries(withheld))
+    it(`warns if it was to keep secrets that the device has withheld: ${driver}`, () =>
+      withScript(fixed(prompt, outputs), { driver }, async ({ host }) => {
+        match((await warningsOf(() => host.backup())).join(), /cannot restore the device/)
+        deepEqual(await warningsOf(() => host.backup({ secrets: 'hide' })), [])
+      }))
+
+  it('does not take the stars of a banner for a withheld secret', () =>
+    withScript(
+      fixed('r1#', { show: 'hostname r1\nbanner motd ^C\n ***** Keep out *****\n^C\nend' }),
+      { driver: 'ios' },
+      async ({ host }) => deepEqual(await warningsOf(() => host.backup()), []),
+    ))
+
+  it('leaves out the passing notes of RouterOS', () => {
+    const text =
+      '/ip dns\n# ether1 not ready\n# received packet from 192.0.2.1 bad format\n# Firmware upgraded successfully, please reboot\nset a'
+    return withScript(fixed('[ops@r1] > ', { '/export': text }), { driver: 'routeros' }, async ({ host }) =>
+      equal(await host.backup(), '/ip dns\nset a'),
+    )
+  })
+})

@@ -1,0 +1,137 @@
+import { deepEqual, equal, match, rejects } from 'node:assert/strict'
+import { Inventory } from '../../src/index.ts'
+import { startBox } from '../bed/box.ts'
+import { fixed, type Script, withScript } from '../bed/scripted.ts'
+import { warningsOf } from '../bed/warnings.ts'
+
+const XR = fixed('pe#', {}, { configure: 'pe(config)#', end: 'pe#' })
+
+/** Junos prints a line above each prompt while a commit waits, in all sessions. */
+function junos(state = { isWaiting: false }): Script {
+  let isEditing = false
+  const prompt = () =>
+    `\n${state.isWaiting ? '# commit confirmed will be rolled back in 5 minutes\n' : ''}${isEditing ? '[edit]\nops@r1# ' : 'ops@r1> '}`
+  return {
+    prompt: '',
+    greet: (console) => {
+      isEditing = false
+      console.prompt = prompt()
+    },
+    reply: (line, console) => {
+      if (/^(configure|exit)/.test(line)) isEditing = line === 'configure'
+      if (line.startsWith('commit')) state.isWaiting = line.includes('confirmed')
+      console.prompt = prompt()
+      if (line.startsWith('show configuration')) return 'set system host-name r1'
+      return line.startsWith('commit') ? 'commit complete' : ''
+    },
+  }
+}
+
+describe('a trial commit of Junos', () => {
+  for (const how of ['confirm()', 'configure([])'])
+    for (const session of ['the same', 'a new'])
+      it(`is confirmed by ${how} in ${session} session`, () => {
+        const state = { isWaiting: false }
+        return withScript(junos(state), { driver: 'junos' }, async ({ host }) => {
+          await host.configure('set a', { confirm: 5 })
+          if (session === 'a new') await host.close()
+          equal(await host('show configuration'), 'set system host-name r1')
+          const replies = await (how === 'confirm()' ? host.confirm() : host.configure([]))
+          deepEqual(
+            [state.isWaiting, replies.map(({ text, ok }) => [text, ok])],
+            [false, [['commit complete', true]]],
+          )
+        })
+      })
+
+  it('is not confirmed by a text without settings, or by a diff that finds nothing', () => {
+    const state = { isWaiting: true }
+    return withScript(junos(state), { driver: 'junos' }, async ({ host }) => {
+      for (const lines of ['', ['# a comment'], 'end', await host.diff('set system host-name r1')])
+        deepEqual(await host.configure(lines), [])
+      equal(state.isWaiting, true)
+    })
+  })
+
+  it('cannot be confirmed if none waits, or if the device has rolled it back', () => {
+    const state = { isWaiting: false }
+    return withScript(junos(state), { driver: 'junos' }, async ({ host, typed }) => {
+      await rejects(host.confirm(), { name: 'NothingToConfirm' })
+      await host.configure('set a', { confirm: 5 })
+      state.isWaiting = false
+      await rejects(host.configure([]), { name: 'NothingToConfirm' })
+      equal(typed.includes('commit'), false)
+    })
+  })
+})
+
+describe('a trial commit that needs its session', () => {
+  it('is confirmed in it without a warning', () =>
+    withScript(XR, { driver: 'iosxr' }, async ({ host, typed }) => {
+      const warnings = await warningsOf(async () => {
+        await host.configure('line', { confirm: 5 })
+        await rejects(host.backup(), { name: 'ModeUnreachable', message: /Call confirm\(\) first/ })
+        await host.confirm()
+        await host.close()
+      })
+      deepEqual([warnings, typed.slice(-3)], [[], ['commit confirmed minutes 5', 'commit', 'end']])
+    }))
+
+  for (const how of ['is closed', 'leaves the mode'])
+    it(`causes a warning if the session ${how}, and cannot be confirmed then`, () =>
+      withScript(XR, { driver: 'iosxr' }, async ({ host, typed }) => {
+        await host.configure('line', { confirm: 5 })
+        const warnings = await warningsOf(() => (how === 'is closed' ? host.close() : host.enter('exec')))
+        match(warnings.join(), /rolls the trial commit back/)
+        await rejects(host.configure([]), { name: 'NothingToConfirm' })
+        await rejects(host.confirm(), { name: 'NothingToConfirm' })
+        equal(typed.includes('commit'), false)
+      }))
+
+  it('cannot be confirmed after its time', () =>
+    withScript(XR, { driver: 'iosxr' }, async ({ host }) => {
+      await host.configure('line', { confirm: 5 })
+      const later = Date.now() + 300_000
+      const { now } = Date
+      Date.now = () => later
+      const confirmed = host.confirm().finally(() => {
+        Date.now = now
+      })
+      await rejects(confirmed, /time for the trial commit is over/)
+      equal(host.mode, 'exec')
+    }))
+
+  it('is a failure of a run that closes the session', async () => {
+    const box = await startBox({
+      prompt: 'pe#',
+      commands: { configure: (talk) => (talk.prompt = 'pe(config)#') },
+    })
+    const inventory = Inventory.of([`telnet://127.0.0.1:${box.port}/iosxr`])
+    const errors: string[] = []
+    await warningsOf(async () => {
+      for await (const { error } of inventory.run((host) => host.configure('line', { confirm: 5 })))
+        errors.push(String(error))
+    })
+    await box.stop()
+    match(errors.join(), /rolls the trial commit back/)
+  })
+})
+
+describe('confirm()', () => {
+  it('fails on a device without trial commits', () =>
+    withScript(fixed('r1#'), { driver: 'ios' }, ({ host }) =>
+      rejects(host.confirm(), { name: 'InvalidDriver' }),
+    ))
+
+  it('fails on VyOS if none waits, although configure([]) does not', () => {
+    const script = fixed(
+      'ops@gw:~$ ',
+      { confirm: 'No confirm pending' },
+      { configure: 'ops@gw# ', exit: 'ops@gw:~$ ' },
+    )
+    return withScript(script, { driver: 'vyos' }, async ({ host }) => {
+      await rejects(host.confirm(), /No confirm pending/)
+      equal((await host.configure([]))[0]?.ok, true)
+    })
+  })
+})

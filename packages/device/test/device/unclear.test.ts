@@ -1,0 +1,195 @@
+import { deepEqual, equal, match, rejects } from 'node:assert/strict'
+import { type CommandFailed, type ConfigureOptions, driver } from '../../src/index.ts'
+import { fixed, together, withScript } from '../bed/scripted.ts'
+import { warningsOf } from '../bed/warnings.ts'
+
+type Modes = readonly [prompt: string, prompts: Record<string, string>]
+
+const LADDER: Modes = ['r1#', { configure: 'r1(config)#', end: 'r1#' }]
+const MODES: Readonly<Record<string, Modes>> = {
+  junos: ['ops@r1> ', { configure: '[edit]\nops@r1# ', exit: 'ops@r1> ' }],
+  comware: ['<r1>', { 'system-view': '[r1]', return: '<r1>' }],
+  routeros: ['[ops@r1] > ', {}],
+  vyos: ['ops@r1:~$ ', { configure: '[edit]\nops@r1# ', exit: 'ops@r1:~$ ' }],
+  garderos: ['r1#', { configuration: 'r1(config)#', exit: 'r1#' }],
+}
+
+/** Configures `line` and `next`. Resolves to what was typed from `line` on, and to the commands that are not ok, or to the error. */
+function configured(name: string, outputs: Record<string, string>, options: ConfigureOptions = {}) {
+  const [prompt, prompts] = MODES[name] ?? LADDER
+  return withScript(fixed(prompt, outputs, prompts), { driver: name }, async ({ host, typed }) => {
+    const outcome = await host.configure(['line', 'next'], options).then(
+      (replies) =>
+        replies.flatMap(({ ok, unclear, command }) =>
+          ok ? [] : `${command} ${unclear ? 'unclear' : 'refused'}`,
+        ),
+      ({ name, reply }: CommandFailed) =>
+        `${name}: ${reply.command} ${reply.unclear ? 'unclear' : 'refused'}`,
+    )
+    return { outcome, typed: typed.slice(typed.indexOf('line')) }
+  })
+}
+
+const PORTFAST = `%Warning: portfast should only be enabled on ports connected to a single
+ host. Connecting hubs to this
+ interface can cause temporary bridging loops.
+ Use with CAUTION
+
+%Portfast has been configured on GigabitEthernet0/1 but will only
+ have effect when the interface is in a non-trunking mode.`
+
+describe('the verdict about a reply:', () => {
+  const cases: Record<string, [driver: string, command: string, reply: string, verdict?: string]> = {
+    'a mask on IOS': ['ios', 'line', 'Bad mask /28 for address 192.0.2.64', 'refused'],
+    'an access list on NX-OS': [
+      'nxos',
+      'line',
+      'Cannot apply ACL to an interface that is a port-channel member',
+      'refused',
+    ],
+    'a sequence number on NX-OS': ['nxos', 'line', 'Duplicate sequence number', 'refused'],
+    'a long refusal of Junos': [
+      'junos',
+      'line',
+      "'d' is ambiguous.\nPossible completions:\n  a\n  b\n  c",
+      'refused',
+    ],
+    'a subnet on Comware': ['comware', 'line', 'This subnet overlaps with another interface!', 'refused'],
+    'a permission on RouterOS': ['routeros', 'line', 'not enough permissions (9)', 'refused'],
+    'a commit of VyOS': ['vyos', 'commit', 'Failed to generate committed config', 'refused'],
+    'a commit of Garderos': ['garderos', 'commit', 'Try later', 'refused'],
+    'a save of Garderos': ['garderos', 'write startup-configuration', 'Try later', 'refused'],
+    'a refusal after a remark': ['ios', 'line', `${PORTFAST}\n% Invalid input`, 'refused'],
+    'a refusal above many lines': ['ios', 'line', '% Invalid input\na\nb\nc\nd', 'refused'],
+    'other words': ['ios', 'line', '% The moon is full', 'unclear'],
+    'other words after a remark': ['ios', 'line', `${PORTFAST}\nThe moon is full`, 'unclear'],
+    'a warning that a line is ignored': ['ios', 'line', 'Warning: the line is ignored', 'unclear'],
+    'other words in reply to end': ['ios', 'end', 'The moon is full', 'unclear'],
+    'other words in a commit': ['junos', 'commit', 'The moon is full\ncommit complete', 'unclear'],
+    'other words in a save': ['vyos', 'save', 'The moon is full', 'unclear'],
+    portfast: ['ios', 'line', PORTFAST],
+    'a new key': [
+      'ios',
+      'line',
+      'The name for the keys will be: r1\n% The key modulus size is 2048 bits\n[OK] (1 s)',
+    ],
+    'a save of IOS': [
+      'ios',
+      'write',
+      'Building configuration...\nCompressed configuration from 9 bytes to 5 bytes[OK]',
+    ],
+    'a commit of two routing engines': [
+      'junos',
+      'commit',
+      're0:\nconfiguration check succeeds\nre1:\ncommit complete',
+    ],
+    'a line of Garderos': ['garderos', 'line', 'Set.'],
+  }
+  together(cases, async ([name, command, reply, verdict]) => {
+    const { outcome } = await configured(name, { [command]: reply }, { save: true, onUnclear: 'stop' })
+    deepEqual(outcome, verdict === undefined ? [] : `CommandFailed: ${command} ${verdict}`)
+  })
+})
+
+describe('an unclear reply', () => {
+  const outputs = { line: 'The moon is full' }
+
+  it('is not ok, causes one warning, and does not stop the change', async () => {
+    const warnings = await warningsOf(async () =>
+      deepEqual(await configured('ios', outputs, { save: true }), {
+        outcome: ['line unclear'],
+        typed: ['line', 'next', 'end', 'write memory'],
+      }),
+    )
+    equal(warnings.length, 1)
+    match(warnings.join(), /^127\.0\.0\.1: The reply to "line" is unclear: "The moon is full"/)
+  })
+
+  it("discards the candidate with onUnclear: 'stop'", async () =>
+    deepEqual((await configured('junos', outputs, { onUnclear: 'stop' })).typed, [
+      'line',
+      'rollback 0',
+      'exit configuration-mode',
+    ]))
+
+  it('is accepted if the call or the driver declares it as a remark', async () => {
+    driver({ name: 'ios-at-night', extends: 'cisco-ios', remarks: [/moon/] })
+    const results = await Promise.all([
+      configured(
+        'ios',
+        { line: '% Cannot see the moon\nat noon' },
+        { remarks: [/^% Cannot see.*\nat noon$/] },
+      ),
+      configured('ios-at-night', { ...outputs, next: PORTFAST }),
+    ])
+    deepEqual(
+      results.map(({ outcome }) => outcome),
+      [[], []],
+    )
+  })
+
+  it('shows no secret of its line in the warning', () =>
+    withScript(fixed(LADDER[0], { username: 'Hm' }, LADDER[1]), { driver: 'ios' }, async ({ host }) => {
+      const warnings = await warningsOf(() => host.configure('username ada secret tulip'))
+      match(warnings.join(), /"username ada secret <hidden>"/)
+    }))
+
+  it('is not the output of a command that only displays, or that the caller runs in the mode config', () =>
+    withScript(
+      fixed(LADDER[0], { do: 'Up', ping: 'Up', odd: '% Odd' }, LADDER[1]),
+      { driver: 'ios' },
+      async ({ host }) => {
+        equal((await host.configure('do show clock'))[0]?.ok, true)
+        await host.enter('config')
+        equal(await host('ping r2'), 'Up')
+        equal((await host.run('odd')).unclear, true)
+      },
+    ))
+})
+
+describe('a failure in reply to the step that leaves a block', () => {
+  const end = '% Failed to create VLANs 2500\nExtended VLAN(s) not allowed in current VTP mode.'
+
+  it('is CommandFailed, and nothing is saved', async () =>
+    deepEqual(await configured('ios', { end }, { save: true }), {
+      outcome: 'CommandFailed: end refused',
+      typed: ['line', 'next', 'end'],
+    }))
+
+  it('also prevents a save that leaves the block of the caller', () =>
+    withScript(fixed(LADDER[0], { end }, LADDER[1]), { driver: 'ios' }, async ({ host, typed }) => {
+      await host.enter('config')
+      await rejects(host.save(), /"end" failed: % Failed to create/)
+      equal(typed.includes('write memory'), false)
+    }))
+})
+
+describe('a change fails if', () => {
+  const cases: Record<string, [driver: string, command: string, success: string, failure: string]> = {
+    'IOS aborts a replacement': [
+      'ios',
+      'configure replace flash:a force',
+      'Rollback Done',
+      'Rollback aborted after 5 passes\na\nb\nc',
+    ],
+    'NX-OS cannot roll back': [
+      'nxos',
+      'rollback running-config file a',
+      'Rollback completed successfully.',
+      'ERROR: No patch\na\nb\nc',
+    ],
+  }
+  together(cases, async ([name, command, success, failure]) => {
+    for (const text of [success, failure])
+      await withScript(fixed('r1#', { [command]: text }), { driver: name }, async ({ host }) =>
+        equal((await host.run(command)).ok, text === success),
+      )
+  })
+
+  it('EOS has no room for another session', () =>
+    withScript(
+      fixed('r1#', { 'configure session': 'Maximum number of pending sessions has been reached' }),
+      { driver: 'eos' },
+      ({ host }) => rejects(host.configure('line'), /Maximum number/),
+    ))
+})

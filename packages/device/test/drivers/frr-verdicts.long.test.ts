@@ -1,0 +1,62 @@
+import { deepEqual, ok } from 'node:assert/strict'
+import { execFile } from 'node:child_process'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describeWith } from '../../../../test/helpers/describe-with.ts'
+import { device } from '../../src/index.ts'
+import { testFolder } from '../bed/folder.ts'
+import { HAS_FRR, type Router, startRouter } from '../bed/frr.ts'
+import { FRR_LINES } from '../bed/frr-lines.ts'
+import { hasProgram } from '../bed/programs.ts'
+import { warningsOf } from '../bed/warnings.ts'
+
+const VTYSH = '/usr/bin/vtysh'
+
+describeWith('frr and script', HAS_FRR && hasProgram('script'), 'the verdict about a line', function () {
+  this.timeout(600_000)
+  // Two routers get the same lines: one from the package, and one from vtysh
+  const [own, oracle] = [testFolder(), testFolder()]
+  const routers: Router[] = []
+  const argumentsFor = ({ path }: typeof own) => ['--vty_socket', path, '--config_dir', path]
+  before(async () => {
+    for (const { path } of [own, oracle]) {
+      writeFileSync(join(path, 'vtysh.conf'), '')
+      for (const daemon of ['staticd', 'bgpd', 'ospfd'] as const)
+        routers.push(await startRouter(daemon, { path, remove: () => {} }))
+    }
+  })
+  after(async () => {
+    await Promise.all(routers.map((each) => each.stop()))
+    own.remove()
+    oracle.remove()
+  })
+
+  const isAccepted = (lines: readonly string[]) =>
+    new Promise<boolean>((resolve) => {
+      const commands = ['configure terminal', ...lines].flatMap((line) => ['-c', line])
+      const options = { env: { ...process.env, VTYSH_HISTFILE: '/dev/null' } }
+      execFile(VTYSH, [...argumentsFor(oracle), ...commands], options, (error) => resolve(error === null))
+    })
+
+  it('is not ok if vtysh fails, and not a refusal if it succeeds', async () => {
+    await using host = device({
+      url: `local:///usr/bin/env VTYSH_HISTFILE=/dev/null ${VTYSH} ${argumentsFor(own).join(' ')}`,
+      driver: 'frr',
+    })
+    const wrong: string[] = []
+    const counts = { accepted: 0, rejected: 0 }
+    await warningsOf(async () => {
+      for (const [block, text] of FRR_LINES)
+        for (const line of text.split(/\n */)) {
+          const lines = [...block, line]
+          const reply = (await host.configure(lines, { onError: 'continue' }))[block.length]
+          const expected = (await isAccepted(lines)) ? 'accepted' : 'rejected'
+          counts[expected]++
+          const isRight = expected === 'accepted' ? reply?.ok || reply?.unclear : reply?.ok === false
+          if (!isRight) wrong.push(`${line} is ${expected}: ${reply?.text}`)
+        }
+    })
+    deepEqual(wrong, [])
+    ok(counts.accepted >= 50 && counts.rejected >= 50, JSON.stringify(counts))
+  })
+})

@@ -1,0 +1,75 @@
+import { deepEqual, equal, match, rejects, throws } from 'node:assert/strict'
+import { device, Inventory } from '../../src/index.ts'
+import { fixed, withScript } from '../bed/scripted.ts'
+import { warningsOf } from '../bed/warnings.ts'
+
+describe('an unknown name', () => {
+  const url = 'replay:///nonexistent'
+  const host = device(url)
+  const inventory = Inventory.of([url])
+  const calls: Record<string, [call: (given: never) => unknown, written: string, meant: string]> = {
+    'a target': [(given) => device({ url, ...(given as object) }), 'hostkey', 'hostKey'],
+    'a target without a url': [(given) => device(given), 'URL', 'url'],
+    'a jump host': [
+      (given) => device({ url, jump: { url, ...(given as object) } }),
+      'known_hosts',
+      'knownHosts',
+    ],
+    'a target of an inventory': [
+      (given) => Inventory.of([{ url, ...(given as object) }]),
+      'host-key',
+      'hostKey',
+    ],
+    'a device': [(given) => device(url, given), 'connect_timeout', 'connectTimeout'],
+    'a command': [(given) => host('a', given), 'timeOut', 'timeout'],
+    configure: [(given) => host.configure('a', given), 'on_error', 'onError'],
+    confirm: [(given) => host.confirm(given), 'Save', 'save'],
+    save: [(given) => host.save(given), 'onunclear', 'onUnclear'],
+    backup: [(given) => host.backup(given), 'Secrets', 'secrets'],
+    download: [(given) => host.download('a', 'b', given), 'checkSum', 'checksum'],
+    'Inventory.read': [(given) => Inventory.read('a', given), 'vault_password', 'vaultPassword'],
+    'Inventory.of': [(given) => Inventory.of([], given), 'Defaults', 'defaults'],
+    run: [(given) => inventory.run('a', given), 'Limit', 'limit'],
+    poll: [(given) => inventory.poll('a', given), 'Every', 'every'],
+  }
+  for (const [title, [call, written, meant]] of Object.entries(calls))
+    it(`is a TypeError if it is a real one in another spelling: ${title}`, () =>
+      rejects(async () => call({ [written]: 1 } as never), {
+        name: 'TypeError',
+        message: new RegExp(`^"${written}" .* Write ${meant}$`),
+      }))
+
+  it('causes one warning otherwise, and the call works', async () => {
+    const place = { rack: 'tulip', options: { colour: 'red' } } as never
+    const warnings = await warningsOf(async () => {
+      for (const _ of [1, 2])
+        await withScript(fixed('r1#', { a: 'b' }), place, async ({ host }) =>
+          equal(await host('a', { retries: 2 } as never), 'b'),
+        )
+    })
+    deepEqual(
+      warnings.map((each) => each.split(' ')[0]),
+      ['"rack"', '"colour"', '"retries"'],
+    )
+    match(warnings.join(), /^(?!.*tulip).*is ignored/)
+  })
+})
+
+describe('a target in the form of netmiko', () => {
+  it('is refused with the form to use, without its passwords', () =>
+    throws(
+      () =>
+        device({
+          device_type: 'cisco_ios',
+          host: 'r1',
+          username: 'ada',
+          password: 'tulip',
+          secret: 'rose',
+        } as never),
+      {
+        name: 'InvalidUrl',
+        message:
+          "The url of the target is missing. Write device({ url: 'ssh://ada@r1', driver: 'cisco_ios', password: secret('…'), secrets: { enable: secret('…') } })",
+      },
+    ))
+})

@@ -1,0 +1,47 @@
+/** What the programs of the pipeline share: addresses, socket options, CURVE and journals. */
+import { appendFileSync, openSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { CertificateStore, curveClient, curveServer, type Socket } from 'czmq'
+
+export const VENTILATOR = 'tcp://127.0.0.1:5564'
+export const SINK = 'tcp://127.0.0.1:5565'
+
+/** Both sides use heartbeats and a short handshake, so that a link that has gone silent is replaced. */
+export const LINK = { heartbeatInterval: 1000, heartbeatTimeout: 3000, handshakeInterval: 5000 } as const
+
+/** Makes a socket a server for the clients in the folder. A store tolerates a directory that is missing at first. */
+export function secureServer(socket: Socket, folder: string, name: string): void {
+  curveServer(socket, { certificate: join(folder, name), allow: new CertificateStore(join(folder, 'clients')) })
+}
+
+/** Makes a socket a client of a server. A rejection is final, so it ends the program. */
+export function secureClient(socket: Socket, folder: string, names: { client: string; server: string }): void {
+  curveClient(socket, { certificate: join(folder, names.client), serverKey: join(folder, names.server) })
+  socket.events.on('handshake:error:auth', () => {
+    console.error(`${names.client}: the ${names.server} has rejected this certificate`)
+    process.exit(1)
+  })
+}
+
+/** A file with a line for each task that is done. It survives its process; against a power failure, add `fsync`. */
+export class Journal {
+  readonly #descriptor: number
+  readonly #tasks: Set<number>
+
+  constructor(path: string) {
+    this.#descriptor = openSync(path, 'a')
+    const lines = readFileSync(path, 'utf8').split('\n').filter(Boolean)
+    this.#tasks = new Set(lines.map((line) => Number.parseInt(line, 10)))
+  }
+
+  has(task: number): boolean {
+    return this.#tasks.has(task)
+  }
+
+  /** Records a task, unless it is recorded already. */
+  add(task: number, ...details: string[]): void {
+    if (this.has(task)) return
+    appendFileSync(this.#descriptor, `${[task, ...details].join(' ')}\n`)
+    this.#tasks.add(task)
+  }
+}

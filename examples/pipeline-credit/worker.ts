@@ -1,0 +1,48 @@
+/**
+ * A worker: squares the numbers that the ventilator sends, and pushes the results to the sink. On SIGINT or SIGTERM, it
+ * asks for no more tasks, and finishes those that it has been given.
+ *
+ *     node build/examples/pipeline-credit/worker.js FOLDER NAME [MILLISECONDS-OF-WORK [VENTILATOR SINK]]
+ */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { Dealer, Push } from 'czmq'
+import { LINK, SINK, secureClient, VENTILATOR } from './common.ts'
+
+/** How many unacknowledged tasks this worker may have. More than one hides the delay of the network. */
+const CREDIT = 3
+/** How many milliseconds a worker that stops waits for the ventilator, and then for the sink. */
+const STOP_TIMEOUT_MS = 5000
+
+const [folder = 'job', name = 'ada', work = '20', ventilatorAt = VENTILATOR, sinkAt = SINK] =
+  process.argv.slice(2)
+// Credit limits the queue, so no high-water mark is needed
+const tasks = new Dealer({ ...LINK, linger: 0, receiveHighWaterMark: 0 })
+const results = new Push({ ...LINK, linger: STOP_TIMEOUT_MS })
+secureClient(tasks, folder, { client: name, server: 'ventilator' })
+secureClient(results, folder, { client: name, server: 'sink' })
+
+let isLeaving = false
+// To the ventilator, each connection is a new worker
+tasks.events.on('handshake', () => tasks.trySend(isLeaving ? 'leaving' : ['ready', String(CREDIT)]))
+for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, leave)
+tasks.connect(ventilatorAt)
+results.connect(sinkAt)
+console.log(`${name}: started`)
+
+for await (const [command, task] of tasks) {
+  if (String(command) === 'bye') break
+  console.log(`${name}: working on ${task}`)
+  await sleep(Number(work))
+  await results.send([String(task), String(Number(task) ** 2), name])
+}
+tasks.close()
+results.close()
+
+function leave(): void {
+  if (tasks.closed) return
+  isLeaving = true
+  tasks.trySend('leaving')
+  // Without a ventilator, no `bye` arrives
+  const giveUp = () => (!tasks.closed && tasks.readable ? timer.refresh() : tasks.close())
+  const timer: NodeJS.Timeout = setTimeout(giveUp, STOP_TIMEOUT_MS).unref()
+}

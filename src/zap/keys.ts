@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs'
+import { basename } from 'node:path'
 import { directoryState, readCertificates } from '../certificates/directory.ts'
 import { resemblesCertificate } from '../certificates/file.ts'
 import type { Metadata } from '../certificates/metadata.ts'
@@ -39,6 +40,7 @@ export class KeyMap implements AllowedKeys {
 const OTHER_FILE_CODES = new Set<unknown>(['EISDIR', 'EINVAL', 'EFBIG'])
 /** The codes of errors that persist until the file changes. After any other, the directory is read again. */
 const LASTING_CODES = new Set<unknown>([...OTHER_FILE_CODES, 'EBADMSG', 'EACCES', 'ELOOP'])
+const CONSEQUENCE = '. Until that is fixed, unknown clients are temporarily refused, and retry'
 
 /** A file or directory that was skipped. */
 interface Problem {
@@ -85,13 +87,12 @@ export class KeyDirectory implements AllowedKeys {
   #refresh(): void {
     const problems: Problem[] = []
     const report = (path: string, error: Error) => problems.push({ path, error })
-    const state = directoryState(this.#path, report)
-    if (state === this.#fingerprint && problems.length === 0) return
-    const isListed = problems.length === 0
-    problems.length = 0
+    const files = directoryState(this.#path, report)
+    const state = [files, ...problems.splice(0).map(({ error }) => error.message)].join('\n')
+    if (state === this.#fingerprint) return
     this.#keys = readCertificates(this.#path, report, report)
     const isLasting = problems.every(({ error }) => LASTING_CODES.has(error.code))
-    this.#fingerprint = state !== '' && isListed && isLasting ? state : null
+    this.#fingerprint = files !== '' && isLasting ? state : null
     const gaps = new Set(problems.filter(mayHideKey))
     this.#isComplete = gaps.size === 0
     this.#warnIfNew(problems.map((each) => this.#describe(each) + (gaps.has(each) ? CONSEQUENCE : '')))
@@ -109,9 +110,9 @@ export class KeyDirectory implements AllowedKeys {
   }
 }
 
-const CONSEQUENCE = '. Until that is fixed, unknown clients are temporarily refused, and retry'
-
 /** Whether a skipped file could be the certificate of a client. */
 function mayHideKey({ path, error }: Problem): boolean {
+  // A mounted file system has this directory, which only root can read
+  if (basename(path) === 'lost+found') return false
   return error.code === 'EBADMSG' ? resemblesCertificate(path) : !OTHER_FILE_CODES.has(error.code)
 }

@@ -11,11 +11,18 @@ export const LINK = { heartbeatInterval: 1000, heartbeatTimeout: 3000, handshake
 
 /** Makes a socket a server for the clients in the folder. A store tolerates a directory that is missing at first. */
 export function secureServer(socket: Socket, folder: string, name: string): void {
-  curveServer(socket, { certificate: join(folder, name), allow: new CertificateStore(join(folder, 'clients')) })
+  curveServer(socket, {
+    certificate: join(folder, name),
+    allow: new CertificateStore(join(folder, 'clients')),
+  })
 }
 
 /** Makes a socket a client of a server. A rejection is final, so it ends the program. */
-export function secureClient(socket: Socket, folder: string, names: { client: string; server: string }): void {
+export function secureClient(
+  socket: Socket,
+  folder: string,
+  names: { client: string; server: string },
+): void {
   curveClient(socket, { certificate: join(folder, names.client), serverKey: join(folder, names.server) })
   socket.events.on('handshake:error:auth', () => {
     console.error(`${names.client}: the ${names.server} has rejected this certificate`)

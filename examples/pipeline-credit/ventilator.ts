@@ -25,7 +25,13 @@ const assigned = new Map<number, { worker: Worker; timer: NodeJS.Timeout }>()
 const workers = new Map<string, Worker>()
 
 // Credit limits the queues, so no high-water mark is needed
-const router = new Router({ ...LINK, mandatory: true, linger: 0, sendHighWaterMark: 0, receiveHighWaterMark: 0 })
+const router = new Router({
+  ...LINK,
+  mandatory: true,
+  linger: 0,
+  sendHighWaterMark: 0,
+  receiveHighWaterMark: 0,
+})
 secureServer(router, folder, 'ventilator')
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => router.close())
 console.log(`ventilator: tasks at ${await router.bind(address)}`)

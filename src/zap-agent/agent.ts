@@ -1,6 +1,6 @@
 import { C } from '../raw/index.ts'
 import type { LentSocket } from '../raw/threads/thread-end.ts'
-import type { AgentCommand, AgentLink, KeySource, PasswordSource } from '../raw/threads/zap-agent.ts'
+import type { AgentCommand, AgentLink, KeySource, PasswordSource } from '../raw/threads/zap-commands.ts'
 import { serverName } from '../raw/threads/zap-servers.ts'
 import { isPrivateDomain } from '../zap/domains.ts'
 import { type AllowedKeys, ANY_KEY, KeyDirectory, KeyMap } from '../zap/keys.ts'

@@ -5,13 +5,8 @@
 import { parentPort } from 'node:worker_threads'
 import { bindMessages } from '../raw/io/messages.ts'
 import { bindClosing } from '../raw/threads/thread-end.ts'
-import {
-  type AgentCommand,
-  type AgentWarning,
-  type CommandMessage,
-  DONE_INDEX,
-  ERRNO_INDEX,
-} from '../raw/threads/zap-agent.ts'
+import { type AgentWarning, type CommandMessage, DONE_INDEX, ERRNO_INDEX } from '../raw/threads/zap-agent.ts'
+import type { AgentCommand } from '../raw/threads/zap-commands.ts'
 import { Agent } from './agent.ts'
 
 const EINVAL = 22

@@ -7,7 +7,7 @@ import { metadataName, metadataValue } from '../certificates/metadata.ts'
 import { text } from '../common/arguments.ts'
 import { invalidType, invalidValue } from '../common/errors.ts'
 import { fileFailure } from '../common/files.ts'
-import type { KeySource, PasswordFileSource, PasswordSource } from '../raw/threads/zap-agent.ts'
+import type { KeySource, PasswordFileSource, PasswordSource } from '../raw/threads/zap-commands.ts'
 import { parseRange } from './addresses.ts'
 import { requirePasswordFile, SECRETS_DESCRIPTION } from './password-file.ts'
 

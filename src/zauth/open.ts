@@ -2,7 +2,7 @@ import { failure } from '../guards/failure.ts'
 import { adopt, onDestroy, pointerOf } from '../handles/handle.ts'
 import { globalZctx } from '../handles/socket-kinds.ts'
 import { newZauth } from '../raw/compat/zauth.ts'
-import type { AgentSetup } from '../raw/threads/zap-agent.ts'
+import type { AgentSetup } from '../raw/threads/zap-commands.ts'
 import { type Zctx, zctxKind } from '../zctx/kind.ts'
 import { type Zauth, zauthKind } from './kind.ts'
 

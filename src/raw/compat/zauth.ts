@@ -1,6 +1,7 @@
 import { allocate, free } from '../binding/memory.ts'
 import { setErrno } from '../library/errno.ts'
-import { type AgentSetup, openAgent, type ZapAgent } from '../threads/zap-agent.ts'
+import { openAgent, type ZapAgent } from '../threads/zap-agent.ts'
+import type { AgentSetup } from '../threads/zap-commands.ts'
 import { cast, type Pointer, type Ref, type Variadic } from '../types.ts'
 import type { CompatFunction } from './composition.ts'
 import { contextOf, startContext } from './zctx.ts'

@@ -1,5 +1,6 @@
 import { MessageChannel, type MessagePort } from 'node:worker_threads'
-import { type AgentLink, CREDIT_INDEX, newCounters } from '../../raw/threads/zap-agent.ts'
+import { CREDIT_INDEX, newCounters } from '../../raw/threads/zap-agent.ts'
+import type { AgentLink } from '../../raw/threads/zap-commands.ts'
 import type { AgentMessage, DecisionReply, DecisionReport, DecisionRequest } from '../../zap/link.ts'
 import { TRY_LATER, type Verdict } from '../../zap/reply.ts'
 import type { Decision } from './decisions.ts'

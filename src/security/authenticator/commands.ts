@@ -1,5 +1,5 @@
 import { flag, integer } from '../../common/arguments.ts'
-import type { AgentSetting } from '../../raw/threads/zap-agent.ts'
+import type { AgentSetting } from '../../raw/threads/zap-commands.ts'
 import { checkRange, type Passwords, passwordSource } from '../../zap/sources.ts'
 import { curveSource } from './clients.ts'
 import {

@@ -1,4 +1,7 @@
 import assert from 'node:assert/strict'
+import { once } from 'node:events'
+import { renameSync } from 'node:fs'
+import { join } from 'node:path'
 import { Certificate, CertificateStore } from 'czmq'
 import {
   AccessDenied,
@@ -57,6 +60,18 @@ describe('names and roles in certificates', () => {
     const bob = Certificate.generate({ metadata: { roles: 'guest' } })
     await clients.add(bob)
     assert.deepEqual(await as(bob).who(), { name: '', roles: ['guest'] })
+  })
+
+  it('are awaited while their directory is missing', async () => {
+    const clients = join(folder(), 'clients')
+    await new CertificateStore(clients).add(ada)
+    const as = await asked({ clients })
+    renameSync(clients, `${clients}.away`)
+    const warned = once(process, 'warning')
+    const calling = Promise.resolve(as(ada).who())
+    assert.match(String(await warned), /clients' does not exist/)
+    renameSync(`${clients}.away`, clients)
+    assert.deepEqual(await calling, user)
   })
 
   it('are known to the handshake, and a token says more', async () => {

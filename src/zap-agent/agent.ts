@@ -1,7 +1,7 @@
 import { C } from '../raw/index.ts'
 import type { LentSocket } from '../raw/threads/thread-end.ts'
 import type { AgentCommand, AgentLink, KeySource, PasswordSource } from '../raw/threads/zap-commands.ts'
-import { serverName } from '../raw/threads/zap-servers.ts'
+import { type ServerRole, serverName } from '../raw/threads/zap-servers.ts'
 import { isPrivateDomain } from '../zap/domains.ts'
 import { type AllowedKeys, ANY_KEY, KeyDirectory, KeyMap } from '../zap/keys.ts'
 import type { DecisionReply, DecisionReport, HandlerScope, Warn } from '../zap/link.ts'
@@ -28,6 +28,9 @@ const MAX_QUIET_DOMAINS = 10_000
 const NO_KEYS_WARNING =
   'A server of curveServer temporarily refuses all clients, because the current authenticator has no keys for it. ' +
   'Call authenticator.curve(clients, { domain: socket.zapDomain })'
+const STALE_REPLY_WARNING =
+  'A handler decides for a server that connects. If the peer disconnects meanwhile, this libzmq applies the decision ' +
+  "to the next peer at that address. Let the server bind, or use czmq's native package"
 /**
  * Replaces the empty frame before a reply with status 300. Unpatched, libzmq leaves that connection open until
  * the handshake times out. After an invalid reply it closes the connection at once, and the client retries.
@@ -39,11 +42,12 @@ export class Agent {
   readonly #policy = new Policy()
   readonly #link: Link
   readonly #warn: Warn
-  readonly #boundServers: ReadonlySet<string>
+  readonly #roles: ReadonlyMap<string, ServerRole>
   readonly #startup = new Startup()
   #socket: ZapSocket | null = null
   #verbose = false
   #leaving = false
+  #hasWarnedOfStaleReplies = false
   /** Milliseconds to wait for an answer; null when nobody is asked. */
   #timeout: number | null = null
   /** Milliseconds to wait for the handler of a CURVE server, by its domain. */
@@ -58,11 +62,11 @@ export class Agent {
 
   /**
    * @param warn - Reports what keeps clients from connecting.
-   * @param boundServers - The servers whose connections may be closed. One that connects would not reconnect.
+   * @param roles - Whether servers bind or connect, by their names.
    */
-  constructor(link: AgentLink | null, warn: Warn, boundServers: ReadonlySet<string>) {
+  constructor(link: AgentLink | null, warn: Warn, roles: ReadonlyMap<string, ServerRole>) {
     this.#warn = warn
-    this.#boundServers = boundServers
+    this.#roles = roles
     this.#link = new Link(link, (answer) => this.#answered(answer))
   }
 
@@ -204,11 +208,19 @@ export class Agent {
     verdict: Verdict,
     timeouts: ReadonlyMap<HandlerScope, number>,
   ): void {
+    if (!this.#hasWarnedOfStaleReplies && this.#roleOf(request) === 'connects') {
+      this.#hasWarnedOfStaleReplies = true
+      this.#warn(STALE_REPLY_WARNING)
+    }
     const timeout = Math.max(...timeouts.values())
     const question = ++this.#questions
     const timer = setTimeout(() => this.#answered({ question, verdict: TRY_LATER }), timeout)
     this.#pending.set(question, { envelope, request, timer })
     this.#link.ask({ question, request, verdict, handlers: [...timeouts.keys()] })
+  }
+
+  #roleOf({ domain, credentials: { mechanism } }: ZapRequest): ServerRole | undefined {
+    return this.#roles.get(serverName({ mechanism, domain }))
   }
 
   #answered({ question, verdict }: DecisionReply): void {
@@ -222,8 +234,8 @@ export class Agent {
   #reply(envelope: Buffer[], request: ZapRequest, verdict: Verdict, question: number | null = null): void {
     // First, so that nobody can see a client that was not counted
     this.#link.count(COUNTER[verdict.status])
-    const server = serverName({ mechanism: request.credentials.mechanism, domain: request.domain })
-    const closes = verdict.status === 300 && this.#boundServers.has(server)
+    // A server that connects would never reconnect
+    const closes = verdict.status === 300 && this.#roleOf(request) === 'binds'
     const route = closes ? envelope.with(-1, CLOSING_DELIMITER) : envelope
     this.#socket?.send([...route, ...encodeReply(request.requestId, verdict)])
     this.#link.tell(() => ({ ...told(request, verdict), question }))

@@ -7,13 +7,14 @@ import { bindMessages } from '../raw/io/messages.ts'
 import { bindClosing } from '../raw/threads/thread-end.ts'
 import { type AgentWarning, type CommandMessage, DONE_INDEX, ERRNO_INDEX } from '../raw/threads/zap-agent.ts'
 import type { AgentCommand } from '../raw/threads/zap-commands.ts'
+import type { ServerRole } from '../raw/threads/zap-servers.ts'
 import { Agent } from './agent.ts'
 
 const EINVAL = 22
 const EBADF = 9
 const agents = new Map<number, Agent>()
-/** The servers whose connections were all accepted by a listener. */
-const boundServers = new Set<string>()
+/** The role of each server, by its name. It stays empty with a patched libzmq, which needs no workaround. */
+const roles = new Map<string, ServerRole>()
 
 // The thread may be ended while it closes an agent, and must not bind functions then
 bindMessages()
@@ -52,13 +53,13 @@ function carryOut(id: number, command: AgentCommand): number {
 }
 
 function setRole({ server, role }: AgentCommand & { do: 'role' }): number {
-  if (role === 'binds') boundServers.add(server)
-  else boundServers.delete(server)
+  if (role === null) roles.delete(server)
+  else roles.set(server, role)
   return 0
 }
 
 function open(id: number, { lent, link, settings }: AgentCommand & { do: 'open' }): number {
-  const agent = new Agent(link, warn, boundServers)
+  const agent = new Agent(link, warn, roles)
   for (const each of settings) agent.obey(each)
   agent.open(lent)
   agents.set(id, agent)

@@ -3,9 +3,13 @@ import {
   type AuthenticationHandler,
   Authenticator,
   type Certificate,
+  curveClient,
   curveServer,
   types,
 } from '../../src/index.ts'
+import { isPatched } from '../helpers/patched.ts'
+import { freePort } from '../helpers/port.ts'
+import { eventually } from './authentication.ts'
 import { ada, assertGreeted, greet, guest, Scene, service, statusAt } from './scene.ts'
 
 const only =
@@ -72,6 +76,31 @@ describe('the settings of a CURVE server', () => {
       const address = await scene.pull({ zapDomain: 'shop', plainServer: true }).bind('tcp://127.0.0.1:*')
       const client = greet(scene.push({ plainUsername: 'ada', plainPassword: 'any' }), address)
       assert.equal(await statusAt(client), 400)
+    })
+
+    it("do not give a peer its predecessor's decision if the server connects, or warn", async () => {
+      const address = `tcp://127.0.0.1:${await freePort('tcp')}`
+      const listen = async (certificate: Certificate) => {
+        const peer = scene.pull()
+        curveClient(peer, { serverKey: service.publicKey, certificate })
+        peer.events
+        await peer.bind(address)
+        return peer
+      }
+      const decisions: ((ruling: { status: 200 | 400 }) => void)[] = []
+      const server = scene.push()
+      const handler: AuthenticationHandler = () => new Promise((resolve) => decisions.push(resolve))
+      curveServer(server, { certificate: service, allow: '*', handler })
+      const first = await listen(ada)
+      greet(server, address)
+      await eventually(() => decisions.length === 1)
+      if (!isPatched) return void (await scene.warning(/applies the decision to the next peer/))
+      first.close()
+      const second = await listen(guest)
+      await eventually(() => decisions.length === 2)
+      decisions[0]?.({ status: 200 })
+      decisions[1]?.({ status: 400 })
+      assert.equal(await statusAt(second), 400)
     })
 
     it('are refused if the handler is not a function', async () => {

@@ -67,6 +67,7 @@ const exceptions = {
     'when it is a loop of links',
     'through a link that somebody',
     'follows links to files',
+    'while a link has no target',
     'has problems with what is no certificate',
   ],
   'Windows has no mount namespaces': ['when the disk is full', 'when the public one cannot take its place'],

@@ -15,7 +15,7 @@ const NEEDS = {
   library: { title: 'libczmq', isMet: (machine) => hasLibrary(machine) || hasOwnLibrary(machine) },
   headers: { title: 'the headers czmq.h and zmq.h', isMet: hasHeaders },
   compiler: { title: 'a C compiler', isMet: hasCompiler },
-  gyp: { title: 'make and Python, for node-gyp', isMet: hasGypTools },
+  gyp: { title: 'make and Python', isMet: hasGypTools },
   networks: { title: 'the program ip', isMet: hasNetworks },
   python: { title: 'the Python package zmq', isMet: hasPython },
 }

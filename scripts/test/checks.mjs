@@ -1,10 +1,12 @@
 // The static checks: types, format, lint, layers and generated code.
 
 import { spawn } from 'node:child_process'
+import { thisMachine } from '../setup/machine.mjs'
+import { describeNeeds, missingFromSystem } from '../setup/system.mjs'
 import { printLine } from './output.mjs'
 import { lowerPriority } from './processes.mjs'
 
-/** @typedef {{ name: string, command: string[] }} Check */
+/** @typedef {{ name: string, command: string[], needs?: import('../setup/system.mjs').Need[] }} Check */
 
 /** The checks run beside the tests. With this nice value, they use the CPU mostly while tests wait. */
 const NICE = 10
@@ -31,7 +33,11 @@ const quick = [
     command: ['node_modules/@biomejs/biome/bin/biome', 'ci', '--colors=off', '--error-on-warnings', '.'],
   },
   { name: 'layers', command: ['--import', 'tsx', 'scripts/layers/main.ts'] },
-  { name: 'generated code', command: ['--import', 'tsx', 'scripts/generate/raw/main.ts', '--check'] },
+  {
+    name: 'generated code',
+    command: ['--import', 'tsx', 'scripts/generate/raw/main.ts', '--check'],
+    needs: ['headers', 'compiler'],
+  },
   { name: 'generated options', command: ['--import', 'tsx', 'scripts/generate/options/main.ts', '--check'] },
 ]
 /** The rules about promises need all types: as much time as all quick checks together. @type {Check[]} */
@@ -54,7 +60,12 @@ export async function runChecks(extent) {
  * @param {Check} check
  * @returns {Promise<string | null>} its name and output if it failed
  */
-async function runCheck({ name, command }) {
+async function runCheck({ name, command, needs = [] }) {
+  const missing = missingFromSystem(needs, thisMachine())
+  if (missing.length > 0) {
+    printLine(`- ${name}: skipped without ${describeNeeds(missing)}`)
+    return null
+  }
   const start = performance.now()
   const { status, output } = await execute(command)
   const seconds = ((performance.now() - start) / 1000).toFixed(1)

@@ -28,6 +28,8 @@ const HOOKS = join(ROOT, 'test/helpers/hooks.ts')
 const CHECK_INTERVAL_MS = 2000
 /** Mocha cannot time out a test that blocks. Its process is killed this long after the timeout. */
 const KILL_DELAY_MS = 5000
+/** The limit outside tests and hooks, above all for loading the files on a busy machine. */
+const LOAD_TIMEOUT_MS = 180_000
 /** The number of last lines that are shown of a process that crashed or hung. */
 const TAIL_LINE_COUNT = 60
 
@@ -65,6 +67,8 @@ async function runProcess({ files, nice }, settings) {
       printLine(output.split('\n').slice(-TAIL_LINE_COUNT).join('\n'))
     const sourceOf = (/** @type {string} */ file) => files[tests.files.indexOf(file)] ?? relative(ROOT, file)
     const times = Object.fromEntries(Object.entries(result.times).map(([file, ms]) => [sourceOf(file), ms]))
+    if (report.file === undefined && !report.ended && files.length > 1)
+      result.problems.push(`mocha: these files did not run: ${files.join(', ')}`)
     const current = report.ended ? -1 : tests.files.indexOf(report.file ?? '')
     return { result: { ...result, times }, remaining: current === -1 ? [] : files.slice(current + 1) }
   } catch (error) {
@@ -139,7 +143,7 @@ function runToEnd(command, reportFile, { progress, nice }) {
       const changedAt = existsSync(reportFile) ? statSync(reportFile).mtimeMs : startedAt
       const report = readReport(reportFile)
       progress?.update(reportFile, report)
-      const timeout = (report.running === null ? undefined : report.timeout) ?? configuration().timeout
+      const timeout = (report.running === null ? undefined : report.timeout) ?? LOAD_TIMEOUT_MS
       if (timeout === 0 || Date.now() - changedAt < timeout + KILL_DELAY_MS) return
       hang.killedAfter = timeout
       chunks.push(Buffer.from(describeThreads(child)))

@@ -4,6 +4,7 @@ import { mkdirSync, renameSync, rmSync, symlinkSync, utimesSync, writeFileSync }
 import { join } from 'node:path'
 import { directoryState, readCertificates } from '../../src/certificates/directory.ts'
 import { freshFolder } from '../helpers/folder.ts'
+import { itWithC } from '../helpers/tools.ts'
 import { lookupInC, saveInC } from '../zcert/peer.ts'
 
 const KEY_A = 'rq:rM>}U?@Lns47E1%kR.o@n%FcmmsL/@{H8]yf7'
@@ -30,7 +31,7 @@ describe('a directory of certificates', () => {
     assert.deepEqual(read(), { keys: [], found: new Map(), skipped: [] })
   })
 
-  it('has what C has saved, with its metadata', () => {
+  itWithC('has what C has saved, with its metadata', () => {
     const joe = saveInC(join(folder(), 'joe.txt'), { name: 'Joe', 'x/y': "it's 100 % #1" })
     const eve = saveInC(join(folder(), 'eve'))
     const { found, skipped } = read()
@@ -62,7 +63,7 @@ describe('a directory of certificates', () => {
     assert.deepEqual(read().skipped, ['loop: EISDIR'])
   })
 
-  it('takes the first of two files with the same key, over which C ends the process', () => {
+  itWithC('takes the first of two files with the same key, over which C ends the process', () => {
     put('b', text(KEY_A, { from: 'b' }))
     put('a', text(KEY_A, { from: 'a' }))
     assert.equal(read().found.get(KEY_A)?.get('from'), 'a')

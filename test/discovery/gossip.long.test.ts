@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { Gossip, zmq } from '../../src/index.ts'
 import { runCode } from '../helpers/child.ts'
+import { EVENT_LOOPS } from '../helpers/tools.ts'
 
 const inTime = { timeout: 30_000 }
 
@@ -109,7 +110,7 @@ describe('Gossip', () => {
     assert.equal(base.closed, true)
   })
 
-  for (const way of ['addon', 'poll'])
+  for (const way of EVENT_LOOPS)
     it(`keeps the process alive only while a call waits, and is collected (${way})`, async () => {
       const { stdout, stderr, code } = await runCode(
         `

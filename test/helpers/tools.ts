@@ -2,6 +2,8 @@
 
 import { spawnSync } from 'node:child_process'
 import { library } from '../../src/index.ts'
+import { describeWith } from './describe-with.ts'
+import { itIf } from './skip.ts'
 
 const results = new Map<string, boolean>()
 
@@ -26,3 +28,15 @@ export const hasAddon: boolean = library.addon !== null
 
 /** The values of CZMQ_EVENT_LOOP that work here. */
 export const EVENT_LOOPS: readonly ('addon' | 'poll')[] = hasAddon ? ['addon', 'poll'] : ['poll']
+
+const HEADERS = "a C compiler and CZMQ's headers"
+
+/** `it` for a test that compiles a program with CZMQ. */
+export function itWithC(title: string, body: Mocha.AsyncFunc | Mocha.Func): Mocha.Test {
+  return itIf(HEADERS, hasCzmqHeaders())(title, body)
+}
+
+/** `describe` for tests that compile a program with CZMQ, or read its headers. */
+export function describeWithC(title: string, body: (this: Mocha.Suite) => void): void {
+  describeWith(HEADERS, hasCzmqHeaders(), title, body)
+}

@@ -5,6 +5,7 @@ import { unbound } from '../../scripts/generate/raw/unbound.ts'
 import { C } from '../../src/raw/checked.ts'
 import { classes } from '../../src/raw/generated/index.ts'
 import { dataSymbols } from '../../src/raw/library/data-symbols.ts'
+import { describeWithC } from '../helpers/tools.ts'
 import { pyczmqFunctions } from './pyczmq-functions.ts'
 
 /** The file of a library that this process has loaded. */
@@ -29,7 +30,7 @@ function exportsOf(library: string, kinds: string): string[] {
 
 const isCallable = (name: string) => name in C && typeof C[name as keyof typeof C] === 'function'
 
-describe('the functions of C', () => {
+describeWithC('the functions of C', () => {
   it('are all that libczmq exports, but those listed with a reason', () => {
     const exported = exportsOf('libczmq', 'TW')
     assert.ok(exported.length > 700, `${exported.length}`)

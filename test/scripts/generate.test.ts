@@ -11,6 +11,7 @@ import { koffiPrototype } from '../../scripts/generate/raw/koffi-types.ts'
 import { notes } from '../../scripts/generate/raw/notes.ts'
 import { reviewNotes } from '../../scripts/generate/raw/review.ts'
 import { method } from '../../scripts/generate/raw/typescript-types.ts'
+import { describeWithC } from '../helpers/tools.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
 const MACROS = `
@@ -41,7 +42,7 @@ function readOne(text: string): Headers['prototypes'][number] {
   return prototype
 }
 
-describe('reading headers', () => {
+describeWithC('reading headers', () => {
   it('finds a function, its class and its parameters', () => {
     assert.deepEqual(
       readOne('CZMQ_EXPORT int\n    zthing_count (zthing_t *self, const char *name, size_t size);'),
@@ -169,7 +170,7 @@ describe('reading headers', () => {
   })
 })
 
-describe('the prototypes for koffi', () => {
+describeWithC('the prototypes for koffi', () => {
   const cases: [string, string, Parameters<typeof koffiPrototype>[1]][] = [
     ['_Bool zthing_is (void *self);', 'bool zthing_is(void * self)', {}],
     ['byte *zthing_data (zthing_t *self);', 'void * zthing_data(void * self)', {}],
@@ -191,7 +192,7 @@ describe('the prototypes for koffi', () => {
   }
 })
 
-describe('the TypeScript declarations', () => {
+describeWithC('the TypeScript declarations', () => {
   it('say who owns what, and what may be null', () => {
     const prototype = readOne(
       'CZMQ_EXPORT zthing_t *zthing_swap (zthing_t **other_p, const char *name, zthing_t *keep);',
@@ -222,7 +223,7 @@ describe('the TypeScript declarations', () => {
   })
 })
 
-describe('the review of the notes', () => {
+describeWithC('the review of the notes', () => {
   const review = (text: string, reviewed: Parameters<typeof reviewNotes>[1]) =>
     reviewNotes(read(text), reviewed)
 
@@ -276,7 +277,7 @@ describe('the review of the notes', () => {
   })
 })
 
-describe('the generated files', () => {
+describeWithC('the generated files', () => {
   it('are one for each class, and what they have in common', () => {
     const files = emit(read('CZMQ_EXPORT int zthing_one (int a);\n#define ZMQ_ONE 1'), {})
     assert.deepEqual([...files.keys()].sort(), ['callbacks.ts', 'constants.ts', 'index.ts', 'zthing.ts'])

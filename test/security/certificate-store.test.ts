@@ -16,6 +16,7 @@ import { Certificate, type CertificateChange, CertificateStore } from '../../src
 import { runCode } from '../helpers/child.ts'
 import { freshFolder } from '../helpers/folder.ts'
 import { isWindows } from '../helpers/system.ts'
+import { itWithC } from '../helpers/tools.ts'
 import { lookupInC, saveInC } from '../zcert/peer.ts'
 
 const named = (name: string) => Certificate.generate({ metadata: { name } })
@@ -146,7 +147,7 @@ describe('CertificateStore', () => {
       assert.deepEqual(readdirSync(path('a/b')), ['joe.txt'])
     })
 
-    it('is one for C, too', async () => {
+    itWithC('is one for C, too', async () => {
       const store = new CertificateStore(folder())
       const joe = named('Joe')
       await store.add(joe)
@@ -186,7 +187,7 @@ describe('CertificateStore', () => {
       await changes.return(undefined)
     })
 
-    it('loses all files with a key that is removed, in the directories below, too', async () => {
+    itWithC('loses all files with a key that is removed, in the directories below, too', async () => {
       const store = new CertificateStore(folder())
       const joe = named('Joe')
       mkdirSync(path('sub'))

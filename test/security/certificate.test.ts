@@ -15,6 +15,7 @@ import { Certificate, curveKeyPair, Pull, Push, zcert, zmq } from '../../src/ind
 import { runCode } from '../helpers/child.ts'
 import { freshFolder } from '../helpers/folder.ts'
 import { isWindows } from '../helpers/system.ts'
+import { itWithC } from '../helpers/tools.ts'
 import { loadInC, saveInC } from '../zcert/peer.ts'
 
 const withoutTime = (path: string) =>
@@ -168,14 +169,14 @@ describe('Certificate', () => {
       assert.deepEqual(readdirSync(folder()).length, 4)
     })
 
-    it('is read by C', async () => {
+    itWithC('is read by C', async () => {
       const certificate = Certificate.generate({ metadata })
       await certificate.save(path())
       const { publicKey, secretKey } = certificate
       assert.deepEqual(loadInC(path()), { publicKey, secretKey, metadata })
     })
 
-    it('is read from C', async () => {
+    itWithC('is read from C', async () => {
       const told = saveInC(path(), metadata)
       const { publicKey, secretKey, metadata: found } = await Certificate.load(path())
       assert.deepEqual({ publicKey, secretKey, metadata: Object.fromEntries(found) }, told)

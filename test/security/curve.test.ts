@@ -18,6 +18,7 @@ import {
   types,
 } from '../../src/index.ts'
 import { runCode } from '../helpers/child.ts'
+import { itWithC } from '../helpers/tools.ts'
 import { eventually } from './authentication.ts'
 
 describe('a server and a client of CURVE', () => {
@@ -335,7 +336,7 @@ describe('a server and a client of CURVE', () => {
         )
     })
 
-    it('to go on without CURVE in libzmq', async () => {
+    itWithC('to go on without CURVE in libzmq', async () => {
       const source = join(folder, 'without.c')
       const library = join(folder, 'without.so')
       writeFileSync(source, 'int zmq_has(const char *name) { return 0; }\n')

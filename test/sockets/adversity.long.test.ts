@@ -5,6 +5,7 @@ import { Dealer, Pair, Publisher, Pull, Push, Router, Subscriber } from '../../s
 import { runChild } from '../helpers/child.ts'
 import { compiledPath } from '../helpers/compiled.ts'
 import { skipWithout } from '../helpers/skip.ts'
+import { EVENT_LOOPS } from '../helpers/tools.ts'
 import { closeAll, codeOf, freeAddress, join, open, transports, turn, upTo } from './ends.ts'
 
 const children = new Set<ChildProcess>()
@@ -290,7 +291,7 @@ describe('asynchronous sockets in adversity', () => {
     assert.ok(count < 1000)
   })
 
-  for (const way of ['addon', 'poll']) {
+  for (const way of EVENT_LOOPS) {
     describe(`in processes of their own (${way})`, () => {
       const programs: [string, string, number, (result: unknown) => void][] = [
         [

@@ -4,6 +4,7 @@ import { addonOrigin } from '../../src/raw/library/addon.ts'
 import { type Outcome, type RunOptions, runChild, runCode } from '../helpers/child.ts'
 import { idleSituations, lingering, MESSAGES, waiting } from '../helpers/children/sockets-situations.ts'
 import { hasSignals } from '../helpers/system.ts'
+import { EVENT_LOOPS } from '../helpers/tools.ts'
 import { closeAll, open, upTo } from './ends.ts'
 
 const PLACES = [
@@ -108,7 +109,7 @@ async function endlessly(signal: AbortSignal, step: () => Promise<unknown>): Pro
   while (!signal.aborted) await step().catch(() => undefined)
 }
 
-for (const way of ['addon', 'poll']) {
+for (const way of EVENT_LOOPS) {
   describe(`the end of a process with asynchronous sockets (${way})`, function () {
     this.timeout(Math.max(this.timeout(), DEADLINE + 10_000))
     let peer: Pull

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { capability } from '../../src/index.ts'
 import { runChild } from '../helpers/child.ts'
+import { EVENT_LOOPS } from '../helpers/tools.ts'
 
 /** Runs a scenario of `test/sockets/children/idle-sockets.ts`, which prints its result and then ends by itself. */
 async function result(scenario: string, way: string, place = 'main'): Promise<string> {
@@ -14,7 +15,7 @@ async function result(scenario: string, way: string, place = 'main'): Promise<st
   return stdout.trim()
 }
 
-for (const way of ['addon', 'poll']) {
+for (const way of EVENT_LOOPS) {
   describe(`a socket on which no call waits (${way})`, () => {
     for (const place of ['main', 'worker'])
       it(`sends its subscriptions to a publisher that connects (${place})`, async () => {

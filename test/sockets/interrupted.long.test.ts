@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { runChild } from '../helpers/child.ts'
+import { EVENT_LOOPS } from '../helpers/tools.ts'
 
 const expected = {
   questions: ['say that nothing can be received or sent, if that is so', '0'],
@@ -7,7 +8,7 @@ const expected = {
   receive: ['deliver each message to the call that waits for it', '300'],
 } as const
 
-for (const way of ['addon', 'poll']) {
+for (const way of EVENT_LOOPS) {
   describe(`asynchronous sockets that signals interrupt (${way})`, () => {
     for (const [scenario, [title, result]] of Object.entries(expected))
       it(title, async () => {

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict'
 import { runChild } from '../helpers/child.ts'
+import { EVENT_LOOPS } from '../helpers/tools.ts'
 
 describe('a worker that is terminated while its socket is observed', () => {
   // The first test compiles the sources
-  for (const way of ['addon', 'poll']) {
+  for (const way of EVENT_LOOPS) {
     it(`leaves the sockets of other threads alone, and the process ends (${way})`, async () => {
       const outcome = await runChild('test/sockets/children/observed-worker.ts', {
         env: { CZMQ_EVENT_LOOP: way },

@@ -2,8 +2,9 @@ import assert from 'node:assert/strict'
 import { setImmediate as turn } from 'node:timers/promises'
 import { Pair, Pull, Push, poll, pollOnce } from '../../src/index.ts'
 import { runCode } from '../helpers/child.ts'
+import { EVENT_LOOPS } from '../helpers/tools.ts'
 
-const WAY = { CZMQ_EVENT_LOOP: process.env.CZMQ_EVENT_LOOP ?? 'addon' }
+const WAY = { CZMQ_EVENT_LOOP: process.env.CZMQ_EVENT_LOOP ?? EVENT_LOOPS[0] }
 let number = 0
 
 /** Two connected sockets: one to send, one to receive. */

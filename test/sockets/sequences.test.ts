@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { randomInt } from 'node:crypto'
 import { runChild } from '../helpers/child.ts'
+import { EVENT_LOOPS } from '../helpers/tools.ts'
 
 /** Milliseconds of random calls on each way; longer by `SEQUENCES=60000`. */
 const DURATION = Number(process.env.SEQUENCES ?? 1500)
@@ -10,7 +11,7 @@ const SEED = Number(process.env.SEED ?? randomInt(2 ** 32))
 describe('random sequences of calls on sockets of all classes', function () {
   this.timeout(DURATION * 2 + 180_000)
 
-  for (const way of ['addon', 'poll']) {
+  for (const way of EVENT_LOOPS) {
     it(`end nothing, hang nothing, and leave nothing unsettled (${way}, seed ${SEED})`, async () => {
       const { code, signal, stdout, stderr } = await runChild('test/sockets/children/sequences.ts', {
         args: [String(SEED), String(DURATION)],

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { type Zbeacon, zbeacon, zpoller, zsocket } from '../../src/index.ts'
+import { itWithC } from '../helpers/tools.ts'
 import { describeNetwork, enter, type Host, makeNetwork, type Network } from './network.ts'
 import { Peer } from './peer.ts'
 
@@ -54,7 +55,7 @@ describeNetwork('zbeacon and a program in C', () => {
     })
   }
 
-  it('talks with several of them at once', async () => {
+  itWithC('talks with several of them at once', async () => {
     const peers = network.hosts.map((each) => new Peer(each, PORT, `from ${each.address}`, 'mine'))
     try {
       for (const each of peers) await each.says()

@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { type AnySocket, Push, zcert, zctx, zmq, zsock, zsocket, zstr } from '../../src/index.ts'
 import { freshFolder } from '../helpers/folder.ts'
+import { itWithC } from '../helpers/tools.ts'
 import { thrownWhenFailing } from '../zmq/failing.ts'
 
 /** Sends `hello` from a client in C that has keys from a file, to a server with the key that is given. */
@@ -51,7 +52,7 @@ describe('zcert.apply', () => {
     push.close()
   })
 
-  it('lets a client in C with a certificate from here talk to a server with one', () => {
+  itWithC('lets a client in C with a certificate from here talk to a server with one', () => {
     const path = join(folder(), 'client')
     const source = join(folder(), 'client.c')
     execFileSync('cc', ['-x', 'c', '-o', `${source}.out`, '-', '-lczmq', '-lzmq'], { input: CLIENT })

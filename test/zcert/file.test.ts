@@ -17,6 +17,7 @@ import { C, type Zcert, zcert } from '../../src/index.ts'
 import { runCode } from '../helpers/child.ts'
 import { freshFolder } from '../helpers/folder.ts'
 import { isWindows } from '../helpers/system.ts'
+import { itWithC } from '../helpers/tools.ts'
 import { loadInC, saveInC } from './peer.ts'
 
 /** The time of writing is the only difference there may be. */
@@ -50,7 +51,7 @@ describe('the files of a zcert', () => {
     }
   })
 
-  it('are those that C writes when there is no metadata', () => {
+  itWithC('are those that C writes when there is no metadata', () => {
     const { publicKey, secretKey } = saveInC(path)
     using bare = zcert.newFromTxt(publicKey, secretKey)
     zcert.save(bare, join(folder(), 'ours'))
@@ -58,7 +59,7 @@ describe('the files of a zcert', () => {
       assert.equal(withoutTime(join(folder(), `ours${suffix}`)), withoutTime(path + suffix))
   })
 
-  it('are read by C', () => {
+  itWithC('are read by C', () => {
     zcert.save(cert, path)
     const told = loadInC(path)
     assert.deepEqual([told.publicKey, told.secretKey], [zcert.publicTxt(cert), zcert.secretTxt(cert)])
@@ -115,7 +116,7 @@ describe('the files of a zcert', () => {
     assert.ok(zcert.eq(loaded, cert))
   })
 
-  it('have paths that fit into 256 bytes of CZMQ', () => {
+  itWithC('have paths that fit into 256 bytes of CZMQ', () => {
     const longest = `${folder()}/${'x'.repeat(248 - folder().length - 1)}`
     zcert.save(cert, longest)
     using loaded = zcert.load(longest)
@@ -222,7 +223,7 @@ describe('the files of a zcert', () => {
     zcert.destroy(zcert.load(path, { secret: undefined } as object))
   })
 
-  it('are for their owner alone from the first moment', async () => {
+  itWithC('are for their owner alone from the first moment', async () => {
     const shim = join(folder(), 'shim.so')
     writeFileSync(`${shim}.c`, SHIM)
     execFileSync('cc', ['-shared', '-fPIC', '-o', shim, `${shim}.c`, '-ldl'])

@@ -4,6 +4,7 @@ import fc from 'fast-check'
 import { type Zcert, zcert } from '../../src/index.ts'
 import { freshFolder } from '../helpers/folder.ts'
 import { isWindows } from '../helpers/system.ts'
+import { itWithC } from '../helpers/tools.ts'
 import { loadInC, saveInC } from './peer.ts'
 
 const VALUES = [
@@ -70,7 +71,7 @@ describe('the metadata of a zcert', () => {
   })
 
   for (const value of VALUES) {
-    it(`survives in a file, here and in C: ${JSON.stringify(value).slice(0, 30)}`, () => {
+    itWithC(`survives in a file, here and in C: ${JSON.stringify(value).slice(0, 30)}`, () => {
       const path = join(folder(), 'cert')
       using cert = zcert.new()
       zcert.setMeta(cert, 'name', value)
@@ -120,7 +121,7 @@ describe('the metadata of a zcert', () => {
   }
 
   for (const name of ['a/b', '$-_@.&+', '0', '__proto__', 'constructor', 'curve', 'x'.repeat(255)]) {
-    it(`can be named ${name.slice(0, 20)}`, () => {
+    itWithC(`can be named ${name.slice(0, 20)}`, () => {
       const path = join(folder(), 'cert')
       using cert = zcert.new()
       zcert.setMeta(cert, name, 'value')
@@ -144,7 +145,7 @@ describe('the metadata of a zcert', () => {
     assert.throws(() => zcert.setMeta(cert, 'c', 'é'.repeat(123)), { code: 'ERR_OUT_OF_RANGE' })
   })
 
-  it('is what C has saved', () => {
+  itWithC('is what C has saved', () => {
     const path = join(folder(), 'cert')
     const metadata = { name: "Joe's", 'a/b': '100 % # x', 'X-y': 'é', empty: '' }
     const { publicKey, secretKey } = saveInC(path, metadata)

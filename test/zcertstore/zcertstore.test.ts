@@ -3,6 +3,7 @@ import { mkdirSync, renameSync, rmSync, utimesSync, writeFileSync } from 'node:f
 import { join } from 'node:path'
 import { type Zcert, type Zcertstore, zcert, zcertstore } from '../../src/index.ts'
 import { freshFolder } from '../helpers/folder.ts'
+import { itWithC } from '../helpers/tools.ts'
 import { saveInC } from '../zcert/peer.ts'
 
 /** The names in the metadata of what a store has. */
@@ -113,7 +114,7 @@ describe('zcertstore', () => {
   })
 
   describe('of a directory', () => {
-    it('follows what happens there', () => {
+    itWithC('follows what happens there', () => {
       using store = zcertstore.new(folder())
       const path = (name: string) => join(folder(), name)
       const joe = saveInC(path('joe'), { name: 'Joe' }).publicKey
@@ -132,7 +133,7 @@ describe('zcertstore', () => {
       assert.deepEqual(namesIn(store), [])
     })
 
-    it('has the secret keys that can be read', () => {
+    itWithC('has the secret keys that can be read', () => {
       using store = zcertstore.new(folder())
       const path = join(folder(), 'joe')
       const { publicKey, secretKey } = saveInC(path)
@@ -153,7 +154,7 @@ describe('zcertstore', () => {
       assert.deepEqual(namesIn(store), ['a'])
     })
 
-    it('loses what was inserted when something else is in the directory, not before', () => {
+    itWithC('loses what was inserted when something else is in the directory, not before', () => {
       using store = zcertstore.new(folder())
       const path = join(folder(), 'joe')
       const joe = saveInC(path, { name: 'Joe' }).publicKey
@@ -165,7 +166,7 @@ describe('zcertstore', () => {
       assert.deepEqual(namesIn(store).sort(), ['Eve', 'Joe'])
     })
 
-    it('stays empty, when it was emptied, until something changes', () => {
+    itWithC('stays empty, when it was emptied, until something changes', () => {
       using store = zcertstore.new(folder())
       saveInC(join(folder(), 'joe'), { name: 'Joe' })
       assert.deepEqual(namesIn(store), ['Joe'])
@@ -181,7 +182,7 @@ describe('zcertstore', () => {
   })
 
   describe('with a loader', () => {
-    it('asks it each time, and keeps what was there before', () => {
+    itWithC('asks it each time, and keeps what was there before', () => {
       using store = zcertstore.new(folder())
       const path = join(folder(), 'joe')
       const joe = saveInC(path, { name: 'Joe' }).publicKey

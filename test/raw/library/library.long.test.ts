@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { C } from '../../../src/raw/checked.ts'
 import { library } from '../../../src/raw/library/library.ts'
 import { type Outcome, type RunOptions, runCode } from '../../helpers/child.ts'
+import { itWithC } from '../../helpers/tools.ts'
 
 const FAILING = `import { C } from '$src/raw/index.ts'
   try { C.zsys_init() } catch (error) { console.log(error.code, error.message) }`
@@ -123,7 +124,7 @@ describe('the library', () => {
     assert.equal(await print(program), 'ERR_CZMQ_LIBRARY\nbigint\n')
   })
 
-  it('uses functions of CZMQ 3 where it exports them', async () => {
+  itWithC('uses functions of CZMQ 3 where it exports them', async () => {
     const [source, shim] = [join(folder, 'shim.c'), join(folder, 'shim.so')]
     writeFileSync(source, SHIM)
     execFileSync('cc', ['-shared', '-fPIC', '-Wl,--no-as-needed', '-o', shim, source, realPath()])

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { libraryFile } from '../../../src/raw/library/library-file.ts'
 import { type RunOptions, runCode } from '../../helpers/child.ts'
+import { describeWithC } from '../../helpers/tools.ts'
 
 const PROJECT = join(import.meta.dirname, '../../..')
 const PACKAGE = `@czmq/native-${process.platform}-${process.arch}`
@@ -63,7 +64,7 @@ async function failure(path: string): Promise<string> {
   return text
 }
 
-describe('the package for the platform', () => {
+describeWithC('the package for the platform', () => {
   let file = ''
 
   before(() => {
@@ -99,7 +100,7 @@ describe('the package for the platform', () => {
   })
 })
 
-describe('the error without a library', () => {
+describeWithC('the error without a library', () => {
   before(() => {
     folder = mkdtempSync(join(tmpdir(), 'czmq-unfit-'))
   })

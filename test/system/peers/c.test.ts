@@ -19,12 +19,13 @@ import {
   zstr,
 } from '../../../src/index.ts'
 import { freshFolder } from '../../helpers/folder.ts'
+import { describeWithC } from '../../helpers/tools.ts'
 import { saveInC } from '../../zcert/peer.ts'
 import { compiled, Program } from './program.ts'
 
 const DEADLINE = { timeout: 60_000 }
 
-describe("programs with CZMQ's C code", () => {
+describeWithC("programs with CZMQ's C code", () => {
   const folder = freshFolder()
   let peers: Program[] = []
 

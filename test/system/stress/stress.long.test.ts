@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { runChild, runCode } from '../../helpers/child.ts'
+import { EVENT_LOOPS } from '../../helpers/tools.ts'
 
 /** With STRESS in the environment (`npm run stress`) it is fifty times as much, and the numbers are printed. */
 const LONG = process.env.STRESS !== undefined
@@ -13,7 +14,7 @@ const runs = [
 describe('the memory of asynchronous sockets does not grow', function () {
   this.timeout(LONG ? 900_000 : 180_000)
 
-  for (const way of ['addon', 'poll']) {
+  for (const way of EVENT_LOOPS) {
     for (const { what, count, most } of runs) {
       it(`with ${count} ${what} (${way})`, async () => {
         const outcome = await runChild('test/system/stress/children/sockets-stress.ts', {
@@ -36,7 +37,7 @@ if (LONG) {
   describe('a frame of more than 2 GiB', function () {
     this.timeout(300_000)
 
-    for (const way of ['addon', 'poll']) {
+    for (const way of EVENT_LOOPS) {
       it(`arrives whole (${way})`, async () => {
         const { stdout, stderr } = await runCode(
           `

@@ -70,7 +70,7 @@ export class SendQueue implements Backlog {
       this.#discardMessage(callback)
       return
     }
-    if (this.#entries.size > 0 && !this.#writability.isFull) this.#flush()
+    if (this.#entries.size > 0 && !this.#isBlocked && !this.#writability.isFull) this.#flush()
     if (this.#entries.size > 0 || this.#isBlocked || !this.#trySend(frames, callback))
       this.#enqueue(frames, callback)
     if (this.#results.size > 0) this.#report()

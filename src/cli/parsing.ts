@@ -1,17 +1,16 @@
 import { InvalidArgumentError } from 'commander'
+import { parseDuration } from '../common/text.ts'
 
 /** Texts of the command line, as values. What is wrong is an error of usage. */
 
-const UNITS: Record<string, number> = { '': 1, ms: 1, s: 1000, m: 60_000, h: 3_600_000 }
 /** The longest that a timer takes. */
 export const LONGEST: number = 2 ** 31 - 1
 const ESCAPES: Record<string, string> = { t: '\t', n: '\n', r: '\r', '0': '\0', '\\': '\\' }
 
 /** `'500ms'`, `'2s'`, `'1.5m'`; a number alone is milliseconds. */
 export function duration(text: string): number {
-  const [, number = '', unit = ''] = /^(\d+(?:\.\d+)?)(ms|s|m|h|)$/.exec(text) ?? []
-  const milliseconds = Math.round(Number(number) * (UNITS[unit] ?? Number.NaN))
-  if (number === '' || milliseconds > LONGEST)
+  const milliseconds = parseDuration(text)
+  if (milliseconds === null || milliseconds > LONGEST)
     throw new InvalidArgumentError('Use a time such as 500ms, 2s or 1m.')
   return milliseconds
 }

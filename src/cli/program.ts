@@ -10,6 +10,7 @@ import { count, duration, markedEndpoint, port, positive, several } from './pars
 import { ENDS, PROXY_KINDS, proxy } from './proxy.ts'
 import { reply, request } from './requests.ts'
 import {
+  ALLOW_EXPOSED,
   command,
   type Example,
   wayOf,
@@ -188,6 +189,7 @@ function proxyCommand(): Command {
     .option('-v, --verbose', 'print on stderr when peers connect and disconnect')
     .option('-q, --quiet', 'show no progress on a terminal')
     .option('--certificate <file>', 'CURVE: the certificate of this socket, made by "czmq keygen"')
+    .option('--allow-exposed', ALLOW_EXPOSED)
   for (const [end, socket] of Object.entries(ENDS))
     made
       .option(

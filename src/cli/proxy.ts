@@ -26,6 +26,7 @@ export interface ProxyOptions
   type: keyof typeof KINDS
   capture?: string | undefined
   certificate?: string | undefined
+  allowExposed?: boolean | undefined
   verbose?: boolean | undefined
   quiet?: boolean | undefined
 }
@@ -69,6 +70,7 @@ async function socketOf(end: End, type: TypeName, endpoint: string, options: Pro
   const security: SecurityOptions = {
     allow: options[`${end}Allow`],
     serverKey: options[`${end}ServerKey`],
+    allowExposed: options.allowExposed,
     certificate: isSecure(end, options) ? options.certificate : undefined,
   }
   try {
@@ -84,6 +86,6 @@ async function socketOf(end: End, type: TypeName, endpoint: string, options: Pro
 function inWordsOf(end: End, error: unknown): unknown {
   const { code, message } = judged(error)
   if (message === null) return error
-  const told = message.replace(/--(?=allow|server-key)/g, `--${end}-`)
+  const told = message.replace(/--(?=allow(?!-)|server-key)/g, `--${end}-`)
   return code === USAGE ? new UsageError(told) : new Failure(told)
 }

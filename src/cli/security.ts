@@ -1,17 +1,19 @@
 import { stat } from 'node:fs/promises'
-import { Certificate, curveClient, curveServer, type Socket } from '../index.ts'
+import { Certificate, curveClient, curveServer, type Identity, type Socket } from '../index.ts'
 import { UsageError } from './problems.ts'
 
 /** What the options say about CURVE. */
 export interface SecurityOptions {
   certificate?: string | undefined
+  allowExposed?: boolean | undefined
   serverKey?: string | undefined
   allow?: string[] | undefined
 }
 
 /** Makes the socket a client or a server of CURVE, if the options say so. */
 export async function secure(socket: Socket, options: SecurityOptions): Promise<void> {
-  const { certificate, serverKey, allow } = options
+  const { certificate: path, allowExposed, serverKey, allow } = options
+  const certificate = allowExposed && path ? await Certificate.load(path, { allowExposed }) : path
   if (serverKey !== undefined && allow !== undefined)
     throw new UsageError('use either --server-key (CURVE client) or --allow (CURVE server), not both')
   if (allow !== undefined) return secureServer(socket, certificate, allow)
@@ -22,7 +24,7 @@ export async function secure(socket: Socket, options: SecurityOptions): Promise<
 
 async function secureServer(
   socket: Socket,
-  certificate: string | undefined,
+  certificate: Identity | undefined,
   allow: readonly string[],
 ): Promise<void> {
   if (certificate === undefined)

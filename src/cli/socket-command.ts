@@ -56,10 +56,15 @@ export function withTimes(command: Command): Command {
     )
 }
 
+/** The help for `--allow-exposed`. */
+export const ALLOW_EXPOSED =
+  'CURVE: accept a secret key that all users can read, as on a mount of Docker or Kubernetes'
+
 /** Adds CURVE. */
 export function withSecurity(command: Command): Command {
   return command
     .option('--certificate <file>', 'CURVE: the certificate of this socket, made by "czmq keygen"')
+    .option('--allow-exposed', ALLOW_EXPOSED)
     .option('--server-key <key>', 'CURVE client: public key of the server, or the file with it')
     .option(
       '--allow <who>',

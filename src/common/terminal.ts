@@ -18,3 +18,17 @@ export function escapeControls(text: string): string {
 export function escapeLines(text: string): string {
   return text.split('\n').map(escapeControls).join('\n')
 }
+
+/** The lines of a table for a terminal, with aligned columns. The cells are escaped as by {@link escapeControls}. */
+export function alignColumns(rows: readonly (readonly string[])[]): string[] {
+  const cells = rows.map((row) => row.map(escapeControls))
+  const widths: number[] = []
+  for (const row of cells)
+    for (const [index, cell] of row.entries()) widths[index] = Math.max(widths[index] ?? 0, cell.length)
+  return cells.map((row) =>
+    row
+      .map((cell, index) => cell.padEnd(widths[index] ?? 0))
+      .join('  ')
+      .trimEnd(),
+  )
+}

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
-import { readFileSync, writeFileSync } from 'node:fs'
+import { chmodSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import {
   Certificate,
@@ -234,7 +234,9 @@ describe('sockets in the shell', () => {
       /^czmq: timed out: a connection was made, but the handshake failed; .*; the message may be lost\n$/,
     )
     const ada = ['--certificate', path('ada'), '--server-key', stdout.trim()]
-    assert.equal((await outcome('push', address, ...ada, '-m', 'a secret')).code, 0)
+    chmodSync(path('ada_secret'), 0o444)
+    assert.match((await outcome('push', address, ...ada, '-m', 'no')).stderr, /mount.*--allow-exposed/)
+    assert.equal((await outcome('push', address, ...ada, '--allow-exposed', '-m', 'a secret')).code, 0)
     assert.equal((await pull.ended()).stdout, 'a secret\n')
   })
 

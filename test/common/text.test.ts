@@ -1,6 +1,14 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
-import { decodeText, escapeControls, escapeLines, linesOf, normalizeText } from '../../src/common/text.ts'
+import {
+  alignColumns,
+  decodeText,
+  escapeControls,
+  escapeLines,
+  linesOf,
+  normalizeText,
+  parseDuration,
+} from '../../src/common/text.ts'
 
 const SEED = 20_260_101
 
@@ -99,7 +107,23 @@ describe('lines of a stream', () => {
   }
 })
 
+describe('a duration', () => {
+  it('is milliseconds, with or without a unit', () => {
+    const texts = ['2000', '2000ms', '2s', '1.5m', '1h', '', 's', '-1', '2 s', '2d', '1e3']
+    assert.deepEqual(texts.map(parseDuration), [2000, 2000, 2000, 90_000, 3_600_000, ...Array(6).fill(null)])
+  })
+
+  it('is a finite number or null for any text', () => {
+    const isValid = (text: string): boolean => Number.isFinite(parseDuration(text) ?? 0)
+    fc.assert(fc.property(fc.stringMatching(/^[\d.]{0,400}[msh]{0,2}$/), isValid), { seed: 1 })
+  })
+})
+
 describe('text on a terminal', () => {
+  it('is aligned in columns, after it was escaped', () => {
+    assert.deepEqual(alignColumns([['A', 'B'], ['x\n', 'y'], ['z']]), ['A    B', 'x\\n  y', 'z'])
+  })
+
   it('has escapes in place of control and direction characters', () => {
     assert.equal(escapeControls('a\t\r\n\u001b[2K\u009b\u202eb'), 'a\\t\\r\\n\\u001b[2K\\u009b\\u202eb')
     assert.equal(

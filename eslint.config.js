@@ -2,7 +2,15 @@
 import tseslint from 'typescript-eslint'
 
 export default tseslint.config(
-  { ignores: ['dist*/', 'build/', 'coverage/', 'packages/*/dist/', 'test/package/{dependents,packed}/'] },
+  {
+    ignores: [
+      'dist*/',
+      'build/',
+      'coverage/',
+      'packages/*/dist/',
+      'test/package/{dependents,packed,remote-tools}/',
+    ],
+  },
   { linterOptions: { reportUnusedDisableDirectives: 'error' } },
   {
     files: [

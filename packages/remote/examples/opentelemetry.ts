@@ -20,13 +20,19 @@ const spans = new WeakMap<object, Span>()
 const calls = tracingChannel<unknown, CallEvent>('czmq:remote:call')
 calls.start.subscribe((message) => {
   const call = message as CallEvent
-  const span = tracer.startSpan(`call ${call.method}`, { kind: SpanKind.CLIENT })
+  const span = tracer.startSpan(`${call.kind} ${call.method}`, { kind: SpanKind.CLIENT })
   spans.set(call, span)
   call.trace = {} as TraceContext
   propagation.inject(trace.setSpan(context.active(), span), call.trace)
 })
 calls.error.subscribe((call) => spans.get(call as CallEvent)?.setStatus({ code: SpanStatusCode.ERROR }))
-calls.asyncEnd.subscribe((call) => spans.get(call as CallEvent)?.end())
+calls.asyncEnd.subscribe((message) => {
+  const call = message as CallEvent
+  const peer = URL.parse(call.address ?? '')
+  if (peer?.port)
+    spans.get(call)?.setAttributes({ 'server.address': peer.hostname, 'server.port': Number(peer.port) })
+  spans.get(call)?.end()
+})
 
 // Services: a span around each method
 const traced: Hook = (call, next) => {

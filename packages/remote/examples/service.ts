@@ -1,48 +1,35 @@
-import { behavior, current, Daemon, idempotent, method, oneway, provides } from '@czmq/remote'
+import { current, Daemon, expose } from '@czmq/remote'
 
-class Order {
-  readonly #symbol: string
-
-  constructor(symbol: string) {
-    this.#symbol = symbol
-  }
-
-  @method total(): string {
-    return `a ${this.#symbol} is 42`
-  }
-}
-
-@provides('com.foo.stock')
-@behavior({ instance: 'session' })
 export class Stock {
   #watched = 0
 
-  @method @idempotent price(symbol: string): number {
+  price(symbol: string): number {
     return symbol.length * 14
   }
 
-  @method async *quotes(symbol: string): AsyncGenerator<number> {
+  async *quotes(symbol: string): AsyncGenerator<number> {
     for (let quote = this.price(symbol); !current().ending.aborted; quote++) yield quote
   }
 
-  @method async watch(limit: number, tell: (quote: number) => unknown): Promise<void> {
+  async watch(limit: number, tell: (quote: number) => unknown): Promise<void> {
     this.#watched++
     await tell(limit)
   }
 
-  @method order(symbol: string): Order {
-    return new Order(symbol)
+  // An exposed object stays here, and the caller gets a proxy
+  order(symbol: string): { total(): string } {
+    return expose({ total: () => `a ${symbol} is 42` })
   }
 
-  @method size(csv: Uint8Array): number {
+  size(csv: Uint8Array): number {
     return csv.length
   }
 
-  @method get watched(): number {
+  get watched(): number {
     return this.#watched
   }
 
-  @oneway log(line: string): void {
+  log(line: string): void {
     console.log(`a client says: ${line}`)
   }
 }
@@ -54,7 +41,19 @@ const daemon = await Daemon.start({
   nameserver,
   certificate,
 })
-daemon.provide(Stock)
+daemon.provide('com.foo.stock', Stock, {
+  instance: 'session',
+  // Clients can use only the members that are named here
+  methods: {
+    price: { idempotent: true },
+    quotes: {},
+    watch: {},
+    order: {},
+    size: {},
+    watched: {},
+    log: { oneway: true },
+  },
+})
 daemon.provide('com.foo.adder', { add: (a: number, b: number) => a + b })
 await daemon.registered
 process.once('SIGTERM', () => void daemon.close())

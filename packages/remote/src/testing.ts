@@ -3,11 +3,13 @@
  *
  * @packageDocumentation
  */
+
 import { randomUUID } from 'node:crypto'
 import { Context as SocketContext } from 'czmq'
 import { Context } from './client/context.ts'
 import type { ContextOptions, LocateOptions } from './client/context-options.ts'
 import type { Remote } from './client/remote-types.ts'
+import { checkFactory, FROM_FACTORY } from './common/factory.ts'
 import { checkKnownOptions, OBJECT, type OptionNames } from './common/options.ts'
 import { Nameserver } from './nameserver/nameserver.ts'
 import { MemoryStore, type Store } from './nameserver/stores/memory.ts'
@@ -49,13 +51,17 @@ export class TestBed {
   /** The client. */
   readonly context: Context
 
-  private constructor(parts: {
-    sockets: SocketContext
-    store: ClockStore
-    daemon: Daemon
-    nameserver: Nameserver
-    context: Context
-  }) {
+  private constructor(
+    permit: typeof FROM_FACTORY,
+    parts: {
+      sockets: SocketContext
+      store: ClockStore
+      daemon: Daemon
+      nameserver: Nameserver
+      context: Context
+    },
+  ) {
+    checkFactory(permit, 'TestBed', 'start')
     this.#sockets = parts.sockets
     this.#store = parts.store
     this.#daemons = [parts.daemon]
@@ -74,7 +80,7 @@ export class TestBed {
     try {
       const daemon = await Daemon.start({ address: inside(), grace: GRACE, ...common, ...options.daemon })
       const client = new Context({ cache: 0, ...common, ...options.context })
-      return new TestBed({ sockets: context, store, daemon, nameserver, context: client })
+      return new TestBed(FROM_FACTORY, { sockets: context, store, daemon, nameserver, context: client })
     } catch (error) {
       await nameserver.close()
       context.close()

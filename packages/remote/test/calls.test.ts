@@ -499,8 +499,6 @@ describe('plain objects', () => {
     class Bare {}
     assert.throws(() => daemon.provide(Bare), /exposes nothing/)
     assert.throws(() => daemon.provide('com.foo.bare', new Bare()), /An instance of Bare exposes nothing/)
-    // As `experimentalDecorators` has them called
-    assert.throws(() => Reflect.apply(method, null, [Bare.prototype, 'run', {}]), /experimentalDecorators/)
   })
 
   it('travel by reference when they are exposed', async () => {

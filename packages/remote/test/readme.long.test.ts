@@ -33,6 +33,15 @@ describe('the manual of @czmq/remote', () => {
       assert.equal(text, readFileSync(join(ROOT, 'examples', `${name}.ts`), 'utf8'), name)
   })
 
+  it('shows the NestJS module that the packed package is tested with', () => {
+    const module = readFileSync(join(ROOT, '../../test/package/remote-tools/nestjs/shop.module.ts'), 'utf8')
+    assert.equal(/<!-- shop.module.ts -->\n```typescript\n(.*?)```/s.exec(manual)?.[1], module)
+  })
+
+  it('begins with programs that need no compiler: they have no decorators', () => {
+    for (const { name, text } of shown.slice(0, 3)) assert.doesNotMatch(text, /^\s*@\w/m, name)
+  })
+
   it('names tests that there are for whatever may fail', () => {
     const [, table = ''] = /## When something fails\n(.*?)\n#+ /s.exec(manual) ?? []
     const rows = table.split('\n').filter((line) => /^\| (?!what|-)/.test(line))

@@ -1,7 +1,8 @@
 // `npm run pack:check`: packs everything, and uses it as somebody does who has Node and npm only: no compiler, and no
 // libczmq, libzmq or libsodium of the system. It has to be root for that, to hide them in a mount namespace. With
 // `-- --arch arm64` the package for that processor is used, by a Node that qemu emulates. The first problem ends it; the last line
-// on stdout is like that of `npm test`: "N passed, N failed".
+// on stdout is like that of `npm test`: "N passed, N failed". `-- --remote-tools` tries only the tools around @czmq/remote, with the
+// system's libraries.
 
 import { rmSync } from 'node:fs'
 import { parseArgs } from 'node:util'
@@ -16,9 +17,13 @@ import { installed, isNative, onlyCzmq } from './install.mjs'
 import { hidden } from './isolation.mjs'
 import { tryBundle, tryFirstMessage, tryOthers, tryPrograms } from './programs.mjs'
 import { tryProjects } from './projects.mjs'
+import { ordinaryWorld, tryRemoteTools } from './remote-tools.mjs'
 
 const machine = thisMachine()
-const options = /** @type {const} */ ({ arch: { type: 'string', default: machine.arch } })
+const options = /** @type {const} */ ({
+  arch: { type: 'string', default: machine.arch },
+  'remote-tools': { type: 'boolean' },
+})
 let passed = 0
 runScript('pack:check', () => {
   let failed = 1
@@ -38,6 +43,10 @@ function pass(what) {
 
 function main() {
   const { values, positionals: projects } = parseArgs({ options, allowPositionals: true })
+  if (values['remote-tools']) {
+    for (const line of tryRemoteTools(machine, ordinaryWorld(machine), tarballs(machine, []))) pass(line)
+    return
+  }
   const { arch } = values
   const node = nodeFor(machine, arch)
   const packed = tarballs(machine)
@@ -59,6 +68,7 @@ function main() {
       pass(tryFirstMessage(npm, packed, `linux-${arch}`))
       tryChoice(npm, packed)
       for (const line of tryDependents(machine, npm, packed)) pass(line)
+      for (const line of tryRemoteTools(machine, npm, packed)) pass(line)
       pass(tryGitInstallation(machine))
     }
     for (const line of tryProjects(machine, packed, folder, projects)) pass(line)

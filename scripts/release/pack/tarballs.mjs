@@ -32,7 +32,8 @@ export function tarballs(machine, chosen = targets) {
   rmSync(folder, { recursive: true, force: true })
   mkdirSync(join(folder, 'czmq'), { recursive: true })
   const natives = builtPackages(machine, chosen)
-  if (natives.length === 0) throw new SetupError('no native package is there; run: npm run build:prebuilt')
+  if (natives.length === 0 && chosen.length > 0)
+    throw new SetupError('no native package is there; run: npm run build:prebuilt')
   stage(machine, join(folder, 'czmq'), natives)
   const others = ownPackages.map((each) => stageOther(machine, each, folder))
   const staged = [join(folder, 'czmq'), ...others, ...natives.map(({ path }) => path)]

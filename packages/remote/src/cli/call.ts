@@ -6,6 +6,7 @@ import type { Context } from '../client/context.ts'
 import { introspect, invoke, ping } from '../client/proxy.ts'
 import { RemoteError } from '../common/errors.ts'
 import { isStream, jsonOf } from '../http/plain-json.ts'
+import { type Parameter, parametersOf } from '../interface/introspection.ts'
 import type { Arguments } from '../interface/invoke.ts'
 import { itemsOf } from '../interface/json-schema.ts'
 import { isAmbiguous, textValue, textValues } from '../interface/text-value.ts'
@@ -48,7 +49,8 @@ export async function callMethod(
       await printInterface(await introspect(proxy), streams)
       return
     }
-    const args = await argumentsOf(texts, flags.named === true, streams, await typesOf(proxy, method, texts))
+    const named = flags.named === true
+    const args = await argumentsOf(texts, named, streams, await parametersFor(proxy, method, texts, named))
     const { wants, oneway = false } = flags
     // What nobody waits for has come when a later message is answered
     if (oneway) await ping(proxy)
@@ -98,10 +100,10 @@ async function argumentsOf(
   texts: readonly string[],
   named: boolean,
   streams: Streams,
-  types: Readonly<Record<string, unknown>>,
+  parameters: readonly Parameter[],
 ): Promise<Arguments> {
-  const inOrder = Object.values(types)
-  if (!named) return Promise.all(texts.map((each, index) => argument(each, streams, inOrder[index])))
+  if (!named)
+    return Promise.all(texts.map((each, index) => argument(each, streams, typeAt(parameters, index))))
   const byName = new Map<string, string[]>()
   for (const each of texts) {
     const [, key, text] = /^([^=]+)=(.*)$/s.exec(each) ?? []
@@ -110,9 +112,14 @@ async function argumentsOf(
     byName.set(key, [...(byName.get(key) ?? []), text])
   }
   const entries = [...byName].map(async ([key, several]): Promise<[string, unknown]> => {
-    return [key, await namedArgument(several, streams, types[key])]
+    return [key, await namedArgument(several, streams, parameters.find(({ name }) => name === key)?.type)]
   })
   return Object.fromEntries(await Promise.all(entries))
+}
+
+function typeAt(parameters: readonly Parameter[], index: number): unknown {
+  const last = parameters.at(-1)
+  return last?.rest && index >= parameters.length - 1 ? itemsOf(last.type) : parameters[index]?.type
 }
 
 /** As in a query, several texts with the same name are a list. */
@@ -122,16 +129,18 @@ async function namedArgument(texts: readonly string[], streams: Streams, type: u
   return values.length === 1 ? values[0] : values
 }
 
-/** What the arguments of a method are, asked only where a text could be something else as well. */
-async function typesOf(
+/** The arguments of a method, asked for only if a text could be something else as well. */
+async function parametersFor(
   proxy: object,
   method: string,
   texts: readonly string[],
-): Promise<Readonly<Record<string, unknown>>> {
-  if (!texts.some((each) => isAmbiguous(each.replace(/^\w+=/, '')))) return {}
+  named: boolean,
+): Promise<Parameter[]> {
+  // By name, any text can stand for a list with one item
+  if (!(named ? texts.length > 0 : texts.some(isAmbiguous))) return []
   const about = await introspect(proxy).catch(() => null)
   const found = about && Object.hasOwn(about.methods, method) ? about.methods[method] : undefined
-  return (found?.schema?.arguments.properties ?? {}) as Record<string, unknown>
+  return found ? parametersOf(found) : []
 }
 
 async function argument(text: string, { stdin }: Streams, type: unknown): Promise<unknown> {

@@ -1,8 +1,5 @@
 import { Context } from '../client/context.ts'
-import { pick, type Settings } from './settings.ts'
-
-/** Where names are if nothing else is said. */
-export const DEFAULT_NAMESERVER = 'tcp://127.0.0.1:2012'
+import { DEFAULT_NAMESERVER, pick, type Settings } from './settings.ts'
 
 /** A client as settings say. */
 export function clientOf(settings: Settings): Context {

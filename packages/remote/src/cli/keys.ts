@@ -1,5 +1,6 @@
 import { Certificate, CzmqError } from 'czmq'
 import { Failure, UsageError } from './problems.ts'
+import type { Settings } from './settings.ts'
 import { printLine, type Streams } from './streams.ts'
 
 /** `keygen`: makes a certificate of two files, the secret one for its owner alone. Prints the public key. */
@@ -21,4 +22,11 @@ function pairOf(text: string): [string, string] {
   if (name === undefined || value === undefined)
     throw new UsageError(`--meta needs the form name=value, not "${text}"`)
   return [name, value]
+}
+
+/** With `allowExposed`, the certificate is loaded here, because daemons and contexts refuse the path of an exposed key. */
+export async function withCertificate(settings: Settings): Promise<Settings> {
+  const { certificate, allowExposed } = settings
+  if (!allowExposed || typeof certificate !== 'string') return settings
+  return { ...settings, certificate: await Certificate.load(certificate, { allowExposed }) }
 }

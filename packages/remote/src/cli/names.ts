@@ -1,3 +1,4 @@
+import { alignColumns } from 'czmq/text'
 import type { Context } from '../client/context.ts'
 import { textValue } from '../interface/text-value.ts'
 import {
@@ -11,7 +12,7 @@ import {
 import { withClient } from './client.ts'
 import { Failure, UsageError } from './problems.ts'
 import type { Settings } from './settings.ts'
-import { printable, printLine, type Streams } from './streams.ts'
+import { isTerminal, printable, printLine, printRows, type Streams } from './streams.ts'
 
 /** What the commands of `nsc` can be told besides settings. */
 export interface NamesFlags {
@@ -40,8 +41,8 @@ export function asks(
 ): (args: readonly string[], settings: Settings, flags: NamesFlags, streams: Streams) => Promise<void> {
   return (args, settings, flags, streams) => {
     const show = async (records: readonly NameRecord[]): Promise<void> => {
-      for (const each of records)
-        await printLine(streams, flags.json ? printable(JSON.stringify(each)) : lineOf(each))
+      if (!flags.json) return printRows(streams, HEADINGS, records.map(rowOf))
+      for (const each of records) await printLine(streams, printable(JSON.stringify(each)))
     }
     return withClient(settings, streams.signal, async (context) => {
       // One that has to be discovered is known when it was asked
@@ -51,9 +52,11 @@ export function asks(
   }
 }
 
-function lineOf({ service, address, interfaces, metadata }: NameRecord): string {
+const HEADINGS = ['SERVICE', 'ADDRESS', 'INTERFACES', 'TAGS']
+
+function rowOf({ service, address, interfaces, metadata }: NameRecord): string[] {
   const tags = metadata.length === 0 ? [] : [`[${metadata.join(', ')}]`]
-  return [service, address.join(' '), interfaces.join(' '), ...tags].map(printable).join('\t')
+  return [service, address.join(' '), interfaces.join(' '), ...tags]
 }
 
 function filterOf(flags: NamesFlags, prefix: string | undefined = flags.prefix): NameFilter {
@@ -119,10 +122,23 @@ export const metadata: NamesAction = async ([service = '', ...tags], _, context,
 
 /** `nsc watch`: what is there, then what happens. */
 export const watch: NamesAction = async ([prefix], flags, context, _, streams) => {
-  for await (const { type, record } of context.nameserver().watch(filterOf(flags, prefix)))
+  const filter = filterOf(flags, prefix)
+  const isTable = isTerminal(streams) && !flags.json
+  const headings = ['CHANGE', ...HEADINGS]
+  // The columns fit the services that exist now; a later, longer name shifts its own row
+  const existing = isTable ? (await context.list(filter)).map((each) => ['registered', ...rowOf(each)]) : []
+  const widest = headings.map((heading, index) =>
+    existing
+      .map((row) => row[index] ?? '')
+      .reduce((one, other) => (other.length > one.length ? other : one), heading),
+  )
+  const lineOf = (row: readonly string[]): string =>
+    isTable ? (alignColumns([row, widest])[0] ?? '') : row.map(printable).join('\t')
+  if (isTable) await printLine(streams, lineOf(headings))
+  for await (const { type, record } of context.nameserver().watch(filter))
     await printLine(
       streams,
-      flags.json ? printable(JSON.stringify({ type, record })) : `${printable(type)}\t${lineOf(record)}`,
+      flags.json ? printable(JSON.stringify({ type, record })) : lineOf([type, ...rowOf(record)]),
     )
 }
 

@@ -1,25 +1,35 @@
 import { readFileSync } from 'node:fs'
 import { Command, InvalidArgumentError } from 'commander'
 import { callMethod } from './call.ts'
-import { keygen } from './keys.ts'
+import { keygen, withCertificate } from './keys.ts'
 import * as names from './names.ts'
 import { echo, http, ns, pyro, run } from './serving.ts'
 import {
+  DEFAULT_NAMESERVER,
   type Effective,
   effective,
   environmentName,
   flagName,
   SETTINGS,
+  type Setting,
   type SettingName,
   type Settings,
+  timeOf,
 } from './settings.ts'
-import { printLine, type Streams } from './streams.ts'
+import { printLine, printRows, type Streams } from './streams.ts'
 
 type Flags = Record<string, unknown>
 type Action = (args: string[], settings: Settings, flags: Flags, streams: Streams) => Promise<void>
 
-const CLIENT: SettingName[] = ['nameserver', 'certificate', 'timeout', 'connectTimeout', 'token']
-const SECURITY: SettingName[] = ['certificate', 'clients', 'insecure', 'rules', 'metrics']
+const CLIENT: SettingName[] = [
+  'nameserver',
+  'certificate',
+  'allowExposed',
+  'timeout',
+  'connectTimeout',
+  'token',
+]
+const SECURITY: SettingName[] = ['certificate', 'allowExposed', 'clients', 'insecure', 'rules', 'metrics']
 const TOKENS: SettingName[] = ['policy', 'authenticator']
 const SERVER: SettingName[] = [
   'address',
@@ -40,6 +50,14 @@ const SHORT: { [Name in SettingName]?: string } = {
   address: 'a',
   service: 's',
   timeout: 't',
+}
+
+/** By command, the defaults that differ from those of the settings. */
+const DEFAULTS: Readonly<Record<string, { [Name in SettingName]?: string }>> = {
+  ns: { address: DEFAULT_NAMESERVER, service: '/org/pycom/nameserver' },
+  run: { nameserver: 'none' },
+  echo: { nameserver: 'none' },
+  pyro: { timeout: 'no limit' },
 }
 
 /** The whole command line. */
@@ -99,21 +117,37 @@ function command(
   withSettings(made, settings)
   return made.action(async () => {
     const flags: Flags = made.opts()
-    await action(made.args, effective(flags, streams.env).settings, flags, streams)
+    await action(made.args, await withCertificate(effective(flags, streams.env).settings), flags, streams)
   })
 }
 
 function withSettings(made: Command, names: readonly SettingName[]): void {
   made.option('--config <file>', 'a JSON file of settings')
   for (const name of new Set(names)) {
-    const { kind, what } = SETTINGS[name]
+    const { kind } = SETTINGS[name]
+    const what = helpOf(name, made.name())
     const letter = SHORT[name] === undefined ? '' : `-${SHORT[name]}, `
     const flag = `${letter}--${flagName(name)}`
     if (kind === 'switch') made.option(flag, what)
-    else if (kind === 'list') made.option(`${flag} <${name}>`, `${what} (can be repeated)`, several)
+    else if (kind === 'list') made.option(`${flag} <${name}>`, what, several)
     else if (kind === 'number') made.option(`${flag} <number>`, what, numeric)
+    else if (kind === 'time') made.option(`${flag} <time>`, what, duration)
     else made.option(`${flag} <${kind === 'objects' ? 'json' : name}>`, what)
   }
+}
+
+function helpOf(name: SettingName, command: string): string {
+  const { kind, what, byDefault }: Setting = SETTINGS[name]
+  const standard = DEFAULTS[command]?.[name] ?? byDefault
+  const notes = [kind === 'list' && 'can be repeated', standard && `default: ${standard}`].filter(Boolean)
+  return notes.length === 0 ? what : `${what} (${notes.join('; ')})`
+}
+
+function duration(text: string): number {
+  const value = timeOf(text)
+  if (!(value >= 0))
+    throw new InvalidArgumentError('Use a number of milliseconds, or a time such as 500ms, 2s or 1m.')
+  return value
 }
 
 function several(text: string, before: string[] | undefined): string[] {
@@ -170,11 +204,7 @@ function nscCommand(streams: Streams): Command {
     names.register,
   )
     .option('--tag <tag>', 'a tag by which it is found (can be repeated)', several)
-    .option(
-      '--lease <milliseconds>',
-      'how long the registration is valid: at most a day, the default',
-      numeric,
-    )
+    .option('--lease <time>', 'how long the registration is valid, at most a day (default: 24h)', duration)
     .option('--data <json>', 'data of the service, as a JSON object')
   filtered(
     add(
@@ -266,19 +296,19 @@ function configCommand(streams: Streams): Command {
   return made
     .option('--names', 'print the names of all settings, and their environment variables')
     .action(async (flags: Flags) => {
-      const lines = flags.names ? settingNames() : shown(effective(flags, streams.env))
-      for (const each of lines) await printLine(streams, each)
+      if (flags.names) await printRows(streams, ['SETTING', 'VARIABLE', 'MEANING'], settingNames())
+      else await printLine(streams, shown(effective(flags, streams.env)))
     })
 }
 
-function settingNames(): string[] {
-  return Object.entries(SETTINGS).map(([name, { what }]) => `${name}\t${environmentName(name)}\t${what}`)
+function settingNames(): string[][] {
+  return Object.entries(SETTINGS).map(([name, { what }]) => [name, environmentName(name), what])
 }
 
-function shown({ settings, origins }: Effective): string[] {
+function shown({ settings, origins }: Effective): string {
   const entries = Object.entries(settings).map(([name, value]) => {
     const isSecret = 'secret' in SETTINGS[name as SettingName]
     return [name, { value: isSecret ? '(set)' : value, from: origins[name as SettingName] }]
   })
-  return [JSON.stringify(Object.fromEntries(entries), null, 2)]
+  return JSON.stringify(Object.fromEntries(entries), null, 2)
 }

@@ -17,12 +17,14 @@ import type { AuthenticationOptions } from '../server/token-authentication.ts'
 import { AUTHENTICATOR, type AuthenticatorApi } from '../services/authenticator.ts'
 import { callLog } from '../services/call-log.ts'
 import { Demo, Echo } from '../services/echo.ts'
-import { clientOf, DEFAULT_NAMESERVER } from './client.ts'
+import { clientOf } from './client.ts'
 import { Failure, UsageError } from './problems.ts'
-import { pick, type Settings } from './settings.ts'
+import { DEFAULT_NAMESERVER, pick, type Settings } from './settings.ts'
 import { asked, note, printable, printLine, type Streams } from './streams.ts'
 
 const LOCAL = 'tcp://127.0.0.1:*'
+const NOT_REGISTERED =
+  'the service registers at no nameserver, so clients need its address; set --nameserver or CZMQ_REMOTE_NAMESERVER'
 
 /** What daemons are told. */
 function daemonOptions(settings: Settings, address: string): Omit<DaemonOptions, 'rules' | 'otherwise'> {
@@ -42,6 +44,8 @@ function stacksOf({ stacks }: Settings): Pick<DaemonOptions, 'stacks'> {
 /** Something that serves until it is closed. */
 interface Service {
   close(): Promise<void>
+  /** Whether it is a daemon without a nameserver. */
+  readonly isUnregistered?: boolean
 }
 
 /** Serves until the command is to end, and then ends in good order. */
@@ -49,6 +53,7 @@ async function serve(streams: Streams, service: Service, says: string, begun?: P
   try {
     await Promise.race([begun, asked(streams)])
     await printLine(streams, says)
+    if (service.isUnregistered) note(streams, NOT_REGISTERED)
     await asked(streams)
   } finally {
     await service.close()
@@ -70,7 +75,7 @@ async function started(
       await daemon.close()
       await context?.close()
     }
-    return { daemon, service: { close } }
+    return { daemon, service: { close, isUnregistered: options.nameserver === undefined } }
   } catch (error) {
     await context?.close()
     throw error
@@ -128,7 +133,7 @@ export async function echo(
   const note = (text: string): void => void printLine(streams, printable(text)).catch(() => undefined)
   daemon.provide(new Echo({ note, ...(shutdown && { shutdown: () => ended.abort() }) }))
   daemon.provide(Demo)
-  const until = { ...streams, signal: AbortSignal.any([streams.signal, ended.signal]) }
+  const until = { ...besideLog(streams, verbose), signal: AbortSignal.any([streams.signal, ended.signal]) }
   await serve(until, service, `echo is at ${daemon.addresses.join(', ')}`, daemon.registered)
 }
 
@@ -153,7 +158,7 @@ export async function run(
     throw error
   }
   const says = `${daemon.service} is at ${daemon.addresses.join(', ')}: ${daemon.interfaces.join(', ')}`
-  await serve(streams, service, says, daemon.registered)
+  await serve(besideLog(streams, verbose), service, says, daemon.registered)
 }
 
 interface Loaded {
@@ -205,6 +210,11 @@ function isNamedItself(provider: object): boolean {
 function prototypeOf(provider: object): object {
   const found: unknown = typeof provider === 'function' ? provider.prototype : Object.getPrototypeOf(provider)
   return Object(found) as object
+}
+
+/** With a log, stderr has nothing but its JSON, so notes are printed on stdout. */
+function besideLog(streams: Streams, hasLog: boolean | undefined): Streams {
+  return hasLog ? { ...streams, stderr: streams.stdout } : streams
 }
 
 /** A line of JSON on stderr for each call. */

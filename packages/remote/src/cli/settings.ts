@@ -1,71 +1,114 @@
 import { readFileSync } from 'node:fs'
-import { decodeText, parseJson } from 'czmq/text'
+import type { Identity } from 'czmq'
+import { decodeText, parseDuration, parseJson } from 'czmq/text'
 import { nearest } from '../common/suggestions.ts'
 import { UsageError } from './problems.ts'
 import { isOfService } from './service-variables.ts'
 
-/** Of what kind a setting is: text, several texts, a number, a switch, or a list of objects. */
-type Kind = 'text' | 'list' | 'number' | 'switch' | 'objects'
+/** Of what kind a setting is: text, several texts, a number, a duration, a switch, or a list of objects. */
+type Kind = 'text' | 'list' | 'number' | 'time' | 'switch' | 'objects'
 
-interface Setting {
+export interface Setting {
   readonly kind: Kind
   readonly what: string
+  /** What applies without the setting, for the help. */
+  readonly byDefault?: string
   /** Not to be shown. */
   readonly secret?: true
 }
+
+/** Where clients look for names, and where a nameserver listens, unless settings say otherwise. */
+export const DEFAULT_NAMESERVER = 'tcp://127.0.0.1:2012'
+
+const SHOWN = 'all but nameservers and authenticators'
 
 /** All settings: in a file under these names, in the environment as CZMQ_REMOTE_CONNECT_TIMEOUT, as flags. */
 export const SETTINGS = {
   nameserver: {
     kind: 'list',
-    what: 'the address of a nameserver: tcp://10.0.0.2:2012#<public key>, or lan#<public key>',
+    what: 'the address of a nameserver: tcp://10.0.0.2:2012#<key>, or lan#<key>; the key can be the path of the public certificate',
+    byDefault: DEFAULT_NAMESERVER,
   },
-  address: { kind: 'list', what: 'where to listen: tcp://127.0.0.1:*, ipc://…' },
+  address: {
+    kind: 'list',
+    what: 'where to listen: tcp://127.0.0.1:*, ipc://…',
+    byDefault: 'tcp://127.0.0.1:*',
+  },
   legacyAddress: {
     kind: 'text',
     what: 'one more address, for peers with ZeroJSON 1.0 that send large attachments slowly',
   },
   advertise: { kind: 'list', what: 'the address that clients connect to; * for the same port' },
   legacyAdvertise: { kind: 'text', what: 'the address at which peers with ZeroJSON 1.0 reach legacyAddress' },
-  service: { kind: 'text', what: 'the name of the service: /com/foo/stock/1' },
+  service: {
+    kind: 'text',
+    what: 'the name of the service: /com/foo/stock/1',
+    byDefault: '/auto/ and a random id',
+  },
   metadata: { kind: 'list', what: 'a tag by which clients find the service' },
-  lease: { kind: 'number', what: 'milliseconds until a name expires that is not renewed' },
-  grace: { kind: 'number', what: 'milliseconds that running calls and requests may take at shutdown' },
+  lease: { kind: 'time', what: 'how long a name lasts that is not renewed', byDefault: '1m' },
+  grace: { kind: 'time', what: 'how long running calls and requests may take at shutdown', byDefault: '5s' },
   certificate: { kind: 'text', what: 'the path of the certificate, for CURVE' },
-  clients: { kind: 'text', what: 'a directory with the certificates of allowed clients' },
+  allowExposed: {
+    kind: 'switch',
+    what: 'accept a secret key that all users can read, as on a mount of Docker or Kubernetes',
+  },
+  clients: {
+    kind: 'text',
+    what: 'a directory with the certificates of allowed clients',
+    byDefault: 'all clients',
+  },
   insecure: { kind: 'switch', what: 'allow other machines to connect without CURVE' },
-  timeout: { kind: 'number', what: 'milliseconds to wait for a response' },
-  connectTimeout: { kind: 'number', what: 'milliseconds to wait for a connection' },
+  timeout: { kind: 'time', what: 'how long to wait for a response: 2000, 500ms, 2s, 1m', byDefault: '5s' },
+  connectTimeout: { kind: 'time', what: 'how long to wait for a connection', byDefault: '5s' },
   stacks: {
     kind: 'text',
     what: 'what callers learn about errors: off (the message), on (also the stack), or variables (also their values)',
+    byDefault: 'on if only this machine can connect',
   },
   metrics: { kind: 'switch', what: 'count calls, for the gateway and Prometheus' },
   rules: {
     kind: 'objects',
     what: 'access rules: [{ "allow": "call", "roles": ["trader"] }], in the file or as JSON',
   },
-  policy: { kind: 'text', what: 'whether callers need a token: required or optional' },
+  policy: { kind: 'text', what: 'whether callers need a token: required or optional', byDefault: 'optional' },
   authenticator: {
     kind: 'text',
-    what: 'the address of the authenticator; by default the nameserver is asked',
+    what: 'the address of the authenticator',
+    byDefault: 'the nameserver is asked',
   },
   token: { kind: 'text', what: 'the token of an authenticator', secret: true },
-  store: { kind: 'text', what: 'where a nameserver stores names: a file, or http://127.0.0.1:2379 for etcd' },
+  store: {
+    kind: 'text',
+    what: 'where a nameserver stores names: a file, or http://127.0.0.1:2379 for etcd',
+    byDefault: 'in memory',
+  },
   peer: { kind: 'list', what: 'another nameserver to share names with' },
   announce: {
     kind: 'switch',
     what: 'announce the nameserver in the local network, where clients find it as lan',
   },
-  httpHost: { kind: 'text', what: 'the address that the gateway listens at' },
-  httpPort: { kind: 'number', what: 'the port of the gateway' },
+  httpHost: { kind: 'text', what: 'the address that the gateway listens at', byDefault: '127.0.0.1' },
+  httpPort: { kind: 'number', what: 'the port of the gateway', byDefault: 'a free one' },
   httpKey: { kind: 'text', what: 'the key that requests must have', secret: true },
-  httpNames: { kind: 'text', what: 'a regular expression for the interfaces that are shown' },
+  httpNames: {
+    kind: 'text',
+    what: 'a regular expression for the interfaces that are shown',
+    byDefault: SHOWN,
+  },
   httpCors: { kind: 'list', what: 'an origin whose web pages may send requests' },
-  pyroHost: { kind: 'text', what: 'the address that the Pyro gateway listens at' },
-  pyroPort: { kind: 'number', what: 'the port of the Pyro gateway; 9090 by default' },
+  pyroHost: {
+    kind: 'text',
+    what: 'the address that the Pyro gateway listens at',
+    byDefault: '127.0.0.1 and ::1',
+  },
+  pyroPort: { kind: 'number', what: 'the port of the Pyro gateway', byDefault: '9090' },
   pyroKey: { kind: 'text', what: 'the key that Pyro clients must send', secret: true },
-  pyroNames: { kind: 'text', what: 'a regular expression for the interfaces that Pyro clients can use' },
+  pyroNames: {
+    kind: 'text',
+    what: 'a regular expression for the interfaces that Pyro clients can use',
+    byDefault: SHOWN,
+  },
   pyroAdvertise: { kind: 'text', what: 'the host:port in the URIs that the Pyro gateway hands out' },
 } as const satisfies Record<string, Setting>
 
@@ -76,14 +119,16 @@ type ValueOf<K extends Kind> = K extends 'text'
   ? string
   : K extends 'list'
     ? string[]
-    : K extends 'number'
+    : K extends 'number' | 'time'
       ? number
       : K extends 'objects'
         ? object[]
         : boolean
 
 /** Settings as they are used. */
-export type Settings = { [Name in SettingName]?: ValueOf<(typeof SETTINGS)[Name]['kind']> }
+export type Settings = {
+  [Name in SettingName]?: Name extends 'certificate' ? Identity : ValueOf<(typeof SETTINGS)[Name]['kind']>
+}
 
 /** Where a setting comes from. */
 export type Origin = 'file' | 'environment' | 'flag'
@@ -153,11 +198,20 @@ function fromEnvironment(env: Readonly<Record<string, string | undefined>>): Set
 function fromText(name: SettingName, text: string): unknown {
   const { kind } = SETTINGS[name]
   if (kind === 'list') return text.split(',').filter((each) => each !== '')
-  if (kind === 'number') return text.trim() === '' ? Number.NaN : Number(text)
+  if (kind === 'number') return numberOf(text)
   if (kind === 'objects') return json(text)
   if (kind === 'switch')
     return ({ 1: true, true: true, 0: false, false: false } as Record<string, unknown>)[text]
   return text
+}
+
+function numberOf(text: string): number {
+  return text.trim() === '' ? Number.NaN : Number(text)
+}
+
+/** Milliseconds, from any form of a number or from a duration with its unit; NaN for other text. */
+export function timeOf(text: string): number {
+  return parseDuration(text) ?? numberOf(text)
 }
 
 function json(text: string): unknown {
@@ -195,12 +249,14 @@ function settingsOf(
 }
 
 function checked(kind: Kind, value: unknown, title: string): unknown {
-  const list = kind === 'list' && typeof value === 'string' ? [value] : value
-  if (isOf(kind, list)) return list
+  const isText = typeof value === 'string'
+  const read = isText && kind === 'list' ? [value] : isText && kind === 'time' ? timeOf(value) : value
+  if (isOf(kind, read)) return read
   const wanted = {
     text: 'text',
     list: 'a list of strings',
     number: 'a number, 0 or more',
+    time: 'a number of milliseconds, or a time such as 500ms, 2s or 1m',
     switch: 'true or false',
     objects: 'a list of objects',
   }
@@ -212,7 +268,8 @@ function isOf(kind: Kind, value: unknown): boolean {
   if (kind === 'switch') return typeof value === 'boolean'
   if (kind === 'objects')
     return Array.isArray(value) && value.every((each) => typeof each === 'object' && each !== null)
-  if (kind === 'number') return typeof value === 'number' && value >= 0 && value <= Number.MAX_SAFE_INTEGER
+  if (kind === 'number' || kind === 'time')
+    return typeof value === 'number' && value >= 0 && value <= Number.MAX_SAFE_INTEGER
   return (
     Array.isArray(value) && value.length > 0 && value.every((each) => typeof each === 'string' && each !== '')
   )

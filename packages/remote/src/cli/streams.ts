@@ -1,5 +1,5 @@
 import { once } from 'node:events'
-import { escapeControls, escapeLines } from 'czmq/text'
+import { alignColumns, escapeControls, escapeLines } from 'czmq/text'
 
 /** What a command reads and writes; a process's own, or those of a test. */
 export interface Streams {
@@ -20,6 +20,17 @@ export async function print({ stdout, signal }: Streams, chunk: string | Uint8Ar
 /** {@link print}, with the end of a line. */
 export function printLine(streams: Streams, line: string): Promise<void> {
   return print(streams, `${line}\n`)
+}
+
+/** Prints a list: on a terminal with headings and aligned, elsewhere with tabs between the cells of a row. */
+export async function printRows(
+  streams: Streams,
+  headings: readonly string[],
+  rows: readonly (readonly string[])[],
+): Promise<void> {
+  const isTable = isTerminal(streams) && rows.length > 0
+  const lines = isTable ? alignColumns([headings, ...rows]) : rows.map((row) => row.map(printable).join('\t'))
+  for (const each of lines) await printLine(streams, each)
 }
 
 /** Tells something that is no result, on stderr. */

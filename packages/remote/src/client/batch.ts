@@ -1,6 +1,7 @@
 // Records calls of a proxy, sends them in one message, and returns their results. `session/batch.ts` executes them at the peer.
 
 import { thrownFromJson } from '../protocol/error-codec.ts'
+import { sendBatch } from '../session/traced-calls.ts'
 import { boundOf, oneways, recorder } from './proxy.ts'
 import type { Overloaded, Received, Signatures } from './remote-types.ts'
 
@@ -83,7 +84,7 @@ async function send(
   )
   const listed = indexesIn(list, indexes)
   if (calls.length === 0) return { entries: [], listed }
-  const answers = await route.batch(calls, oneway ? { ...options, oneway: true } : options, stop)
+  const answers = await sendBatch(route, { calls, stop }, oneway ? { ...options, oneway: true } : options)
   // Calls that were not made have no entry
   const entryOf = (index: number): Entry => (answers as readonly Entry[])[index] ?? { failure: null }
   return { entries: calls.map((_, index) => (oneway ? {} : entryOf(index))), listed }

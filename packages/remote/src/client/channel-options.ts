@@ -13,6 +13,8 @@ export interface ChannelOptions extends ClientSocketOptions {
   linger: number
   /** The interval at which the daemon is asked to send its heartbeats. */
   peerInterval?: number | undefined
+  /** Whether daemons are asked to keep `float` and `tuple` apart from numbers and arrays. */
+  pythonTypes?: boolean | undefined
   token?: LinkOptions['token']
   introductions: Introductions
   outbox: Outbox

@@ -83,6 +83,7 @@ export class ChannelTable {
       context,
       heartbeat: heartbeatOf(heartbeat),
       peerInterval: this.#options.peerInterval,
+      pythonTypes: this.#options.pythonTypes,
       spin,
       connectTimeout,
       patience,

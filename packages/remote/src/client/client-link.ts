@@ -25,14 +25,15 @@ const HOST_WITHOUT_STACKS: Host = { ...HOST, stacks: false }
 
 /** A client's end of a session. */
 export function clientLink(
-  { key, token, introductions, outbox, endpoint }: ChannelOptions,
+  { key, token, introductions, outbox, endpoint, pythonTypes = false }: ChannelOptions,
   send: Send,
 ): Link {
   const where = scopeOf([endpoint])
-  return new Link({
+  const link = new Link({
     send,
     host: where === 'anywhere' ? HOST_WITHOUT_STACKS : HOST,
     caller: { key: key ?? null, token: null, address: null },
+    endpoint,
     stub: stubsWith(outbox),
     token,
     where,
@@ -43,4 +44,6 @@ export function clientLink(
     mostUnread: -1,
     load: new Load(),
   })
+  link.table.pythonTypes.here = pythonTypes
+  return link
 }

@@ -136,8 +136,15 @@ export class ClientSession {
   #hello(isProven: boolean): void {
     const isFirst = !this.#isIntroduced
     this.#isIntroduced = true
-    const { handshake, endpoint, key, peerInterval: heartbeat } = this.#options
-    const header = { version: VERSION, session_id: this.#id, moves: true, smallParts: true, heartbeat }
+    const { handshake, endpoint, key, peerInterval: heartbeat, pythonTypes } = this.#options
+    const header = {
+      version: VERSION,
+      session_id: this.#id,
+      moves: true,
+      smallParts: true,
+      heartbeat,
+      pythonTypes,
+    }
     try {
       this.#connector.send(handshake ? helloOf(header, handshake, { endpoint, key }) : pack('HELLO', header))
     } catch (error) {

@@ -24,7 +24,8 @@ import type { Balance } from './load-balancing.ts'
 /** Options of a {@link Context}. Times are in milliseconds. */
 export interface ContextOptions {
   /**
-   * The address of the nameserver, with its public key if it has one: `tcp://10.0.0.2:2012#<key>`. Several are tried in turn.
+   * The address of the nameserver, with its public key if it has one: `tcp://10.0.0.2:2012#<key>`. The path of its
+   * public certificate can stand for the key. Several addresses are tried in turn.
    * `lan#<key>` discovers the nameserver with that key in the local network, and `lan` one without CURVE.
    */
   nameserver?: string | readonly string[]
@@ -64,6 +65,8 @@ export interface ContextOptions {
   reach?: NetworkScope
   /** The interval at which daemons are asked to send their heartbeats, if theirs is shorter. @internal */
   peerInterval?: number
+  /** Whether results keep the marks of `float` and `tuple`, because they are forwarded to Python. @internal */
+  pythonTypes?: boolean
   /** Is told when a connection broke, and when a service has ended. @internal */
   lost?: (endpoint: string) => void
 }
@@ -108,6 +111,7 @@ export const CONTEXT_OPTIONS: OptionNames<ContextOptions> = {
   nameserver: TEXT_OR_TEXTS,
   patience: TIME,
   peerInterval: TIME,
+  pythonTypes: FLAG,
   reach: true,
   spin: SPIN,
   timeout: TIME,

@@ -6,6 +6,7 @@ import { AUTHENTICATOR, type AuthenticatorApi } from '../services/authenticator.
 import type { NameChange, NameFilter, NameRecord, NameserverApi } from '../services/nameserver-api.ts'
 import { NAMESERVER } from '../services/nameserver-api.ts'
 import type { Route } from '../session/route.ts'
+import { resolveKey, resolveKeys } from '../transport/address-key.ts'
 import { splitKey } from '../transport/curve.ts'
 import { heartbeatOf } from '../transport/heartbeat.ts'
 import type { Transport } from '../transport/server-socket.ts'
@@ -61,7 +62,9 @@ export class Context {
 
   /** @throws {@link ConfigurationError} for an option that does not exist. */
   constructor(given: ContextOptions = {}) {
-    const options = checkOptions('A context', given, CONTEXT_OPTIONS)
+    const checked = checkOptions('A context', given, CONTEXT_OPTIONS)
+    const { nameserver } = checked
+    const options = nameserver === undefined ? checked : { ...checked, nameserver: resolveKeys(nameserver) }
     this.#options = options
     this.#token = new ClientToken(options.delegate === true)
     this.#introductions = new Introductions(
@@ -85,7 +88,9 @@ export class Context {
    * A context with the same options, token and hooks, and with its own connections and sessions. It looks up names over the
    * connections of this one. @internal
    */
-  sibling(changes: Pick<ContextOptions, 'heartbeat' | 'peerInterval' | 'lost'> = {}): Context {
+  sibling(
+    changes: Pick<ContextOptions, 'heartbeat' | 'peerInterval' | 'lost' | 'pythonTypes'> = {},
+  ): Context {
     this.#checkOpen()
     const { nameserver: _, ...options } = this.#options
     const made = new Context({ ...options, ...changes })
@@ -109,7 +114,7 @@ export class Context {
     this.#checkOpen()
     const options = checkKnownOptions('connect()', given, CONNECT_OPTIONS)
     interfaceName(name)
-    const { endpoint, key } = splitKey(address)
+    const { endpoint, key } = splitKey(this.#withKey(address))
     if (!ADDRESS.test(endpoint))
       throw new ConfigurationError(
         `'${address}' is not an address: use tcp://host:port, ipc://path or inproc://name, followed by #key for CURVE`,
@@ -123,12 +128,18 @@ export class Context {
       hooks: this.#hooks,
       outbox: this.#outbox,
       label: `at ${endpoint}`,
+      endpoint,
       uri: uriAt(name, endpoint, options.key ?? key),
       several: options.elsewhere === true,
       isImpatient: options.elsewhere === true,
     }
     const { wants } = options
     return makeProxy(new ServiceRoute(name, instances), { timeout, wants }) as Remote<T>
+  }
+
+  /** A context with a `reach` gets its addresses from peers, which must not name files. */
+  #withKey(address: string): string {
+    return this.#options.reach === undefined && typeof address === 'string' ? resolveKey(address) : address
   }
 
   #old(endpoint: string, name: string, key: string | undefined): ZeroJson10Route {
@@ -166,7 +177,7 @@ export class Context {
     const place = parseUri(uri)
     if ('address' in place) return this.connect<T>(place.address, place.interface)
     if (place.interface !== undefined) interfaceName(place.interface)
-    const locator = this.#locators.at(place.nameservers)
+    const locator = this.#locators.at(place.nameservers.map((each) => this.#withKey(each)))
     const route = new LazyRoute({ uri, outbox: this.#outbox }, async () => {
       const { name, of } = await locator.meaning(place)
       return this.#locate(locator, name, of)
@@ -248,7 +259,9 @@ export class Context {
 
   /** Which of the addresses of a service is used. @internal */
   async addressOf(record: NameRecord): Promise<string> {
-    return (await this.#channels.ofRecord(record))?.endpoint ?? ''
+    const { endpoint = '' } = (await this.#channels.ofRecord(record)) ?? {}
+    // It is from a peer, and `connect` would take the rest for the path of a certificate
+    return endpoint.replace(/^(tcp:[^#]*)#.*/s, '$1')
   }
 
   /** The records of all services that provide an interface. */
@@ -293,7 +306,7 @@ export class Context {
 
   /** The transport that connections to an address use. It depends on the address, the options and the platform. */
   transportTo(address: string): Transport {
-    const { endpoint, key } = splitKey(address)
+    const { endpoint, key } = splitKey(this.#withKey(address))
     const { context, heartbeat } = this.#options
     return transportTo(endpoint, { key, context, heartbeat: heartbeatOf(heartbeat) })
   }

@@ -23,6 +23,8 @@ export interface Instances {
   readonly outbox: Outbox
   /** What a proxy is called. */
   readonly label: string
+  /** The address, if it is always the same. */
+  readonly endpoint?: string
   /** By which others find the same. */
   readonly uri: string
   /** Whether there may be more than one. */

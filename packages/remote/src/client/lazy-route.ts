@@ -3,6 +3,7 @@ import { outsideCalls } from '../interface/call-context.ts'
 import type { Introspection } from '../interface/introspection.ts'
 import type { Arguments } from '../interface/invoke.ts'
 import type { BatchOptions, CallOptions, Route, Sent } from '../session/route.ts'
+import { sendBatch, sendCall, sendCast, sendIntrospect } from '../session/traced-calls.ts'
 import type { Outbox } from './outbox.ts'
 
 const TIMEOUT = 5000
@@ -10,6 +11,7 @@ const UNLIMITED: CallOptions = { timeout: Number.POSITIVE_INFINITY }
 
 /** A way that is looked for by the first call, and by the next one when that has found none. */
 export class LazyRoute implements Route {
+  readonly callee = null
   readonly label: string
   readonly uri: string
   readonly #find: () => Promise<Route>
@@ -54,8 +56,8 @@ export class LazyRoute implements Route {
   }
 
   call(method: string, args: Arguments, options: CallOptions): Sent {
-    if (this.#found) return this.#found.call(method, args, options)
-    const result = this.#inTime(options, (route, left) => route.call(method, args, left).result)
+    if (this.#found) return sendCall(this.#found, method, args, options)
+    const result = this.#inTime(options, (route, left) => sendCall(route, method, args, left).result)
     return { result, pipe: null }
   }
 
@@ -64,16 +66,19 @@ export class LazyRoute implements Route {
     options: BatchOptions,
     stop: boolean,
   ): Promise<unknown> {
-    if (this.#found) return this.#found.batch(calls, options, stop)
-    const result = this.#inTime(options, (route, left) => route.batch(calls, left, stop))
+    if (this.#found) return sendBatch(this.#found, { calls, stop }, options)
+    const result = this.#inTime(options, (route, left) => sendBatch(route, { calls, stop }, left))
     if (options.oneway) this.#outbox.add(result)
     return result
   }
 
-  cast(method: string, args: Arguments, options: CallOptions): void {
-    if (this.#found) this.#found.cast(method, args, options)
+  cast(method: string, args: Arguments, options: CallOptions): undefined {
+    if (this.#found) sendCast(this.#found, method, args, options)
     // It waits as other calls do, so that they keep their order
-    else this.#outbox.addCast(this.#inTime(UNLIMITED, async (route) => route.cast(method, args, options)))
+    else
+      void this.#outbox.addCast(
+        this.#inTime(UNLIMITED, async (route) => sendCast(route, method, args, options)),
+      )
   }
 
   ping(options: CallOptions): Promise<number> {
@@ -81,7 +86,7 @@ export class LazyRoute implements Route {
   }
 
   introspect(options: CallOptions): Promise<Introspection> {
-    return this.#inTime(options, (route, left) => route.introspect(left))
+    return this.#inTime(options, (route, left) => sendIntrospect(route, left))
   }
 
   release(proxy: object): void {

@@ -7,14 +7,14 @@ import { asCalled, isRefusal } from '../protocol/error-codec.ts'
 import type { Link } from '../session/link.ts'
 import type { Batch, Call, Made, Target } from '../session/outgoing-call.ts'
 import { retryOf } from '../session/reply.ts'
-import type { BatchOptions, CallOptions, Route, Sent } from '../session/route.ts'
+import type { BatchOptions, Callee, CallOptions, Route, Sent } from '../session/route.ts'
 
 const TIMEOUT = 5000
 
 /** The call that options describe; one inside of another call ends with that, but one that is made after it does not. */
 export function callOf(target: Target, method: string, args: Arguments, options: BatchOptions): Call {
   const { timeout, signal, idempotent = false, annotations, token, wants } = options
-  const { trace, correlationId, annotated, ahead, oneway } = options
+  const { trace, correlationId, annotated, ahead, oneway, isCast } = options
   const outer = currentOrNone()
   const call: Call = {
     target,
@@ -36,9 +36,10 @@ export function callOf(target: Target, method: string, args: Arguments, options:
     annotated: annotated && scoped(annotated),
     ahead,
     oneway,
+    isCast,
     outer,
   }
-  if (!outer || outer.isOver) return call
+  if (!outer || outer.isOver || isCast) return call
   // A callback takes as long as who has given it waits, unless somebody says otherwise
   const own = timeout ?? (outer.isAwaited ? Number.POSITIVE_INFINITY : TIMEOUT)
   call.timeout = Math.min(own, outer.remaining)
@@ -56,7 +57,7 @@ export function asOnewayBatch(
   args: Arguments,
   options: CallOptions,
 ): { once: BatchOptions; batch: Batch } {
-  const once = { ...options, oneway: true, idempotent: false }
+  const once = { ...options, oneway: true, isCast: true, idempotent: false }
   return { once, batch: { calls: [{ method, args }], stop: false } }
 }
 
@@ -72,6 +73,10 @@ export class LinkRoute implements Route {
 
   get label(): string {
     return 'object'
+  }
+
+  get callee(): Callee {
+    return { interface: '', address: this.link.address }
   }
 
   get isOver(): boolean {
@@ -105,8 +110,8 @@ export class LinkRoute implements Route {
     return this.link.call(callOf(this.target, '', [], options), { calls, stop }).result
   }
 
-  cast(method: string, args: Arguments, options: CallOptions): void {
-    this.link.cast(callOf(this.target, method, args, options))
+  cast(method: string, args: Arguments, options: CallOptions): Promise<unknown> | undefined {
+    return void this.link.cast(callOf(this.target, method, args, options))
   }
 
   ping({ timeout = TIMEOUT }: CallOptions): Promise<number> {

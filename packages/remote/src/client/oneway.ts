@@ -1,4 +1,4 @@
-import { onewayMember } from '../interface/expose.ts'
+import { decorator } from '../interface/expose.ts'
 import { type Oneway, onewayProxy } from './proxy.ts'
 
 /**
@@ -9,9 +9,8 @@ export function oneway<This, Args extends unknown[]>(
   value: (this: This, ...args: Args) => unknown,
   context: ClassMethodDecoratorContext<This, (this: This, ...args: Args) => unknown>,
 ): void
+export function oneway(prototype: object, name: string | symbol, descriptor: PropertyDescriptor): void
 export function oneway<T extends object>(proxy: T): Oneway<T>
-export function oneway(value: object, context?: unknown): unknown {
-  return context
-    ? onewayMember(value as (...args: never) => unknown, context as ClassMethodDecoratorContext)
-    : onewayProxy(value)
+export function oneway(value: object, ...more: unknown[]): unknown {
+  return more[0] ? decorator({ oneway: true })(value, ...more) : onewayProxy(value)
 }

@@ -20,14 +20,15 @@ export class Outbox {
     this.#waiting.add(settled)
   }
 
-  /** {@link add} for a call whose caller has no promise, so that its failure causes a warning. */
-  addCast(delivery: Promise<unknown>): void {
+  /** {@link add} for a call whose caller has no promise, so that its failure causes a warning. Returns `delivery`. */
+  addCast(delivery: Promise<unknown>): Promise<unknown> {
     const isLate = this.#isDrained
     this.add(delivery)
     delivery.catch((error: unknown) => {
       // `drain` reports the calls that it has waited for
       if (isLate || this.#failures === null) warnOfLostCast(this, error)
     })
+    return delivery
   }
 
   /** Waits for at most so many milliseconds, and warns if calls may not have arrived. `confirm` may add more once the others have arrived. */

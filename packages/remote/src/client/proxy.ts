@@ -17,6 +17,7 @@ import { belongsElsewhere } from '../session/by-reference.ts'
 import { type Bound, bound } from '../session/forwarding.ts'
 import { type Pipe, Reply } from '../session/reply.ts'
 import type { CallOptions, Route } from '../session/route.ts'
+import { sendCall, sendCast, sendIntrospect } from '../session/traced-calls.ts'
 import type { AttributeNames, Remote, Signatures } from './remote-types.ts'
 
 /** What is behind what {@link onewayProxy} makes. */
@@ -51,7 +52,17 @@ function conversion(proxy: object, route: Route, name: string | symbol): (() => 
 }
 
 /** Names that every value may be asked for; a proxy is no promise and has no JSON. */
-const NEVER = new Set(['then', 'toJSON', 'constructor'])
+const NEVER = new Set([
+  'then',
+  'toJSON',
+  'constructor',
+  // NestJS calls these lifecycle hooks of every provider that has them
+  'onModuleInit',
+  'onApplicationBootstrap',
+  'onModuleDestroy',
+  'beforeApplicationShutdown',
+  'onApplicationShutdown',
+])
 
 /** A proxy that makes calls by a route. `own` is one that goes back to its owner as what it stands for. */
 export function makeProxy(route: Route, options: CallOptions, own: boolean = false): object {
@@ -83,7 +94,7 @@ function symbolMember(proxy: object, route: Route, name: symbol): unknown {
 
 /** A function that calls another one's by a route. */
 export function makeFunction(route: Route, options: CallOptions): object {
-  const made = (...args: unknown[]): Promise<unknown> => route.call('', args, options).result
+  const made = (...args: unknown[]): Promise<unknown> => sendCall(route, '', args, options).result
   bound.set(made, { route, options })
   return made
 }
@@ -91,12 +102,12 @@ export function makeFunction(route: Route, options: CallOptions): object {
 /** A method that can be called, or an attribute that can be awaited: which one only the other side knows. */
 function memberOf(route: Route, options: CallOptions, name: string): unknown {
   const call = (...args: unknown[]): Reply<unknown> => {
-    const { result, pipe } = route.call(name, args, options)
+    const { result, pipe } = sendCall(route, name, args, options)
     const pass: Pipe | null =
       pipe && ((method, values) => (pipe.isOver ? null : pipe.call(method, values, options).result))
     return Reply.of(result, pass)
   }
-  const get = (): Promise<unknown> => route.call(`.${name}`, [], options).result
+  const get = (): Promise<unknown> => sendCall(route, `.${name}`, [], options).result
   return Object.assign(call, {
     // biome-ignore lint/suspicious/noThenProperty: an attribute is what can be awaited
     then: (...handlers: Parameters<Promise<unknown>['then']>) => get().then(...handlers),
@@ -112,7 +123,7 @@ export function boundOf(proxy: unknown): Bound {
   return found
 }
 
-const CALL_OPTIONS: OptionNames<CallOptions> = {
+const CALL_OPTIONS: OptionNames<Omit<CallOptions, 'sentTo'>> = {
   ahead: NUMBER,
   annotated: FUNCTION,
   annotations: OBJECT,
@@ -158,7 +169,7 @@ export interface InvokeOptions extends CallOptions {
   oneway?: boolean
 }
 
-const INVOKE_OPTIONS: OptionNames<InvokeOptions> = { ...CALL_OPTIONS, oneway: FLAG }
+const INVOKE_OPTIONS: OptionNames<Omit<InvokeOptions, 'sentTo'>> = { ...CALL_OPTIONS, oneway: FLAG }
 const NO_OPTIONS: InvokeOptions = {}
 
 /**
@@ -175,8 +186,8 @@ export function invoke(
     given === NO_OPTIONS ? given : checkKnownOptions('invoke()', given, INVOKE_OPTIONS)
   const { route, options: before } = boundOf(proxy)
   const all = { ...before, ...options }
-  if (!oneway) return route.call(method, args, all).result
-  route.cast(method, args, all)
+  if (!oneway) return sendCall(route, method, args, all).result
+  sendCast(route, method, args, all)
   return Promise.resolve()
 }
 
@@ -202,7 +213,7 @@ type ArgumentsOf<T> = Signatures<T>[number] extends readonly [infer Args extends
 /** A proxy, or a function, whose calls wait for no answer. One that cannot be delivered causes a `DeliveryWarning`. */
 export function onewayProxy<T extends object>(proxy: T): Oneway<T> {
   const { route, options, origin = proxy } = boundOf(proxy)
-  const cast = (method: string, args: unknown[]): void => route.cast(method, args, options)
+  const cast = (method: string, args: unknown[]): void => sendCast(route, method, args, options)
   const made = typeof proxy === 'function' ? (...args: unknown[]) => cast('', args) : recorder(route, cast)
   oneways.set(made, { route, options, origin })
   return made as Oneway<T>
@@ -215,7 +226,7 @@ export async function assign<T, Name extends AttributeNames<T>>(
   value: T[Name],
 ): Promise<void> {
   const { route, options } = boundOf(proxy)
-  await route.call(`=${name}`, [value], options).result
+  await sendCall(route, `=${name}`, [value], options).result
 }
 
 /** Describes an interface, or an object by reference: its methods, arguments and attributes. */
@@ -223,7 +234,7 @@ export function introspect(proxy: object): Promise<Introspection> {
   // A function would take the request for a call
   if (typeof proxy === 'function') return Promise.reject(new TypeError('A function cannot be introspected'))
   const { route, options } = boundOf(proxy)
-  return route.introspect(options)
+  return sendIntrospect(route, options)
 }
 
 /** Measures the round trip to the peer, in milliseconds. */

@@ -150,7 +150,15 @@ type Called<T, All = Signatures<T>> = false extends {
     }>
   : T
 
-type Hidden = `_${string}` | 'then' | 'constructor' | 'introspect' | 'toJSON'
+type Hidden =
+  | `_${string}`
+  | 'then'
+  | 'constructor'
+  | 'introspect'
+  | 'toJSON'
+  // The lifecycle hooks of NestJS
+  | `on${'ModuleInit' | 'ModuleDestroy' | 'ApplicationBootstrap' | 'ApplicationShutdown'}`
+  | 'beforeApplicationShutdown'
 
 /** The members that a proxy has: symbols, private ones and names with `_` are not reached. */
 type Reachable<T> = {

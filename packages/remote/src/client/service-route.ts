@@ -3,13 +3,13 @@ import { limited, pause } from '../common/waiting.ts'
 import { resumeAs } from '../interface/call-context.ts'
 import type { Introspection } from '../interface/introspection.ts'
 import type { Arguments } from '../interface/invoke.ts'
-import { isCallingTraced, traceCall } from '../interface/tracing.ts'
 import { asCalled, isRefusal } from '../protocol/error-codec.ts'
 import { isInterrupted } from '../session/interruption.ts'
 import type { Link } from '../session/link.ts'
 import type { Batch, Call } from '../session/outgoing-call.ts'
 import { sessionExpired } from '../session/pending-calls.ts'
-import type { BatchOptions, CallOptions, Route, Sent } from '../session/route.ts'
+import { Reply } from '../session/reply.ts'
+import type { BatchOptions, Callee, CallOptions, Route, Sent } from '../session/route.ts'
 import type { SentReferences } from '../session/sent-references.ts'
 import type { Channel } from './channel.ts'
 import type { Instances, OutgoingCall } from './instances.ts'
@@ -23,7 +23,7 @@ const TIMEOUT = 5000
 interface Request {
   readonly method: string
   readonly args: Arguments
-  readonly options: CallOptions
+  readonly options: BatchOptions
   /** When nobody waits any more, as `performance.now()` counts. */
   readonly deadline: number
   /** Many calls in the place of one. */
@@ -44,12 +44,18 @@ interface Retries {
   left: number
 }
 
-function requestOf(method: string, args: Arguments, options: CallOptions): Request {
+function requestOf(method: string, args: Arguments, options: BatchOptions): Request {
   return { method, args, options, deadline: performance.now() + (options.timeout ?? TIMEOUT) }
 }
 
 function withTimeLeft(request: Request): Request {
+  if (request.options.isCast) return request
   return { ...request, options: { ...request.options, timeout: request.deadline - performance.now() } }
+}
+
+/** The time that a one-way call has waited at the daemon that refused it does not count. */
+function renewed(request: Request): Request {
+  return request.options.isCast ? { ...request, ...requestOf('', [], request.options) } : request
 }
 
 /** Later attempts use the function `annotated` that is bound to the stores of the caller. */
@@ -92,10 +98,13 @@ export class ServiceRoute implements Route {
     return this.#instances.uri
   }
 
+  get callee(): Callee {
+    return { interface: this.#interface, address: this.#instances.endpoint }
+  }
+
   call(method: string, args: Arguments, options: CallOptions): Sent {
     const request = requestOf(method, args, options)
-    if (this.#instances.hooks.length > 0 || isCallingTraced())
-      return { result: this.#hooked(request), pipe: null }
+    if (this.#instances.hooks.length > 0) return { result: this.#withHooks(request), pipe: null }
     return this.#begin(request)
   }
 
@@ -116,6 +125,7 @@ export class ServiceRoute implements Route {
   #attempt(channel: Channel, request: Request, retries?: Retries): Sent {
     let link: Link
     let made: Call
+    request.options.sentTo?.(channel.endpoint)
     try {
       link = channel.link
       made = this.#callOf(channel, request)
@@ -170,14 +180,6 @@ export class ServiceRoute implements Route {
     return method.startsWith('.') || channel.meta(this.#interface)?.idempotent.has(method) === true
   }
 
-  #hooked(request: Request): Promise<unknown> {
-    const { method, args, options } = request
-    const about = { interface: this.#interface, method, args, trace: options.trace }
-    return traceCall(about, (trace) =>
-      this.#withHooks(trace ? { ...request, options: { ...options, trace } } : request),
-    )
-  }
-
   #withHooks(request: Request): Promise<unknown> {
     const { method, args, options } = request
     const outgoing: OutgoingCall = { interface: this.#interface, method, args, options }
@@ -191,7 +193,8 @@ export class ServiceRoute implements Route {
 
   /** Tries again when nothing was done, or when it may be done twice: at other instances first, then at a successor. */
   async #again(error: unknown, attempt: Attempt, sent: SentReferences | undefined): Promise<unknown> {
-    const { channel, request } = attempt
+    const { channel } = attempt
+    const request = isRefusal(error) ? renewed(attempt.request) : attempt.request
     if (error instanceof SessionExpired) this.#isCalledIn(channel)
     const { retries = { tried: new Set(), left: request.options.retries ?? RETRIES } } = attempt
     if (retries.left <= 0 || !this.#mayRetry(error, channel, request)) return asCalled(error)
@@ -237,35 +240,38 @@ export class ServiceRoute implements Route {
     return result
   }
 
-  cast(method: string, args: Arguments, options: CallOptions): void {
+  cast(method: string, args: Arguments, options: CallOptions): Promise<unknown> | undefined {
     const picked = this.#instances.pick(NONE)
+    if (!(picked instanceof Promise)) return this.#cast(picked, method, args, options)
     // It waits as other calls do, so that they keep their order
-    if (picked instanceof Promise)
-      this.#instances.outbox.addCast(
-        limited(picked, Number.POSITIVE_INFINITY, undefined).then((each) =>
-          this.#cast(each, method, args, options),
-        ),
-      )
-    else this.#cast(picked, method, args, options)
+    const channel = limited(picked, Number.POSITIVE_INFINITY, undefined)
+    const sent = channel.then((each) => [this.#cast(each, method, args, options)])
+    void this.#instances.outbox.addCast(sent)
+    return Reply.optional(sent.then(([delivery]) => delivery))
   }
 
-  #cast(channel: Channel | null, method: string, args: Arguments, options: CallOptions): void {
+  #cast(
+    channel: Channel | null,
+    method: string,
+    args: Arguments,
+    options: CallOptions,
+  ): Promise<unknown> | undefined {
     const { outbox } = this.#instances
     let link: Link
     try {
       if (!channel) throw this.#nobody()
+      options.sentTo?.(channel.endpoint)
       link = channel.link
     } catch (error) {
-      outbox.addCast(Promise.reject(error as Error))
-      return
+      return outbox.addCast(Promise.reject(error as Error))
     }
-    if (channel.isUsable && link.cast(callOf(this.#target, method, args, options))) return
+    if (channel.isUsable && link.cast(callOf(this.#target, method, args, options))) return undefined
     const { once, batch } = asOnewayBatch(method, args, options)
     const request = { ...requestOf('', [], once), batch }
     const call = callOf(this.#target, '', [], once)
     call.hurried = this.#hurry(channel, options)
     call.recover = this.#recovery(call, { channel, request, retries: undefined })
-    outbox.addCast(link.start(call, batch).result)
+    return outbox.addCast(link.start(call, batch).result)
   }
 
   async ping({ timeout = 5000 }: CallOptions): Promise<number> {

@@ -37,13 +37,12 @@ class ObjectRoute extends LinkRoute {
     return result
   }
 
-  override cast(method: string, args: Arguments, options: CallOptions): void {
+  override cast(method: string, args: Arguments, options: CallOptions): Promise<unknown> | undefined {
     const { link, target } = this
-    if (link.ended) this.#outbox.addCast(Promise.reject(connectionClosed()))
-    else if (!link.cast(callOf(target, method, args, options))) {
-      const { once, batch } = asOnewayBatch(method, args, options)
-      this.#outbox.addCast(link.start(callOf(target, '', [], once), batch).result)
-    }
+    if (link.ended) return this.#outbox.addCast(Promise.reject(connectionClosed()))
+    if (link.cast(callOf(target, method, args, options))) return undefined
+    const { once, batch } = asOnewayBatch(method, args, options)
+    return this.#outbox.addCast(link.start(callOf(target, '', [], once), batch).result)
   }
 }
 

@@ -2,14 +2,17 @@ import { types } from 'node:util'
 import { Dealer, type Identity, type Observer, type Context as SocketContext } from 'czmq'
 import { Cancelled, ServiceNotAvailable } from '../common/errors.ts'
 import { limited } from '../common/waiting.ts'
+import { nameArguments } from '../interface/binding.ts'
+import { currentOrNone } from '../interface/call-context.ts'
 import { AUTH } from '../interface/call-extensions.ts'
-import type { Introspection } from '../interface/introspection.ts'
+import { type Introspection, parametersOf } from '../interface/introspection.ts'
 import type { Arguments } from '../interface/invoke.ts'
+import type { Argument } from '../interface/signature.ts'
 import { checkedJson } from '../protocol/decoder.ts'
 import { errorFromJson, isReceived } from '../protocol/error-codec.ts'
 import { type Header, parseHeader, splitAddress } from '../protocol/messages.ts'
 import { connectionClosed, unavailable } from '../session/pending-calls.ts'
-import type { CallOptions, Route, Sent } from '../session/route.ts'
+import type { Callee, CallOptions, Route, Sent } from '../session/route.ts'
 import { isIpv6, secureClient } from '../transport/curve.ts'
 import { ListenerSearch } from '../transport/listener-search.ts'
 import { isResolved } from '../transport/network-scope.ts'
@@ -36,8 +39,8 @@ interface Timed extends CallOptions {
 }
 
 function timed(options: CallOptions): Timed {
-  const { timeout = 5000 } = options
-  return { ...options, timeout, end: performance.now() + timeout }
+  const { timeout = 5000, trace = currentOrNone()?.trace } = options
+  return { ...options, trace, timeout, end: performance.now() + timeout }
 }
 
 const left = ({ end }: Timed): number => Math.max(0, Math.ceil(end - performance.now()))
@@ -54,7 +57,7 @@ export class ZeroJson10Route implements Route {
   #observer: Observer | null = null
   #last: Promise<unknown> = Promise.resolve()
   #session: string | undefined
-  #names: Promise<Record<string, string[]>> | null = null
+  #names: Promise<Record<string, Argument[]>> | null = null
   #closed = false
 
   constructor(options: ZeroJson10Options) {
@@ -63,6 +66,10 @@ export class ZeroJson10Route implements Route {
 
   get label(): string {
     return `${this.#options.interface} at ${this.#options.endpoint}`
+  }
+
+  get callee(): Callee {
+    return { interface: this.#options.interface, address: this.#options.endpoint }
   }
 
   call(method: string, args: Arguments, options: CallOptions): Sent {
@@ -78,18 +85,18 @@ export class ZeroJson10Route implements Route {
     // Others may wait for the same names
     const asked = this.#argumentNames({ ...options, signal: undefined })
     const names = (await limited(asked, left(options), options.signal))[method] ?? []
-    if (values.length > names.length)
+    if (values.length > names.length && !names.at(-1)?.rest)
       throw new TypeError(`Method '${method}' takes at most ${names.length} arguments`)
-    const named = Object.fromEntries(values.map((value, index) => [names[index], value]))
+    const named = nameArguments({ name: method, args: names }, values, {})
     return this.#queued(method, named, attachment, options)
   }
 
-  #argumentNames(options: Timed): Promise<Record<string, string[]>> {
+  #argumentNames(options: Timed): Promise<Record<string, Argument[]>> {
     this.#names ??= this.#introspect(options).then(({ methods }) =>
       Object.fromEntries(
-        Object.entries(methods).map(([name, { required_arguments, optional_arguments, attachments }]) => [
+        Object.entries(methods).map(([name, each]) => [
           name,
-          [...required_arguments, ...optional_arguments].filter((each) => each !== attachments.incoming),
+          parametersOf(each).filter((one) => one.name !== each.attachments.incoming),
         ]),
       ),
     )
@@ -120,12 +127,17 @@ export class ZeroJson10Route implements Route {
     attachment: Uint8Array | undefined,
     options: Timed,
   ): Promise<unknown> {
-    const { timeout, signal, token = this.#options.token() } = options
+    const { timeout, signal } = options
     const wait = (): object => ({ timeout: Number.isFinite(timeout) ? left(options) : -1, signal })
     const dealer = this.#dealer ?? (await this.#connect(options))
     try {
       await dealer.send(
-        ['', 'CALL', JSON.stringify(this.#request(method, args, token)), ...(attachment ? [attachment] : [])],
+        [
+          '',
+          'CALL',
+          JSON.stringify(this.#request(method, args, options)),
+          ...(attachment ? [attachment] : []),
+        ],
         wait(),
       )
       return this.#result(await dealer.receive(wait()))
@@ -147,10 +159,10 @@ export class ZeroJson10Route implements Route {
     return reason ? unavailable(text, reason) : new ServiceNotAvailable(text, { cause })
   }
 
-  #request(method: string, args: unknown, token: string | undefined): Header {
+  #request(method: string, args: unknown, { token = this.#options.token(), trace }: Timed): Header {
     const header: Header = { interface: this.#options.interface, method, args }
     if (this.#session !== undefined) header.session_id = this.#session
-    if (token !== undefined) header.extensions = { [AUTH]: token }
+    if ((token ?? trace) !== undefined) header.extensions = { [AUTH]: token, ...trace }
     return { ...header, version: '1.0' }
   }
 
@@ -216,12 +228,12 @@ export class ZeroJson10Route implements Route {
     return Promise.reject(new TypeError('ZeroJSON 1.0 has no batches'))
   }
 
-  cast(method: string, args: Arguments, options: CallOptions): void {
+  cast(method: string, args: Arguments, options: CallOptions): Promise<unknown> {
     // An error in a reply shows that the call has arrived
     const delivery = this.call(method, args, options).result.catch((error: unknown) => {
       if (!isReceived(error)) throw error
     })
-    this.#options.outbox.addCast(delivery)
+    return this.#options.outbox.addCast(delivery)
   }
 
   async ping(options: CallOptions): Promise<number> {

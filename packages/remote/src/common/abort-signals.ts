@@ -6,24 +6,35 @@ export function abortedBy(cause: unknown): RemoteError {
   return new Cancelled('The call was cancelled', { cause })
 }
 
-/** Who waits for a signal: Node warns of a leak when a signal has many listeners, so it gets one for all calls. */
-const aborting = new WeakMap<AbortSignal, Set<() => void>>()
-
-/** Calls back when the signal comes. Returns how to stop that. */
-export function onAbort(signal: AbortSignal, callback: () => void): () => void {
-  const callbacks = aborting.get(signal) ?? listenTo(signal)
-  callbacks.add(callback)
-  return () => callbacks.delete(callback)
+/** The callbacks for one signal. They share one listener, because Node warns of a leak if a signal has many. */
+interface AbortListeners {
+  readonly callbacks: Set<() => void>
+  readonly abort: () => void
 }
 
-function listenTo(signal: AbortSignal): Set<() => void> {
+const listenersBySignal = new WeakMap<AbortSignal, AbortListeners>()
+
+/** Calls `callback` when the signal is aborted. Returns a function that removes it. */
+export function onAbort(signal: AbortSignal, callback: () => void): () => void {
+  const { callbacks, abort } = listenersBySignal.get(signal) ?? listenTo(signal)
+  callbacks.add(callback)
+  return () => {
+    if (!callbacks.delete(callback) || callbacks.size > 0) return
+    // Node keeps a signal of AbortSignal.any alive for as long as it has a listener
+    signal.removeEventListener('abort', abort)
+    listenersBySignal.delete(signal)
+  }
+}
+
+function listenTo(signal: AbortSignal): AbortListeners {
   const callbacks = new Set<() => void>()
   const abort = (): void => {
     for (const each of [...callbacks]) each()
   }
   signal.addEventListener('abort', abort, { once: true })
-  aborting.set(signal, callbacks)
-  return callbacks
+  const listeners = { callbacks, abort }
+  listenersBySignal.set(signal, listeners)
+  return listeners
 }
 
 const sources = new WeakMap<AbortSignal, readonly AbortSignal[]>()

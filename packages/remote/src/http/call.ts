@@ -42,7 +42,8 @@ export async function answerCall(
     const { proxy, about } = await services.find(name, choice)
     if (request.method !== 'POST') checkSafe(about, method)
     const known = Object.hasOwn(about.methods, method) ? about.methods[method] : undefined
-    const args = valuesOf(given, known?.schema)
+    const { args, ignored } = valuesOf(given, method, known)
+    if (ignored.length > 0) response.setHeader('x-czmq-ignored', ignoredText(ignored))
     if (/\boneway\b/.test(String(request.headers['x-czmq-options']))) {
       void invoke(proxy, method, args, { ...options, oneway: true })
       response.writeHead(202).end()
@@ -54,6 +55,12 @@ export async function answerCall(
     services.failed(name, choice, error)
     throw error
   }
+}
+
+/** The first names, percent-encoded, so that the header stays small. */
+function ignoredText(names: readonly string[]): string {
+  const shown = names.slice(0, 10).map((each) => encodeURIComponent([...each].slice(0, 32).join('')))
+  return shown.join(', ')
 }
 
 /**

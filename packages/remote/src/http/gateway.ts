@@ -2,6 +2,7 @@ import { once } from 'node:events'
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import type { Context } from '../client/context.ts'
+import { checkFactory, FROM_FACTORY } from '../common/factory.ts'
 import { checkOptions, NUMBER, OBJECT, type OptionNames, TEXT, TEXTS, TIME } from '../common/options.ts'
 import { checkFindsServices, checkPort } from '../gateway/access.ts'
 import { Services } from '../gateway/services.ts'
@@ -77,7 +78,8 @@ export class HttpGateway {
   readonly #answers = new Map<number, number>()
   #closed: Promise<void> | undefined
 
-  private constructor(options: HttpGatewayOptions) {
+  private constructor(permit: typeof FROM_FACTORY, options: HttpGatewayOptions) {
+    checkFactory(permit, 'HttpGateway', 'start')
     const { context, names, timeout, grace = TIMEOUT, maxBody = 1024 * 1024, maxConcurrent = 100 } = options
     this.#requests = new Requests(maxConcurrent)
     this.#grace = grace
@@ -119,7 +121,7 @@ export class HttpGateway {
     const { port = 0, host = '127.0.0.1' } = options
     checkPort(port)
     checkFindsServices(options.context)
-    const gateway = new HttpGateway(options)
+    const gateway = new HttpGateway(FROM_FACTORY, options)
     gateway.#server.listen(port, host.replace(/^\[(.*)\]$/, '$1'))
     await once(gateway.#server, 'listening')
     return gateway

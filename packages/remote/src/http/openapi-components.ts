@@ -1,6 +1,6 @@
 // The parts of the OpenAPI document that operations refer to.
 
-import type { JsonSchema } from '../interface/json-schema.ts'
+import { fieldOf, type JsonSchema, pointerOf } from '../interface/json-schema.ts'
 
 const FAILURE: JsonSchema = {
   type: 'object',
@@ -54,40 +54,62 @@ export function resultOf(schema: JsonSchema | null): object {
 /** Keywords whose values are data, in which `$ref` means nothing. */
 const DATA: ReadonlySet<string> = new Set(['const', 'default', 'enum', 'examples'])
 /** Keywords whose values have schemas under names that the user chose. */
-const NAMED: ReadonlySet<string> = new Set([
-  '$defs',
-  'definitions',
-  'dependentSchemas',
-  'patternProperties',
-  'properties',
-])
+const NAMED: ReadonlySet<string> = new Set(['dependentSchemas', 'patternProperties', 'properties'])
+const DEFINITIONS: ReadonlySet<string> = new Set(['$defs', 'definitions'])
+
+/** A schema in which references begin: one with an `$id`. */
+interface Resource {
+  readonly root: unknown
+  /** The name of its component, and the beginning of the names of its parts. */
+  readonly name: string
+  /** The components that its references lead to. */
+  readonly components: Map<unknown, string>
+}
 
 /** The named schemas of a document. */
 export class Schemas {
   readonly all: Record<string, unknown> = { Failure: FAILURE }
 
   /**
-   * Returns a schema as an operation can use it. References in a schema begin at its own root, and its `$id` is not unique
-   * among methods, so such a schema becomes a component.
+   * Returns a schema as an operation can use it. Whatever a reference in it leads to becomes a component of its own, because
+   * generators of clients cannot follow references into a component.
    */
-  embed(wanted: string, schema: JsonSchema): JsonSchema {
-    if (!('$id' in schema)) return schema
-    let name = wanted.replace(/[^\w.-]/g, '_')
-    while (Object.hasOwn(this.all, name)) name += '_'
-    const root = `#/components/schemas/${name}`
-    const { $id: _, ...rest } = schema
-    this.all[name] = rebased(rest, root)
-    return { $ref: root }
+  embed(name: string, schema: JsonSchema): JsonSchema {
+    return this.#rewrite(schema, { root: schema, name, components: new Map() }) as JsonSchema
   }
-}
 
-function rebased(schema: unknown, root: string): unknown {
-  if (Array.isArray(schema)) return schema.map((each) => rebased(each, root))
-  return mapFields(schema, (keyword, value) => {
-    if (keyword === '$ref') return typeof value === 'string' ? value.replace(/^#(?=\/|$)/, root) : value
-    if (NAMED.has(keyword)) return mapFields(value, (_, each) => rebased(each, root))
-    return DATA.has(keyword) ? value : rebased(value, root)
-  })
+  #rewrite(schema: unknown, outer: Resource): unknown {
+    if (Array.isArray(schema)) return schema.map((each) => this.#rewrite(each, outer))
+    if (typeof schema !== 'object' || schema === null) return schema
+    if (!('$id' in schema)) return this.#rewriteKeywords(schema, outer)
+    return { $ref: this.#componentOf([], { root: schema, name: outer.name, components: new Map() }) }
+  }
+
+  #rewriteKeywords(schema: object, resource: Resource): unknown {
+    const kept = Object.entries(schema).filter(([each]) => each !== '$id' && !DEFINITIONS.has(each))
+    return mapFields(Object.fromEntries(kept), (keyword, value) => {
+      const keys = keyword === '$ref' && typeof value === 'string' ? pointerOf(value) : undefined
+      if (keys) return this.#componentOf(keys, resource)
+      if (NAMED.has(keyword)) return mapFields(value, (_, each) => this.#rewrite(each, resource))
+      return DATA.has(keyword) ? value : this.#rewrite(value, resource)
+    })
+  }
+
+  /** Returns the reference to the component for a part of a schema. */
+  #componentOf(keys: readonly string[], resource: Resource): string {
+    const part = keys.reduce(fieldOf, resource.root)
+    if (part === undefined) throw new Error(`A schema refers to #/${keys.join('/')}, which it does not have`)
+    const known = resource.components.get(part)
+    if (known !== undefined) return known
+    let name = [resource.name, ...keys.slice(-1)].join('.').replace(/[^\w.-]/g, '_')
+    while (Object.hasOwn(this.all, name)) name += '_'
+    const reference = `#/components/schemas/${name}`
+    // Both come first, because the part can refer to itself
+    resource.components.set(part, reference)
+    this.all[name] = {}
+    this.all[name] = typeof part === 'object' && part !== null ? this.#rewriteKeywords(part, resource) : part
+    return reference
+  }
 }
 
 function mapFields(object: unknown, map: (name: string, value: unknown) => unknown): unknown {

@@ -2,8 +2,13 @@
 
 import { setTimeout } from 'node:timers/promises'
 import type { Services } from '../gateway/services.ts'
-import type { Introspection, MethodDescription } from '../interface/introspection.ts'
-import type { JsonSchema } from '../interface/json-schema.ts'
+import {
+  type Introspection,
+  type MethodDescription,
+  type Parameter,
+  parametersOf,
+} from '../interface/introspection.ts'
+import { fieldOf, type JsonSchema, typesOf } from '../interface/json-schema.ts'
 import { isMember } from './call.ts'
 import { COMMON_PARAMETERS, COMPONENTS, resultOf, Schemas } from './openapi-components.ts'
 import { messageOf, PROBE_TIMEOUT } from './probe.ts'
@@ -82,29 +87,51 @@ function pathsOf(name: string, { methods, attributes }: Introspection, schemas: 
 }
 
 function operationsOf(id: string, method: MethodDescription, schemas: Schemas): Record<string, object> {
-  const { required_arguments: required, optional_arguments: optional, schema } = method
-  const known = (schema?.arguments.properties ?? {}) as Record<string, JsonSchema>
-  const args = [...required, ...optional].map((each) => {
-    const type = Object.hasOwn(known, each) ? known[each] : undefined
-    return [each, schemas.embed(`${id}.${each}`, type ?? {})] as const
-  })
+  const { schema, raw } = method
+  const all = parametersOf(method).map((each) => ({
+    ...each,
+    type: schemas.embed(`${id}.${each.name}`, each.type),
+  }))
+  const args = raw ? [] : all
+  const required = args.filter((each) => !each.optional).map((each) => each.name)
+  const properties = Object.fromEntries(args.map(({ name, type }) => [name, type]))
+  const named = { ...schema?.arguments, type: 'object', properties, required }
   const responses = resultOf(schema?.result ? schemas.embed(`${id}.result`, schema.result) : null)
-  const named = { ...schema?.arguments, type: 'object', properties: Object.fromEntries(args), required }
+  const upload = uploadOf(method, args)
   const content = {
     // A method that names no arguments may still take some by position
-    'application/json': { schema: schema || args.length > 0 ? named : { type: ['object', 'array'] } },
-    ...(method.attachments?.incoming && { 'application/octet-stream': {} }),
+    'application/json': { schema: (schema && !raw) || args.length > 0 ? named : ANY_ARGUMENTS },
+    ...(upload && { 'application/octet-stream': {} }),
   }
-  const post = { operationId: id, requestBody: { required: required.length > 0, content }, responses }
+  const beside = upload ? args.filter(({ name }) => name !== upload) : []
+  const post = {
+    operationId: id,
+    // They are not required here, because a JSON body can have them
+    ...(beside.length > 0 && { parameters: beside.map((each) => parameterOf({ ...each, optional: true })) }),
+    requestBody: { required: required.length > 0, content },
+    responses,
+  }
   if (!method.idempotent) return { post }
-  const parameters = args.map(([name, type]) => parameterOf(name, type, required))
-  return { get: { operationId: `${id}:get`, parameters, responses }, post }
+  return { get: { operationId: `${id}:get`, parameters: args.map(parameterOf), responses }, post }
 }
 
-/** Objects and lists in a query are JSON. */
-function parameterOf(name: string, schema: JsonSchema, required: readonly string[]): object {
-  const isJson =
-    '$ref' in schema || [schema.type].flat().some((each) => each === 'object' || each === 'array')
+const ANY_ARGUMENTS: JsonSchema = { type: ['object', 'array'] }
+
+/** The argument that can be the bytes of an upload: the declared attachment, or else the first one if it has no type of JSON. */
+function uploadOf({ attachments }: MethodDescription, [first]: readonly Parameter[]): string | undefined {
+  return attachments?.incoming ?? (first && Object.keys(first.type).length === 0 ? first.name : undefined)
+}
+
+function isNested(schema: unknown): boolean {
+  return (
+    fieldOf(schema, '$ref') !== undefined ||
+    typesOf(schema).some((each) => each === 'object' || each === 'array')
+  )
+}
+
+/** Objects and lists in a query are JSON. The simple items of a rest parameter repeat its name. */
+function parameterOf({ name, type: schema, optional, rest }: Parameter): object {
+  const isJson = isNested(rest ? schema.items : schema)
   const form = isJson ? { content: { 'application/json': { schema } } } : { schema }
-  return { name, in: 'query', required: required.includes(name), ...form }
+  return { name, in: 'query', required: !optional, ...form }
 }

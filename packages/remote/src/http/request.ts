@@ -1,12 +1,23 @@
+import { isDeepStrictEqual } from 'node:util'
+import { givenTwice, nameArguments } from '../interface/binding.ts'
+import { type MethodDescription, type Parameter, parametersOf } from '../interface/introspection.ts'
 import type { Arguments } from '../interface/invoke.ts'
-import type { ValueDescription } from '../interface/json-schema.ts'
 import { textValues } from '../interface/text-value.ts'
 import { canTravel } from '../session/by-reference.ts'
 import { HttpFailure } from './failure.ts'
 import { contentTypeOf, fieldsOf, textOf, unsupported } from './text.ts'
 
+/** The arguments in a body: JSON, the fields of a form, or the bytes of an upload. */
+export type Body = Arguments | URLSearchParams | Buffer
+
 /** The arguments of a call as they came: what texts of a query or a form stand for depends on the method. */
-export type Given = Arguments | URLSearchParams
+export interface Given {
+  readonly body: Body | null
+  /** Not yet decoded. */
+  readonly query: string
+}
+
+type Named = Readonly<Record<string, unknown>>
 
 /**
  * The arguments that a body has.
@@ -15,28 +26,77 @@ export type Given = Arguments | URLSearchParams
  * @returns Null for an empty body, except an empty attachment: then the query has the arguments.
  * @throws {@link HttpFailure} 400, 415.
  */
-export function argumentsIn(body: Buffer, header: string = 'application/json'): Given | null {
+export function argumentsIn(body: Buffer, header: string = 'application/json'): Body | null {
   const { type, charset } = contentTypeOf(header)
-  if (type === 'application/octet-stream') return [body]
+  if (type === 'application/octet-stream') return body
   const isForm = type === 'application/x-www-form-urlencoded'
   if (!isForm && !/^(application|text)\/(.+\+)?json$/.test(type)) throw unsupported(type)
   if (body.length === 0) return null
   return isForm ? fieldsOf(body.toString('utf8'), 'form', charset) : fromJson(textOf(body, charset))
 }
 
-/** What looks like JSON is JSON, unless the method wants a text there; anything else is text. */
-export function valuesOf(given: Given, schema: ValueDescription | null | undefined): Arguments {
-  const args = given instanceof URLSearchParams ? namedValues(given, schema) : given
-  if (!canTravel(args))
-    throw new HttpFailure(
-      400,
-      'The arguments contain a reserved name such as "constructor", or are nested too deeply',
-    )
-  return args
+/**
+ * The arguments of a request. Beside a body, a field of the query is an argument only if the method has one of that name;
+ * `ignored` has the others, such as a cache buster.
+ *
+ * @throws {@link HttpFailure} 400; {@link BadRequest} for an argument that is given twice.
+ */
+export function valuesOf(
+  { body, query }: Given,
+  name: string,
+  method: MethodDescription | undefined,
+): { args: Arguments; ignored: string[] } {
+  const parameters = method && !method.raw ? parametersOf(method) : []
+  if (body === null) return { args: checked(namedValues(fieldsOf(query, 'query'), parameters)), ignored: [] }
+  const { used, ignored } = splitQuery(query, parameters)
+  const signature = { name, args: parameters }
+  const named = namedValues(used, parameters)
+  const own = body instanceof URLSearchParams ? namedValues(body, parameters) : body
+  const args = Buffer.isBuffer(own) ? uploadOf(own, method, named) : own
+  if (used.size === 0) return { args: checked(args), ignored }
+  const all = Array.isArray(args) ? nameArguments(signature, args, named) : merge(name, args as Named, named)
+  return { args: checked(all), ignored }
 }
 
-function namedValues(given: URLSearchParams, schema: ValueDescription | null | undefined): Arguments {
-  const types = (schema?.arguments.properties ?? {}) as Record<string, unknown>
+/** Fields that are not arguments are not decoded strictly, so they cannot make the request fail. */
+function splitQuery(
+  query: string,
+  parameters: readonly Parameter[],
+): { used: URLSearchParams; ignored: string[] } {
+  const used: string[] = []
+  const ignored = new Set<string>()
+  for (const field of query.split('&'))
+    for (const key of new URLSearchParams(field).keys())
+      if (parameters.some(({ name }) => name === key)) used.push(field)
+      else ignored.add(key)
+  return { used: fieldsOf(used.join('&'), 'query'), ignored: [...ignored] }
+}
+
+/** The bytes are the method's incoming attachment, or else its first argument that the query does not name. */
+function uploadOf(bytes: Buffer, method: MethodDescription | undefined, named: Named): Arguments {
+  const names = method ? parametersOf(method).map((each) => each.name) : []
+  const incoming = names.find((each) => each === method?.attachments?.incoming)
+  const name = incoming ?? names.find((each) => !Object.hasOwn(named, each))
+  return name === undefined || name === names[0] ? [bytes] : { [name]: bytes }
+}
+
+function merge(method: string, body: Named, query: Named): Named {
+  for (const [name, value] of Object.entries(query))
+    if (Object.hasOwn(body, name) && !isDeepStrictEqual(body[name], value)) throw givenTwice(method, name)
+  return { ...body, ...query }
+}
+
+function checked(args: Arguments): Arguments {
+  if (canTravel(args)) return args
+  throw new HttpFailure(
+    400,
+    'The arguments contain a reserved name such as "constructor", or are nested too deeply',
+  )
+}
+
+/** What looks like JSON is JSON, unless the method wants a text there; anything else is text. */
+function namedValues(given: URLSearchParams, parameters: readonly Parameter[]): Named {
+  const types = new Map(parameters.map(({ name, type }) => [name, type]))
   const texts = new Map<string, string[]>()
   for (const [name, text] of given) {
     const several = texts.get(name)
@@ -44,7 +104,7 @@ function namedValues(given: URLSearchParams, schema: ValueDescription | null | u
     else texts.set(name, [text])
   }
   const named: Record<string, unknown> = Object.create(null) as Record<string, unknown>
-  for (const [name, several] of texts) named[name] = textValues(several, types[name])
+  for (const [name, several] of texts) named[name] = textValues(several, types.get(name))
   return named
 }
 

@@ -36,7 +36,7 @@ const ROUTES = '/, /services, /metrics, /health, /openapi.json and /call/<interf
 const SAFE = ['GET', 'HEAD']
 const ALLOWED = 'GET, HEAD, POST, OPTIONS'
 const ALLOWED_HEADERS =
-  'authorization, content-encoding, content-type, last-event-id, traceparent, tracestate, x-correlation-id, x-czmq-key, x-czmq-options, x-czmq-service, x-czmq-token'
+  'authorization, baggage, content-encoding, content-type, last-event-id, traceparent, tracestate, x-correlation-id, x-czmq-key, x-czmq-options, x-czmq-service, x-czmq-token'
 
 /** What the gateway does for a method and a path. */
 export class Routes {
@@ -125,13 +125,10 @@ export class Routes {
     } else throw new HttpFailure(404, `There is ${ROUTES}`)
   }
 
-  /** The arguments of a call: from the body if there are any, else from the query. */
   async #given(request: IncomingMessage, response: ServerResponse, query: string): Promise<Given> {
-    if (request.method === 'POST') {
-      const given = argumentsIn(await this.#bodies.read(request, response), request.headers['content-type'])
-      if (given) return given
-    }
-    return fieldsOf(query, 'query')
+    if (request.method !== 'POST') return { body: null, query }
+    const bytes = await this.#bodies.read(request, response)
+    return { body: argumentsIn(bytes, request.headers['content-type']), query }
   }
 }
 

@@ -17,12 +17,14 @@ export interface MethodOptions {
   idempotent?: boolean
   /** The caller does not wait for the method: the reply is sent before it runs. */
   oneway?: boolean
-  /** The names of the arguments, optional ones with `?`. By default, they are read from the function. */
+  /** The names of the arguments, optional ones with `?`, a rest parameter with `...`. By default, they are read from the function. */
   args?: readonly string[]
   /** The names of the results, for peers of ZeroJSON 1.0 and {@link introspect}. */
   results?: readonly string[]
   /** For ZeroJSON 1.0: the argument that is the incoming attachment, and the result that is the outgoing one. */
   attachments?: readonly [incoming: string | null, outgoing: string | null]
+  /** Callers may set the attribute, if it has a setter. A standard decorator on the setter or accessor also allows that. */
+  settable?: boolean
   /** What the method does, for {@link introspect}. */
   doc?: string
   /** Schemas for the arguments and the result, from any library that implements Standard Schema. */
@@ -106,23 +108,53 @@ export function declareClass({ prototype }: AnyClass, options: ClassOptions): vo
   classes.set(prototype as object, { ...classes.get(prototype as object), ...options })
 }
 
+/** A member that a decorator is applied to. */
+export interface DecoratedMember {
+  readonly name: string | symbol
+  /** Whether it is private or static. */
+  readonly isHidden: boolean
+  /** The metadata of its class, or else its prototype; undefined if the compiler gives neither. */
+  readonly owner: object | undefined
+  /** Empty for a field. */
+  readonly functions: readonly AnyFunction[]
+  readonly parts: readonly Part[]
+}
+
+/** Reads the arguments of a decorator: `(value, context)`, or with `experimentalDecorators` `(prototype, name, descriptor)`. */
+export function decoratedMember([first, second, descriptor]: readonly unknown[]): DecoratedMember {
+  if (typeof second === 'object') {
+    const { name, kind, metadata, private: isPrivate, static: isStatic } = second as MemberContext
+    const functions = functionsOf(typeof first === 'function' ? { value: first } : first)
+    return { name, isHidden: isPrivate || isStatic, owner: metadata, functions, parts: PARTS[kind] }
+  }
+  const { value, get } = (descriptor ?? {}) as PropertyDescriptor
+  // One decorator stands for a getter and its setter here, so it does not show that callers may set the attribute
+  const parts = value ? PARTS.method : get ? PARTS.getter : PARTS.setter
+  const [name, isHidden] = [second as string | symbol, typeof first === 'function']
+  return { name, isHidden, owner: first as object, functions: functionsOf(descriptor), parts }
+}
+
+function functionsOf(descriptor: unknown): AnyFunction[] {
+  const { value, get, set } = (descriptor ?? {}) as Partial<Record<Part, AnyFunction>>
+  return [value, get, set].filter((each) => typeof each === 'function')
+}
+
 /** Notes what a decorator says about a member. */
-export function declareMember(value: Decorated, context: MemberContext, options: MethodOptions): void {
-  note(value, context, { options, exposed: [] })
+export function declareMember(member: DecoratedMember, options: MethodOptions): void {
+  note(member, { options, exposed: [] })
 }
 
 /** Notes that a member can be called from outside, and what a decorator says about it. */
-export function declareExposed(value: Decorated, context: MemberContext, options: MethodOptions): void {
-  const body = typeof value === 'function' ? value : undefined
-  note(value, context, { options, exposed: PARTS[context.kind], body })
+export function declareExposed(member: DecoratedMember, options: MethodOptions): void {
+  const { parts, functions } = member
+  note(member, { options, exposed: parts, body: parts.includes('value') ? functions[0] : undefined })
 }
 
-function note(value: Decorated, { name, metadata }: MemberContext, said: Declaration): void {
-  for (const each of typeof value === 'function' ? [value] : [value.get, value.set])
-    membersByFunction.set(each, joined(membersByFunction.get(each), said))
-  if (!metadata) return
-  const members = membersByClass.get(metadata) ?? new Map<string, Declaration>()
-  membersByClass.set(metadata, members.set(String(name), joined(members.get(String(name)), said)))
+function note({ name, owner, functions }: DecoratedMember, said: Declaration): void {
+  for (const each of functions) membersByFunction.set(each, joined(membersByFunction.get(each), said))
+  if (!owner) return
+  const members = membersByClass.get(owner) ?? new Map<string, Declaration>()
+  membersByClass.set(owner, members.set(String(name), joined(members.get(String(name)), said)))
 }
 
 /** Two decorators of the same member; the outer one comes later, and counts where both say something. */
@@ -156,7 +188,7 @@ export function ownClassOptions(prototype: object): ClassOptions {
 export function declarationIn(prototype: object, name: string): Declaration | undefined {
   const own: unknown = Object.getOwnPropertyDescriptor(prototype, 'constructor')?.value
   const metadata: unknown = Object.getOwnPropertyDescriptor(Object(own), METADATA)?.value
-  const known = membersByClass.get(Object(metadata) as object)?.get(name)
+  const known = (membersByClass.get(Object(metadata) as object) ?? membersByClass.get(prototype))?.get(name)
   if (known) return known
   const { value, get, set } = Object.getOwnPropertyDescriptor(prototype, name) ?? {}
   return [value as AnyFunction, get as AnyFunction, set as AnyFunction]

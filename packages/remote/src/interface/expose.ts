@@ -11,6 +11,7 @@ import {
   declareClass,
   declareExposed,
   declareMember,
+  decoratedMember,
   type InterfaceOptions,
   type MemberContext,
   type MethodOptions,
@@ -28,70 +29,70 @@ const exposedOptions = new WeakMap<object, NamedOptions>()
 /** Names that would make a proxy something else, or are the layer's own. */
 const RESERVED = new Set(['then', 'constructor', 'introspect', '__proto__', 'prototype', 'toJSON'])
 
+/** Python's special methods, except those that Pyro's protocol or JavaScript itself uses. */
+const SPECIAL = /^__(?!(?:proto|getattr|setattr|class)__$)[a-z][a-z\d_]*__$/
+/** The special methods that Python's syntax calls on a Pyro proxy. A plain object exposes them without being asked. */
+const CONTAINER_METHODS = new Set(['__len__', '__getitem__', '__setitem__', '__delitem__', '__iter__'])
+
 function checkName(name: string | symbol): string {
-  if (typeof name !== 'string' || name.startsWith('_') || name.startsWith('#') || RESERVED.has(name))
+  if (typeof name !== 'string' || (/^[_#]/.test(name) && !SPECIAL.test(name)) || RESERVED.has(name))
     throw new ConfigurationError(`The member ${String(name)} cannot be exposed`)
   return name
-}
-
-/** What calls decorators as TypeScript did before there was a standard gives them a name, or nothing, in the place of the context. */
-function checkStandard(context: unknown): void {
-  if (typeof context !== 'object' || context === null)
-    throw new ConfigurationError(
-      'These are standard decorators: remove experimentalDecorators from tsconfig.json, or provide a plain object',
-    )
 }
 
 /** A decorator of members. */
 export type MemberDecorator = (value: Decorated, context: MemberContext) => void
 
+/** A decorator of members, as TypeScript calls it with `experimentalDecorators`. */
+export type ExperimentalDecorator = (
+  prototype: object,
+  name: string | symbol,
+  descriptor: PropertyDescriptor,
+) => void
+
 /**
- * Exposes a method, getter, setter or accessor of a class: `@method` or `@method({ idempotent: true })`.
+ * Exposes a method, getter, setter or accessor of a class: `@method` or `@method({ idempotent: true })`. Like all decorators
+ * of this package, it also works with `experimentalDecorators`.
  *
- * @throws {@link ConfigurationError} for private names, symbols, names with `_`, and `then`.
+ * @throws {@link ConfigurationError} for private names, symbols, `then`, and names that begin with `_`, except Python's
+ *   special methods such as `__len__`.
  */
 export function method(value: Decorated, context: MemberContext): void
-export function method(options: MethodOptions): MemberDecorator
-export function method(
-  value: Decorated | MethodOptions,
-  context?: MemberContext,
-): MemberDecorator | undefined {
-  if (context === undefined) return decorator(value as MethodOptions)
-  decorator({})(value as Decorated, context)
-  return undefined
+export function method(prototype: object, name: string | symbol, descriptor: PropertyDescriptor): void
+export function method(options: MethodOptions): MemberDecorator & ExperimentalDecorator
+export function method(...args: unknown[]): (MemberDecorator & ExperimentalDecorator) | undefined {
+  if (args[1] === undefined) return decorator(args[0] as MethodOptions)
+  return void decorator({})(...args)
 }
 
-function decorator(options: MethodOptions): MemberDecorator {
-  return (value, context) => {
-    checkStandard(context)
-    if (context.private || context.static)
-      throw new ConfigurationError(`The member ${String(context.name)} cannot be exposed`)
-    checkName(context.name)
+/** Returns a decorator that exposes a member. */
+export function decorator(options: MethodOptions): (...args: unknown[]) => void {
+  return (...args) => {
+    const member = decoratedMember(args)
+    if (member.isHidden) throw new ConfigurationError(`The member ${String(member.name)} cannot be exposed`)
+    checkName(member.name)
     // What compiles without types may have it above a field, whose value is made with each instance
-    if (value === undefined)
+    if (member.functions.length === 0)
       throw new ConfigurationError(
-        `The field ${String(context.name)} cannot be exposed: make it a method or an accessor`,
+        `The field ${String(member.name)} cannot be exposed: make it a method or an accessor`,
       )
-    declareExposed(value, context, options)
+    declareExposed(member, options)
   }
 }
 
-/** Exposes a method for which nobody waits. */
-export function onewayMember(value: AnyFunction, context: ClassMethodDecoratorContext): void {
-  decorator({ oneway: true })(value, context)
-}
-
 /** Marks an exposed method as safe to run twice, so a call is sent again if the connection is lost. */
-export function idempotent(value: AnyFunction, context: ClassMethodDecoratorContext): void {
-  checkStandard(context)
-  if (!context.static) declareMember(value, context, { idempotent: true })
+export function idempotent(value: AnyFunction, context: ClassMethodDecoratorContext): void
+export function idempotent(prototype: object, name: string | symbol, descriptor: PropertyDescriptor): void
+export function idempotent(...args: unknown[]): void {
+  const member = decoratedMember(args)
+  if (!member.isHidden) declareMember(member, { idempotent: true })
 }
 
 /**
  * Exposes a method as a callback: `@callback((error) => log(error))`. Its errors are sent to the caller as usual. They are
  * also passed to the function, because the caller may ignore them.
  */
-export function callback(onError: (error: unknown) => void): MemberDecorator {
+export function callback(onError: (error: unknown) => void): MemberDecorator & ExperimentalDecorator {
   return decorator({ onError })
 }
 
@@ -103,18 +104,15 @@ export function callback(onError: (error: unknown) => void): MemberDecorator {
 export function provides(
   name: string,
   options: InterfaceOptions = {},
-): (value: AnyClass, context: ClassDecoratorContext) => void {
+): (value: AnyClass, context?: ClassDecoratorContext) => void {
   return (value) => declareClass(value, { ...options, name: interfaceName(name) })
 }
 
 /** Declares how instances of a class and its subclasses are created: `@behavior({ instance: 'session' })`. */
 export function behavior(
   options: BehaviorOptions,
-): (value: AnyClass, context: ClassDecoratorContext) => void {
-  return (value, context) => {
-    checkStandard(context)
-    declareClass(value, options)
-  }
+): (value: AnyClass, context?: ClassDecoratorContext) => void {
+  return (value) => declareClass(value, options)
 }
 
 /** Whether a name is made of words of letters, digits, `-` and `_`, with dots between them. */
@@ -173,7 +171,8 @@ function namesIn(object: object): string[] {
 export type ObjectOptions<T extends object = object> = { [Name in keyof T]?: MethodOptions }
 
 /**
- * Exposes the functions of an object, except those whose names begin with `_`. The object is then passed by reference. For an
+ * Exposes the functions of an object, except those whose names begin with `_` (but `__len__` and Python's other methods of
+ * containers are exposed). The object is then passed by reference. For an
  * instance of a class, it exposes the methods that have decorators or are named in `methods`. If `methods` names any, other
  * functions stay hidden.
  *
@@ -231,7 +230,7 @@ function membersSaid(object: object, options: NamedOptions): Members {
 
 /** Functions of an object can be called; other values of its own can be read if they are named. */
 function ownMember(name: string, value: unknown, given: MethodOptions | undefined): Member | null {
-  if (name.startsWith('_')) return null
+  if (name.startsWith('_') && !(given ? SPECIAL.test(name) : CONTAINER_METHODS.has(name))) return null
   if (typeof value === 'function') return callable(checkName(name), value as AnyFunction, given ?? {})
   return given && value !== undefined && value !== null ? attribute(name, given) : null
 }

@@ -1,5 +1,7 @@
-import { describeValues, type ValueDescription } from './json-schema.ts'
+import type { JsonSchema, ValueDescription } from './json-schema.ts'
 import type { Member, Members } from './members.ts'
+import type { Argument } from './signature.ts'
+import { describeValues, optionalArguments } from './value-description.ts'
 
 /** The description of an interface that `introspect` returns. */
 export interface Introspection {
@@ -19,6 +21,10 @@ export interface MethodDescription {
   optional_arguments: string[]
   /** All arguments in their order. Present only if an optional argument comes before a required one. */
   order?: string[]
+  /** The name of the rest parameter, if there is one. By name, it takes a list of arguments. */
+  rest?: string
+  /** Present if the method takes any arguments as one value, and does not declare their names. */
+  raw?: true
   results: string[]
   docstring: string
   attachments: { incoming: string | null; outgoing: string | null }
@@ -28,8 +34,9 @@ export interface MethodDescription {
   schema: ValueDescription | null
 }
 
-/** Describes an object that has only members: no version, documentation or data. */
-export function describeMembers(name: string, members: Members): Introspection {
+/** Describes an object that has only members: no version, documentation or data. It waits for asynchronous schemas. */
+export async function describeMembers(name: string, members: Members): Promise<Introspection> {
+  await Promise.all([...members.values()].flatMap(optionalArguments))
   const methods = [...members.values()].filter((each) => each.kind === 'method')
   const attributes = [...members.values()].filter((each) => each.kind === 'attribute')
   return {
@@ -43,13 +50,18 @@ export function describeMembers(name: string, members: Members): Introspection {
 }
 
 function describeMethod(method: Member): MethodDescription {
-  const args = method.args ?? []
+  // Clients of ZeroJSON 1.0 take the order from the two lists, so schemas make only the last arguments optional in them
+  const last = optionalArguments(method).findLastIndex((each) => each !== true)
+  const args = (method.args ?? []).map((each, index) => (index > last ? { ...each, optional: true } : each))
+  const rest = args.find((each) => each.rest)?.name
   const required = args.filter((each) => !each.optional).map((each) => each.name)
   const isMixed = args.slice(0, required.length).some((each) => each.optional)
   return {
     required_arguments: required,
     optional_arguments: args.filter((each) => each.optional).map((each) => each.name),
     ...(isMixed && { order: args.map((each) => each.name) }),
+    ...(rest !== undefined && { rest }),
+    ...(method.raw && !method.strict && { raw: true }),
     results: [...method.results],
     docstring: method.doc,
     attachments: { incoming: method.attachments[0], outgoing: method.attachments[1] },
@@ -57,4 +69,22 @@ function describeMethod(method: Member): MethodDescription {
     idempotent: method.idempotent,
     schema: describeValues(method),
   }
+}
+
+/** An argument as a caller knows it from a description. */
+export interface Parameter extends Argument {
+  readonly type: JsonSchema
+}
+
+/** The arguments of a described method, in their order. */
+export function parametersOf(method: MethodDescription): Parameter[] {
+  const { required_arguments: required, optional_arguments: optional, order, rest, schema } = method
+  const types = new Map(Object.entries((schema?.arguments.properties ?? {}) as Record<string, JsonSchema>))
+  const needed = Array.isArray(schema?.arguments.required) ? schema.arguments.required : required
+  return (order ?? [...required, ...optional]).map((name) => ({
+    name,
+    optional: !needed.includes(name),
+    ...(name === rest && { rest: true }),
+    type: types.get(name) ?? (name === rest ? { type: 'array', items: {} } : {}),
+  }))
 }

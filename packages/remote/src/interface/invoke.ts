@@ -1,5 +1,6 @@
 import { BadRequest, MethodNotFound } from '../common/errors.ts'
 import { nearest } from '../common/suggestions.ts'
+import { bindArguments } from './binding.ts'
 import { currentOrNone } from './call-context.ts'
 import type { Member, Members } from './members.ts'
 import { checkArguments, checkResult } from './schema.ts'
@@ -37,7 +38,7 @@ export function invokeMember(target: object, member: Member, name: string, args:
   if (name.startsWith('.')) return Reflect.get(target, member.name)
   if (name.startsWith('=')) return void Reflect.set(target, member.name, Array.isArray(args) ? args[0] : args)
   const body = Reflect.get(target, member.name) as (...values: unknown[]) => unknown
-  const values = member.raw ? [args] : positional(member, args)
+  const values = member.raw ? [args] : bindArguments(member, args)
   if (!member.schema && !member.onError) return Reflect.apply(body, target, values)
   return checked(member, values, (list) => Reflect.apply(body, target, list))
 }
@@ -58,34 +59,4 @@ async function checked(
     onError?.(error)
     throw error
   }
-}
-
-/** The arguments in their order. Throws {@link BadRequest} when they are not the method's. */
-export function positional(member: Member, args: Arguments): readonly unknown[] {
-  if (!Array.isArray(args)) return named(member, args as Readonly<Record<string, unknown>>)
-  if (member.strict && member.args) checkCount(member, member.args, args.length)
-  return args
-}
-
-function checkCount({ name }: Member, args: readonly { optional: boolean }[], given: number): void {
-  const least = args.filter((each) => !each.optional).length
-  if (given < least) throw new BadRequest(`Method '${name}' takes ${least} arguments, got ${given}`)
-  if (given > args.length)
-    throw new BadRequest(`Method '${name}' takes at most ${args.length} arguments, got ${given}`)
-}
-
-function named({ name, args }: Member, values: Readonly<Record<string, unknown>>): unknown[] {
-  if (!args) throw new BadRequest(`The names of the arguments of '${name}' are not known`)
-  const names = args.map((each) => each.name)
-  const unknown = Object.keys(values).find((each) => !names.includes(each))
-  if (unknown !== undefined) throw unexpected(name, unknown, names)
-  const missing = args.find((each) => !each.optional && !Object.hasOwn(values, each.name))
-  if (missing) throw new BadRequest(`Method '${name}' requires argument '${missing.name}'`)
-  return args.map((each) => (Object.hasOwn(values, each.name) ? values[each.name] : undefined))
-}
-
-function unexpected(method: string, name: string, names: string[]): BadRequest {
-  const near = nearest(name, names)
-  const hint = near === undefined ? '' : `; did you mean '${near}'?`
-  return new BadRequest(`Method '${method}' has no argument '${name}'${hint}`)
 }

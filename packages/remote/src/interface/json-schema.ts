@@ -1,6 +1,3 @@
-import type { Member } from './members.ts'
-import type { Schema } from './schema.ts'
-
 /** A JSON Schema (2020-12), or a part of one. */
 export type JsonSchema = Readonly<Record<string, unknown>>
 
@@ -10,44 +7,6 @@ export interface ValueDescription {
   arguments: JsonSchema
   /** Null if the service has no schema for the result. */
   result: JsonSchema | null
-}
-
-const described = new WeakMap<Member, ValueDescription>()
-const ANYTHING: JsonSchema = {}
-const TARGET = { target: 'draft-2020-12' }
-
-/** What schemas say about a method; null without any, or when the names of its arguments are not known. */
-export function describeValues(member: Member): ValueDescription | null {
-  const { schema, args } = member
-  if (!schema || !args) return null
-  const known = described.get(member)
-  if (known) return known
-  const properties = args.map(({ name }, index): [string, JsonSchema] => {
-    return [name, jsonOf(schema.args?.[index], 'input', name) ?? ANYTHING]
-  })
-  const made = {
-    arguments: {
-      type: 'object',
-      properties: Object.fromEntries(properties),
-      required: args.filter((each) => !each.optional).map((each) => each.name),
-      additionalProperties: false,
-    },
-    result: jsonOf(schema.result, 'output', 'result'),
-  }
-  described.set(member, made)
-  return made
-}
-
-/** Libraries throw for what JSON Schema cannot say. */
-function jsonOf(schema: Schema | null | undefined, end: 'input' | 'output', name: string): JsonSchema | null {
-  try {
-    const { $schema: _, ...json } = schema?.['~standard'].jsonSchema?.[end](TARGET) ?? { $schema: null }
-    if (Object.keys(json).length === 0) return null
-    // References within it begin at its own root
-    return JSON.stringify(json).includes('"$ref"') ? { $id: name, ...json } : json
-  } catch {
-    return null
-  }
 }
 
 const isObject = (value: unknown): value is JsonSchema => typeof value === 'object' && value !== null
@@ -103,4 +62,42 @@ export function itemsOf(schema: unknown): unknown {
   if (!isObject(schema)) return undefined
   const either = [schema.anyOf, schema.oneOf].find(Array.isArray) ?? []
   return schema.items ?? either.map(itemsOf).find((each) => each !== undefined)
+}
+
+/** The most references that are resolved in one schema, which may be recursive. */
+const MAX_REFERENCES = 100
+
+/** A schema whose references are resolved where {@link typesOf} and {@link itemsOf} look. */
+export function dereferenced(whole: unknown): unknown {
+  let left = MAX_REFERENCES
+  const resolve = (schema: unknown, outer: unknown): unknown => {
+    if (!isObject(schema)) return schema
+    const root = '$id' in schema ? schema : outer
+    const { $ref, anyOf, oneOf, items } = schema
+    if (typeof $ref === 'string')
+      return left-- > 0 ? resolve(pointerOf($ref)?.reduce(fieldOf, root), root) : undefined
+    const either = [anyOf, oneOf].find(Array.isArray)
+    return { ...schema, anyOf: either?.map((each) => resolve(each, root)), items: resolve(items, root) }
+  }
+  return resolve(whole, whole)
+}
+
+/** An own field of a part of a schema. */
+export function fieldOf(object: unknown, name: string): unknown {
+  return isObject(object) && Object.hasOwn(object, name) ? object[name] : undefined
+}
+
+/** The keys that a `$ref` such as `#/$defs/Item` names; undefined if it does not lead into its own schema. */
+export function pointerOf(reference: string): string[] | undefined {
+  const [first, ...keys] = reference.split('/')
+  if (first !== '#') return undefined
+  return keys.map((each) => percentDecoded(each).replaceAll('~1', '/').replaceAll('~0', '~'))
+}
+
+function percentDecoded(text: string): string {
+  try {
+    return decodeURIComponent(text)
+  } catch {
+    return text
+  }
 }

@@ -53,7 +53,8 @@ function memberIn(chain: readonly object[], name: string, given?: MethodOptions)
   const options = [given ?? {}, ...said.map((each) => each?.options ?? {})]
   if (typeof value === 'function') return overriding(name, said[at]?.body ?? value, options, at)
   if (!get && !set) return null
-  return attribute(name, methodOptionsOf(options), set !== undefined && exposing?.exposed.includes('set'))
+  const all = methodOptionsOf(options)
+  return attribute(name, all, set !== undefined && (all.settable ?? exposing?.exposed.includes('set')))
 }
 
 /** A method may take more arguments than were declared for the one that it overrides; `said` has what is said about itself until `at`. */

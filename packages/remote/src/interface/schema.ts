@@ -1,4 +1,8 @@
 import { BadRequest, RemoteError } from '../common/errors.ts'
+import { warnOfOption } from '../common/option-warning.ts'
+import { type Mark, withMarks, withoutMarks } from '../protocol/python-types.ts'
+import { revive } from './revival.ts'
+import type { Argument } from './signature.ts'
 
 /** The part of Standard Schema (version 1) that is needed to validate a value. */
 export interface Schema<Value = unknown> {
@@ -27,7 +31,7 @@ export interface SchemaIssue {
 
 /** The schemas of a method. */
 export interface MethodSchema {
-  /** A schema for each argument, in order; null accepts any value. */
+  /** A schema for each argument, in order; null accepts any value. The one schema of a rest parameter is for each item. */
   args?: readonly (Schema | null)[]
   result?: Schema
 }
@@ -38,6 +42,19 @@ interface Issue {
   message: string
 }
 
+/** What the checks need of a method. */
+interface Signature {
+  readonly name: string
+  readonly args: readonly Argument[] | null
+  /** Whether `args` were declared. */
+  readonly strict: boolean
+}
+
+/** The schema of each item of the rest parameter; undefined unless that parameter has exactly one schema. */
+export function restSchemaOf({ args }: Signature, { args: schemas = [] }: MethodSchema): Schema | undefined {
+  return (args?.at(-1)?.rest && schemas.length === args.length && schemas.at(-1)) || undefined
+}
+
 /**
  * The arguments as their schemas make them. One that is left out, and that the method need not be given, is left to the method where its
  * schema has no value for it.
@@ -45,23 +62,66 @@ interface Issue {
  * @throws {@link BadRequest} (rejects with), whose `data.issues` tells all that is wrong.
  */
 export async function checkArguments(
-  { name: method, args: described }: { name: string; args: readonly { optional: boolean }[] | null },
-  { args = [] }: MethodSchema,
+  method: Signature,
+  schemas: MethodSchema,
   values: readonly unknown[],
 ): Promise<readonly unknown[]> {
+  const { args = [] } = schemas
+  const rest = restSchemaOf(method, schemas)
   const issues: Issue[] = []
   const checked = [...values]
-  for (const [index, schema] of args.entries()) {
+  let hint = ''
+  for (let index = 0; index < Math.max(args.length, rest ? values.length : 0); index++) {
+    const schema = index < args.length ? args[index] : rest
     if (!schema) continue
-    const result = await schema['~standard'].validate(values[index])
-    if (result.issues && values[index] === undefined && described?.[index]?.optional) continue
-    if (result.issues) issues.push(...result.issues.map((each) => issueOf([index, ...keysOf(each)], each)))
-    else if (index < values.length || result.value !== undefined) checked[index] = result.value
+    let result = await schema['~standard'].validate(checked[index])
+    if (result.issues && revive(checked, [index], result.issues))
+      result = await schema['~standard'].validate(checked[index])
+    const missing = values[index] === undefined ? method.args?.[index] : undefined
+    if (!result.issues) {
+      if (index < values.length || result.value !== undefined) checked[index] = result.value
+    } else if (index >= args.length && !method.strict) warnOfRest(method)
+    else if (!missing?.optional) {
+      issues.push(...result.issues.map((each) => issueOf([index, ...keysOf(each)], each)))
+      if (missing) hint ||= `; it requires argument '${missing.name}'`
+    }
   }
   if (issues.length === 0) return checked
-  throw new BadRequest(`Method '${method}' does not take these arguments: ${textOf(issues)}`, {
+  throw new BadRequest(`Method '${method.name}' does not take these arguments: ${textOf(issues)}${hint}`, {
     data: { issues },
   })
+}
+
+/** Earlier versions checked only the first item, so programs may pass others of another type. */
+function warnOfRest({ name, args }: Signature): void {
+  warnOfOption(
+    `Method '${name}' was called with a value that the schema of its rest parameter rejects. To refuse such calls, list the parameter as '...${args?.at(-1)?.name}' in the option args`,
+  )
+}
+
+const omittable = new WeakMap<Schema, boolean | Promise<void>>()
+
+/**
+ * Whether a schema accepts a missing argument. Only its `validate` knows: JSON Schema has no word for it. If that is
+ * asynchronous, this returns a promise until the answer is known.
+ */
+export function acceptsMissing(schema: Schema): boolean | Promise<void> {
+  if (!omittable.has(schema)) omittable.set(schema, probe(schema))
+  return omittable.get(schema) ?? false
+}
+
+function probe(schema: Schema): boolean | Promise<void> {
+  try {
+    const result = schema['~standard'].validate(undefined)
+    if (!('then' in result)) return !result.issues
+    const accepts = Promise.resolve(result).then(
+      ({ issues }) => !issues,
+      () => false,
+    )
+    return accepts.then((answer) => void omittable.set(schema, answer))
+  } catch {
+    return false
+  }
 }
 
 /**
@@ -75,8 +135,9 @@ export async function checkResult(
   value: unknown,
 ): Promise<unknown> {
   if (!schema) return value
-  const result = await schema['~standard'].validate(value)
-  if (!result.issues) return result.value
+  const marks: Mark[] = []
+  const result = await schema['~standard'].validate(withoutMarks(value, marks))
+  if (!result.issues) return withMarks(result.value, marks)
   const issues = result.issues.map((each) => issueOf(keysOf(each), each))
   throw new RemoteError(`Method '${method}' returned an invalid result: ${textOf(issues)}`, {
     data: { issues },

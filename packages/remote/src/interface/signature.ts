@@ -4,13 +4,19 @@ import { type Token, Tokens } from '../common/source-tokens.ts'
 export interface Argument {
   name: string
   optional: boolean
+  /** It is a rest parameter: by name, it is a list of arguments. */
+  rest?: true
 }
 
 type AnyFunction = (...args: never) => unknown
 
-/** The arguments that `'symbol', 'currency?'` declare. */
+/** The arguments that `'symbol', 'currency?', '...tags'` declare. */
 export function declaredArguments(names: readonly string[]): Argument[] {
-  return names.map((each) => ({ name: each.replace(/\?$/, ''), optional: each.endsWith('?') }))
+  return names.map((each, index) => {
+    const name = each.replace(/\?$/, '')
+    const isRest = name.startsWith('...') && index === names.length - 1
+    return isRest ? { name: name.slice(3), optional: true, rest: true } : { name, optional: name !== each }
+  })
 }
 
 /** The arguments in the source of a function; null where they cannot be told, as with a native or bound function. */
@@ -49,5 +55,6 @@ function argumentIn(tokens: readonly Token[], index: number): Argument {
   const isRest = tokens[0]?.text === '.'
   const target = tokens[isRest ? 3 : 0]
   const name = target?.kind === 'name' ? target.text : `arg${index}`
-  return { name, optional: isRest || tokens.some(({ text }) => text === '=') }
+  if (isRest) return { name, optional: true, rest: true }
+  return { name, optional: tokens.some(({ text }) => text === '=') }
 }

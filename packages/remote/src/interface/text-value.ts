@@ -1,12 +1,16 @@
-import { isText, itemsOf, typesOf } from './json-schema.ts'
+import { dereferenced, isText, itemsOf, typesOf } from './json-schema.ts'
 
 /**
  * The value that a string in a query, a form or a command line stands for: that of its JSON, or else the string itself. Ids must arrive
  * as they are written, so `12E3`, `1.10` and numbers with too many digits remain strings, unless a number is expected.
  *
- * @param type - The JSON Schema of the value, if the method has one.
+ * @param schema - The JSON Schema of the value, if the method has one.
  */
-export function textValue(text: string, type?: unknown): unknown {
+export function textValue(text: string, schema?: unknown): unknown {
+  return convert(text, dereferenced(schema))
+}
+
+function convert(text: string, type: unknown): unknown {
   if (isText(type)) return text
   const value = parsed(text)
   if (value === undefined) return text
@@ -16,11 +20,12 @@ export function textValue(text: string, type?: unknown): unknown {
 }
 
 /** The value of a name that is given several times, or once: several make a list, and so does one if a list is expected. */
-export function textValues(texts: readonly string[], type?: unknown): unknown {
+export function textValues(texts: readonly string[], schema?: unknown): unknown {
+  const type = dereferenced(schema)
   const [first = '', ...others] = texts
-  const list = (): unknown[] => texts.map((each) => textValue(each, itemsOf(type)))
+  const list = (): unknown[] => texts.map((each) => convert(each, itemsOf(type)))
   if (others.length > 0) return list()
-  const value = textValue(first, type)
+  const value = convert(first, type)
   const types = typesOf(type)
   return types.includes('array') && !types.includes(typeOf(value)) ? list() : value
 }

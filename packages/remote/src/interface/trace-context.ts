@@ -1,8 +1,8 @@
 import type { Header } from '../protocol/messages.ts'
 
 /**
- * Reads W3C Trace Context. A call forwards the trace that it is part of, so everything stays as it is, with two exceptions: a
- * `traceparent` of a later version becomes one of version 00, and a `tracestate` that is too long loses whole entries.
+ * Reads W3C Trace Context and Baggage. A call forwards the trace that it is part of, so everything stays as it is, with two exceptions: a
+ * `traceparent` of a later version becomes one of version 00, and a `tracestate` or `baggage` that is too long loses whole entries.
  */
 
 /** Version, trace and parent, flags, and what only later versions may have. */
@@ -16,13 +16,24 @@ const MOST_ENTRIES = 32
 const LONG_ENTRY = 128
 /** Nothing is read of a `tracestate` that is longer: Node.js accepts no such header either. */
 const ABSURD = 16 * 1024
+/** The limits of W3C Baggage. */
+const MAX_BAGGAGE_BYTES = 8192
+const MAX_BAGGAGE_ENTRIES = 180
 
 /** The trace in extensions, or in the headers of a request; undefined if there is no valid one. */
-export function traceIn({ traceparent, tracestate }: Header): TraceContext | undefined {
+export function traceIn({ traceparent, tracestate, baggage }: Header): TraceContext | undefined {
   const parent = typeof traceparent === 'string' ? parentOf(traceparent) : undefined
   if (parent === undefined) return undefined
   const state = typeof tracestate === 'string' && tracestate.length <= ABSURD ? shortened(tracestate) : ''
-  return state === '' ? { traceparent: parent } : { traceparent: parent, tracestate: state }
+  const entries = typeof baggage === 'string' ? baggageOf(baggage) : ''
+  return { traceparent: parent, ...(state && { tracestate: state }), ...(entries && { baggage: entries }) }
+}
+
+/** The first entries that fit. Entries that cannot be in an HTTP header are left out. */
+function baggageOf(text: string): string {
+  const end = text.length > MAX_BAGGAGE_BYTES ? text.lastIndexOf(',', MAX_BAGGAGE_BYTES) : text.length
+  const entries = text.slice(0, Math.max(0, end)).split(',', MAX_BAGGAGE_ENTRIES)
+  return entries.filter((each) => /^[\t -~]+$/.test(each)).join()
 }
 
 function parentOf(text: string): string | undefined {
@@ -57,11 +68,13 @@ function fitting(entries: readonly string[]): string[] {
     return end <= LONGEST_STATE
   })
 }
-/** The position of a call in a trace, in the format of W3C Trace Context. */
 
+/** The position of a call in a trace, in the format of W3C Trace Context. */
 export interface TraceContext {
   /** `00-<trace>-<parent>-<flags>`. */
   readonly traceparent: string
   /** Vendor-specific trace data. */
   readonly tracestate?: string
+  /** The application's own values, in the format of W3C Baggage: `tenant=acme,plan=free`. */
+  readonly baggage?: string
 }

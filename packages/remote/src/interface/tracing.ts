@@ -1,13 +1,23 @@
 import { type TracingChannel, tracingChannel } from 'node:diagnostics_channel'
-import { type CallContext, currentOrNone } from './call-context.ts'
+import type { CallContext } from './call-context.ts'
 import type { Arguments } from './invoke.ts'
 import type { TraceContext } from './trace-context.ts'
 
 /** An outgoing call, as published on `tracing:czmq:remote:call:*`. */
 export interface CallEvent {
+  /** A batch is one event. A one-way call ends when it was sent. */
+  readonly kind: 'call' | 'oneway' | 'batch'
+  /** Empty for an object or function by reference. For Pyro, it is the object or name in the proxy's URI. */
   readonly interface: string
+  /** Empty for a batch, and for a function by reference. */
   readonly method: string
+  /** For a batch, its calls: `{ method, args }`. */
   readonly args: Arguments
+  /**
+   * The peer's address, such as `tcp://10.0.0.2:2013`. For a service that is found by name, it is set when an instance was
+   * chosen, so read it in `asyncEnd`. A daemon that calls back its client has only the `address` of the {@link Caller}.
+   */
+  address: string | undefined
   /** Sent with the call: a subscriber of `start` may set it. */
   trace: TraceContext | undefined
   result?: unknown
@@ -40,13 +50,9 @@ export function isServingTraced(): boolean {
   return serving.hasSubscribers
 }
 
-/** Makes a call, with the trace that subscribers give it. */
-export function traceCall(
-  about: { interface: string; method: string; args: Arguments; trace: TraceContext | undefined },
-  make: (trace: TraceContext | undefined) => Promise<unknown>,
-): Promise<unknown> {
-  const event: CallEvent = { ...about, trace: about.trace ?? currentOrNone()?.trace }
-  return calling.tracePromise(() => make(event.trace), event)
+/** Makes an outgoing call, and publishes its event. */
+export function traceCall(event: CallEvent, send: () => Promise<unknown>): Promise<unknown> {
+  return calling.tracePromise(send, event)
 }
 
 /** Carries out a call; subscribers are told, if there are any. */

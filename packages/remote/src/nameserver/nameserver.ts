@@ -1,6 +1,7 @@
 import type { Beacon } from 'czmq'
 import { DISCOVERY } from '../client/context-options.ts'
 import { ConfigurationError } from '../common/errors.ts'
+import { checkFactory, FROM_FACTORY } from '../common/factory.ts'
 import { checkOptions, either, FLAG, OBJECT, type OptionNames, TEXTS } from '../common/options.ts'
 import { knowsClients } from '../server/certificate-users.ts'
 import { Daemon } from '../server/daemon.ts'
@@ -8,6 +9,7 @@ import { DAEMON_OPTIONS, type DaemonOptions } from '../server/daemon-options.ts'
 import { withPortOf } from '../server/registration.ts'
 import { checkDenied, type NameAction, type RuleOptions, Rules } from '../server/rules.ts'
 import { NAMESERVER } from '../services/nameserver-api.ts'
+import { resolveKeys } from '../transport/address-key.ts'
 import { checkForms, publicKeyOf, splitKey } from '../transport/curve.ts'
 import { announce, type DiscoveryOptions } from '../transport/discovery.ts'
 import { scopeOf } from '../transport/network-scope.ts'
@@ -56,12 +58,14 @@ export class Nameserver {
   #beacon: Beacon | null = null
 
   private constructor(
+    permit: typeof FROM_FACTORY,
     daemon: Daemon,
     registry: Registry,
     peers: Peers,
     rules: Rules<NameAction>,
     hasKeys: boolean,
   ) {
+    checkFactory(permit, 'Nameserver', 'start')
     this.#daemon = daemon
     this.#registry = registry
     this.#peers = peers
@@ -82,7 +86,8 @@ export class Nameserver {
     let peer: Peers | undefined
     try {
       const options = checkOptions('A nameserver', given, OPTIONS)
-      const { store: _, rules: __, otherwise: ___, announce: ____, peers = [], ...others } = options
+      const { store: _, rules: __, otherwise: ___, announce: ____, peers: named = [], ...others } = options
+      const peers = resolveKeys(named)
       checkForms('peers', peers)
       const rules = new Rules(options, ACTIONS)
       checkDenied(options.rules, options.certificate)
@@ -95,7 +100,7 @@ export class Nameserver {
       const isOpen = options.certificate === undefined
       daemon.provide(REPLICATION, new Replica(registry, (key) => isOpen || keys.has(key ?? undefined)))
       peer = new Peers(registry, { ...others, peers })
-      const made = new Nameserver(daemon, registry, peer, rules, !isOpen)
+      const made = new Nameserver(FROM_FACTORY, daemon, registry, peer, rules, !isOpen)
       made.#beacon = await announced(daemon.addresses, options)
       return made
     } catch (error) {

@@ -1,6 +1,7 @@
 import { BadRequest, type Fields } from '../common/errors.ts'
 import { giveFields } from './error-fields.ts'
 import { parseJson } from './messages.ts'
+import { Float, Tuple } from './python-types.ts'
 import { Sealed, type SealedFrames } from './sealed.ts'
 import { codecNamed, DEEPEST, describeForbidden, isForbidden, type References } from './type-codecs.ts'
 
@@ -76,9 +77,17 @@ export class Decoder {
         return this.#references.receive(v)
       case 'type':
         return this.#registered(arrayOf(v), depth)
+      case 'python':
+        return this.#python(this.decode(v, depth + 1))
       default:
         throw new BadRequest(`The tag ${JSON.stringify(tag)} is unknown`)
     }
+  }
+
+  #python(value: unknown): Float | Tuple {
+    if (!this.#references.pythonTypes?.here)
+      throw new BadRequest('The tag "python" is only for Pyro gateways')
+    return typeof value === 'number' ? new Float(value) : new Tuple(arrayOf(value))
   }
 
   #registered([name, plain]: unknown[], depth: number): unknown {

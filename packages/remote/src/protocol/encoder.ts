@@ -5,6 +5,7 @@ import { mayBeIndex, sparseObject } from '../common/sparse-object.ts'
 import { textOf } from './error-codec.ts'
 import { fieldsOfError } from './error-fields.ts'
 import { MOST_ATTACHMENTS } from './messages.ts'
+import { Float, Tuple } from './python-types.ts'
 import { framesOf, Sealed } from './sealed.ts'
 import { codecFor, DEEPEST, describeForbidden, isForbidden, type References } from './type-codecs.ts'
 
@@ -103,6 +104,10 @@ export class Encoder {
         'sealed',
         framesOf(value).map((each) => this.#attach(each)),
       )
+    if (value instanceof Float || value instanceof Tuple) {
+      const json = this.encode(value.value, depth - 1)
+      return this.#references.pythonTypes?.peer ? tagged('python', json) : json
+    }
     return isError(value) ? this.#error(value, depth) : undefined
   }
 

@@ -4,6 +4,8 @@ export interface References {
   send(value: object): unknown
   /** What a peer's reference stands for here. */
   receive(reference: unknown): unknown
+  /** Which end has asked for the values of `python-types.ts`. */
+  readonly pythonTypes?: { readonly here: boolean; readonly peer: boolean }
 }
 
 /** Describes how instances of a class are encoded. */

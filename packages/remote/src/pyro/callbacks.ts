@@ -43,6 +43,7 @@ export class Callbacks {
   readonly #references = new References(this.#index, null)
   #listener: Promise<Listener> | undefined
   #isClosed = false
+  #refusal: string | undefined
 
   constructor(options: CallbacksOptions) {
     this.#options = options
@@ -50,6 +51,13 @@ export class Callbacks {
 
   original(id: string): object | undefined {
     return this.#index.get(id)?.value
+  }
+
+  /** Why a connection to a callback was refused since this was last asked. */
+  takeRefusal(): string | undefined {
+    const refusal = this.#refusal
+    this.#refusal = undefined
+    return refusal
   }
 
   async export(value: object, { socket }: Connection): Promise<Dict> {
@@ -67,6 +75,9 @@ export class Callbacks {
       ...limits,
       host,
       admit: (each) => this.#admit(each),
+      refused: (reason) => {
+        this.#refusal = reason
+      },
     })
     const { port } = await this.#listener.catch((error: unknown) => {
       this.#listener = undefined
@@ -97,9 +108,9 @@ export class Callbacks {
 
 /** Gives a callback `current()`. A connection is a session. */
 async function withContext(run: () => unknown, options: BatchOptions, store: Store): Promise<unknown> {
-  const { annotations, correlationId, signal, annotated } = options
+  const { annotations, correlationId, signal, annotated, trace } = options
   const caller = { key: null, token: null, address: null }
-  const context = new CallContext({ caller, store, annotations, correlationId })
+  const context = new CallContext({ caller, store, annotations, correlationId, trace })
   const unlisten = signal && onAbort(signal, () => context.abort())
   try {
     return await runAs(context, run)

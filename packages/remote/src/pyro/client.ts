@@ -114,6 +114,7 @@ export class PyroClient {
       serializer: SERIALIZERS[serializer],
       maxMessageSize,
       export: (value, connection) => this.#callbacks.export(value, connection),
+      takeRefusal: () => this.#callbacks.takeRefusal(),
       original: (id) => this.#callbacks.original(id),
     })
   }

@@ -31,10 +31,17 @@ export const NO_WORKERS = 'no free workers'
 const textOf = (value: unknown): string =>
   typeof value === 'string' ? value : inspect(value, { breakLength: Number.POSITIVE_INFINITY })
 
-/** What Python prints for an `OSError`: `[Errno 2] No such file: 'a'`. Only the traceback has the name of the file. */
-function errnoText(type: string, trace: readonly string[]): string | undefined {
+/** What Python prints after the class of an exception. */
+function printedText(type: string, trace: readonly string[]): string | undefined {
   const line = trace.findLast((each) => each.includes(type.slice(type.lastIndexOf('.') + 1)))
-  return /^[^:]*: (\[(?:Errno|WinError) -?\d+\] .*)/.exec(line ?? '')?.[1]
+  return /^[^:]*: (.*)/.exec(line ?? '')?.[1]
+}
+
+/** Only the traceback has the file of an `OSError`, and the text of an exception without arguments, such as `HTTPError`. */
+function messageOf(type: string, args: readonly unknown[], trace: readonly string[]): string {
+  const printed = printedText(type, trace)
+  if (args.length === 0) return printed ?? type
+  return printed && /^\[(?:Errno|WinError) -?\d+\] /.test(printed) ? printed : args.map(textOf).join(', ')
 }
 
 /** An exception in the form from which `errorFromJson` makes an error. */
@@ -51,7 +58,7 @@ export function failureOf(exception: unknown): ErrorJson {
   return {
     code: name === SECURITY_ERROR ? CODES.ACCESS_DENIED : CODES.UNKNOWN,
     type,
-    error: errnoText(type, trace) ?? data.map(textOf).join(', '),
+    error: messageOf(type, data, trace),
     data,
     fields,
     ...(trace.length > 0 && { stack: trace.join('') }),

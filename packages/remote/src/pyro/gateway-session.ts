@@ -38,7 +38,7 @@ export class GatewaySession {
 
   constructor(sessions: Sessions, { serializer, location }: Greeting) {
     const { context, references, maxMessageSize, tls } = sessions
-    this.context = context.sibling()
+    this.context = context.sibling({ pythonTypes: true })
     this.#sessions = sessions
     this.#references = new References(references, this, release)
     this.#proxies = new Proxies({

@@ -2,6 +2,7 @@ import { hostname } from 'node:os'
 import type { ConnectionOptions, TlsOptions } from 'node:tls'
 import type { Context } from '../client/context.ts'
 import { ConfigurationError } from '../common/errors.ts'
+import { checkFactory, FROM_FACTORY } from '../common/factory.ts'
 import { checkOptions, NUMBER, OBJECT, type OptionNames, TEXT, TIME } from '../common/options.ts'
 import { checkFindsServices, checkPort, GatewayKey, isPublic } from '../gateway/access.ts'
 import { Services } from '../gateway/services.ts'
@@ -71,7 +72,13 @@ export class PyroGateway {
   readonly #grace: number
   #closed: Promise<void> | undefined
 
-  private constructor(listener: Listener, sessions: Sessions, options: PyroGatewayOptions) {
+  private constructor(
+    permit: typeof FROM_FACTORY,
+    listener: Listener,
+    sessions: Sessions,
+    options: PyroGatewayOptions,
+  ) {
+    checkFactory(permit, 'PyroGateway', 'start')
     const host = bareHost(options.host ?? '127.0.0.1')
     this.#listener = listener
     this.#sessions = sessions
@@ -110,7 +117,7 @@ export class PyroGateway {
       memory: MESSAGES_IN_MEMORY * maxMessageSize,
       admit: (greeting) => admit(greeting, { sessions, services, key }),
     })
-    return new PyroGateway(listener, sessions, options)
+    return new PyroGateway(FROM_FACTORY, listener, sessions, options)
   }
 
   /** The port that it listens on. */

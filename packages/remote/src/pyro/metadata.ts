@@ -1,5 +1,5 @@
 // Pyro's metadata, and our introspection, as the members that `findMember` checks names against.
-import type { Introspection } from '../interface/introspection.ts'
+import { type Introspection, parametersOf } from '../interface/introspection.ts'
 import { attribute, callable, type Member, type Members } from '../interface/members.ts'
 import { malformed, namesIn } from './values/builder.ts'
 import { type Dict, dict, isRecord, Tuple } from './values/python.ts'
@@ -9,8 +9,8 @@ export const CALL = 'call'
 /** Pyro's default for a handshake and its answer. */
 export const HELLO = 'hello'
 
-const method = (name: string, oneway: boolean, args: readonly string[] = []): Member =>
-  callable(name, () => undefined, { oneway, args })
+const method = (name: string, oneway: boolean): Member =>
+  callable(name, () => undefined, { oneway, args: [] })
 
 /** The peer decides whether an attribute can be set. */
 function membersWith(methods: readonly Member[], attributes: readonly string[]): Members {
@@ -28,9 +28,10 @@ export function membersOfMetadata(metadata: unknown): Members {
 }
 
 export function membersOfIntrospection({ methods, attributes }: Introspection): Members {
-  const all = Object.entries(methods).map(([name, each]) =>
-    method(name, each.oneway, each.order ?? [...each.required_arguments, ...each.optional_arguments]),
-  )
+  const all = Object.entries(methods).map(([name, each]) => ({
+    ...method(name, each.oneway),
+    args: parametersOf(each),
+  }))
   return membersWith(all, attributes)
 }
 

@@ -81,3 +81,8 @@ export function bareHost(host: string): string {
 export function isWildcard(host: string): boolean {
   return /^(?:0\.0\.0\.0|[0:]*)$/.test(host)
 }
+
+/** A location in the form of our own addresses. */
+export function endpointOf(location: Location): string {
+  return 'path' in location ? `ipc://${location.path}` : `tcp://${locationText(location)}`
+}

@@ -4,12 +4,14 @@ import { Context } from '../client/context.ts'
 import { CONNECT_TIMEOUT, Introductions } from '../client/introductions.ts'
 import { detached } from '../common/async-scope.ts'
 import { ConfigurationError } from '../common/errors.ts'
+import { checkFactory, FROM_FACTORY } from '../common/factory.ts'
 import { checkOptions } from '../common/options.ts'
 import { type CallContext, currentOrNone, outsideCalls } from '../interface/call-context.ts'
 import { disposeOf } from '../interface/dispose.ts'
 import type { Hook } from '../interface/invocation.ts'
 import { About } from '../services/about.ts'
 import { type MethodMetrics, Metrics, type WorkMetrics } from '../services/metrics.ts'
+import { resolveKeys } from '../transport/address-key.ts'
 import { checkNameservers, checkReachable, isLocal, publicKeyOf } from '../transport/curve.ts'
 import { LARGEST_FRAME, MOST_VALUES } from '../transport/fragmentation.ts'
 import { HEARTBEAT, heartbeatOf } from '../transport/heartbeat.ts'
@@ -63,14 +65,13 @@ export class Daemon {
   #closing: Promise<void> | null = null
 
   private constructor(
+    permit: typeof FROM_FACTORY,
     socket: ServerSocket,
     options: DaemonOptions,
-    {
-      rules,
-      key,
-      forgetVariables,
-    }: { rules: Rules<'call'>; key: string | null; forgetVariables: () => void },
+    parts: { rules: Rules<'call'>; key: string | null; forgetVariables: () => void },
   ) {
+    checkFactory(permit, 'Daemon', 'start')
+    const { rules, key, forgetVariables } = parts
     this.#socket = socket
     this.#key = key
     this.#forgetVariables = forgetVariables
@@ -119,10 +120,11 @@ export class Daemon {
    */
   static async start(given: DaemonOptions): Promise<Daemon> {
     const checked = checkOptions('A daemon', given, DAEMON_OPTIONS)
+    const nameservers = resolveKeys(checked.nameserver ?? [])
     const options = { ...checked, clients: listed(checked.clients) }
+    if (options.nameserver !== undefined) options.nameserver = nameservers
     const addresses = checkAddresses(options)
-    const { nameserver = [], certificate } = options
-    const nameservers = typeof nameserver === 'string' ? [nameserver] : nameserver
+    const { certificate } = options
     checkNameservers(nameservers, certificate)
     checkReachable(nameservers, certificate)
     const { legacyAddress, maxMessageSize = -1, context } = options
@@ -142,7 +144,7 @@ export class Daemon {
           context,
         }),
       )
-      return detached(() => new Daemon(socket, options, { rules, key, forgetVariables }))
+      return detached(() => new Daemon(FROM_FACTORY, socket, options, { rules, key, forgetVariables }))
     } catch (error) {
       forgetVariables()
       throw error

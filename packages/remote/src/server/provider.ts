@@ -210,6 +210,6 @@ async function oneCall(
 }
 
 /** What `introspect` answers about an interface. */
-export function describe({ name, members, doc, version, data }: Provided): Introspection {
-  return { ...describeMembers(name, members), version, docstring: doc, data }
+export async function describe({ name, members, doc, version, data }: Provided): Promise<Introspection> {
+  return { ...(await describeMembers(name, members)), version, docstring: doc, data }
 }

@@ -7,6 +7,7 @@ import { membersOf } from '../interface/expose.ts'
 import type { Arguments } from '../interface/invoke.ts'
 import type { Member } from '../interface/members.ts'
 import { newStore, type Store } from '../interface/session-store.ts'
+import { traceIn } from '../interface/trace-context.ts'
 import { traceServing } from '../interface/tracing.ts'
 import { checkedJson } from '../protocol/decoder.ts'
 import { errorToJson } from '../protocol/error-codec.ts'
@@ -64,6 +65,7 @@ export class ZeroJson10Calls {
       store,
       draining: this.#draining,
       correlationId,
+      trace: traceIn(request.extensions ?? {}),
     })
     const value = await this.#invoke(request, member, context, store)
     const { result, attachment } = split(value, member)
@@ -143,7 +145,7 @@ function isByReference(value: unknown): boolean {
 function failure(error: unknown): object {
   if (!isMeant(error)) return { code: 1, error: 'Unknown error during request' }
   const { code, error: text } = errorToJson(error, false, () => undefined)
-  return { code, error: text.replace(/; did you mean .*$/s, '') }
+  return { code, error: text.replace(/; (did you mean|if it is optional,) .*$/s, '') }
 }
 
 /** What is thrown may be a proxy that answers nothing any more. */

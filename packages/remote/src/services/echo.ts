@@ -2,7 +2,7 @@ import { RemoteError } from '../common/errors.ts'
 import { checkKnownOptions, FUNCTION, type OptionNames } from '../common/options.ts'
 import { after } from '../common/timer.ts'
 import { current } from '../interface/call-context.ts'
-import { method, onewayMember, provides } from '../interface/expose.ts'
+import { method, provides } from '../interface/expose.ts'
 
 /**
  * The demonstration that PyCOM has: `org.pycom.demo`.
@@ -77,13 +77,13 @@ export class Echo {
   }
 
   /** A one-way method. */
-  @onewayMember
+  @method({ oneway: true })
   onewayEcho(text: string): void {
     this.#note(String(text))
   }
 
   /** A slow one-way method. */
-  @onewayMember
+  @method({ oneway: true })
   async onewaySlow(text: string): Promise<void> {
     await pause(100, current().signal)
     this.#note(String(text))

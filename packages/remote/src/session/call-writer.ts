@@ -70,8 +70,8 @@ const field = (name: string, value: number | undefined): string =>
   value === undefined ? '' : `,"${name}":${value}`
 
 /** Whole milliseconds; undefined means no limit. */
-function ttlOf({ timeout }: Call): number | undefined {
-  return isForEver(timeout) ? undefined : Math.max(0, Math.ceil(timeout))
+function ttlOf({ timeout, isCast }: Call): number | undefined {
+  return isCast || isForEver(timeout) ? undefined : Math.max(0, Math.ceil(timeout))
 }
 
 function textOf(target: Target): string {

@@ -4,6 +4,7 @@ import { splitKey } from '../transport/curve.ts'
 import { type NetworkScope, reaches } from '../transport/network-scope.ts'
 import { addressesOf, isPyroUri } from '../transport/uri.ts'
 import type { CallOptions, Route } from './route.ts'
+import { sendCall, sendIntrospect } from './traced-calls.ts'
 
 /** Whether something is another one's, so that its calls are passed on. */
 export function isElsewhere(value: object): boolean {
@@ -21,9 +22,12 @@ export function passOn(
   options: CallOptions = {},
 ): Promise<unknown> | undefined {
   const way = boundIfAny(target)
-  const ahead = options.ahead ?? way?.options.ahead
-  const all = { ...way?.options, ...options, ...annotations(), ahead, timeout: Number.POSITIVE_INFINITY }
-  return way?.route.call(method, args, all).result
+  if (!way) return undefined
+  const ahead = options.ahead ?? way.options.ahead
+  const all = { ...way.options, ...options, ...annotations(), ahead, timeout: Number.POSITIVE_INFINITY }
+  // A Pyro object can have a method of this name
+  if (method === 'introspect') return sendIntrospect(way.route, all)
+  return sendCall(way.route, method, args, all).result
 }
 
 /** Those of the call that is passed on, and where those of the answer go. */

@@ -43,6 +43,8 @@ export interface LinkOptions {
   send: Send
   host: Host
   caller: Caller
+  /** The address that a client has connected to. */
+  endpoint?: string | undefined
   /** A function or object for a reference. */
   stub: (link: Link, id: number, kind: 'function' | 'object') => object
   /** Who we are, for calls that do not say so themselves. */
@@ -145,6 +147,11 @@ export class Link implements ReferencePort {
     })
   }
 
+  /** The peer's address, if it is known. */
+  get address(): string | undefined {
+    return this.#options.endpoint ?? this.#options.caller.address ?? undefined
+  }
+
   /** How many calls wait for answers. */
   get pending(): number {
     return this.calls.size
@@ -156,7 +163,8 @@ export class Link implements ReferencePort {
   }
 
   /** The peer's HELLO, or its reply to ours, has arrived. */
-  greeted({ smallParts }: Header): void {
+  greeted({ smallParts, pythonTypes }: Header): void {
+    this.table.pythonTypes.peer = pythonTypes === true
     this.#outgoing.line.takesSmallParts = smallParts === true
   }
 

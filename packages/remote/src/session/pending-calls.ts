@@ -35,6 +35,7 @@ export interface Pending {
   readonly hurried: (() => boolean) | undefined
   /** Whether it means something in the session alone in which it was made. */
   readonly inSession: boolean
+  readonly isCast: boolean
   sent: boolean
   /** When it was made, as `performance.now()` counts. */
   readonly since: number
@@ -72,6 +73,8 @@ export interface CallLimits {
   references?: SentReferences | undefined
   /** Whether it is sent by {@link PendingCalls.sendHeld}. */
   isHeld?: boolean | undefined
+  /** Whether it is a one-way call. Its timeout limits only the wait for a connection, and its message has no `ttl`. */
+  isCast?: boolean | undefined
 }
 
 /** The calls of one end of a connection that wait for answers. They outlive a connection that comes back. */
@@ -152,6 +155,7 @@ export class PendingCalls {
         ahead,
         references,
         isHeld = false,
+        isCast = false,
       } = limits
       const since = performance.now()
       const pending: Pending = {
@@ -161,6 +165,7 @@ export class PendingCalls {
         elsewhere,
         hurried,
         inSession,
+        isCast,
         sent: false,
         since,
         deadline: isForEver(timeout) ? Number.POSITIVE_INFINITY : since + timeout,
@@ -216,6 +221,8 @@ export class PendingCalls {
     const now = performance.now() + 1
     let next = Number.POSITIVE_INFINITY
     for (const each of this.#calls.items()) {
+      // It can become unsent again, if the peer refuses it
+      if (each.isCast && each.sent && each.deadline <= now) each.deadline = now + Math.max(1000, each.timeout)
       if (each.deadline <= now) this.#late(each)
       else next = Math.min(next, each.deadline)
     }
@@ -326,9 +333,9 @@ function holding(references: SentReferences, resolve: Pending['resolve']): Pendi
 }
 
 /** The message of a call that has waited, so that the daemon's deadline is still the caller's. */
-function framesNow({ frames, deadline, timeout }: Pending): Frame[] {
+function framesNow({ frames, deadline, timeout, isCast }: Pending): Frame[] {
   const left = deadline - performance.now()
-  return timeout - left > SHORT_WAIT ? withTimeLeft(frames, left) : frames
+  return !isCast && timeout - left > SHORT_WAIT ? withTimeLeft(frames, left) : frames
 }
 
 /** The error of a call that was not sent, because its connection was closed. */

@@ -58,6 +58,7 @@ export function keepScope(result: unknown, scope: Scope | undefined): void {
 export class ReferenceTable implements References {
   readonly outflows: Map<number, Outflow> = new Map()
   readonly inflows: Map<number, Inflow> = new Map()
+  readonly pythonTypes = { here: false, peer: false }
   readonly #port: ReferencePort
   readonly #exported = new Map<number, Exported>()
   readonly #ids = new Map<object, number>()

@@ -23,12 +23,16 @@ export interface CallOptions extends Along {
   ahead?: number | undefined
   /** Receives what the method has put into `current().reply.annotations`, before the call is settled. */
   annotated?: Annotated | undefined
+  /** Receives the peer's address for each attempt, if the call is traced. @internal */
+  sentTo?: ((address: string) => void) | undefined
 }
 
 /** What can be said about a batch besides. */
 export interface BatchOptions extends CallOptions {
   /** Nobody wants to know its results: it is answered before it is carried out. */
   oneway?: boolean | undefined
+  /** It stands for a single one-way call, whose caller does not even wait for that reply. */
+  isCast?: boolean | undefined
 }
 
 /** A call that is made, and what can be called of its result before that has come. */
@@ -38,15 +42,26 @@ export interface Sent {
   pipe: Route | null
 }
 
-/** A way to something that can be called. */
+/** The target of a route, as traces report it. */
+export interface Callee {
+  /** Empty for an object or function by reference. */
+  readonly interface: string
+  /** Undefined if it depends on the call. */
+  readonly address: string | undefined
+}
+
+/** A way to something that can be called. Calls enter it through `traced-calls.ts`. */
 export interface Route {
+  /** Null if the route only passes its calls to another route. */
+  readonly callee: Callee | null
   call(method: string, args: Arguments, options: CallOptions): Sent
   batch(
     calls: readonly { method: string; args: Arguments }[],
     options: BatchOptions,
     stop: boolean,
   ): Promise<unknown>
-  cast(method: string, args: Arguments, options: CallOptions): void
+  /** If the call has to wait, it returns a promise of its delivery. The route itself reports a failure. */
+  cast(method: string, args: Arguments, options: CallOptions): Promise<unknown> | undefined
   ping(options: CallOptions): Promise<number>
   introspect(options: CallOptions): Promise<Introspection>
   release(proxy: object): void

@@ -137,7 +137,8 @@ export class RunningCalls {
     this.#latest = Math.max(this.#latest, id)
     const isRunning = this.#running.get(id) !== undefined
     if (header.again === true ? this.#responses.again(id, isRunning) : isRunning) return
-    const late = delay && refusalAfter(delay, header.ttl)
+    // Earlier versions send one-way calls with a time to live
+    const late = header.oneway === true ? undefined : delay && refusalAfter(delay, header.ttl)
     const refusal = late ?? this.#refusal(header)
     if (refusal) {
       // Callers of a daemon that shuts down go to others, so nothing has failed

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
-import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { chmodSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { PassThrough, Readable } from 'node:stream'
@@ -31,9 +31,9 @@ class Running {
 
   constructor(
     args: readonly string[],
-    { env = {}, stdin = '' }: { env?: Record<string, string>; stdin?: string },
+    { env = {}, stdin = '', isTTY }: { env?: Record<string, string>; stdin?: string; isTTY?: true },
   ) {
-    const [stdout, stderr] = [new PassThrough(), new PassThrough()]
+    const [stdout, stderr] = [Object.assign(new PassThrough(), { isTTY }), new PassThrough()]
     stdout.on('data', (chunk) => {
       this.out += String(chunk)
     })
@@ -353,6 +353,51 @@ describe('the command czmq-remote', () => {
     await fails(2, /policy must be required or optional/, 'echo', '--policy', 'maybe')
     await fails(2, /--rules must be a list of objects/, 'echo', '--rules', '{}')
     await fails(1, /must either allow or deny/, 'ns', '--rules', '[{}]', '-a', 'tcp://127.0.0.1:*')
+  })
+
+  it('takes durations with and without a unit, and shows defaults', async () => {
+    const file = join(folder, 'settings.json')
+    writeFileSync(file, '{ "lease": "1m", "connectTimeout": 7 }')
+    const shown = await says(['config', '--config', file, '--timeout', '2s'], { CZMQ_REMOTE_GRACE: '1.5s' })
+    const values = Object.values(JSON.parse(shown) as Record<string, { value: number }>).map(
+      ({ value }) => value,
+    )
+    assert.deepEqual(values, [60_000, 7, 1500, 2000])
+    assert.match(
+      (await run(['config'], { CZMQ_REMOTE_GRACE: '2 days' })).err,
+      /GRACE must be .* such as 500ms/,
+    )
+    assert.match(
+      await says(['ns', '--help']),
+      /--address.*default:\s+tcp:\/\/127.0.0.1:2012.*--grace.*default:\s+5s/s,
+    )
+  })
+
+  it('says so if a service registers nowhere', async () => {
+    const echo = begin('echo')
+    await until(() => /registers at no nameserver.*--nameserver or CZMQ_REMOTE_NAMESERVER/.test(echo.err))
+  })
+
+  it('uses a secret key on a mount with the option that its error names, and aligns lists on a terminal', async () => {
+    const file = join(folder, 'names')
+    await says(['keygen', file])
+    chmodSync(`${file}_secret`, 0o444)
+    const ns = ['ns', '--address', 'tcp://127.0.0.1:*', '--certificate', file]
+    await fails(1, /read-only mount.*--allow-exposed/, ...ns)
+    const address = await begin(...ns, '--allow-exposed').address()
+    const client = ['-n', `${address}#${file}`, '--certificate', file, '--allow-exposed']
+    await says(['nsc', 'register', '/a/long/name', 'tcp://127.0.0.1:1', 'x', ...client])
+    assert.equal(await says(['nsc', 'list', '/a', ...client]), '/a/long/name\ttcp://127.0.0.1:1\tx\n')
+    const { out } = await new Running(['nsc', 'list', '/a', ...client], { isTTY: true }).ended
+    assert.equal(
+      out,
+      'SERVICE       ADDRESS            INTERFACES  TAGS\n/a/long/name  tcp://127.0.0.1:1  x\n',
+    )
+    const watch = new Running(['nsc', 'watch', '/a', ...client], { isTTY: true })
+    running.push(watch)
+    await until(() => watch.out.includes('/a/long/name'))
+    const [headings = '', row = ''] = watch.out.split('\n')
+    assert.equal(headings.indexOf('ADDRESS'), row.indexOf('tcp:'))
   })
 
   it('makes certificates, and overwrites none', async () => {

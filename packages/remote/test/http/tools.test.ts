@@ -52,8 +52,10 @@ describe("the gateway's routes for tools", () => {
     const depth = { name: '_depth', in: 'query', required: false, schema: { type: 'integer' } }
     assert.deepEqual(paths['/call/com.foo.trees/prune'].get.parameters[1], depth)
     const root = '#/components/schemas/com.foo.trees.grow.tree'
-    const properties = { default: { $ref: root }, leaf: { $ref: `${root}/$defs/leaf` } }
+    const properties = { default: { $ref: root }, leaf: { $ref: `${root}.leaf` } }
     assert.deepEqual(components.schemas['com.foo.trees.grow.tree'].properties, properties)
+    assert.deepEqual(components.schemas['com.foo.trees.grow.tree.leaf'], { type: 'string' })
+    assert.doesNotMatch(text, /\$defs|\$id/)
     assert.deepEqual(Object.keys(unavailable), ['com.foo.closed'])
   })
 

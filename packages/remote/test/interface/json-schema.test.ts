@@ -16,7 +16,7 @@ function of(json: Record<string, unknown>): Schema {
     '~standard': {
       version: 1,
       vendor: 'the tests',
-      validate: (value) => ({ value }),
+      validate: (value) => (value === undefined ? { issues: [{ message: 'is required' }] } : { value }),
       jsonSchema: { input: tell, output: tell },
     },
   }

@@ -52,6 +52,14 @@ describe('W3C Trace Context', () => {
     assert.equal(stateOf(entries(1, 600).join()), undefined)
   })
 
+  it('forwards the whole entries of baggage that fit, and that can be in a header', () => {
+    const baggageOf = (baggage: unknown): string | undefined => traceIn({ traceparent, baggage })?.baggage
+    assert.equal(baggageOf('a=1;x, b=%20,c=\n'), 'a=1;x, b=%20')
+    assert.equal(baggageOf(entries(3, 4000).join()), entries(2, 4000).join())
+    assert.equal(baggageOf(entries(200, 6).join()), entries(180, 6).join())
+    for (const none of ['', 7, entries(1, 8193).join()]) assert.equal(baggageOf(none), undefined)
+  })
+
   it('keeps the first 32 of more entries', () => {
     const many = entries(40, 5)
     assert.equal(stateOf(many.join(', ')), many.slice(0, 32).join())

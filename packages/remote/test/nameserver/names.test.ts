@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { mock } from 'node:test'
 import { setImmediate } from 'node:timers/promises'
 import { Certificate } from 'czmq'
 import { Exposure } from '../../src/gateway/exposure.ts'
@@ -237,10 +238,27 @@ describe('a nameserver', () => {
   })
 
   it('keeps who renews', async () => {
-    await service('/com/foo/who/1', { lease: 300 })
-    const store = com.nameserver()
-    const first = (await store.lookup('/com/foo/who/1'))[0]?.expires ?? 0
-    for (let last = first; last === first; ) last = (await store.lookup('/com/foo/who/1'))[0]?.expires ?? 0
+    const name = '/com/foo/who/1'
+    const expiry = async (): Promise<number> =>
+      (await com.nameserver().lookup(name))[0]?.expires ?? assert.fail('the name has expired')
+    // The nameserver's clock is stopped, so that a stall of this process cannot make a renewal late
+    let now = Date.now()
+    const clock = mock.method(Date, 'now', () => now)
+    try {
+      await service(name, { lease: 300 })
+      const first = await expiry()
+      while (now <= first) {
+        const before = await expiry()
+        now += 200
+        const deadline = performance.now() + 30_000
+        await until(async () => {
+          assert(performance.now() < deadline, 'the name was not renewed')
+          return (await expiry()) > before
+        })
+      }
+    } finally {
+      clock.mock.restore()
+    }
   })
 
   it('that was replaced by one that knows nothing is told again at once', async () => {

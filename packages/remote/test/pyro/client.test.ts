@@ -36,6 +36,82 @@ describeWithPyro('a PyroClient that calls Pyro5', () => {
     uri = await python().run('serve()')
   })
 
+  it('fails one call after the daemon has ended the session', async () => {
+    const lab = client().proxy<Lab>(uri)
+    const hangUp = async (): Promise<void> => {
+      await lab.run('notes.append(api.current_context.client.sock)')
+      const { length } = process.getActiveResourcesInfo().filter((each) => each === 'TCPSocketWrap')
+      await python().run('notes.pop().shutdown(2)')
+      await until(
+        () => process.getActiveResourcesInfo().filter((each) => each === 'TCPSocketWrap').length < length,
+      )
+    }
+    assert.equal(await lab.count(), 1)
+    await hangUp()
+    const [first, second] = [lab.count(), lab.count()]
+    await assert.rejects(first, { name: 'SessionExpired' })
+    assert.equal(await second, 1)
+    await hangUp()
+    release(lab)
+    assert.equal(await lab.count(), 1)
+  })
+
+  it('sends annotations and the trace with each read of a stream, and receives annotations with each item', async () => {
+    await python().run(`def parts():
+    context = api.current_context
+    for part in (b'one', b'two'):
+        context.response_annotations = {'PART': part}
+        yield [bytes(context.annotations[each]).decode() for each in ('USER', 'TRCP', 'BAGG')] + [str(context.correlation_id)]`)
+    const trace = { traceparent: `00-${'1'.repeat(32)}-${'2'.repeat(16)}-01`, baggage: 'a=1' }
+    const correlationId = '6f1c2c5e-0b0a-4c57-9d3c-0d5a4c1b2e3f'
+    const parts: string[] = []
+    const annotated = ({ PART }: Record<string, unknown>): void => void parts.push(String(PART))
+    const lab = call(client().proxy<Lab>(uri), {
+      annotations: { USER: 'ada' },
+      correlationId,
+      trace,
+      annotated,
+    })
+    const items = await all((await lab.run('parts()')) as AsyncIterable<unknown>)
+    assert.deepEqual(items, Array(2).fill(['ada', trace.traceparent, 'a=1', correlationId]))
+    assert.deepEqual(parts.slice(0, 2), ['one', 'two'])
+  })
+
+  it("reads NumPy's floats and strings, and names other text that serpent writes", async () => {
+    const lab = client().proxy<Lab>(uri)
+    await python().run("def shown(text): return type('Shown', (float,), {'__repr__': lambda _: text})()")
+    const texts = ['np.float64(1.5)', 'np.float64(-inf)', 'np.float64(1e-07)', "np.str_('a)')"]
+    const values = await lab.run('[shown(each) for each in value]', texts)
+    assert.deepEqual(values, [1.5, Number.NEGATIVE_INFINITY, 1e-7, 'a)'])
+    await assert.rejects(lab.run("shown('Metres(3)')"), /serpent has written 'Metres'.*json or msgpack/)
+  })
+
+  it('calls a method named introspect, and has a message for an exception without arguments', async () => {
+    await python().run(`@api.expose
+class Odd:
+    def introspect(self): return 'mine'
+    def fail(self): raise type('Gone', (Exception,), {'__str__': lambda _: 'HTTP Error 410'})()`)
+    const odd = client().proxy<{ introspect(): string; fail(): void }>(await python().run('serve(Odd)'))
+    assert.equal(await invoke(odd, 'introspect'), 'mine')
+    await assert.rejects(odd.fail(), { message: 'HTTP Error 410' })
+    const forwarder = await daemon()
+    forwarder.provide('com.foo.odd', odd)
+    for (const each of [odd, context().connect(forwarder.address, 'com.foo.odd')])
+      assert.deepEqual(Object.keys((await introspect(each)).methods).sort(), ['fail', 'introspect'])
+  })
+
+  it('says why a daemon with the serializer marshal cannot call back', async () => {
+    await python().run("api.config.SERIALIZER = 'marshal'")
+    try {
+      const called = client()
+        .proxy<Lab>(uri)
+        .run('value.call()', () => 1)
+      await assert.rejects(called, /callback was refused: The serializer marshal is not supported/)
+    } finally {
+      await python().run("api.config.SERIALIZER = 'serpent'")
+    }
+  })
+
   for (const serializer of SERIALIZERS)
     describe(`with ${serializer}`, () => {
       let lab: Remote<Lab>

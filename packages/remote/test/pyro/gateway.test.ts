@@ -11,8 +11,9 @@ import {
   oneway,
   provides,
   RemoteError,
+  type Schema,
 } from '../../src/index.ts'
-import { PyroGateway, type PyroGatewayOptions } from '../../src/pyro.ts'
+import { float, PyroGateway, type PyroGatewayOptions, tuple } from '../../src/pyro.ts'
 import { withStoppedClock } from '../helpers/clock.ts'
 import { deferred, opened, until } from '../helpers/opened.ts'
 import { describeWithPyro, SERIALIZERS, sharedPython } from './python.ts'
@@ -133,6 +134,33 @@ describeWithPyro('a PyroGateway that Pyro5 calls', () => {
     await python().run(`uri, port = '${gateway.uri('com.foo.shop')}', ${gateway.port}; shop = proxy(uri)`)
     return gateway
   }
+
+  it('offers special methods, rest parameters, floats and tuples', async () => {
+    const gateway = await start()
+    const validate = (value: unknown) => (Array.isArray(value) && value[0] === 3 ? { value } : { issues: [] })
+    const result: Schema = { '~standard': { version: 1, vendor: 'test', validate } }
+    const list = {
+      __len__: () => 2,
+      __getitem__: (index: number) => 10 * index,
+      __iter__: () => [float(1), tuple()].values(),
+      __contains__: (item: number) => item === 1,
+      __hidden__: () => 0,
+      point: () => ({ at: tuple(float(3), [tuple(1)]) }),
+      checked: () => tuple(float(3)),
+      join: (first: number, ...others: number[]) => [first, others],
+    }
+    service.provide('com.foo.list', list, { methods: { __contains__: {}, checked: { schema: { result } } } })
+    await service.registered
+    await python().run(`items = proxy('${gateway.uri('com.foo.list')}')`)
+    await expect('len(items), items[3], list(items), items.__contains__(1)', '(2, 30, [1.0, ()], True)')
+    await expect('items.__hidden__()', /^AttributeError/)
+    await expect('items.point(), items.checked()', "({'at': (3.0, [(1,)])}, (3.0,))")
+    await expect('items.join(1, 2, 3), items.join(1, others=[2, 3])', '([1, [2, 3]], [1, [2, 3]])')
+    for (const version of ['1.0', '2.0'] as const)
+      assert.deepEqual(await com.connect<typeof list>(service.address, 'com.foo.list', { version }).point(), {
+        at: [3, [[1]]],
+      })
+  })
 
   afterEach(() => python().run('api.config.reset(); api.current_context.annotations = {}; notes.clear()'))
 

@@ -1,3 +1,4 @@
+import { checkFactory, FROM_FACTORY } from '../../common/factory.ts'
 import { LONGEST_LEASE, type NameChange, type NameRecord } from '../../services/nameserver-api.ts'
 import { base64, type EtcdHeader, type EtcdPair } from './etcd-client.ts'
 import { EtcdCluster } from './etcd-cluster.ts'
@@ -53,7 +54,8 @@ export class EtcdStore implements Store {
   readonly #prefix: string
   #closed = false
 
-  private constructor(cluster: EtcdCluster, prefix: string) {
+  private constructor(permit: typeof FROM_FACTORY, cluster: EtcdCluster, prefix: string) {
+    checkFactory(permit, 'EtcdStore', 'open')
     this.#cluster = cluster
     this.#copy = cluster.copy
     this.#prefix = prefix
@@ -69,7 +71,7 @@ export class EtcdStore implements Store {
     const list = typeof endpoints === 'string' ? [endpoints] : endpoints
     const cluster = new EtcdCluster(list, prefix, timeout)
     await cluster.open()
-    return new EtcdStore(cluster, prefix)
+    return new EtcdStore(FROM_FACTORY, cluster, prefix)
   }
 
   get(service: string): NameRecord | undefined {

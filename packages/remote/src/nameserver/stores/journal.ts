@@ -1,5 +1,6 @@
 import { realpath } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
+import { checkFactory, FROM_FACTORY } from '../../common/factory.ts'
 import { checkKnownOptions, either, NUMBER, type OptionNames, oneOf, TIME } from '../../common/options.ts'
 import type { NameChange, NameRecord } from '../../services/nameserver-api.ts'
 import { JournalFile, lineOf, type SyncPolicy } from './journal-file.ts'
@@ -44,7 +45,14 @@ export class JournalStore implements Store {
   #most: number
   #closed = false
 
-  private constructor(file: JournalFile, records: Records, lock: FileLock, slack: number) {
+  private constructor(
+    permit: typeof FROM_FACTORY,
+    file: JournalFile,
+    records: Records,
+    lock: FileLock,
+    slack: number,
+  ) {
+    checkFactory(permit, 'JournalStore', 'open')
     this.#file = file
     this.#records = records
     this.#lock = lock
@@ -68,7 +76,7 @@ export class JournalStore implements Store {
       const file = await JournalFile.open(real, options.sync ?? 'always', (line) =>
         apply(records, line as Line),
       )
-      return new JournalStore(file, records, lock, options.slack ?? SLACK)
+      return new JournalStore(FROM_FACTORY, file, records, lock, options.slack ?? SLACK)
     } catch (error) {
       records.close()
       lock.release()

@@ -1,5 +1,5 @@
 import { abortedBy, onAbort } from '../../common/abort-signals.ts'
-import { ServiceNotAvailable, Timeout } from '../../common/errors.ts'
+import { ServiceNotAvailable, SessionExpired, Timeout } from '../../common/errors.ts'
 import { after } from '../../common/timer.ts'
 import type { Members } from '../../interface/members.ts'
 import { asCalled, copyOf } from '../../protocol/error-codec.ts'
@@ -11,6 +11,8 @@ export interface Task {
   readonly run: (connection: Connection) => unknown
   /** Whether it is sent without a reply. Such tasks are still run when the client is closed. */
   readonly isOneway?: ((members: Members) => boolean) | undefined
+  /** Whether it means the same in any session. */
+  readonly isSessionless?: boolean
   readonly timeout?: number
   readonly signal?: AbortSignal | undefined
 }
@@ -49,6 +51,8 @@ export class CallQueue {
   #timer: NodeJS.Timeout | undefined
   #due = NEVER
   #isClosed = false
+  /** Whether a session has ended, and no call has reported that yet. */
+  #isExpired = false
 
   constructor(options: QueueOptions) {
     this.#options = options
@@ -81,6 +85,7 @@ export class CallQueue {
       this.#running = entry
       try {
         const { task } = entry
+        this.#checkSession(task)
         const known = this.#connection?.isOpen || task === RELEASE ? this.#connection : await this.#connect()
         if (known && this.#isClosed && !task.isOneway?.(known.members)) throw closed()
         this.#settle(entry, await (known && task.run(known)))
@@ -89,6 +94,20 @@ export class CallQueue {
       }
     }
     this.#running = undefined
+  }
+
+  /** A daemon keeps an instance for each connection, so a call must not continue on a new one unnoticed. */
+  #checkSession(task: Task): void {
+    if (this.#connection?.isLostUnnoticed) {
+      this.#connection.isLostUnnoticed = false
+      this.#isExpired = true
+    }
+    if (!this.#isExpired || task.isSessionless) return
+    this.#isExpired = false
+    if (task !== RELEASE)
+      throw new SessionExpired(
+        `The connection to ${this.#options.label} has ended, and its session is lost. The call was not made; the next call starts a new session`,
+      )
   }
 
   async #connect(): Promise<Connection> {
@@ -153,8 +172,9 @@ export class CallQueue {
 
   /** Ends the connection after the calls that were made so far. */
   release(): void {
-    if (this.isIdle) this.#connection?.close()
-    else this.add(RELEASE).catch(() => undefined)
+    if (!this.isIdle) return void this.add(RELEASE).catch(() => undefined)
+    this.#checkSession(RELEASE)
+    this.#connection?.close()
   }
 
   /** Sends the one-way calls that wait, fails all others, and ends the connection. */

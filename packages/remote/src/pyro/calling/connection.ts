@@ -15,6 +15,7 @@ import {
   TYPE,
 } from '../message.ts'
 import { membersOfMetadata } from '../metadata.ts'
+import { type DirectUri, endpointOf } from '../uri.ts'
 import { Builder, type Importer, malformed } from '../values/builder.ts'
 import { dict, isRecord, type Python, Tuple } from '../values/python.ts'
 import { MARSHAL, type Serializer } from '../values/serializers.ts'
@@ -40,19 +41,25 @@ const FATAL: readonly unknown[] = [SECURITY_ERROR, 'Pyro5.errors.SerializeError'
 /** A connection to one object of a daemon. It carries one call at a time. */
 export class Connection {
   readonly socket: Socket
+  /** The daemon's address, as traces report it. */
+  readonly endpoint: string
+  /** Whether the connection has ended by itself between two calls, so that no call has reported that. */
+  isLostUnnoticed = false
   members: Members = new Map()
   importer: Importer | undefined
   readonly #object: string
   readonly #options: ConnectionOptions
   readonly #reader = new MessageReader((size) => sizeRefusal(size, this.#options.maxMessageSize))
   #sequence = 0
+  #isClosed = false
   #awaited: { resolve: (message: Message) => void; reject: (error: unknown) => void } | null = null
 
-  constructor(socket: Socket, object: string, options: ConnectionOptions) {
+  constructor(socket: Socket, { object, location }: DirectUri, options: ConnectionOptions) {
     this.socket = socket
+    this.endpoint = endpointOf(location)
     this.#object = object
     this.#options = options
-    const lost = (cause?: unknown): void => this.close(lostError(cause))
+    const lost = (cause?: unknown): void => this.#lose(cause)
     socket.on('data', (chunk: Buffer) => this.#receive(chunk))
     socket.on('error', lost).on('end', lost)
   }
@@ -63,9 +70,15 @@ export class Connection {
 
   /** Ends the connection. A call that waits for its reply rejects with `error`. */
   close(error?: unknown): void {
+    this.#isClosed = true
     this.#awaited?.reject(error ?? lostError(undefined))
     this.#awaited = null
     this.socket.destroy()
+  }
+
+  #lose(cause: unknown): void {
+    if (!this.#isClosed && !this.#awaited) this.isLostUnnoticed = true
+    this.close(lostError(cause))
   }
 
   #receive(chunk: Buffer): void {
@@ -80,7 +93,7 @@ export class Connection {
         if (message.data instanceof Error) this.close()
       }
     } catch (error) {
-      this.close(lostError(error))
+      this.#lose(error)
     }
   }
 
@@ -145,7 +158,11 @@ export class Connection {
   send(request: Request): Promise<undefined> {
     const bytes = this.#packCall({ ...request, flags: (request.flags ?? 0) | FLAG.ONEWAY })
     return new Promise((resolve, reject) => {
-      this.socket.write(bytes, (error) => (error ? reject(lostError(error)) : resolve(undefined)))
+      this.socket.write(bytes, (error) => {
+        if (!error) return resolve(undefined)
+        this.close()
+        reject(lostError(error))
+      })
     })
   }
 

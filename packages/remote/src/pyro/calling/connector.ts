@@ -70,7 +70,7 @@ async function open({ object, location }: DirectUri, origin: Origin, attempt: At
   const socket = await dial(location, { ...attempt, isNamedRemotely: origin.isRemote }).catch((cause) => {
     throw cause instanceof RemoteError ? cause : unavailable(uri, cause)
   })
-  const connection = new Connection(socket, object, attempt)
+  const connection = new Connection(socket, { object, location }, attempt)
   try {
     // The same for all names of a daemon
     const { remoteAddress: host, remotePort: port } = socket

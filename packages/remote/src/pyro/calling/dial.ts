@@ -2,14 +2,26 @@ import type { LookupAddress } from 'node:dns'
 import { lookup } from 'node:dns/promises'
 import { once } from 'node:events'
 import { connect, type LookupFunction, type Socket } from 'node:net'
+import { networkInterfaces } from 'node:os'
 import { type ConnectionOptions, connect as connectTls } from 'node:tls'
 import { AccessDenied } from '../../common/errors.ts'
 import { isLoopback } from '../../transport/network-scope.ts'
 import { type Location, locationText } from '../uri.ts'
 
 /** Whether the peer of a socket may be on another machine. */
-export function isRemote({ remoteAddress }: Socket): boolean {
-  return remoteAddress !== undefined && !isLoopback(remoteAddress)
+export function isRemote({ remoteAddress, localAddress }: Socket): boolean {
+  if (remoteAddress === undefined || remoteAddress === localAddress || isLoopback(remoteAddress)) return false
+  const address = remoteAddress.replace(/^::ffff:(?=\d+\.)/, '')
+  return !ownAddresses().includes(address)
+}
+
+function ownAddresses(): string[] {
+  try {
+    return Object.values(networkInterfaces()).flatMap((list = []) => list.map((each) => each.address))
+  } catch {
+    // Some sandboxes do not list interfaces
+    return []
+  }
 }
 
 /** Refuses a location of this machine that a peer on another one has named. `addresses` are those of its host. */

@@ -1,5 +1,5 @@
 import { callOf } from '../../client/link-route.ts'
-import { RemoteError } from '../../common/errors.ts'
+import { ConnectionLost, RemoteError } from '../../common/errors.ts'
 import { currentOrNone } from '../../interface/call-context.ts'
 import { describeMembers, type Introspection } from '../../interface/introspection.ts'
 import { type Arguments, findMember } from '../../interface/invoke.ts'
@@ -7,20 +7,24 @@ import type { Members } from '../../interface/members.ts'
 import { warnOfLostCast } from '../../protocol/delivery-warning.ts'
 import { errorToJson } from '../../protocol/error-codec.ts'
 import { boundIfAny } from '../../session/forwarding.ts'
-import type { BatchOptions, CallOptions, Route, Sent } from '../../session/route.ts'
+import type { BatchOptions, Callee, CallOptions, Route, Sent } from '../../session/route.ts'
 import { failureOf, WRAPPER } from '../errors.ts'
 import { FLAG, type Message } from '../message.ts'
 import { CALL, proxyObject } from '../metadata.ts'
+import { withTrace } from '../trace.ts'
+import { endpointOf, parseUri } from '../uri.ts'
 import { malformed } from '../values/builder.ts'
 import { Converter } from '../values/converter.ts'
 import { type Dict, isRecord, Keywords, type Python, Tuple } from '../values/python.ts'
 import type { CallQueue, Task } from './call-queue.ts'
 import type { Connection, ConnectionOptions, Request } from './connection.ts'
-import { PyroStream } from './stream.ts'
+import { annotate, PyroStream } from './stream.ts'
 
 export interface RouteOptions extends ConnectionOptions {
   /** Makes the proxy for an argument by reference. Its address may depend on the connection. */
   readonly export: (value: object, connection: Connection) => Dict | Promise<Dict>
+  /** Returns why a connection to a callback was refused, if one was since the last call. */
+  readonly takeRefusal?: () => string | undefined
 }
 
 /** A call with converted arguments, so that the caller may change its own while the call waits. */
@@ -55,11 +59,14 @@ export class PyroRoute implements Route {
     this.#options = options
   }
 
+  get callee(): Callee {
+    const uri = parseUri(this.uri)
+    return { interface: uri.object, address: uri.protocol === 'PYRO' ? endpointOf(uri.location) : undefined }
+  }
+
   call(method: string, args: Arguments, options: CallOptions): Sent {
     try {
-      // Daemons that forward to this route ask like this
-      const result = method === 'introspect' ? this.introspect(options) : this.#call(method, args, options)
-      return { result, pipe: null }
+      return { result: this.#call(method, args, options), pipe: null }
     } catch (error) {
       return { result: Promise.reject(error as Error), pipe: null }
     }
@@ -70,13 +77,30 @@ export class PyroRoute implements Route {
     const isOneway = (members: Members): boolean =>
       options.oneway === true || members.get(call.name)?.oneway === true
     const run = async (connection: Connection): Promise<unknown> => {
+      options.sentTo?.(connection.endpoint)
+      // As at our own services, unless Python has a method of this name
+      if (method === 'introspect' && !connection.members.has(method))
+        return describeMembers(this.uri, connection.members)
       findMember(connection.members, call.name, this.uri)
       if (call.references.length > 0) await this.#export(call, connection)
       if (isOneway(connection.members)) return connection.send(call)
-      return this.#resultOf(await connection.call(call), connection, options)
+      return this.#resultOf(await this.#exchange(call, connection), { request: call, connection }, options)
     }
     // A one-way call that timed out in the queue would be lost without a word
     return options.oneway ? this.queue.add({ run, isOneway }) : this.#add(options, run, isOneway)
+  }
+
+  /** A daemon that cannot connect to a callback ends its own connection without a reply. */
+  #exchange(request: Request, connection: Connection): Promise<Message> {
+    const { takeRefusal } = this.#options
+    takeRefusal?.()
+    return connection.call(request).catch((cause: unknown) => {
+      const refusal = cause instanceof ConnectionLost && takeRefusal?.()
+      if (!refusal) throw cause
+      throw new ConnectionLost(`${cause.message}, after a connection to a callback was refused: ${refusal}`, {
+        cause,
+      })
+    })
   }
 
   /** Adds a task with the timeout and signal of the options, and of the call in which it is made. */
@@ -93,7 +117,9 @@ export class PyroRoute implements Route {
       return proxy
     })
     const [method, args, kwargs] = pyroCall(name, given, converter)
-    const { annotations, correlationId = currentOrNone()?.correlationId } = options
+    const outer = currentOrNone()
+    const { correlationId = outer?.correlationId, trace = outer?.trace } = options
+    const annotations = withTrace(options.annotations, trace)
     return { name, method, args, kwargs, annotations, correlationId, references }
   }
 
@@ -102,21 +128,31 @@ export class PyroRoute implements Route {
       for (const field of await this.#options.export(value, connection)) proxy.set(...field)
   }
 
-  #resultOf(reply: Message, connection: Connection, { annotated, signal }: CallOptions): unknown {
-    if (reply.annotations) {
-      const { STRM: _, ...others } = reply.annotations
-      if (Object.keys(others).length > 0) annotated?.(others)
-    }
+  #resultOf(
+    reply: Message,
+    { request, connection }: { request: Request; connection: Connection },
+    options: CallOptions,
+  ): unknown {
+    const { annotated, signal } = options
+    annotate(reply, annotated)
     if ((reply.flags & FLAG.STREAM) === 0) return connection.resultOf(reply)
     const id = String(reply.annotations?.STRM ?? '')
+    const { annotations, correlationId } = request
     // The stream keeps this route, and so its connection, from being garbage-collected
-    if (id !== '') return new PyroStream(id, (task) => this.queue.add(task), signal)
+    if (id !== '')
+      return new PyroStream(id, (task) => this.queue.add(task), {
+        annotations,
+        correlationId,
+        annotated,
+        signal,
+      })
     throw new RemoteError('The result is an iterator, but the Pyro daemon has ITER_STREAMING turned off')
   }
 
   async batch(given: Parameters<Route['batch']>[0], options: BatchOptions, stop: boolean): Promise<unknown> {
     const calls = given.map(({ method, args }) => this.#prepare(method, args, options))
     const run = async (connection: Connection): Promise<Outcome[]> => {
+      options.sentTo?.(connection.endpoint)
       const refusals = calls.map(({ name }) => this.#refusalOf(name, connection))
       const refusal = refusals.find((each) => each !== null)
       if (stop && refusal) return [refusal]
@@ -154,7 +190,8 @@ export class PyroRoute implements Route {
     // The limit keeps what is sent again after failures from growing with the square of their number
     for (let most = batch.args.length; outcomes.length < batch.args.length; ) {
       const args = batch.args.slice(outcomes.length, outcomes.length + most)
-      const results = this.#resultOf(await connection.call({ ...batch, args }), connection, options)
+      const reply = await this.#exchange({ ...batch, args }, connection)
+      const results = this.#resultOf(reply, { request: batch, connection }, options)
       if (!Array.isArray(results) || results.length === 0) throw malformed('a batch has no results')
       for (const value of results) {
         const isFailure = isRecord(value) && value.__class__ === WRAPPER
@@ -166,10 +203,10 @@ export class PyroRoute implements Route {
     return outcomes
   }
 
-  cast(method: string, args: Arguments, options: CallOptions): void {
-    this.#call(method, args, { ...options, oneway: true }).catch((error: unknown) =>
-      warnOfLostCast(this.#options, error),
-    )
+  cast(method: string, args: Arguments, options: CallOptions): Promise<unknown> {
+    const delivery = this.#call(method, args, { ...options, oneway: true })
+    delivery.catch((error: unknown) => warnOfLostCast(this.#options, error))
+    return delivery
   }
 
   ping(options: CallOptions): Promise<number> {
@@ -182,7 +219,11 @@ export class PyroRoute implements Route {
   }
 
   introspect(options: CallOptions): Promise<Introspection> {
-    return this.#add(options, ({ members }) => describeMembers(this.uri, members)) as Promise<Introspection>
+    const run = ({ members, endpoint }: Connection): Promise<Introspection> => {
+      options.sentTo?.(endpoint)
+      return describeMembers(this.uri, members)
+    }
+    return this.#add(options, run) as Promise<Introspection>
   }
 
   release(): void {

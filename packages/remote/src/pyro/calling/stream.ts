@@ -1,26 +1,44 @@
 import { anySignal } from '../../common/abort-signals.ts'
 import { RemoteError } from '../../common/errors.ts'
-import { DAEMON } from '../message.ts'
+import type { CallOptions } from '../../session/route.ts'
+import { DAEMON, type Message } from '../message.ts'
 import type { Task } from './call-queue.ts'
+import type { Request } from './connection.ts'
 
 const DONE = { value: undefined, done: true } as const
+
+/** What a stream keeps of its call. The body of a generator runs during the reads, so they stand for the call. */
+type StreamOptions = Pick<CallOptions, 'annotations' | 'correlationId' | 'annotated' | 'signal'>
+
+/** Passes the annotations of a reply to the caller, except Pyro's own. */
+export function annotate({ annotations }: Message, annotated: CallOptions['annotated']): void {
+  if (!annotations) return
+  const { STRM: _, ...others } = annotations
+  if (Object.keys(others).length > 0) annotated?.(others)
+}
 
 /** Reads an iterator of Python, with one call for each item. As in other streams, an item may take any time. */
 export class PyroStream implements AsyncIterableIterator<unknown> {
   readonly #id: string
   readonly #run: (task: Task) => Promise<unknown>
+  readonly #options: StreamOptions
   readonly #over = new AbortController()
   readonly #signal: AbortSignal
 
-  constructor(id: string, run: (task: Task) => Promise<unknown>, signal: AbortSignal | undefined) {
+  constructor(id: string, run: (task: Task) => Promise<unknown>, options: StreamOptions) {
+    const { signal } = options
+    this.#options = options
     this.#id = id
     this.#run = run
     this.#signal = signal ? anySignal(signal, this.#over.signal) : this.#over.signal
   }
 
   async next(): Promise<IteratorResult<unknown>> {
-    const request = { object: DAEMON, method: 'get_next_stream_item', args: [this.#id] }
-    const run: Task['run'] = async (connection) => connection.resultOf(await connection.call(request))
+    const run: Task['run'] = async (connection) => {
+      const reply = await connection.call(this.#request('get_next_stream_item'))
+      annotate(reply, this.#options.annotated)
+      return connection.resultOf(reply)
+    }
     try {
       return { value: await this.#run({ run, signal: this.#signal }), done: false }
     } catch (error) {
@@ -38,10 +56,15 @@ export class PyroStream implements AsyncIterableIterator<unknown> {
   async return(): Promise<IteratorResult<unknown>> {
     if (this.#over.signal.aborted) return DONE
     this.#over.abort()
-    const request = { object: DAEMON, method: 'close_stream', args: [this.#id] }
+    const run: Task['run'] = (connection) => connection.send(this.#request('close_stream'))
     // If this fails, the daemon discards the stream 30 s after the connection has ended
-    this.#run({ run: (connection) => connection.send(request), isOneway: () => true }).catch(() => undefined)
+    this.#run({ run, isOneway: () => true, isSessionless: true }).catch(() => undefined)
     return DONE
+  }
+
+  #request(method: string): Request {
+    const { annotations, correlationId } = this.#options
+    return { object: DAEMON, method, args: [this.#id], annotations, correlationId }
   }
 
   [Symbol.asyncIterator](): this {

@@ -5,6 +5,7 @@ import { iteratorOf } from '../../session/stream-sources.ts'
 import { exception, exceptionOf, isUndelivered, WRAPPER } from '../errors.ts'
 import { DAEMON, dataOf, FLAG, type Header, type Message, pack, TYPE } from '../message.ts'
 import { metadataOf } from '../metadata.ts'
+import { traceOf } from '../trace.ts'
 import { Builder } from '../values/builder.ts'
 import { Converter } from '../values/converter.ts'
 import { Converted, dict, type Python } from '../values/python.ts'
@@ -77,7 +78,15 @@ export class Dispatcher {
     const annotated = (given: Header['annotations']): void => {
       reply.annotations = given
     }
-    const options = { timeout, oneway, signal, annotations, correlationId, annotated }
+    const options = {
+      timeout,
+      oneway,
+      signal,
+      annotations,
+      correlationId,
+      annotated,
+      trace: traceOf(annotations),
+    }
     try {
       const run = (): unknown => this.#run(this.#read(message, serializer), reply, options)
       const result = await (access.around ? access.around(run, options) : run())

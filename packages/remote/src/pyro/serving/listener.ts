@@ -25,6 +25,8 @@ export interface ListenerOptions {
   readonly memory: number
   /** Checks a client's credentials, and throws to refuse it. */
   readonly admit: (greeting: Greeting) => Access
+  /** Receives the reason whenever a connection is refused. */
+  readonly refused?: (reason: string) => void
 }
 
 /** Connections that have not shown a key. They do not count as connections, so they cannot keep others out. */

@@ -25,6 +25,7 @@ export interface PeerOptions extends Pick<DispatcherOptions, 'streams' | 'timeou
   readonly budget: MemoryBudget
   /** Its error's message is the reason for refusing the connection. */
   readonly admit: (greeting: Greeting) => Access
+  readonly refused?: (reason: string) => void
 }
 
 export const HANDSHAKE_TIME = 5000
@@ -162,7 +163,9 @@ export class Peer {
       const meta = target instanceof Error ? null : dict(metadataOf(target.members))
       return reply(TYPE.ACCEPTED, dict({ handshake: HELLO, meta }))
     } catch (error) {
-      this.#refuse(reply(TYPE.REFUSED, textOf(error instanceof Error ? error.message : error)))
+      const reason = textOf(error instanceof Error ? error.message : error)
+      this.#options.refused?.(reason)
+      this.#refuse(reply(TYPE.REFUSED, reason))
       return null
     }
   }

@@ -1,5 +1,6 @@
 // The data of Pyro's calls, as calls of a target.
 import { BadRequest } from '../../common/errors.ts'
+import { nameArguments } from '../../interface/binding.ts'
 import { type Arguments, findMember } from '../../interface/invoke.ts'
 import type { Member } from '../../interface/members.ts'
 import type { BatchOptions } from '../../session/route.ts'
@@ -34,20 +35,10 @@ export function callOf({ name, members }: Target, { method, args, kwargs }: Requ
 }
 
 /** Our calls have their arguments by position or by name, so a mixture becomes all names. */
-function argumentsOf({ name, args: declared }: Member, args: readonly unknown[], kwargs: unknown): Arguments {
+function argumentsOf(member: Member, args: readonly unknown[], kwargs: unknown): Arguments {
   if (!isRecord(kwargs))
-    throw new BadRequest(`A keyword argument of '${name}' has a name that cannot be sent`)
-  if (Object.keys(kwargs).length === 0) return args
-  const named = args.map((value, index): [string, unknown] => {
-    const key = declared?.[index]?.name
-    if (key === undefined)
-      throw new BadRequest(
-        `Argument ${index + 1} of '${name}' has no known name, so it cannot be mixed with keywords`,
-      )
-    if (Object.hasOwn(kwargs, key)) throw new BadRequest(`Method '${name}' got the argument '${key}' twice`)
-    return [key, value]
-  })
-  return { ...Object.fromEntries(named), ...kwargs }
+    throw new BadRequest(`A keyword argument of '${member.name}' has a name that cannot be sent`)
+  return Object.keys(kwargs).length === 0 ? args : nameArguments(member, args, kwargs)
 }
 
 /** Makes the calls of a batch until one fails, as a Pyro daemon does. Yields their results, and throws that failure. */

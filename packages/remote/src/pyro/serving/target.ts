@@ -9,6 +9,7 @@ import { callable, type Member, type Members } from '../../interface/members.ts'
 import { thrownFromJson } from '../../protocol/error-codec.ts'
 import { type Bound, boundIfAny } from '../../session/forwarding.ts'
 import type { BatchOptions } from '../../session/route.ts'
+import { sendBatch, sendCall } from '../../session/traced-calls.ts'
 import { CALL, FUNCTION_MEMBERS, membersOfIntrospection } from '../metadata.ts'
 
 export interface TargetCall {
@@ -42,13 +43,18 @@ export function localTarget(name: string, object: object, members: Members): Tar
 export function proxyTarget(proxy: object, about: Introspection, name: string): Target {
   const { route, options: own } = boundIfAny(proxy) as Bound
   const batch = (calls: readonly TargetCall[], options: BatchOptions): Promise<unknown> => {
-    const send = (): Promise<unknown> => route.batch(calls, { ...own, ...options }, true)
+    const send = (): Promise<unknown> =>
+      sendBatch(
+        route,
+        { calls: calls.map(({ method, args }) => ({ method, args })), stop: true },
+        { ...own, ...options },
+      )
     return options.oneway ? untilAccepted(send) : send()
   }
   const call: Target['call'] = (made, options) => {
     const { member, method, args } = made
     // In Node 20, two spreads make an object that is slow to create and to read
-    const send = (): Promise<unknown> => route.call(method, args, Object.assign({}, own, options)).result
+    const send = (): Promise<unknown> => sendCall(route, method, args, Object.assign({}, own, options)).result
     if (!member.oneway && !options.oneway) return send()
     // A daemon confirms these two at once. So Python cannot send faster than it reads, and nothing is lost when the session ends
     const isDeclared = member.oneway && route.uri !== undefined
@@ -96,7 +102,7 @@ export async function referenceTarget(value: object): Promise<Target> {
     members: FUNCTION_MEMBERS,
     call({ args }, options) {
       if (!Array.isArray(args)) throw new BadRequest('A function by reference takes no keyword arguments')
-      return bound.route.call('', args, { ...bound.options, ...options }).result
+      return sendCall(bound.route, '', args, { ...bound.options, ...options }).result
     },
   }
 }

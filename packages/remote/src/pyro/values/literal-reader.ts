@@ -15,6 +15,14 @@ const WORDS: readonly (readonly [string, unknown])[] = [
   ['Infinity', Number.POSITIVE_INFINITY],
   ['-Infinity', Number.NEGATIVE_INFINITY],
 ]
+/** serpent writes subclasses of `float` and `str` with `repr`, and NumPy 2 puts its type around the value. */
+const NUMPY = /np\.(?:float64|str_)\(/y
+const NUMPY_WORDS: typeof WORDS = [
+  ['nan', Number.NaN],
+  ['inf', Number.POSITIVE_INFINITY],
+  ['-inf', Number.NEGATIVE_INFINITY],
+]
+const NAME = /<?[a-z_][\w.]{0,40}/iy
 const ESCAPES = new Map(
   [...'abfnrtv\\\'"/'].map((each, at) => [each, '\x07\b\f\n\r\t\v\\\'"/'.charCodeAt(at)]),
 )
@@ -81,16 +89,36 @@ class LiteralReader {
     return this.#items(item, close, depth + 1)
   }
 
-  #scalar(): unknown {
+  #scalar(words: typeof WORDS = WORDS): unknown {
     NUMBER.lastIndex = this.#at
     if (NUMBER.test(this.#text)) {
       const text = this.#text.slice(this.#at, NUMBER.lastIndex)
       this.#at += text.length
       return /[.eE]/.test(text) ? Number(text) : this.#builder.integer(text)
     }
-    const word = WORDS.find(([each]) => this.#text.startsWith(each, this.#at)) ?? this.#fail('a value')
+    const word = words.find(([each]) => this.#text.startsWith(each, this.#at))
+    if (!word) return words === WORDS ? this.#numpy() : this.#unreadable()
     this.#at += word[0].length
     return word[1]
+  }
+
+  #numpy(): unknown {
+    NUMPY.lastIndex = this.#at
+    if (this.#syntax !== 'serpent' || !NUMPY.test(this.#text)) this.#unreadable()
+    this.#at = NUMPY.lastIndex
+    const first = this.#peek()
+    const value = first === "'" || first === '"' ? this.#string(first) : this.#scalar(NUMPY_WORDS)
+    this.#expect(')')
+    return value
+  }
+
+  #unreadable(): never {
+    NAME.lastIndex = this.#at
+    const [name] = (this.#syntax === 'serpent' && NAME.exec(this.#text)) || []
+    if (name === undefined) this.#fail('a value')
+    throw malformed(
+      `expected a value at character ${this.#at}, but serpent has written '${name}'. Convert the value to a built-in type in Python, or use the serializer json or msgpack`,
+    )
   }
 
   /** Whether a collection has another item. The last one may have a comma. */

@@ -1,6 +1,7 @@
 // Python's values that JavaScript lacks. The public functions keep the type of their argument, so that a proxy's interface
 // can declare plain numbers, tuples and objects.
 import { isPlainPrototype } from '../../common/realms.ts'
+import { Float, Marked, Tuple } from '../../protocol/python-types.ts'
 
 /** A value that is ready for a serializer. A number is an int if {@link isInt} says so. */
 export type Python =
@@ -25,18 +26,8 @@ export type SerializerName = 'serpent' | 'json' | 'msgpack'
 /** Python's own limit for the digits of an integer. */
 export const MOST_DIGITS = 4300
 
-/** A value whose class says how it is sent. */
-class Marked<Value> {
-  declare readonly value: Value
-
-  constructor(value: Value) {
-    this.value = value
-  }
-}
-
-export class Float extends Marked<number> {}
+export { Float, Tuple }
 export class Complex extends Marked<readonly [real: number, imag: number]> {}
-export class Tuple<Item = unknown> extends Marked<readonly Item[]> {}
 export class Keywords extends Marked<Readonly<Record<string, unknown>>> {}
 /** A value of our own, which is sent unchecked. Users' data may not imitate Pyro's classes. */
 export class Converted extends Marked<Python> {}
@@ -56,13 +47,19 @@ export function isRecord(value: unknown): value is Record<string, unknown> {
   )
 }
 
-/** Sends a whole number as a Python `float`: `float(3)` arrives as `3.0`. Use the result only in arguments for Python. */
+/**
+ * Sends a whole number as a Python `float`: `float(3)` arrives as `3.0`. Use it only in arguments and results, and do not
+ * compute with it. Peers in JavaScript get the number.
+ */
 export function float(value: number): number {
   if (typeof value !== 'number') throw new TypeError('float() takes a number')
   return new Float(value) as unknown as number
 }
 
-/** Sends values as a Python `tuple`; an array arrives as a `list`. Use the result only in arguments for Python. */
+/**
+ * Sends values as a Python `tuple`; an array arrives as a `list`. Use it only in arguments and results. Peers in JavaScript
+ * get an array.
+ */
 export function tuple<Items extends unknown[]>(...items: Items): Items {
   return new Tuple(items) as unknown as Items
 }

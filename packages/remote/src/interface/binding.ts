@@ -1,0 +1,92 @@
+// Binds the arguments of a call to the parameters of its method. Callers send them by position or by name; gateways turn a
+// mixture of both into names.
+
+import { BadRequest } from '../common/errors.ts'
+import { nearest } from '../common/suggestions.ts'
+import type { Member } from './members.ts'
+import type { Argument } from './signature.ts'
+
+type Named = Readonly<Record<string, unknown>>
+
+/**
+ * Returns the arguments in their order. A missing argument that has a schema is left to that schema.
+ *
+ * @throws {@link BadRequest} if they are not the method's.
+ */
+export function bindArguments(member: Member, args: readonly unknown[] | Named): readonly unknown[] {
+  if (!Array.isArray(args)) return bindNamed(member, args as Named)
+  if (member.strict && member.args) checkCount(member, member.args, args.length)
+  return args
+}
+
+function isRequired({ schema }: Member, { optional }: Argument, index: number): boolean {
+  return !optional && !schema?.args?.[index]
+}
+
+function checkCount(member: Member, args: readonly Argument[], given: number): void {
+  const { name } = member
+  const last = args.findLastIndex((each, index) => isRequired(member, each, index))
+  const least = args.filter((each, index) => index <= last && !each.optional).length
+  if (given < least) throw new BadRequest(`Method '${name}' takes ${least} arguments, got ${given}`)
+  if (given > args.length && !args.at(-1)?.rest)
+    throw new BadRequest(`Method '${name}' takes at most ${args.length} arguments, got ${given}`)
+}
+
+function bindNamed(member: Member, values: Named): unknown[] {
+  const { args } = member
+  // No names are needed for no arguments
+  if (!args && Object.keys(values).length === 0) return []
+  if (!args) throw new BadRequest(`The names of the arguments of '${member.name}' are not known`)
+  checkNames(member, args, values)
+  const count = args.findLastIndex(({ name }) => Object.hasOwn(values, name)) + 1
+  return args.slice(0, count).flatMap(({ name, rest }) => {
+    const value = Object.hasOwn(values, name) ? values[name] : undefined
+    if (rest && value === undefined) return []
+    return rest && Array.isArray(value) ? (value as unknown[]) : [value]
+  })
+}
+
+function checkNames(member: Member, args: readonly Argument[], values: Named): void {
+  const names = args.map((each) => each.name)
+  const unknown = Object.keys(values).find((each) => !names.includes(each))
+  if (unknown !== undefined) {
+    const near = nearest(unknown, names)
+    const hint = near === undefined ? '' : `; did you mean '${near}'?`
+    throw new BadRequest(`Method '${member.name}' has no argument '${unknown}'${hint}`)
+  }
+  const missing = args.find(
+    (each, index) => isRequired(member, each, index) && !Object.hasOwn(values, each.name),
+  )
+  if (!missing) return
+  // TypeScript's `name?: type` leaves no trace in the function
+  const hint = member.strict ? '' : `; if it is optional, list it as '${missing.name}?' in the option args`
+  throw new BadRequest(`Method '${member.name}' requires argument '${missing.name}'${hint}`)
+}
+
+/**
+ * Returns arguments by position and by name as arguments by name.
+ *
+ * @throws {@link BadRequest} if a position has no name, or an argument is given twice.
+ */
+export function nameArguments(
+  { name: method, args }: Pick<Member, 'name' | 'args'>,
+  positional: readonly unknown[],
+  named: Named,
+): Named {
+  const restAt = args?.at(-1)?.rest ? args.length - 1 : positional.length
+  const entries = positional.slice(0, restAt + 1).map((value, index): [string, unknown] => {
+    const name = args?.[index]?.name
+    if (name === undefined)
+      throw new BadRequest(
+        `Argument ${index + 1} of '${method}' has no known name, so it cannot be mixed with keywords`,
+      )
+    if (Object.hasOwn(named, name)) throw givenTwice(method, name)
+    return [name, index === restAt ? positional.slice(index) : value]
+  })
+  return { ...Object.fromEntries(entries), ...named }
+}
+
+/** The error for an argument that a call has in two places. */
+export function givenTwice(method: string, name: string): BadRequest {
+  return new BadRequest(`Method '${method}' got the argument '${name}' twice`)
+}

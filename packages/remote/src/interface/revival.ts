@@ -1,0 +1,50 @@
+// JSON, queries and Python's serializers have no dates, and no integers of a second kind. If a schema reports that it
+// expects a Date or a bigint, the value's usual spelling is converted, so that every caller can call the method.
+
+/** An issue of a schema, with the fields that zod, valibot and arktype add. */
+interface Issue {
+  readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined
+  readonly expected?: unknown
+  /** The issues of each alternative of a union, with paths from there. */
+  readonly errors?: unknown
+}
+
+/** A time without a zone is not converted: its zone would be a guess. */
+const ISO_DATE = /^(\d{4}-\d\d-\d\d)(?:T\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d\d:\d\d))?$/
+const INTEGER = /^-?\d{1,4300}$/
+
+/** Converts, in place, the values in `holder` that the issues below `path` complain about. Returns whether there were any. */
+export function revive(holder: object, path: readonly PropertyKey[], issues: readonly Issue[]): boolean {
+  let isChanged = false
+  for (const { path: own = [], expected, errors } of issues) {
+    const keys = [...path, ...own.map((each) => (typeof each === 'object' ? each.key : each))]
+    const inner = Array.isArray(errors) ? (errors.flat() as Issue[]) : []
+    if (convertAt(holder, keys, expected) || revive(holder, keys, inner)) isChanged = true
+  }
+  return isChanged
+}
+
+function convertAt(
+  holder: unknown,
+  [key = '', ...others]: readonly PropertyKey[],
+  expected: unknown,
+): boolean {
+  if (typeof holder !== 'object' || holder === null || !Object.hasOwn(holder, key)) return false
+  const value: unknown = Reflect.get(holder, key)
+  if (others.length > 0) return convertAt(value, others, expected)
+  const converted = convert(value, String(expected).toLowerCase().replace(/^a /, ''))
+  return converted !== undefined && Reflect.set(holder, key, converted)
+}
+
+function convert(value: unknown, type: string): Date | bigint | undefined {
+  if (type === 'date' && typeof value === 'string') return dateOf(value)
+  const isInteger = typeof value === 'string' ? INTEGER.test(value) : Number.isSafeInteger(value)
+  return type === 'bigint' && isInteger ? BigInt(value as string | number) : undefined
+}
+
+function dateOf(text: string): Date | undefined {
+  const [, day] = ISO_DATE.exec(text) ?? []
+  const date = new Date(text)
+  // Date takes February 30 for a day in March
+  return day && date.toJSON() && new Date(day).toJSON()?.startsWith(day) ? date : undefined
+}

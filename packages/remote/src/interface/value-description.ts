@@ -1,0 +1,82 @@
+// Describes the arguments and the result of a method in JSON Schema, from its Standard Schemas.
+
+import type { JsonSchema, ValueDescription } from './json-schema.ts'
+import type { Member } from './members.ts'
+import { acceptsMissing, restSchemaOf, type Schema } from './schema.ts'
+
+const described = new WeakMap<Member, ValueDescription>()
+const ANYTHING: JsonSchema = {}
+const TARGET = { target: 'draft-2020-12' }
+
+/** How values that JSON lacks are written over HTTP, by zod's names of their types. */
+const SPELLINGS: ReadonlyMap<unknown, JsonSchema> = new Map([
+  ['date', { type: 'string', format: 'date-time' }],
+  ['bigint', { type: 'string', pattern: '^-?\\d+$' }],
+])
+
+interface ZodPart {
+  readonly zodSchema: { readonly _zod: { readonly def: { readonly type: string } } }
+  readonly jsonSchema: object
+}
+
+/** By vendor, the options with which one such value does not make the description of the whole schema fail. */
+const LIBRARY_OPTIONS: ReadonlyMap<unknown, object> = new Map([
+  [
+    'zod',
+    {
+      unrepresentable: 'any',
+      override: ({ zodSchema, jsonSchema }: ZodPart) =>
+        Object.assign(jsonSchema, SPELLINGS.get(zodSchema._zod.def.type)),
+    },
+  ],
+])
+
+/** For each argument, whether a caller may leave it out; a promise while its schema has not answered. */
+export function optionalArguments({ args, schema }: Member): (boolean | Promise<void>)[] {
+  return (args ?? []).map(({ optional }, index) => {
+    const own = schema?.args?.[index]
+    return optional || (own ? acceptsMissing(own) : false)
+  })
+}
+
+/** What schemas say about a method; null without any, or when the names of its arguments are not known. */
+export function describeValues(member: Member): ValueDescription | null {
+  const { schema, args } = member
+  if (!schema || !args) return null
+  const known = described.get(member)
+  if (known) return known
+  const properties = args.map(({ name, rest }, index): [string, JsonSchema] => {
+    if (rest) return [name, listOf(jsonOf(restSchemaOf(member, schema), 'input', name))]
+    return [name, jsonOf(schema.args?.[index], 'input', name) ?? ANYTHING]
+  })
+  const optional = optionalArguments(member)
+  const made = {
+    arguments: {
+      type: 'object',
+      properties: Object.fromEntries(properties),
+      required: args.filter((_, index) => optional[index] !== true).map((each) => each.name),
+      additionalProperties: false,
+    },
+    result: jsonOf(schema.result, 'output', 'result'),
+  }
+  described.set(member, made)
+  return made
+}
+
+function listOf(items: JsonSchema | null): JsonSchema {
+  return { type: 'array', items: items ?? ANYTHING }
+}
+
+/** Libraries throw for what JSON Schema cannot say. */
+function jsonOf(schema: Schema | null | undefined, end: 'input' | 'output', name: string): JsonSchema | null {
+  try {
+    const libraryOptions = LIBRARY_OPTIONS.get(schema?.['~standard'].vendor)
+    const options = libraryOptions ? { ...TARGET, libraryOptions } : TARGET
+    const { $schema: _, ...json } = schema?.['~standard'].jsonSchema?.[end](options) ?? { $schema: null }
+    if (Object.keys(json).length === 0) return null
+    // References within it begin at its own root
+    return JSON.stringify(json).includes('"$ref"') ? { $id: name, ...json } : json
+  } catch {
+    return null
+  }
+}

@@ -1,0 +1,74 @@
+// Values that say which type of Python they are. Only a Pyro gateway receives them as they are; every other peer, and
+// plain JSON, gets the number or the array.
+
+import { isPlainPrototype } from '../common/realms.ts'
+import { DEEPEST } from './type-codecs.ts'
+
+/** Whether the program has made a marked value. Until then, no result needs to be searched for one. */
+let isUsed = false
+
+/** A value whose class says how it is sent. */
+export class Marked<Value> {
+  declare readonly value: Value
+
+  constructor(value: Value) {
+    this.value = value
+    isUsed = true
+  }
+}
+
+export class Float extends Marked<number> {
+  toJSON(): number {
+    return this.value
+  }
+}
+
+export class Tuple<Item = unknown> extends Marked<readonly Item[]> {
+  toJSON(): readonly Item[] {
+    return this.value
+  }
+}
+
+/** Where a value had a mark. */
+export type Mark = readonly string[]
+
+/** Returns a value as a schema can check it, and adds the places of its marks to `marks`, the innermost first. */
+export function withoutMarks(value: unknown, marks: Mark[]): unknown {
+  return isUsed ? unmarked(value, [], { marks, ancestors: new Set() }) : value
+}
+
+function unmarked(value: unknown, path: Mark, search: { marks: Mark[]; ancestors: Set<unknown> }): unknown {
+  const { marks, ancestors } = search
+  if (ancestors.has(value) || path.length > DEEPEST) return value
+  ancestors.add(value)
+  const isMarked = value instanceof Float || value instanceof Tuple
+  const plain: unknown = isMarked ? value.value : value
+  let copy: object | undefined
+  for (const [key, each] of isContainer(plain) ? Object.entries(plain) : []) {
+    const inner = typeof each === 'object' ? unmarked(each, [...path, key], search) : each
+    if (Object.is(inner, each)) continue
+    copy ??= Array.isArray(plain) ? [...plain] : { ...(plain as object) }
+    Reflect.set(copy, key, inner)
+  }
+  ancestors.delete(value)
+  if (isMarked) marks.push(path)
+  return copy ?? plain
+}
+
+/** Puts the marks back, in place, where a schema has left a number or an array. */
+export function withMarks(value: unknown, marks: readonly Mark[]): unknown {
+  return marks.reduce(marked, value)
+}
+
+function marked(value: unknown, [key, ...others]: Mark): unknown {
+  if (key === undefined && typeof value === 'number') return new Float(value)
+  if (key === undefined) return Array.isArray(value) ? new Tuple(value) : value
+  if (isContainer(value) && Object.hasOwn(value, key))
+    Reflect.set(value, key, marked(Reflect.get(value, key), others))
+  return value
+}
+
+function isContainer(value: unknown): value is object {
+  if (typeof value !== 'object' || value === null) return false
+  return Array.isArray(value) || isPlainPrototype(Object.getPrototypeOf(value) as object | null)
+}

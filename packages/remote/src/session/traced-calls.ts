@@ -1,0 +1,67 @@
+// Every outgoing call enters its route here, so that all kinds of calls are traced alike.
+
+import { currentOrNone } from '../interface/call-context.ts'
+import type { Introspection } from '../interface/introspection.ts'
+import type { Arguments } from '../interface/invoke.ts'
+import { type CallEvent, isCallingTraced, traceCall } from '../interface/tracing.ts'
+import type { Batch } from './outgoing-call.ts'
+import { Reply } from './reply.ts'
+import type { BatchOptions, CallOptions, Route, Sent } from './route.ts'
+
+/** Makes a call. While calls are traced, a call on its result waits for that result. */
+export function sendCall(route: Route, method: string, args: Arguments, options: CallOptions): Sent {
+  if (!isCallingTraced()) return route.call(method, args, options)
+  const send = (all: CallOptions): Promise<unknown> => route.call(method, args, all).result
+  return { result: traced(route, { kind: 'call', method, args }, options, send), pipe: null }
+}
+
+/** Makes the calls of a batch. */
+export function sendBatch(route: Route, { calls, stop }: Batch, options: BatchOptions): Promise<unknown> {
+  const about = { kind: 'batch', method: '', args: calls } as const
+  return traced(route, about, options, (all) => route.batch(calls, all, stop))
+}
+
+/** Makes a one-way call. It throws only for arguments that cannot be sent. */
+export function sendCast(route: Route, method: string, args: Arguments, options: CallOptions): void {
+  if (!isCallingTraced()) return void route.cast(method, args, options)
+  let thrown: { error: unknown } | undefined
+  // Subscribers get `asyncEnd` only from a promise
+  const send = async (all: CallOptions): Promise<void> => {
+    let delivery: Promise<unknown> | undefined
+    try {
+      delivery = route.cast(method, args, all)
+    } catch (error) {
+      thrown = { error }
+      throw error
+    }
+    await delivery
+  }
+  traced(route, { kind: 'oneway', method, args }, options, send).catch(() => undefined)
+  if (thrown) throw thrown.error
+}
+
+/** Asks for the description of the route's target. */
+export function sendIntrospect(route: Route, options: CallOptions): Promise<Introspection> {
+  const about = { kind: 'call', method: 'introspect', args: [] } as const
+  return traced(route, about, options, (all) => route.introspect(all)) as Promise<Introspection>
+}
+
+function traced(
+  route: Route,
+  about: Pick<CallEvent, 'kind' | 'method' | 'args'>,
+  options: BatchOptions,
+  send: (options: BatchOptions) => Promise<unknown>,
+): Promise<unknown> {
+  const callee = isCallingTraced() ? route.callee : null
+  if (!callee) return send(options)
+  const event: CallEvent = { ...callee, ...about, trace: options.trace ?? currentOrNone()?.trace }
+  const sentTo = (address: string): void => {
+    event.address = address
+  }
+  let sent: Promise<unknown> | undefined
+  const result = traceCall(event, () => {
+    sent = send({ ...options, trace: event.trace, sentTo })
+    return sent
+  })
+  return sent instanceof Reply ? Reply.after(sent, result) : result
+}

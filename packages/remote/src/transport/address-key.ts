@@ -1,0 +1,58 @@
+// The key in an address that a user has written: `tcp://10.0.0.2:2012#<key>`, or `#<path of the public certificate>`.
+// Addresses from peers must not pass through here, because they could name any file.
+
+import { existsSync, readFileSync, statSync } from 'node:fs'
+import { zcert } from 'czmq'
+import { ConfigurationError } from '../common/errors.ts'
+
+const KEY = /^[\da-zA-Z.\-:+=^!/*?&<>()[\]{}@%$#]{40}$/
+/** Random keys nearly always have other characters. */
+const PATH = /^(?:[a-z]:)?[\w.\-/\\~ ]+$/i
+/** A file with a key alone has at most this many bytes, and a certificate has more. */
+const MAX_KEY_FILE_BYTES = 48
+
+/**
+ * Returns the address without white space around it or its key, and with the key in place of a path.
+ *
+ * @throws {@link ConfigurationError} if what follows `#` is neither.
+ */
+export function resolveKey(given: string): string {
+  const [, before, after = ''] = /^([^#]*)#(.*)$/s.exec(given) ?? []
+  if (before === undefined) return /^\s*(?:ipc|inproc):/.test(given) ? given : given.trim()
+  const [endpoint, text] = [before.trim(), after.trim()]
+  // As in curveClient, a file takes precedence, because a path can look like a key
+  if (existsSync(text) && statSync(text).isFile()) return `${endpoint}#${keyInFile(endpoint, text)}`
+  if (KEY.test(text)) return `${endpoint}#${text}`
+  // Such names can have a # of their own
+  if (/^(?:ipc|inproc):/.test(endpoint)) return given
+  throw new ConfigurationError(`The key in the address ${endpoint}#… ${problemOf(text)}`)
+}
+
+/** {@link resolveKey} for an option with one address or several. */
+export function resolveKeys(addresses: string | readonly string[]): string[] {
+  return [addresses].flat().map(resolveKey)
+}
+
+/** What may be a damaged secret key is not shown. */
+function problemOf(text: string): string {
+  if (text === '')
+    return 'is missing. Write the public key after the #, or the path of the public certificate'
+  if (PATH.test(text)) return `is not 40 characters of Z85, and there is no certificate file '${text}'`
+  const found = text.length === 40 ? 'it has other characters' : `it has ${text.length}`
+  return `is not 40 characters of Z85: ${found}. Shells and files of settings can change $, % and # in a key. Put the address in single quotes, or write the path of the public certificate after the #`
+}
+
+function keyInFile(endpoint: string, path: string): string {
+  try {
+    const alone = statSync(path).size <= MAX_KEY_FILE_BYTES ? readFileSync(path, 'utf8').trim() : ''
+    if (KEY.test(alone)) return alone
+    const certificate = zcert.load(path, { secret: false })
+    const key = zcert.publicTxt(certificate)
+    zcert.destroy(certificate)
+    return key
+  } catch (cause) {
+    throw new ConfigurationError(`The key of ${endpoint} cannot be read: ${(cause as Error).message}`, {
+      cause,
+    })
+  }
+}

@@ -1,0 +1,165 @@
+import assert from 'node:assert/strict'
+import { HttpGateway } from '../../src/http.ts'
+import { introspect, invoke, type JsonSchema, type Schema, type SchemaResult } from '../../src/index.ts'
+import { TestBed } from '../../src/testing.ts'
+
+function schemaOf(json: JsonSchema, validate: Schema['~standard']['validate']): Schema {
+  return {
+    '~standard': {
+      version: 1,
+      vendor: 'test',
+      validate,
+      jsonSchema: { input: () => json, output: () => json },
+    },
+  }
+}
+
+/** With the field `expected`, as zod has it. */
+const typed =
+  (expected: string, accepts: (value: unknown) => boolean) =>
+  (value: unknown): SchemaResult<unknown> => {
+    const issue = { message: `not a ${expected}`, expected }
+    return accepts(value) ? { value } : { issues: [issue] }
+  }
+
+const text = schemaOf(
+  { $ref: '#/$defs/a', $defs: { a: { type: 'string' } } },
+  typed('string', (each) => typeof each === 'string'),
+)
+const ten = schemaOf({ type: 'number' }, async (value) => ({ value: value ?? 10 }))
+const date = schemaOf(
+  {},
+  typed('date', (each) => each instanceof Date),
+)
+const bigint = schemaOf(
+  {},
+  typed('bigint', (each) => typeof each === 'bigint'),
+)
+
+const service = {
+  search: (query: string, limit: number, page = 1) => [query, limit, page],
+  middle: (limit: number, query: string) => [limit, query],
+  counted: (query: string, limit: number) => [query, limit],
+  tag: (first: unknown = 'none', ...others: unknown[]) => [first, others],
+  words: (...words: string[]) => words,
+  store: (bytes: Uint8Array, name = 'unnamed') => `${bytes.length} bytes as ${name}`,
+  attach: (name = 'unnamed', bytes: Uint8Array) => `${bytes.length} bytes as ${name}`,
+  book: (at: Date, seats: bigint) => `${at.getTime()} ${seats + 1n}`,
+}
+const methods = {
+  search: { schema: { args: [text, ten] } },
+  middle: { schema: { args: [ten, text] } },
+  counted: { args: ['query', 'limit'], schema: { args: [text, ten] } },
+  words: { args: ['...words'], schema: { args: [text] } },
+  attach: { attachments: ['bytes', null] as const },
+  book: { schema: { args: [date, bigint] } },
+}
+
+describe('the arguments of a call', () => {
+  let bed: TestBed
+  let gateway: HttpGateway
+  let proxy: object
+  before(async () => {
+    bed = await TestBed.start()
+    bed.daemon.provide('com.foo.x', service, { methods })
+    await bed.daemon.registered
+    proxy = bed.connect('com.foo.x')
+    gateway = await HttpGateway.start({ context: bed.context, grace: 0, timeout: 50_000 })
+  })
+  after(async () => {
+    await gateway.close()
+    await bed.close()
+  })
+
+  function send(path: string, body?: object): Promise<Response> {
+    const url = `${gateway.url}call/com.foo.x/${path}`
+    if (body === undefined || body instanceof URLSearchParams)
+      return fetch(url, { method: 'POST', body: body ?? null })
+    const isBytes = body instanceof Uint8Array
+    const headers = { 'content-type': isBytes ? 'application/octet-stream' : 'application/json' }
+    return fetch(url, {
+      method: 'POST',
+      headers,
+      body: isBytes ? new Uint8Array(body) : JSON.stringify(body),
+    })
+  }
+  const post = async (path: string, body?: object): Promise<unknown> => (await send(path, body)).json()
+
+  const CASES: [method: string, positional: unknown[], named: object, query: string, result: unknown][] = [
+    ['search', ['42'], { query: '42' }, 'query=42', ['42', 10, 1]],
+    ['counted', ['a'], { query: 'a' }, 'query=a', ['a', 10]],
+    ['middle', [null, 'a'], { query: 'a' }, 'query=a', [10, 'a']],
+    ['tag', [], {}, '', ['none', []]],
+    ['tag', [1, 2], { first: 1, others: [2] }, 'first=1&others=2', [1, [2]]],
+    ['tag', [1, [2], 3], { first: 1, others: [[2], 3] }, 'first=1&others=[2]&others=3', [1, [[2], 3]]],
+    ['words', ['1', '2'], { words: ['1', '2'] }, 'words=1&words=2', ['1', '2']],
+    [
+      'book',
+      ['1970-01-02', 1],
+      { at: '1970-01-02T01:00+01:00', seats: '1' },
+      'at=1970-01-02&seats=1',
+      '86400000 2',
+    ],
+  ]
+
+  it('give the same result by position, by name, in JSON, in a query and in a form', async () => {
+    for (const [method, positional, named, query, result] of CASES) {
+      const results = await Promise.all([
+        invoke(proxy, method, positional),
+        invoke(proxy, method, { ...named }),
+        post(method, positional),
+        post(method, named),
+        post(`${method}?${query}`),
+        post(`${method}?${query}`, {}),
+        post(method, new URLSearchParams(query)),
+      ])
+      assert.deepEqual(results, Array(results.length).fill(result), `${method}?${query}`)
+    }
+  })
+
+  it('can be partly in the query, beside any body', async () => {
+    const bytes = new Uint8Array(5)
+    for (const method of ['store', 'attach']) {
+      assert.equal(await post(`${method}?name=logo.png`, bytes), '5 bytes as logo.png')
+      assert.equal(await post(method, bytes), '5 bytes as unnamed')
+    }
+    for (const body of [['a'], { query: 'a' }, { query: 'a', page: 3 }, new URLSearchParams('query=a')])
+      assert.deepEqual(await post('search?page=3', body), ['a', 10, 3])
+    for (const body of [['a'], { query: 'a' }])
+      assert.match(JSON.stringify(await post('search?query=b', body)), /got the argument 'query' twice/)
+  })
+
+  it('do not include unknown fields of a query beside a body, which the response names', async () => {
+    const response = await send('store?_=123&nmae=x&%ff%0a=%', new Uint8Array(1))
+    assert.equal(await response.json(), '1 bytes as unnamed')
+    assert.equal(response.headers.get('x-czmq-ignored'), '_, nmae, %EF%BF%BD%0A')
+  })
+
+  it('are refused if one is missing or wrong', async () => {
+    for (const args of [[], {}])
+      await assert.rejects(invoke(proxy, 'search', args), /requires argument 'query'/)
+    await assert.rejects(invoke(proxy, 'store', {}), /list it as 'bytes\?' in the option args/)
+    await assert.rejects(invoke(proxy, 'words', ['a', 2]), /1: not a string/)
+    for (const at of ['2030-02-30', '2030-01-01T10:00:00', '1', 0])
+      await assert.rejects(invoke(proxy, 'book', [at, 1]), /0: not a date/)
+    for (const seats of [1.5, 2 ** 53, '', '0x1'])
+      await assert.rejects(invoke(proxy, 'book', [new Date(), seats]), /1: not a bigint/)
+  })
+
+  it('are described as they are bound', async () => {
+    const { search, middle, tag } = (await introspect(proxy)).methods
+    assert.deepEqual([search?.required_arguments, search?.optional_arguments], [['query'], ['limit', 'page']])
+    assert.deepEqual([middle?.schema?.arguments.required, tag?.rest], [['query'], 'others'])
+    const { paths } = JSON.parse(await (await fetch(`${gateway.url}openapi.json`)).text())
+    const postOf = (method: string) => paths[`/call/com.foo.x/${method}`].post
+    const bodyOf = (method: string) => postOf(method).requestBody.content['application/json'].schema
+    assert.deepEqual([bodyOf('search').required, bodyOf('middle').required], [['query'], ['query']])
+    assert.deepEqual(bodyOf('tag').properties.others, { type: 'array', items: {} })
+    for (const method of ['store', 'attach']) {
+      assert.deepEqual(postOf(method).parameters, [
+        { name: 'name', in: 'query', required: false, schema: {} },
+      ])
+      assert('application/octet-stream' in postOf(method).requestBody.content)
+    }
+  })
+})

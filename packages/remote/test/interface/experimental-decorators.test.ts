@@ -1,0 +1,75 @@
+// test/package/remote-tools has TypeScript itself apply these decorators, in NestJS.
+import assert from 'node:assert/strict'
+import { behavior, idempotent, introspect, invoke, method, oneway, provides } from '../../src/index.ts'
+import { opened } from '../helpers/opened.ts'
+
+type Decorator = (prototype: object, name: string, descriptor: PropertyDescriptor) => unknown
+
+/** Applies decorators as `experimentalDecorators` does: the last one first. */
+function decorate(target: object, name: string, ...decorators: Decorator[]): void {
+  let descriptor = Object.getOwnPropertyDescriptor(target, name) as PropertyDescriptor
+  for (const each of decorators.reverse()) descriptor = each(target, name, descriptor) ?? descriptor
+  Object.defineProperty(target, name, descriptor)
+}
+
+const wrap: Decorator = (_prototype, _name, { value }) => ({
+  value(...args: unknown[]) {
+    return `(${Reflect.apply(value, this, args)})`
+  },
+})
+
+describe('with experimentalDecorators', () => {
+  const { daemon: start, context } = opened()
+
+  it('members are exposed, inherited and wrapped as with standard decorators', async () => {
+    class Base {
+      #level = 1
+      price(symbol: string): number {
+        return symbol.length
+      }
+      log(): void {}
+      hidden(): void {}
+      get level(): number {
+        return this.#level
+      }
+      set level(value: number) {
+        this.#level = value
+      }
+    }
+    class Stock extends Base {}
+    decorate(Base.prototype, 'price', wrap, method({ doc: 'In cents' }), idempotent)
+    decorate(Base.prototype, 'log', oneway)
+    decorate(Base.prototype, 'level', method)
+    behavior({ instance: 'session' })(Base)
+    provides('com.foo.stock')(Stock)
+    const daemon = await start()
+    daemon.provide(Stock)
+    daemon.provide('com.foo.settable', Stock, { methods: { level: { settable: true } } })
+    const com = context()
+    const stock = com.connect<Stock>(daemon.address, 'com.foo.stock')
+    const { methods, attributes } = await introspect(stock)
+    assert.deepEqual([Object.keys(methods), attributes], [['price', 'log'], ['level']])
+    assert.deepEqual([methods.price?.idempotent, methods.log?.oneway], [true, true])
+    assert.equal(await invoke(stock, 'price', { symbol: 'ZMQ' }), '(3)')
+    await assert.rejects(invoke(stock, '=level', [2]), /cannot be set/)
+    const settable = com.connect<Stock>(daemon.address, 'com.foo.settable')
+    await invoke(settable, '=level', [2])
+    assert.equal(await settable.level, 2)
+  })
+
+  it('fields and static methods are refused', () => {
+    class Stock {
+      count = 0
+      static make(): void {}
+    }
+    assert.throws(() => Reflect.apply(method, null, [Stock.prototype, 'count', undefined]), /The field count/)
+    assert.throws(() => decorate(Stock, 'make', method), /make cannot be exposed/)
+  })
+
+  it('a proxy has none of the lifecycle hooks of NestJS', () => {
+    const proxy = context().connect('tcp://127.0.0.1:1', 'com.foo.stock')
+    const hooks = ['onModuleInit', 'onApplicationBootstrap', 'onModuleDestroy', 'beforeApplicationShutdown']
+    for (const each of [proxy, oneway(proxy)])
+      for (const hook of [...hooks, 'onApplicationShutdown']) assert.equal(Reflect.get(each, hook), undefined)
+  })
+})

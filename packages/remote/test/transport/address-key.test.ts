@@ -1,0 +1,75 @@
+import assert from 'node:assert/strict'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { Certificate } from 'czmq'
+import { Context, Daemon, Nameserver, uriOf } from '../../src/index.ts'
+import { freshFolder } from '../helpers/folder.ts'
+import { opened } from '../helpers/opened.ts'
+
+const ENDPOINT = 'tcp://127.0.0.1:1'
+const KEY = 'rq:rM>}U?@Lns47E1%kR.o@n%FcmmsL/@{H8]yf7'
+
+describe('the key in an address', () => {
+  const { daemon: start, context, also } = opened()
+  const folder = freshFolder()
+
+  it('can have white space around it, or be the path of a certificate or of a key', async () => {
+    const certificate = Certificate.generate()
+    const [path, alone] = [join(folder(), 'names'), join(folder(), 'names.key')]
+    await certificate.save(path)
+    writeFileSync(alone, `${certificate.publicKey}\n`)
+    const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', certificate, grace: 100 }))
+    const daemon = await start({ nameserver: `${names.address}#${path}`, certificate })
+    daemon.provide('com.foo.x', { run: () => 1 })
+    await daemon.registered
+    for (const key of [` ${certificate.publicKey}\r\n`, path, alone]) {
+      const com = context({ nameserver: ` ${names.address}#${key}` })
+      assert.deepEqual(com.nameservers, [`${names.address}#${certificate.publicKey}`])
+      const proxy = com.connect(`${daemon.address}#${key}`, 'com.foo.x')
+      assert.equal(uriOf(proxy), `com.foo.x@${daemon.address}#${certificate.publicKey}`)
+    }
+    assert.equal(await context().proxy<{ run(): 1 }>(`name:com.foo.x@${names.address}#${path}`).run(), 1)
+  })
+
+  it('is reported as damaged, and not shown, wherever an address is given', async () => {
+    writeFileSync(join(folder(), 'other'), 'not a certificate')
+    const cases = [
+      [KEY.slice(0, 37), /not 40 characters of Z85: it has 37/],
+      [`${KEY.slice(0, 39)}"`, /not 40 characters of Z85: it has other characters/],
+      ['<key>', /not 40 characters of Z85/],
+      ['', /is missing/],
+      ['keys/names', /no certificate file 'keys\/names'/],
+      [join(folder(), 'other'), /is not a certificate/],
+    ] as const
+    for (const [key, expected] of cases) {
+      const [address, own] = [`${ENDPOINT}#${key}`, 'tcp://127.0.0.1:*']
+      const uses = [
+        () => new Context({ nameserver: address }),
+        () => new Context({ nameserver: `lan#${key}` }),
+        () => context().connect(address, 'com.foo.x'),
+        () => context().proxy(`name:com.foo.x@${address}`),
+        () => Daemon.start({ address: own, nameserver: [address] }),
+        () => Nameserver.start({ address: own, peers: [address] }),
+      ]
+      for (const use of uses)
+        await assert.rejects(
+          async () => use(),
+          ({ name, message }: Error) =>
+            name === 'ConfigurationError' && expected.test(message) && !message.includes('Lns47'),
+        )
+    }
+  })
+
+  it('is not looked for in the name of a local socket', () => {
+    assert.equal(uriOf(context().connect('inproc://a#1', 'com.foo.x')), 'com.foo.x@inproc://a#1')
+  })
+
+  it('is not read from a file that a peer names', async () => {
+    const path = join(folder(), 'names')
+    await Certificate.generate().save(path)
+    const uri = `com.foo.x@inproc://a#${path}`
+    assert.notEqual(uriOf(context().proxy(uri)), uri)
+    // The context that makes the proxies which peers send
+    assert.equal(uriOf(context({ reach: 'process' }).proxy(uri)), uri)
+  })
+})

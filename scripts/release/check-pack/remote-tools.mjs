@@ -1,0 +1,56 @@
+// The packed @czmq/remote with the tools around it, which judge whether it works: test/package/remote-tools.
+
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { run, SetupError } from '../../setup/machine.mjs'
+import { isNative } from './install.mjs'
+import { npmProgram } from './isolation.mjs'
+
+/** @typedef {import('../../setup/machine.mjs').Machine} Machine */
+/** @typedef {import('./isolation.mjs').World} World */
+
+const options = ['--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error', '--prefer-offline']
+const programs = ['nestjs/dist/main.js', 'openapi/service.js', 'opentelemetry.js']
+
+/**
+ * @param {Machine} machine
+ * @param {World} world of a Node that runs npm
+ * @param {import('../pack/tarballs.mjs').Tarball[]} packed
+ * @returns {Generator<string>} what was tried
+ */
+export function* tryRemoteTools(machine, world, packed) {
+  const folder = mkdtempSync(join(tmpdir(), 'czmq-remote-tools-'))
+  try {
+    cpSync(join(machine.project, 'test/package/remote-tools'), folder, { recursive: true })
+    const manifest = join(folder, 'package.json')
+    const natives = packed.filter(isNative).map(({ name, file }) => [name, `file:${file}`])
+    const overrides = Object.fromEntries(natives)
+    writeFileSync(manifest, JSON.stringify({ ...JSON.parse(readFileSync(manifest, 'utf8')), overrides }))
+    const files = packed.filter(({ name }) => ['czmq', '@czmq/remote'].includes(name)).map(({ file }) => file)
+    world(folder, [npmProgram(machine), 'install', ...options, ...files])
+    world(folder, ['node_modules/typescript/bin/tsc', '-p', 'nestjs'])
+    for (const program of programs) {
+      // Each prints a line after its last assertion
+      const output = world(folder, [program]).trim()
+      if (output === '') throw new SetupError(`${program} has ended early`)
+      yield `${output}: fine`
+    }
+  } finally {
+    rmSync(folder, { recursive: true })
+  }
+}
+
+/**
+ * Runs Node with the system's libraries, so it needs neither root nor a native package.
+ *
+ * @param {Machine} machine
+ * @returns {World}
+ */
+export function ordinaryWorld(machine) {
+  return (folder, args) => {
+    const outcome = run({ ...machine, project: folder }, process.execPath, args)
+    if (!outcome.ok) throw new SetupError(`node ${args[0]} failed:\n${outcome.problem}`)
+    return outcome.output
+  }
+}

@@ -1,4 +1,5 @@
 import { ConfigurationError } from '@czmq/remote'
+import { Certificate } from 'czmq'
 import { Agent, type AgentOptions } from '../agent/agent.ts'
 import type { Device } from '../device/device.ts'
 import { type DeviceFlags, devicesOf } from './devices.ts'
@@ -11,6 +12,7 @@ export interface AgentFlags extends DeviceFlags {
   address: string[]
   advertise?: string[]
   certificate?: string
+  allowExposed?: true
   clients?: string
   insecure?: true
   service?: string
@@ -23,7 +25,9 @@ export interface AgentFlags extends DeviceFlags {
 /** `agent`: drives devices for programs elsewhere, until a signal comes. */
 export async function agent(flags: AgentFlags): Promise<void> {
   const nameserver = nameserversOf(flags)
-  const { address, advertise, certificate, clients, insecure, service, lease, grace, every } = flags
+  const { address, advertise, clients, insecure, service, lease, grace, every } = flags
+  const { certificate: path, allowExposed } = flags
+  const certificate = allowExposed && path ? await Certificate.load(path, { allowExposed }) : path
   const given = {
     advertise,
     certificate,

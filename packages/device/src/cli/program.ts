@@ -175,6 +175,10 @@ function agentCommand(): Command {
       several,
     )
     .option('-c, --certificate <file>', 'the certificate of this agent')
+    .option(
+      '--allow-exposed',
+      'accept a secret key that all users can read, as on a mount of Docker or Kubernetes',
+    )
     .option('--clients <folder>', 'a folder with the public certificates of programs that may use devices')
     .option('--insecure', 'allow everyone who can connect to use devices')
     .option('--service <name>', 'the name of the agent; by default /agent/MACHINE/PROCESS')

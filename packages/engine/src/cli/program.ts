@@ -1,5 +1,7 @@
 import { Command, InvalidArgumentError } from 'commander'
+import { parseDuration } from 'czmq/text'
 import { ownVersion } from '../host/version.ts'
+import { DEFAULT_NAMESERVER, VARIABLE } from './connection.ts'
 import type { HostFlags } from './serve.ts'
 import type { ClientFlags } from './status.ts'
 
@@ -31,7 +33,7 @@ export function program(): Command {
 }
 
 function withHostFlags(all: Command): void {
-  withClientFlags(all)
+  withClientFlags(all, 'none')
     .option(
       '-a, --address <address>',
       'where to listen: tcp://HOST:* or ipc://PATH (can be repeated)',
@@ -44,15 +46,19 @@ function withHostFlags(all: Command): void {
     )
     .option('--clients <folder>', 'a folder with the public certificates of programs that may use engines')
     .option('--insecure', 'allow everyone who can connect to use engines')
-    .option('--service <name>', 'the name of the host; by default /engines/MACHINE/PROCESS')
+    .option('--service <name>', 'the name of the host (default: /engines/MACHINE/PROCESS)')
     .option('--tag <tag>', 'a tag by which programs choose hosts (can be repeated)', several)
-    .option('--count <number>', 'engines for each program; by default one for each CPU core', count)
+    .option('--count <number>', 'engines for each program (default: one for each CPU core)', count)
     .option(
-      '--linger <milliseconds>',
-      'how long engines wait for a program that has disappeared; 30000 by default',
+      '--linger <time>',
+      'how long engines wait for a program that has disappeared (default: 30s)',
       time,
     )
-    .option('--grace <milliseconds>', 'how long tasks may continue after SIGTERM; 5000 by default', time)
+    .option(
+      '--grace <time>',
+      'how long tasks may continue after SIGTERM: 2000, 500ms, 2s, 1m (default: 5s)',
+      time,
+    )
     .option('-v, --verbose', 'print when programs connect and disconnect')
     .option('--stdio', 'serve one program on stdin and stdout; used by Engines.ssh')
     .action(async (flags: HostFlags & { stdio?: true }) => {
@@ -69,18 +75,22 @@ function withHostFlags(all: Command): void {
     })
 }
 
-function withClientFlags(command: Command): Command {
+function withClientFlags(command: Command, nameserver: string): Command {
   return command
     .option(
       '-n, --nameserver <address>',
-      'the address of a nameserver: tcp://n0:2012#<public key> (can be repeated)',
+      `the address of a nameserver: tcp://n0:2012#<key>; the key can be the path of the public certificate (can be repeated; default: ${VARIABLE}, or else ${nameserver})`,
       several,
     )
     .option('--certificate <file>', 'the path of the certificate, with the file of the secret key beside it')
+    .option(
+      '--allow-exposed',
+      'accept a secret key that all users can read, as on a mount of Docker or Kubernetes',
+    )
 }
 
 function withPlace(command: Command): Command {
-  return withClientFlags(command).option(
+  return withClientFlags(command, DEFAULT_NAMESERVER).option(
     '--at <address>',
     'the address of the host; no nameserver is asked then',
   )
@@ -111,8 +121,9 @@ function several(text: string, before: string[] | undefined): string[] {
 }
 
 function time(text: string): number {
-  const value = Number(text)
-  if (text.trim() === '' || !(value >= 0)) throw new InvalidArgumentError('Use a number of milliseconds.')
+  const value = parseDuration(text) ?? Number(text)
+  if (text.trim() === '' || !(value >= 0))
+    throw new InvalidArgumentError('Use a number of milliseconds, or a time such as 500ms, 2s or 1m.')
   return value
 }
 

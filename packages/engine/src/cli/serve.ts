@@ -1,20 +1,24 @@
 import { EngineService, type ServiceOptions } from '../host/service.ts'
+import { type ConnectionFlags, certificateOf, nameserversOf, VARIABLE } from './connection.ts'
 
 /** What the command line says of a host. */
-export interface HostFlags extends Partial<Omit<ServiceOptions, 'tags' | 'log'>> {
+export interface HostFlags
+  extends ConnectionFlags,
+    Partial<Omit<ServiceOptions, 'tags' | 'log' | keyof ConnectionFlags>> {
   tag?: string[]
   verbose?: true
-  certificate?: string
   clients?: string
 }
 
+const NOT_REGISTERED = `the host registers at no nameserver, so programs need its address; set --nameserver or ${VARIABLE}`
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 
 /** Offers engines until a signal comes. */
 export async function serve({ tag, verbose, address = [], ...options }: HostFlags): Promise<void> {
   const signalled = signal()
   const log = verbose ? (line: string) => void process.stderr.write(`${line}\n`) : undefined
-  const { nameserver, advertise, certificate, clients, insecure, service, count, linger, grace } = options
+  const [nameserver, certificate] = [nameserversOf(options), await certificateOf(options)]
+  const { advertise, clients, insecure, service, count, linger, grace } = options
   const host = await EngineService.start({
     address,
     ...(nameserver && { nameserver }),
@@ -28,6 +32,7 @@ export async function serve({ tag, verbose, address = [], ...options }: HostFlag
     // Without a nameserver there is nothing to wait for
     await Promise.race([nameserver ? host.registered : undefined, signalled])
     process.stdout.write(`engines are at ${host.addresses.join(', ')}\n`)
+    if (!nameserver) process.stderr.write(`czmq-engine: ${NOT_REGISTERED}\n`)
     await signalled
   } finally {
     await host.close()

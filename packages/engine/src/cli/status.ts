@@ -1,20 +1,19 @@
 import { Context, type Remote } from '@czmq/remote'
+import { alignColumns, escapeControls } from 'czmq/text'
 import { ENGINES, type EnginesApi, type HostStatus } from '../host/service-api.ts'
+import { type ConnectionFlags, certificateOf, DEFAULT_NAMESERVER, nameserversOf } from './connection.ts'
 
 /** Which hosts are meant. */
-export interface ClientFlags {
-  nameserver?: string[]
-  certificate?: string
+export interface ClientFlags extends ConnectionFlags {
   at?: string
 }
 
-const DEFAULT_NAMESERVER = 'tcp://127.0.0.1:2012'
-
 /** Does something with each host. Those that do not answer are reported, and the command fails in the end. */
 async function eachHost(
-  { nameserver = [DEFAULT_NAMESERVER], certificate, at }: ClientFlags,
+  { at, ...flags }: ClientFlags,
   action: (host: Remote<EnginesApi>) => Promise<void>,
 ): Promise<void> {
+  const [nameserver = DEFAULT_NAMESERVER, certificate] = [nameserversOf(flags), await certificateOf(flags)]
   const context = new Context({ certificate, ...(at === undefined && { nameserver }) })
   try {
     if (at !== undefined) {
@@ -46,6 +45,7 @@ function textOf({ service, tags, languages, count, engines }: HostStatus): strin
   const offered = Object.entries(languages).map(([language, version]) => `${language} ${version}`)
   const marks = tags.length > 0 ? ` [${tags.join(', ')}]` : ''
   const head = `${service}${marks}: ${count} engines for each program, ${offered.join(' or ')}`
+  if (process.stdout.isTTY) return [escapeControls(head), ...tableOf(engines)].join('\n')
   const lines = engines.map(({ language, version, pid, done, failed, waiting, memory, session }) => {
     const name = `${language} ${version}`.padEnd(16)
     const work = `${String(done).padStart(9)} tasks done${failed ? `, ${failed} failed` : ''}  ${waiting > 0 ? 'busy' : 'idle'}`
@@ -53,6 +53,21 @@ function textOf({ service, tags, languages, count, engines }: HostStatus): strin
     return `  ${name} pid ${String(pid).padEnd(8)}${work}${size}${session && `  session ${session}`}`
   })
   return [head, ...lines].join('\n')
+}
+
+function tableOf(engines: HostStatus['engines']): string[] {
+  if (engines.length === 0) return []
+  const rows = engines.map(({ language, version, pid, done, failed, waiting, memory, session }) => [
+    `${language} ${version}`,
+    String(pid),
+    String(done),
+    String(failed ?? ''),
+    waiting > 0 ? 'busy' : 'idle',
+    `${Math.round(memory / 2 ** 20)} MiB`,
+    session,
+  ])
+  const headings = ['ENGINE', 'PID', 'TASKS DONE', 'FAILED', 'STATE', 'MEMORY', 'SESSION']
+  return alignColumns([headings, ...rows]).map((line) => `  ${line}`)
 }
 
 /** `end`: ends the engines of a session, on all hosts. */

@@ -1,4 +1,6 @@
 import { deepEqual, equal, match } from 'node:assert/strict'
+import { chmodSync } from 'node:fs'
+import { Certificate } from 'czmq'
 import { machines, until } from './machines.ts'
 
 describe('The command czmq-engine', () => {
@@ -42,6 +44,22 @@ describe('The command czmq-engine', () => {
     match(nobody.err, /^czmq-engine: No service responds/)
     deepEqual(await run('end', 'lab', '-n', names.address), { code: 0, out: '', err: '' })
     equal((await served.status()).engines.length, 0)
+  })
+
+  it('reads the nameserver from the environment, and says so if it registers nowhere', async () => {
+    const alone = await command('--address', `ipc://${folder()}/alone`, '--grace', '2s').ready()
+    await until(() => /registers at no nameserver.*CZMQ_REMOTE_NAMESERVER/.test(alone.err))
+    const names = await nameserver()
+    const certificate = `${folder()}/ada`
+    await Certificate.generate().save(certificate)
+    chmodSync(`${certificate}_secret`, 0o444)
+    process.env.CZMQ_REMOTE_NAMESERVER = names.address
+    try {
+      await command('--address', `ipc://${folder()}/host`, '--service', '/lab/2').ready()
+      match((await run('status', '--certificate', certificate, '--allow-exposed')).out, /^\/lab\/2: /)
+    } finally {
+      delete process.env.CZMQ_REMOTE_NAMESERVER
+    }
   })
 
   it('lets tasks finish that run when SIGTERM comes', async () => {

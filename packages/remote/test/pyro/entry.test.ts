@@ -1,16 +1,18 @@
 import assert from 'node:assert/strict'
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 
 const DIST = join(import.meta.dirname, '../../dist')
 
-/** The files of the package that are loaded with these. */
+/** The sources for Pyro in the files that are loaded with these. */
 function loadedBy(...entries: string[]): string[] {
   const files = new Set(entries.map((each) => join(DIST, each)))
   for (const file of files)
-    for (const [, path = ''] of readFileSync(file, 'utf8').matchAll(/(?:from|import) ['"](\.[^'"]+)['"]/g))
+    for (const [, path = ''] of readFileSync(file, 'utf8').matchAll(/(?:from|import) ?['"](\.[^'"]+)['"]/g))
       files.add(join(dirname(file), path))
-  return [...files].filter((each) => each.startsWith(join(DIST, 'pyro')))
+  const maps = [...files].map((each) => `${each}.map`).filter((each) => existsSync(each))
+  const sources = maps.flatMap((each) => JSON.parse(readFileSync(each, 'utf8')).sources as string[])
+  return sources.filter((each) => each.includes('/pyro/'))
 }
 
 describe('the code for Pyro', () => {

@@ -1,20 +1,17 @@
 import { readFileSync } from 'node:fs'
-import { Command, InvalidArgumentError } from 'commander'
+import { Command } from 'commander'
 import { callMethod } from './call.ts'
 import { keygen, withCertificate } from './keys.ts'
 import * as names from './names.ts'
+import { duration, several, withSettings } from './options.ts'
 import { echo, http, ns, pyro, run } from './serving.ts'
 import {
-  DEFAULT_NAMESERVER,
   type Effective,
   effective,
   environmentName,
-  flagName,
   SETTINGS,
-  type Setting,
   type SettingName,
   type Settings,
-  timeOf,
 } from './settings.ts'
 import { printLine, printRows, type Streams } from './streams.ts'
 
@@ -45,20 +42,6 @@ const SERVER: SettingName[] = [
 ]
 const GATEWAY: SettingName[] = ['httpHost', 'httpPort', 'httpKey', 'httpNames', 'httpCors', 'grace']
 const PYRO: SettingName[] = ['pyroHost', 'pyroPort', 'pyroKey', 'pyroNames', 'pyroAdvertise', 'grace']
-const SHORT: { [Name in SettingName]?: string } = {
-  nameserver: 'n',
-  address: 'a',
-  service: 's',
-  timeout: 't',
-}
-
-/** By command, the defaults that differ from those of the settings. */
-const DEFAULTS: Readonly<Record<string, { [Name in SettingName]?: string }>> = {
-  ns: { address: DEFAULT_NAMESERVER, service: '/org/pycom/nameserver' },
-  run: { nameserver: 'none' },
-  echo: { nameserver: 'none' },
-  pyro: { timeout: 'no limit' },
-}
 
 /** The whole command line. */
 export function program(streams: Streams): Command {
@@ -119,45 +102,6 @@ function command(
     const flags: Flags = made.opts()
     await action(made.args, await withCertificate(effective(flags, streams.env).settings), flags, streams)
   })
-}
-
-function withSettings(made: Command, names: readonly SettingName[]): void {
-  made.option('--config <file>', 'a JSON file of settings')
-  for (const name of new Set(names)) {
-    const { kind } = SETTINGS[name]
-    const what = helpOf(name, made.name())
-    const letter = SHORT[name] === undefined ? '' : `-${SHORT[name]}, `
-    const flag = `${letter}--${flagName(name)}`
-    if (kind === 'switch') made.option(flag, what)
-    else if (kind === 'list') made.option(`${flag} <${name}>`, what, several)
-    else if (kind === 'number') made.option(`${flag} <number>`, what, numeric)
-    else if (kind === 'time') made.option(`${flag} <time>`, what, duration)
-    else made.option(`${flag} <${kind === 'objects' ? 'json' : name}>`, what)
-  }
-}
-
-function helpOf(name: SettingName, command: string): string {
-  const { kind, what, byDefault }: Setting = SETTINGS[name]
-  const standard = DEFAULTS[command]?.[name] ?? byDefault
-  const notes = [kind === 'list' && 'can be repeated', standard && `default: ${standard}`].filter(Boolean)
-  return notes.length === 0 ? what : `${what} (${notes.join('; ')})`
-}
-
-function duration(text: string): number {
-  const value = timeOf(text)
-  if (!(value >= 0))
-    throw new InvalidArgumentError('Use a number of milliseconds, or a time such as 500ms, 2s or 1m.')
-  return value
-}
-
-function several(text: string, before: string[] | undefined): string[] {
-  return [...(before ?? []), text]
-}
-
-function numeric(text: string): number {
-  const value = Number(text)
-  if (text.trim() === '' || !(value >= 0)) throw new InvalidArgumentError('Use a number, 0 or more.')
-  return value
 }
 
 function nsCommand(streams: Streams): Command {

@@ -295,7 +295,7 @@ export class ClientSession {
   #refuse(unsent: RemoteError, sent?: RemoteError): void {
     this.#refusal = unsent
     // One-way calls do not wait for the welcome
-    if (this.link.hasUnconfirmedCasts) this.#options.outbox.addCast(Promise.reject(unsent))
+    if (this.link.hasUnconfirmedCasts) void this.#options.outbox.addCast(Promise.reject(unsent))
     this.#owner.failing()
     this.end(unsent, sent)
   }

@@ -36,7 +36,8 @@ export interface MethodDescription {
 
 /** Describes an object that has only members: no version, documentation or data. It waits for asynchronous schemas. */
 export async function describeMembers(name: string, members: Members): Promise<Introspection> {
-  await Promise.all([...members.values()].flatMap(optionalArguments))
+  for (const each of [...members.values()].flatMap(optionalArguments))
+    if (typeof each !== 'boolean') await each
   const methods = [...members.values()].filter((each) => each.kind === 'method')
   const attributes = [...members.values()].filter((each) => each.kind === 'attribute')
   return {

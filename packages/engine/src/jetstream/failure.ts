@@ -4,7 +4,7 @@ import { hostname } from 'node:os'
 import { SerializationError } from '../message/encode.ts'
 import type { ErrorBody } from '../message/message.ts'
 import { EngineDied, type Origin, TaskError } from '../schedule/errors.ts'
-import type { Failure, TaskBody } from './payload.ts'
+import { type Failure, lackedFeature, type TaskBody } from './payload.ts'
 
 /** What is known of a task when it fails. */
 interface Attempt {
@@ -65,6 +65,11 @@ function count(attempts: number): string {
  * @param item its index
  */
 export function errorOf(failure: Failure, origin: Origin, item: number): Error {
+  const feature = failure.kind === 'thrown' && lackedFeature(failure.error)
+  if (feature)
+    return new Error(
+      `The worker with the engine ${failure.engine} has an older version of @czmq/engine, which lacks ${feature}. Update it there`,
+    )
   switch (failure.kind) {
     case 'thrown':
       return new TaskError(failure.error, failure.engine, origin, item)

@@ -109,6 +109,13 @@ function lacking(feature: string): Definition {
   return { kind: 'module', module, path: [] }
 }
 
+/** The feature that an older worker lacks, if its error is about such a definition. */
+export function lackedFeature({ message }: ErrorBody): string | undefined {
+  return /\(this worker has an older version of czmq-engine, which lacks ((?:\(\)|[^()])+)\)/.exec(
+    message,
+  )?.[1]
+}
+
 export function unpackTask(data: Uint8Array): TaskBody {
   const [body, ...frames] = read(data).frames
   const {
@@ -132,15 +139,25 @@ export function unpackTask(data: Uint8Array): TaskBody {
 
 /** A number that tells the item of a task from others, whatever its function. */
 export function fingerprintOf(task: Uint8Array): number {
-  const [body = Buffer.alloc(0), ...frames] = read(task).frames
+  return hashOf(read(task).frames)
+}
+
+function hashOf([body = Buffer.alloc(0), ...frames]: readonly Buffer[]): number {
   const hash = createHash('sha256').update(body.subarray(body.indexOf(',"item":')))
   for (const frame of frames) hash.update(frame)
   return hash.digest().readUIntBE(0, 6) + 1
 }
 
+/** The fingerprint that the item has if an older program submitted it, whose tables have no types. */
+function olderFingerprintOf(task: Uint8Array): number {
+  const [body, ...frames] = read(task).frames
+  const older = String(body).replace(/(?<=\]\]\]),\\"types\\":\[[\w\\",]*\](?=\})/g, '')
+  return hashOf([Buffer.from(older), ...frames])
+}
+
 /** @throws Error if a stored result is that of another item */
 export function checkSameItem(index: number, task: Uint8Array, stored: number): void {
-  if (stored !== 0 && stored !== fingerprintOf(task))
+  if (stored !== 0 && stored !== fingerprintOf(task) && stored !== olderFingerprintOf(task))
     throw new Error(
       `A batch with this id exists, and has a result for another item ${index}. Use a new id for other items`,
     )

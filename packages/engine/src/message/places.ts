@@ -19,7 +19,7 @@ export function describe(value: unknown): string {
   // Whatever is asked of these may be a call of something
   if (types.isProxy(value)) return typeof value === 'function' ? 'a function' : 'a proxy'
   if (typeof value === 'function') return value.name ? `the function ${value.name}` : 'a function'
-  if (isArrowTable(value)) return `a ${tagOf(value)} of apache-arrow`
+  if (isArrowTable(value)) return 'a table of apache-arrow'
   const name = Object.getPrototypeOf(value)?.constructor?.name
   return `an object of the class ${typeof name === 'string' && name !== '' ? name : tagOf(value)}`
 }
@@ -44,9 +44,7 @@ export function alternative(value: unknown): string {
 }
 
 function isArrowTable(value: unknown): boolean {
-  return (
-    ['Table', 'RecordBatch'].includes(tagOf(value)) && 'schema' in Object(value) && 'numRows' in Object(value)
-  )
+  return !types.isProxy(value) && ['schema', 'numRows', 'getChild'].every((name) => name in Object(value))
 }
 
 /** `Promise` for instance, of whichever realm. */

@@ -1,7 +1,9 @@
-import { deepEqual, match, rejects } from 'node:assert/strict'
-import { Engines, float, kwargs, python, tuple } from '../../src/index.ts'
-import { packTask } from '../../src/jetstream/payload.ts'
+import { deepEqual, match, rejects, throws } from 'node:assert/strict'
+import { Engines, float, kwargs, python, Table, tuple } from '../../src/index.ts'
+import { errorOf } from '../../src/jetstream/failure.ts'
+import { checkSameItem, fingerprintOf, packTask } from '../../src/jetstream/payload.ts'
 import type { JetStreamQueue } from '../../src/jetstream.ts'
+import { withType } from '../../src/message/columns.ts'
 import { MessageReader } from '../../src/message/reader.ts'
 import { bound } from '../../src/tasks/known.ts'
 import { knownFunction } from '../../src/tasks/source.ts'
@@ -59,6 +61,14 @@ describeNats('values in a queue', (nats) => {
     deepEqual(statuses, ['rejected', 'fulfilled'])
   })
 
+  it('are the same items as those of older programs, whose tables have no types', () => {
+    const pack = (name: readonly unknown[]) =>
+      packTask(knownFunction(show), 0, new Table({ name }), { retries: 0, timeout: undefined })
+    const stored = fingerprintOf(pack(['a']))
+    checkSameItem(0, pack(withType(['a'], 'str')), stored)
+    throws(() => checkSameItem(0, pack(withType(['b'], 'str')), stored), /another item/)
+  })
+
   it('make older workers fail with the name of what they lack', () => {
     const known = knownFunction(show)
     const cases = [
@@ -70,7 +80,10 @@ describeNats('values in a queue', (nats) => {
     for (const [uses, item, lacks] of cases) {
       const [message] = new MessageReader().read(packTask(uses, 0, item, { retries: 0, timeout: undefined }))
       const { definition, actual, item: visible } = JSON.parse(String(message?.frames[0]))
-      match(definition.module, lacks)
+      const error = { type: 'ModuleNotFoundError', message: `No module named '${definition.module}'` }
+      const { message: text } = errorOf({ kind: 'thrown', engine: 'python-1', error }, {}, 0)
+      match(text, /^The worker .* has an older version .*\. Update it there$/)
+      match(text, lacks)
       deepEqual([actual, visible], [undefined, null])
     }
   })

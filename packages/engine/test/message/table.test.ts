@@ -54,12 +54,12 @@ describe('Table', () => {
   })
 
   it('is advised for a table of Arrow', () => {
-    const arrow = new (class {
-      readonly [Symbol.toStringTag] = 'Table'
+    const arrow = new (class Table {
       readonly schema = {}
       readonly numRows = 0
+      getChild(): void {}
     })()
-    throws(() => sent(arrow), /is a Table of apache-arrow, .* Convert it with Table\.from/)
+    throws(() => sent(arrow), /is a table of apache-arrow, .* Convert it with Table\.from/)
   })
 
   it('refuses what is not a table', () => {

@@ -94,7 +94,10 @@ describe('the settings of a CURVE server', () => {
       const first = await listen(ada)
       greet(server, address)
       await eventually(() => decisions.length === 1)
-      if (!isPatched) return void (await scene.warning(/applies the decision to the next peer/))
+      if (!isPatched) {
+        await scene.warning(/applies the decision to the next peer/)
+        return
+      }
       first.close()
       const second = await listen(guest)
       await eventually(() => decisions.length === 2)

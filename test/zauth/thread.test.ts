@@ -91,17 +91,18 @@ describe('when the thread that authenticates has ended', () => {
       import workerThreads from 'node:worker_threads'
       import { syncBuiltinESMExports } from 'node:module'
       const { Worker } = workerThreads
-      const terminated = class extends Worker {
+      // The built package reads the class only once
+      let terminates = true
+      workerThreads.Worker = class extends Worker {
         constructor(...options) {
           super(...options)
-          void this.terminate()
+          if (terminates) void this.terminate()
         }
       }
-      const use = (type) => { workerThreads.Worker = type; syncBuiltinESMExports() }
+      syncBuiltinESMExports()
       const context = zctx.new()
-      use(terminated)
       attempt('first', () => zauth.new(context))
-      use(Worker)
+      terminates = false
       attempt('second', () => zauth.new(context))`)
     assert.deepEqual({ stdout, code }, { stdout: 'first EPIPE soon\nsecond done soon\n', code: 0 })
   })

@@ -132,21 +132,34 @@ function launch(data: AgentData): ProgramThread {
  */
 export function request(control: Pointer, command: string, ...args: readonly unknown[]): unknown {
   const id = String(++lastId)
-  if (!sendMultipart(control, [id, command, JSON.stringify(args)])) throw agentError(lastErrno(), command)
+  if (!sendMultipart(control, [id, command, JSON.stringify(args)])) throw sendError(lastErrno(), command)
   return unwrapReply(waitForReply(id, agentOf(control), REPLY_TIMEOUT_MS))
 }
 
-/** Waits for the reply with this id. Late replies to earlier requests are skipped. */
+/** The control socket has no high-water mark, so `EAGAIN` means that the agent's socket is closed. */
+function sendError(errno: number, command: string): CzmqError {
+  return errnoName(errno) === 'EAGAIN' ? endedError() : agentError(errno, command)
+}
+
+function endedError(): CzmqError {
+  return agentError(constants.errno.EPIPE, "the agent's thread has ended")
+}
+
+/**
+ * Waits for the reply with this id. Late replies to earlier requests are skipped. A wait counts as one time slice at most,
+ * because the whole process may have been stopped during it.
+ */
 function waitForReply(id: string, { control, thread }: Omit<Agent, 'updates'>, milliseconds: number): Reply {
-  const deadline = monotonicTime() + milliseconds
   let ended = false
-  while (monotonicTime() < deadline) {
+  for (let waited = 0; waited < milliseconds; ) {
     const [tag, text] = receiveMultipart(control) ?? []
     if (tag !== undefined && tag.toString() === id) return JSON.parse(String(text)) as Reply
     if (tag !== undefined) continue
-    if (ended) throw agentError(constants.errno.EPIPE, "the agent's thread has ended")
+    if (ended) throw endedError()
+    const start = monotonicTime()
     // Even if the thread has ended, check once more for its last reply
     ended = !pollForReply(control) && thread.ended
+    waited += Math.min(monotonicTime() - start, TIME_SLICE_MS)
   }
   throw agentError(constants.errno.ETIMEDOUT, 'an agent')
 }

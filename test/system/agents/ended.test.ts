@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { runCode } from '../../helpers/child.ts'
 
 describe('zproxy and zgossip whose thread ends', () => {
-  it('throw EPIPE at once, while it starts and afterwards', async () => {
+  it('throw EPIPE at once, while it starts and afterwards; a stopped process is not a timeout', async () => {
     const { stdout, stderr, code } = await runCode(
       `
       import { syncBuiltinESMExports } from 'node:module'
@@ -36,19 +36,28 @@ describe('zproxy and zgossip whose thread ends', () => {
       const proxy = zproxy.new()
       void last.terminate()
       attempt('pause', () => zproxy.pause(proxy))
+      // By now libzmq has removed the connection to the agent
+      attempt('resume', () => zproxy.resume(proxy))
       attempt('destroy', () => zproxy.destroy(proxy))
       const gossip = zgossip.new()
       void last.terminate()
       attempt('status', () => zgossip.status(gossip))
-      attempt('destroy', () => zgossip.destroy(gossip))`,
+      attempt('destroy', () => zgossip.destroy(gossip))
+      // As if the process were stopped for a minute during the first wait
+      const { uptime } = process
+      let readings = 0
+      process.uptime = () => uptime() + (++readings > 1 ? 60 : 0)
+      attempt('after a stop', () => zproxy.destroy(zproxy.new()))`,
     )
     const expected = [
       'zproxy.new EPIPE soon',
       'zgossip.new EPIPE soon',
       'pause EPIPE soon',
+      'resume EPIPE soon',
       'destroy done soon',
       'status EPIPE soon',
       'destroy done soon',
+      'after a stop done soon',
       '',
     ]
     assert.deepEqual({ stdout, stderr, code }, { stdout: expected.join('\n'), stderr: '', code: 0 })

@@ -649,6 +649,7 @@ export function linger(socket: Zsocket): number {
 
 /**
  * Sets how long messages may wait to be sent after closing: milliseconds; 0 drops them, -1 means no limit.
+ * In a context of `zctx.new`, the context's linger overrides it. That is 0 by default; see `zctx.setLinger`.
  *
  * C: `zsocket_set_linger`
  * @throws RangeError `ERR_OUT_OF_RANGE` outside of -1 to 2147483647.

@@ -74,8 +74,18 @@ function setter({ name: space, type, parameter }: Namespace, name: OptionName): 
     name === 'connect_rid'
       ? `setRoutingId(${parameter}, pointer(${parameter}), ${argument})`
       : `setOption(pointer(${parameter}), '${name}', ${argument})`
+  const remark =
+    space === 'zsocket' && name === 'linger'
+      ? " In a context of `zctx.new`, the context's linger overrides it. That is 0 by default; see `zctx.setLinger`."
+      : ''
   return [
-    doc([`${sets(name)}.`, '', `C: \`${space}_set_${name}\``, limits(option), writeFailures(option)]),
+    doc([
+      `${sets(name)}.${remark}`,
+      '',
+      `C: \`${space}_set_${name}\``,
+      limits(option),
+      writeFailures(option),
+    ]),
     `export function set${capital(argument)}(`,
     `${parameter}: ${type}, ${argument}: ${MECHANICS[option.type].argument}): void {\n  ${call}\n}\n`,
   ].join('')

@@ -2,6 +2,13 @@
 
 #include "addon.h"
 #include <stdlib.h>
+#include <uv.h>
+
+int64_t
+addon_now (void)
+{
+    return (int64_t) (uv_hrtime () / 1000000);
+}
 
 napi_value
 addon_throw (napi_env env, const char *message)

@@ -10,6 +10,8 @@
 //      io/signals.c                detects whether a signal for the program interrupted a call
 //      threads/worker-cleanup.c    closes the sockets and contexts of a worker when it ends
 //      threads/context-end.c       terminates contexts in the background; process exit waits for them
+//      threads/monitor.h           reads the last events of closed sockets, and watches handshakes
+//      threads/delivery.c          keeps connections open until their messages are delivered
 //      threads/actors.c            the native actors of a worker
 //      threads/socket-owners.c     records which thread owns each socket
 //      threads/exit-messages.c     messages that a worker prints if it is terminated
@@ -62,6 +64,10 @@ typedef struct {
     int (*msg_send) (message_t *, void *, int);
     int (*msg_get) (const message_t *, int);
     size_t (*msg_size) (const message_t *);
+    int (*getsockopt) (void *, int, void *, size_t *);
+    void *(*ctx_new) (void);
+    void (*zlist_destroy) (void *);
+    void (*set_linger_handler) (int (*) (int, int, int));   //  NULL unless the library has our patches
 } functions_t;
 
 typedef struct watcher_s watcher_t;
@@ -92,6 +98,7 @@ typedef struct {
     uint64_t *shared;                   //  Memory in which nested workers store a context's address, or NULL
     napi_ref shared_reference;          //  Keeps that memory alive
     actor_t *actors;
+    napi_threadsafe_function warning_listener;  //  NULL if warnings are written to stderr
     exit_message_t *exit_messages [BUCKETS];    //  Exit messages, by id
     mapping_t koffi [KOFFI_MAPPINGS];   //  koffi's stack and heap in a worker; unused entries are NULL
 } instance_t;
@@ -131,6 +138,10 @@ napi_value
 #define CHECK(call) \
     do { if ((call) != napi_ok) return addon_throw (env, #call); } while (0)
 
+//  Returns the time of a monotonic clock, in milliseconds.
+int64_t
+    addon_now (void);
+
 //  Reads the arguments (address, linger). If the linger is null or missing, it becomes OWN_LINGER.
 napi_status
     addon_address_and_linger (napi_env env, napi_callback_info info, instance_t **instance, void **address, int32_t *linger);
@@ -162,7 +173,7 @@ extern const export_t
     watcher_exports [], receive_exports [], send_exports [], headroom_exports [],
     worker_cleanup_exports [], context_end_exports [], actor_exports [], socket_owners_exports [],
     exit_messages_exports [], koffi_exports [], signals_exports [], receive_pool_exports [], direct_exports [],
-    yield_exports [], weak_exports [];
+    yield_exports [], weak_exports [], monitors_exports [], delivery_exports [];
 
 //  --------------------------------------------------------------------------
 //  Initialisation, once per process and before any other call. Each returns false if it fails.
@@ -179,6 +190,10 @@ bool
     worker_cleanup_begin (void);
 bool
     koffi_begin (void);
+bool
+    monitors_begin (void);
+bool
+    delivery_begin (void);
 
 //  --------------------------------------------------------------------------
 //  Cleanup at the end of an environment, when its sockets are no longer used
@@ -249,6 +264,52 @@ context_end_t *
 //  start.
 bool
     context_end_start (context_end_t *self);
+
+//  Whether process exit limits its waits: after a failure or a signal, unless the program has set a long linger.
+bool
+    context_end_is_limited (void);
+
+//  --------------------------------------------------------------------------
+//  worker-cleanup.c
+
+//  Stops tracking a socket or context, if it is tracked.
+void
+    worker_cleanup_forget (instance_t *instance, void *address);
+
+//  --------------------------------------------------------------------------
+//  monitors.c
+
+//  Takes the PAIR of a monitor, and closes it after its last event.
+void
+    monitors_discard (const functions_t *zmq, void *pair);
+
+bool
+    monitors_is_watched (void *socket);
+
+//  Call it before a socket is closed. It waits briefly for a handshake in progress. With `may_take`, it returns true
+//  instead, and the socket is closed afterwards on another thread.
+bool
+    monitors_close (void *socket, bool may_take);
+
+//  Waits for the watched sockets of a context that were closed, because terminating the context stops their monitors. With
+//  NULL, waits for the servers of all contexts. Returns whether they have ended.
+bool
+    monitors_await (void *context, int64_t milliseconds);
+
+//  From now on, writes the warnings of an environment to stderr.
+void
+    monitors_end_all (const instance_t *instance);
+
+//  Reads all monitors, and writes all warnings to stderr.
+void
+    monitors_at_exit (void);
+
+//  --------------------------------------------------------------------------
+//  delivery.c
+
+//  Makes a patched libzmq pass on the connections of closed sockets.
+void
+    delivery_configured (const functions_t *zmq);
 
 //  --------------------------------------------------------------------------
 //  actors.c

@@ -8,7 +8,7 @@
 #include <uv.h>
 
 //  The version of the exports. Raise it with any change to them, here and in src/raw/library/addon-file.ts.
-enum { INTERFACE = 16 };
+enum { INTERFACE = 17 };
 
 static napi_value
 s_configure (napi_env env, napi_callback_info info)
@@ -26,6 +26,7 @@ s_configure (napi_env env, napi_callback_info info)
     instance->zmq.msg_init (&instance->message);
     instance->configured = true;
     worker_cleanup_configured (instance);
+    delivery_configured (&instance->zmq);
     return NULL;
 }
 
@@ -38,6 +39,7 @@ s_on_ending (napi_async_cleanup_hook_handle hook, void *data)
     instance->ending = true;
     watcher_close_all (instance);
     socket_owners_end_all (instance);
+    monitors_end_all (instance);
     worker_cleanup_end_all (instance);
     actor_end_all (instance);
     exit_messages_write_all (instance);
@@ -69,6 +71,8 @@ s_begin (void)
 {
     if (!send_pool_begin () || !receive_pool_begin () || !context_end_begin () || !socket_owners_begin () || !worker_cleanup_begin () || !koffi_begin ())
         abort ();
+    if (!monitors_begin () || !delivery_begin ())
+        abort ();
 }
 
 NAPI_MODULE_INIT ()
@@ -87,6 +91,7 @@ NAPI_MODULE_INIT ()
         s_exports, watcher_exports, receive_exports, send_exports, headroom_exports,
         worker_cleanup_exports, context_end_exports, actor_exports, socket_owners_exports, exit_messages_exports, koffi_exports,
         signals_exports, receive_pool_exports, direct_exports, yield_exports, weak_exports,
+        monitors_exports, delivery_exports,
     };
     for (size_t index = 0; index < sizeof (exported) / sizeof (exported [0]); index++)
         for (const export_t *each = exported [index]; each->name; each++) {

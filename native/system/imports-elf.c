@@ -6,8 +6,11 @@
 #if defined (__linux__) && defined (IMPORTS_CAN_BE_REPLACED)
 #include <elf.h>
 #include <link.h>
+#include <pthread.h>
 #include <stdbool.h>
 #include <string.h>
+#include <sys/mman.h>
+#include <unistd.h>
 
 typedef struct {
     const char *file;
@@ -21,17 +24,32 @@ s_address (const struct dl_phdr_info *file, uintptr_t value)
     return value < file->dlpi_addr? file->dlpi_addr + value: value;
 }
 
-//  Whether an address is writable. Memory that the loader has made read-only is not patched.
+//  Whether the loader has made a page read-only. It protects only pages that end within the segment.
 static bool
-s_is_writable (const struct dl_phdr_info *file, uintptr_t address)
+s_is_protected (const struct dl_phdr_info *file, uintptr_t page, uintptr_t page_size)
 {
     for (size_t index = 0; index < file->dlpi_phnum; index++) {
         const ElfW (Phdr) *part = &file->dlpi_phdr [index];
         uintptr_t start = file->dlpi_addr + part->p_vaddr;
-        if (part->p_type == PT_GNU_RELRO && address >= start && address < start + part->p_memsz)
-            return false;
+        if (part->p_type == PT_GNU_RELRO && page + page_size > start && page + page_size <= start + part->p_memsz)
+            return true;
     }
-    return true;
+    return false;
+}
+
+//  The lock keeps another thread from protecting the page meanwhile.
+static void
+s_write (const struct dl_phdr_info *file, uintptr_t place, uintptr_t value)
+{
+    static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
+    uintptr_t page_size = (uintptr_t) sysconf (_SC_PAGESIZE), page = place & ~(page_size - 1);
+    bool is_protected = s_is_protected (file, page, page_size);
+    pthread_mutex_lock (&mutex);
+    if (!is_protected || mprotect ((void *) page, page_size, PROT_READ | PROT_WRITE) == 0)
+        __atomic_store_n ((uintptr_t *) place, value, __ATOMIC_RELAXED);
+    if (is_protected)
+        mprotect ((void *) page, page_size, PROT_READ);
+    pthread_mutex_unlock (&mutex);
 }
 
 static void
@@ -54,8 +72,8 @@ s_replace (const struct dl_phdr_info *file, const ElfW (Dyn) *entry, const repla
         uintptr_t place = file->dlpi_addr + calls [index].r_offset;
         const char *name = names + symbols [ELF64_R_SYM (calls [index].r_info)].st_name;
         for (const replacement_t *each = replacements; each->name; each++)
-            if (strcmp (name, each->name) == 0 && s_is_writable (file, place))
-                __atomic_store_n ((uintptr_t *) place, each->function, __ATOMIC_RELAXED);
+            if (strcmp (name, each->name) == 0)
+                s_write (file, place, each->function);
     }
 }
 
@@ -65,7 +83,7 @@ s_look_at (struct dl_phdr_info *file, size_t size, void *argument)
     (void) size;
     const request_t *request = (const request_t *) argument;
     const char *name = strrchr (file->dlpi_name, '/');
-    if (!name || strcmp (name + 1, request->file) != 0)
+    if (!name || strncmp (name + 1, request->file, strlen (request->file)) != 0)
         return 0;
     for (size_t index = 0; index < file->dlpi_phnum; index++)
         if (file->dlpi_phdr [index].p_type == PT_DYNAMIC)

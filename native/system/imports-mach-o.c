@@ -76,7 +76,7 @@ imports_replace (const char *file, const replacement_t *replacements)
         const char *path = _dyld_get_image_name (index);
         const char *name = path? strrchr (path, '/'): NULL;
         //  The indices change if another thread unloads a file
-        if (header && name && strcmp (name + 1, file) == 0 && header == _dyld_get_image_header (index))
+        if (header && name && strncmp (name + 1, file, strlen (file)) == 0 && header == _dyld_get_image_header (index))
             s_replace (s_read ((const struct mach_header_64 *) header), replacements);
     }
 }

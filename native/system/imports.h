@@ -14,8 +14,8 @@ typedef struct {
     uintptr_t function;
 } replacement_t;
 
-//  `file` is a name without a folder. Does nothing if the file is not loaded, and skips functions that it does not
-//  import.
+//  `file` is a name without a folder; on Linux and macOS, its beginning is enough. Does nothing if the file is not loaded, and
+//  skips functions that it does not import.
 void
     imports_replace (const char *file, const replacement_t *replacements);
 

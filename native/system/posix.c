@@ -107,11 +107,8 @@ system_was_caught (const uv_signal_t *signal)
     return signal->caught_signals > 0;
 }
 
-//  Smaller send queues are ignored: they may hold only the handshake with a peer that refuses every connection.
-enum { BACKLOG_BYTES = 4096 };
-
-static int
-s_unsent_of (int descriptor)
+int
+system_unsent_of (int descriptor)
 {
     int unsent = 0;
     socklen_t size = sizeof (int);
@@ -122,8 +119,11 @@ s_unsent_of (int descriptor)
     if (getsockopt (descriptor, SOL_SOCKET, SO_TYPE, &type, &size) == 0)
         ioctl (descriptor, TIOCOUTQ, &unsent);
 #endif
-    return unsent < BACKLOG_BYTES? 0: unsent;
+    return unsent;
 }
+
+//  Smaller send queues are ignored: they may hold only the handshake with a peer that refuses every connection.
+enum { BACKLOG_BYTES = 4096 };
 
 uint64_t
 system_unsent_bytes (void)
@@ -134,8 +134,9 @@ system_unsent_bytes (void)
     uint64_t unsent = 0;
     for (struct dirent *each; (each = readdir (descriptors));) {
         int descriptor = atoi (each->d_name);
-        if (descriptor > STDERR_FILENO)
-            unsent += (uint64_t) s_unsent_of (descriptor);
+        int bytes = descriptor > STDERR_FILENO? system_unsent_of (descriptor): 0;
+        if (bytes >= BACKLOG_BYTES)
+            unsent += (uint64_t) bytes;
     }
     closedir (descriptors);
     return unsent;

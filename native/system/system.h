@@ -43,6 +43,12 @@ bool
 bool
     system_was_caught (const uv_signal_t *signal);
 
+#if !defined (_WIN32)
+//  Returns the bytes in the system's send queue of a connection; 0 for any other descriptor.
+int
+    system_unsent_of (int descriptor);
+#endif
+
 //  Returns the bytes in the system's send queues, of the connections that have a backlog; 0 on Windows.
 uint64_t
     system_unsent_bytes (void);

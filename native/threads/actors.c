@@ -1,6 +1,8 @@
 //  The native actors of a worker. Each has its own context, which is terminated when the worker ends.
 //
-//      keepActor (addresses: BigUint64Array)        registers a context, the actor's thread in it, and three sockets
+//      startActor (addresses: BigUint64Array)       starts a thread, and registers it in the same step. The addresses are a context,
+//                                                   the thread's function, its argument, and three sockets.
+//                                                   Returns the thread, or 0n if it cannot start
 
 #include "../addon.h"
 #include "../system/system.h"
@@ -33,28 +35,37 @@ s_end_actor (void *argument)
 }
 
 static napi_value
-s_keep_actor (napi_env env, napi_callback_info info)
+s_start_actor (napi_env env, napi_callback_info info)
 {
     size_t count = 1, length = 0;
-    napi_value argument;
+    napi_value argument, result;
     napi_typedarray_type type;
     uint64_t *addresses;
     instance_t *instance;
     CHECK (napi_get_cb_info (env, info, &count, &argument, NULL, (void **) &instance));
     CHECK (napi_get_typedarray_info (env, argument, &type, &length, (void **) &addresses, NULL, NULL));
-    if (type != napi_biguint64_array || length != 2 + ACTOR_SOCKETS || !instance->configured)
-        return addon_throw (env, "keepActor was called with other arguments");
+    if (type != napi_biguint64_array || length != 3 + ACTOR_SOCKETS || !instance->configured)
+        return addon_throw (env, "startActor was called with other arguments");
     actor_t *self = (actor_t *) calloc (1, sizeof (actor_t));
     if (!self)
         return addon_throw (env, "out of memory");
     self->zmq = instance->zmq;
     self->context = (void *) (uintptr_t) addresses [0];
-    self->thread = (uv_thread_t) (uintptr_t) addresses [1];
     for (size_t index = 0; index < ACTOR_SOCKETS; index++)
-        self->sockets [index] = (void *) (uintptr_t) addresses [2 + index];
-    self->next = instance->actors;
-    instance->actors = self;
-    return NULL;
+        self->sockets [index] = (void *) (uintptr_t) addresses [3 + index];
+    uint64_t thread = 0;
+    if (uv_thread_create (&self->thread, (uv_thread_cb) (uintptr_t) addresses [1], (void *) (uintptr_t) addresses [2]) == 0) {
+        thread = (uint64_t) (uintptr_t) self->thread;
+        worker_cleanup_forget (instance, self->context);
+        for (size_t index = 0; index < ACTOR_SOCKETS; index++)
+            worker_cleanup_forget (instance, self->sockets [index]);
+        self->next = instance->actors;
+        instance->actors = self;
+    }
+    else
+        free (self);
+    CHECK (napi_create_bigint_uint64 (env, thread, &result));
+    return result;
 }
 
 void
@@ -81,6 +92,6 @@ actor_end_all (instance_t *instance)
 }
 
 const export_t actor_exports [] = {
-    { "keepActor", s_keep_actor },
+    { "startActor", s_start_actor },
     { NULL, NULL }
 };

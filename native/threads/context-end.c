@@ -25,7 +25,8 @@ enum { WARNING_AFTER = 500 };
 enum { GRACE = 1000 };
 static const char s_warning [] =
     "czmq: waiting for queued messages to be delivered. Check that the peer is running and accepts this connection. "
-    "To discard the messages, set a finite linger, or the context's blocky to false.\n";
+    "To discard the messages, set a finite linger, or the context's blocky to false. "
+    "If C code has opened a socket, close it.\n";
 static const char s_discarded [] =
     "czmq: queued messages were discarded, because no peer took them. To wait longer, set linger.\n";
 static const char s_maybe_discarded [] =
@@ -94,6 +95,7 @@ static void *
 s_terminate (void *argument)
 {
     context_end_t *self = (context_end_t *) argument;
+    while (!monitors_await (self->context, 60000));
     while (self->zmq.ctx_term (self->context) != 0 && self->zmq.error_number () == EINTR);
     s_forget_ending (self);
     return NULL;
@@ -129,6 +131,7 @@ s_wait (void)
 static void
 s_at_exit (void)
 {
+    monitors_at_exit ();
     uv_mutex_lock (&s_mutex);
     for (context_end_t *each = s_endings; each; each = each->next)
         if (each->later) {
@@ -143,6 +146,16 @@ s_at_exit (void)
     else if (s_is_limited && s_longest_linger > 0 && waited >= ABSENT_LIMIT - GRACE)
         system_write_stderr (s_maybe_discarded, sizeof (s_maybe_discarded) - 1);
     uv_mutex_unlock (&s_mutex);
+    monitors_at_exit ();
+}
+
+bool
+context_end_is_limited (void)
+{
+    uv_mutex_lock (&s_mutex);
+    bool is_limited = s_is_limited && s_longest_linger == 0;
+    uv_mutex_unlock (&s_mutex);
+    return is_limited;
 }
 
 bool

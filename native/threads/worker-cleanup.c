@@ -9,7 +9,8 @@
 //      keepSocket (socket: bigint, poller: bigint | null)
 //                                                   tracks a socket that was opened elsewhere; `poller` is the void ** of a poller
 //                                                   to destroy before the socket
-//      keepContext (context: bigint, linger)        tracks a context
+//      keepLent (socket: bigint, list: bigint)      tracks, in place of a socket, the zlist_t ** whose destruction closes it
+//      openContext (linger)                         returns a context, or -errno
 //      keepShared (address: BigUint64Array)         tracks the context whose address is in this memory when the worker ends, if any
 //      setLinger (address: bigint, linger)          changes the linger of a tracked socket or context
 //      endContext (context: bigint, linger)         starts to terminate it; returns an id for hasEnded, or 0 if no thread can start
@@ -26,8 +27,9 @@ enum { ZMQ_LINGER = 17 };
 static uv_mutex_t s_mutex;              //  Protects s_functions
 static functions_t s_functions;         //  From the latest call of configure, in any thread
 
-//  A socket of any context; a socket that CZMQ counts in its own context; a zsock_t in that context; a context.
-typedef enum { PLAIN, COUNTED, ZSOCK, WHOLE_CONTEXT } kind_t;
+//  A socket of any context; a socket that CZMQ counts in its own context; a zsock_t in that context; the PAIR of a monitor;
+//  a list that holds a socket; a context.
+typedef enum { PLAIN, COUNTED, ZSOCK, MONITOR, LENT, WHOLE_CONTEXT } kind_t;
 
 struct tracked_s {
     void *address;
@@ -53,8 +55,30 @@ s_close_kept (functions_t *zmq, tracked_t *self)
         void *socket = self->address;
         zmq->zsock_destroy (&socket);
     }
+    else if (self->kind == LENT)
+        zmq->zlist_destroy (self->address);
     else
         zmq->close (self->address);
+}
+
+static void *
+s_socket_of (functions_t *zmq, tracked_t *self)
+{
+    return self->kind == ZSOCK? zmq->zsock_resolve (self->address): self->address;
+}
+
+static void
+s_end_socket (functions_t *zmq, tracked_t *self)
+{
+    if (self->poller)
+        zmq->poller_destroy (self->poller);
+    if (self->linger != OWN_LINGER)
+        zmq->setsockopt (self->address, ZMQ_LINGER, &self->linger, sizeof (self->linger));
+    //  Its socket may have been closed earlier, and still send events
+    if (self->kind == MONITOR)
+        monitors_discard (zmq, self->address);
+    else if (!monitors_close (s_socket_of (zmq, self), self->kind == PLAIN))
+        s_close_kept (zmq, self);
 }
 
 //  Closes the sockets, then terminates the contexts.
@@ -64,15 +88,12 @@ s_settle (void *argument)
     remains_t *self = (remains_t *) argument;
     //  Stop all monitors first: libzmq sends events by blocking calls, even to a closed socket
     for (tracked_t *each = self->sockets; each; each = each->next)
-        self->zmq.socket_monitor (each->kind == ZSOCK? self->zmq.zsock_resolve (each->address): each->address, NULL, 0);
+        if (each->kind != LENT && !monitors_is_watched (s_socket_of (&self->zmq, each)))
+            self->zmq.socket_monitor (s_socket_of (&self->zmq, each), NULL, 0);
     while (self->sockets) {
         tracked_t *each = self->sockets;
         self->sockets = each->next;
-        if (each->poller)
-            self->zmq.poller_destroy (each->poller);
-        if (each->linger != OWN_LINGER)
-            self->zmq.setsockopt (each->address, ZMQ_LINGER, &each->linger, sizeof (each->linger));
-        s_close_kept (&self->zmq, each);
+        s_end_socket (&self->zmq, each);
         free (each);
     }
     while (self->contexts) {
@@ -117,6 +138,12 @@ s_unlink (instance_t *instance, void *address)
     if (found)
         *link = found->next;
     return found;
+}
+
+void
+worker_cleanup_forget (instance_t *instance, void *address)
+{
+    free (s_unlink (instance, address));
 }
 
 bool
@@ -206,7 +233,7 @@ s_open_socket (napi_env env, napi_callback_info info)
     CHECK (napi_typeof (env, arguments [3], &linger_type));
     if (linger_type != napi_null)
         CHECK (napi_get_value_int32 (env, arguments [3], &linger));
-    if (!instance->configured || kind < PLAIN || kind > ZSOCK)
+    if (!instance->configured || kind < PLAIN || kind > MONITOR)
         return addon_throw (env, "openSocket was called with other arguments");
     void *socket = s_socket (&instance->zmq, (kind_t) kind, (void *) (uintptr_t) context, type);
     if (!socket) {
@@ -259,15 +286,45 @@ s_keep_socket (napi_env env, napi_callback_info info)
 }
 
 static napi_value
-s_keep_context (napi_env env, napi_callback_info info)
+s_keep_lent (napi_env env, napi_callback_info info)
 {
+    size_t count = 2;
+    napi_value arguments [2];
     instance_t *instance;
-    void *context;
-    int32_t linger;
-    CHECK (addon_address_and_linger (env, info, &instance, &context, &linger));
+    uint64_t socket, list;
+    bool lossless;
+    CHECK (napi_get_cb_info (env, info, &count, arguments, NULL, (void **) &instance));
+    CHECK (napi_get_value_bigint_uint64 (env, arguments [0], &socket, &lossless));
+    CHECK (napi_get_value_bigint_uint64 (env, arguments [1], &list, &lossless));
+    if (!s_keep (instance, (void *) (uintptr_t) list, LENT, OWN_LINGER))
+        return addon_throw (env, "out of memory");
+    worker_cleanup_forget (instance, (void *) (uintptr_t) socket);
+    return NULL;
+}
+
+static napi_value
+s_open_context (napi_env env, napi_callback_info info)
+{
+    size_t count = 1;
+    napi_value argument, result;
+    napi_valuetype type;
+    instance_t *instance;
+    int32_t linger = OWN_LINGER;
+    CHECK (napi_get_cb_info (env, info, &count, &argument, NULL, (void **) &instance));
+    CHECK (napi_typeof (env, argument, &type));
+    if (type != napi_null)
+        CHECK (napi_get_value_int32 (env, argument, &linger));
+    if (!instance->configured)
+        return addon_throw (env, "openContext was called before configure");
+    void *context = instance->zmq.ctx_new ();
+    if (!context) {
+        CHECK (napi_create_int32 (env, -instance->zmq.error_number (), &result));
+        return result;
+    }
     if (!s_keep (instance, context, WHOLE_CONTEXT, linger))
         return addon_throw (env, "out of memory");
-    return NULL;
+    CHECK (napi_create_bigint_uint64 (env, (uint64_t) (uintptr_t) context, &result));
+    return result;
 }
 
 static napi_value
@@ -334,7 +391,8 @@ const export_t worker_cleanup_exports [] = {
     { "openSocket", s_open_socket },
     { "closeSocket", s_close_socket },
     { "keepSocket", s_keep_socket },
-    { "keepContext", s_keep_context },
+    { "keepLent", s_keep_lent },
+    { "openContext", s_open_context },
     { "keepShared", s_keep_shared },
     { "setLinger", s_set_linger },
     { "endContext", s_end_context },

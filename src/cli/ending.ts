@@ -44,9 +44,12 @@ export async function finish(code: number): Promise<void> {
   const { reason } = interruption
   const caught = reason instanceof Interrupted ? reason.caught : null
   if (caught === null) await flushed()
-  // The hook of the library, which closes sockets, was registered before
-  if (caught !== null) process.once('exit', () => process.kill(process.pid, caught))
   releaseSignals()
+  if (caught !== null) {
+    // This event closes the sockets, after its listeners
+    process.emit('exit', code)
+    process.kill(process.pid, caught)
+  }
   process.exit(code)
 }
 

@@ -9,10 +9,13 @@ import type { AnyHandle } from '../handles/handle.ts'
 import { restoreBindErrno } from '../raw/io/bind-errno.ts'
 import { withIpv6 } from '../raw/io/ipv6.ts'
 import { takeOwnership } from '../raw/io/ownership-command.ts'
+import { noteEndpoint } from '../raw/threads/attachments.ts'
 import { noteRole } from '../raw/threads/zap-servers.ts'
 import type { Pointer } from '../raw/types.ts'
 import { ignoresConnect, rememberAddress } from './attached-addresses.ts'
 import { rememberBoundEndpoint } from './bound-endpoints.ts'
+import { watchHandshakes } from './handshake-watch.ts'
+import { isOwnedSocket } from './monitors.ts'
 import { waitUntilFreeSync } from './released-endpoints.ts'
 
 /** The steps of binding and connecting that all socket classes share; only the C function differs. */
@@ -23,6 +26,8 @@ export interface Attachable {
   readonly socket: Pointer
   /** True for the socket classes, whose calls do not block the event loop. */
   readonly isAsync?: boolean | undefined
+  /** Called just before the socket is attached. It may start a monitor. */
+  readonly prepare?: () => void
 }
 
 /**
@@ -32,19 +37,23 @@ export interface Attachable {
  * @returns The result of `bind`, and the actual endpoint.
  */
 export function checkedBind<Result>(
-  { handle, socket, isAsync }: Attachable,
+  attachable: Attachable,
   address: string,
   bind: () => Result,
 ): { result: Result; endpoint: string } {
+  const { handle, socket, isAsync } = attachable
   checkBindable(socket, address)
   waitUntilFreeSync(address)
   noteRole(socket, address, 'binds')
+  attachable.prepare?.()
+  watchHandshakes(attachable, 'bind', address)
   const result = withIpv6(socket, address, () => withWireLimit(socket, bind))
   takeOwnership(socket, address)
   handOverFd(socket)
   const endpoint = rememberBoundEndpoint(handle, socket, address)
   rememberAddress(handle, endpoint)
   warnOfHeartbeats({ socket, isAsync }, endpoint)
+  if (isOwnedSocket(handle)) noteEndpoint(socket, 'bind', endpoint)
   return { result, endpoint }
 }
 
@@ -65,15 +74,15 @@ export function bindFailure(syscall: string, socket: Pointer, address: string, t
 }
 
 /** Connects a socket by calling `connect`, which must throw if it fails. */
-export function checkedConnect(
-  { handle, socket, isAsync }: Attachable,
-  address: string,
-  connect: () => void,
-): void {
+export function checkedConnect(attachable: Attachable, address: string, connect: () => void): void {
+  const { handle, socket, isAsync } = attachable
   refuseConnect(socket, address)
   noteRole(socket, address, 'connects')
+  attachable.prepare?.()
+  watchHandshakes(attachable, 'connect', address)
   withIpv6(socket, address, () => withWireLimit(socket, connect))
   noteConnected(socket)
+  if (isOwnedSocket(handle)) noteEndpoint(socket, 'connect', address)
   if (ignoresConnect(handle, socket, address)) return
   takeOwnership(socket, address)
   rememberAddress(handle, address)

@@ -1,14 +1,18 @@
 /**
- * Cleanup at process exit. One `exit` listener destroys the C objects that hold more than memory, so that
- * libczmq reports no dangling sockets. The operating system frees everything else.
+ * Cleanup at process exit. After the program's own `exit` listeners, it destroys the C objects that hold more than
+ * memory, so that libczmq reports no dangling sockets. The operating system frees everything else.
  */
 
 import { watchExitCauses } from '../raw/threads/exit-cause.ts'
-import { beginExit } from '../raw/threads/exit-wait.ts'
+import { beginExit, finishExit, waitForServers, waitsForServers } from '../raw/threads/exit-wait.ts'
+import type { Pointer } from '../raw/types.ts'
+import { afterExitListeners } from './exit-listener.ts'
 
 /** A function to run before the process or this worker thread exits. */
 export interface ExitHook {
   end: () => void
+  /** The libzmq socket that it closes, if any. */
+  readonly socket?: Pointer | null
 }
 
 const hooks = new Set<ExitHook>()
@@ -34,7 +38,7 @@ function installExitListener(): void {
   if (isListenerInstalled) return
   isListenerInstalled = true
   watchExitCauses()
-  process.once('exit', runHooks)
+  afterExitListeners(runHooks)
 }
 
 /** Removes a hook, because its object was destroyed before exit. */
@@ -47,10 +51,22 @@ function runHooks(code: unknown): void {
   const failures: unknown[] = []
   runCollectingErrors(() => beginExit(code), failures)
   if (firstStep) runCollectingErrors(firstStep, failures)
-  for (const each of [...hooks].reverse()) {
+  if (waitsForServers()) {
+    endAll(
+      [...hooks].filter((each) => each.socket),
+      failures,
+    )
+    runCollectingErrors(waitForServers, failures)
+  }
+  endAll([...hooks], failures)
+  runCollectingErrors(finishExit, failures)
+  if (failures.length > 0) throw failures[0]
+}
+
+function endAll(chosen: ExitHook[], failures: unknown[]): void {
+  for (const each of chosen.reverse()) {
     if (hooks.delete(each)) runCollectingErrors(() => each.end(), failures)
   }
-  if (failures.length > 0) throw failures[0]
 }
 
 function runCollectingErrors(step: () => void, failures: unknown[]): void {

@@ -66,6 +66,7 @@ export class Handle<Name extends string = string> {
    */
   get pointer(): Pointer {
     const pointer = livePointer(this.#state)
+    this.#state.isPointerShared = true
     this.#state.onUse?.()
     keepWhileBlocking(this.#state)
     return pointer
@@ -155,6 +156,7 @@ function createHandle<Name extends string>(
     children: null,
     destroyListeners: null,
     onUse: null,
+    isPointerShared: false,
     place: isDebugging() ? creationStack() : '',
     end: () => destroyObject(state, 'exit'),
   }
@@ -249,6 +251,13 @@ export function markTaken(handle: AnyHandle): void {
   if (!state || state.pointer === null) return
   destroyChildren(state, 'asked')
   detach(state, 'taken')
+}
+
+/** A live view of an object that does not keep its handle from being garbage-collected. */
+export type HandleStatus = Readonly<Pick<ObjectState, 'pointer' | 'isPointerShared'>>
+
+export function statusOf(handle: AnyHandle): HandleStatus {
+  return stateOf(handle) as ObjectState
 }
 
 /** Whether the handle owns its object. */

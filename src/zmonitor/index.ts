@@ -14,19 +14,19 @@
  * zmonitor.destroy(monitor)
  * ```
  */
-import { randomUUID } from 'node:crypto'
 import { checkAbsent, isIteration } from '../common/c-arguments.ts'
-import { CzmqError, invalidValue } from '../common/errors.ts'
-import { failure, nothingReceived } from '../guards/failure.ts'
-import { type AnyHandle, adopt, destroyHandle, onDestroy, pointerOf, socketOf } from '../handles/handle.ts'
-import { type AnySocket, globalZctx, type Zmonitor } from '../handles/socket-kinds.ts'
+import { CzmqError } from '../common/errors.ts'
+import { startOwnMonitor } from '../endpoints/handshake-watch.ts'
+import { openPair, sourceOf } from '../endpoints/monitors.ts'
+import { nothingReceived } from '../guards/failure.ts'
+import { type AnyHandle, adopt, destroyHandle, pointerOf, socketOf } from '../handles/handle.ts'
+import type { AnySocket, Zmonitor } from '../handles/socket-kinds.ts'
 import * as zmq from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
 import { hasMoreFrames, receiveBytes } from '../raw/io/messages.ts'
-import { openCzmqSocket } from '../raw/threads/worker-cleanup.ts'
-import { cast, type Pointer } from '../raw/types.ts'
+import type { Pointer } from '../raw/types.ts'
 import { eventIn, maskOf, type ZmonitorEvent, type ZmonitorEventName } from './events.ts'
-import { zmonitorKind } from './kind.ts'
+import { sources, zmonitorKind } from './kind.ts'
 
 export type { Zmonitor } from '../handles/socket-kinds.ts'
 export type { ZmonitorEvent, ZmonitorEventName } from './events.ts'
@@ -72,28 +72,18 @@ function create(socket: AnySocket, ...extra: unknown[]): Zmonitor {
       'zmonitor.new(socket), then zmonitor.listen and zmonitor.start',
     )
   socketOf(socket, 'socket')
-  const self = adopt(zmonitorKind, newPair(socket), socket.owner)
+  const source = sourceOf(socket)
+  const pair = openPair(source)
+  sources.set(pair, source)
+  const self = adopt(zmonitorKind, pair, socket.owner)
   progress.set(self, { socket, mask: 0, started: false, ended: false, verbose: false })
   return self
-}
-
-/** The end of the events in the socket's own context, because `inproc://` connects nothing else. No event may wait for it. */
-function newPair({ kind, owner }: AnySocket): Pointer {
-  if (owner === null && kind === 'zsocket') throw invalidValue('socket', 'has a context that is not known')
-  const isGlobal = owner === null || owner.pointer === globalZctx()
-  const pair: Pointer | null = isGlobal
-    ? openCzmqSocket(zmq.PAIR)
-    : C.zsocket_new(cast<'zctx_t'>(owner.pointer), zmq.PAIR)
-  if (!pair) throw failure('zmq_socket')
-  for (const option of [zmq.LINGER, zmq.RCVHWM]) C.zmq_setsockopt(pair, option, new Uint8Array(4), 4)
-  return pair
 }
 
 /**
  * Ends a monitor; the socket stays as it is. Takes the monitor; further calls do nothing.
  *
- * Destroy the monitor before its socket, or after {@link recv} has returned the socket's last event. A
- * destroyed socket still sends events, and without a monitor for them, libzmq blocks all sockets of the context.
+ * The monitor and its socket can be destroyed in any order.
  *
  * C: `zactor_destroy`
  */
@@ -129,36 +119,18 @@ function already(message: string): CzmqError {
  */
 export function start(self: Zmonitor): void {
   const mine = progressOf(self)
-  const socket = socketOf(mine.socket, 'socket')
+  socketOf(mine.socket, 'socket')
   if (mine.started) throw already('The monitor was started already')
   if (mine.mask === 0) throw new CzmqError('EINVAL', 'The monitor listens to no events')
   if (monitorOf(mine.socket)) throw new CzmqError('EBUSY', 'This socket already has a monitor')
-  connect(self, socket, mine.mask)
+  startOwnMonitor(sourceOf(mine.socket), pointer(self), mine.mask | zmq.EVENT_MONITOR_STOPPED)
   mine.started = true
   monitors.set(mine.socket, new WeakRef(self))
-  onDestroy(self, stopping(mine.socket))
 }
 
 function monitorOf(socket: AnySocket): Zmonitor | null {
   const found = monitors.get(socket)?.deref()
   return found && !found.destroyed ? found : null
-}
-
-/** Connecting first leaves no time in which an event has nowhere to go. */
-function connect(self: Zmonitor, socket: Pointer, mask: number): void {
-  const address = `inproc://czmq.monitor.${randomUUID()}`
-  if (C.zmq_connect(pointer(self), address) === -1) throw failure('zmq_connect')
-  if (C.zmq_socket_monitor(socket, address, mask | zmq.EVENT_MONITOR_STOPPED) === -1)
-    throw failure('zmq_socket_monitor')
-}
-
-/** The socket must send nothing to a monitor that is gone. It may be collected, so its handle is not kept by this. */
-function stopping(socket: AnySocket): () => void {
-  return () => {
-    if (socket.destroyed) return
-    monitors.delete(socket)
-    C.zmq_socket_monitor(socketOf(socket, 'socket'), null, 0)
-  }
 }
 
 /**

@@ -1,16 +1,19 @@
+import { endOwnMonitor } from '../endpoints/handshake-watch.ts'
+import type { Source } from '../endpoints/monitors.ts'
 import type { Kind } from '../handles/handle.ts'
-import { globalZctx } from '../handles/socket-kinds.ts'
-import { C } from '../raw/index.ts'
-import { closeCzmqSocket } from '../raw/threads/worker-cleanup.ts'
-import { cast } from '../raw/types.ts'
+import type { Pointer } from '../raw/types.ts'
+
+/** The socket that each monitor reports on, by the monitor's pointer. */
+export const sources: Map<Pointer, Source> = new Map()
 
 export const zmonitorKind: Kind<'zmonitor'> = {
   name: 'zmonitor',
   destroyedOnCollection: true,
   destroyedAtExit: true,
   socket: (pointer) => pointer,
-  release: (pointer, _reason, context) => {
-    if (context === null || context === globalZctx()) closeCzmqSocket(pointer)
-    else C.zsocket_destroy(cast<'zctx_t'>(context), pointer)
+  release: (pointer) => {
+    const source = sources.get(pointer)
+    sources.delete(pointer)
+    if (source) endOwnMonitor(source, pointer, 0)
   },
 }

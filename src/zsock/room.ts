@@ -1,12 +1,14 @@
 import { closeSync, openSync } from 'node:fs'
 import { devNull } from 'node:os'
 import { errnoName } from '../common/errors.ts'
+import { releaseWatchIfCrowded } from '../endpoints/handshake-watch.ts'
 import { failure, failureOf } from '../guards/failure.ts'
 import { globalContext } from '../handles/socket-kinds.ts'
 import { IO_THREADS, STREAM } from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
 import { lastErrno } from '../raw/library/errno.ts'
 import { hasRoomForContext } from '../raw/system/headroom.ts'
+import { closeSocket, openSocket } from '../raw/threads/worker-cleanup.ts'
 import type { Pointer } from '../raw/types.ts'
 
 /**
@@ -27,12 +29,13 @@ const known = new Set<number>()
  * @throws {@link CzmqError} `EMFILE`, `EAGAIN`, `EINVAL`, `ETERM`.
  */
 export function requireRoom(type: number): void {
+  releaseWatchIfCrowded()
   const context = globalContext()
   requireSlot(context)
   if (type <= STREAM || known.has(type)) return
-  const socket: Pointer<'void'> | null = C.zmq_socket(context, type)
+  const socket = openSocket(context, type, null)
   if (!socket) throw failure('zsock_new')
-  C.zmq_close(socket)
+  closeSocket(socket)
   known.add(type)
   requireSlot(context)
 }

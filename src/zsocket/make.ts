@@ -1,3 +1,4 @@
+import { releaseWatchIfCrowded } from '../endpoints/handshake-watch.ts'
 import { noteStarted } from '../guards/context-start.ts'
 import { failure } from '../guards/failure.ts'
 import { forgetPeersOf } from '../guards/named-peers.ts'
@@ -16,6 +17,7 @@ import { type Zctx, zctxKind } from '../zctx/kind.ts'
 export function make(context: Zctx, type: number): Zsocket {
   const self = cast<'zctx_t'>(pointerOf(zctxKind, context, 'context'))
   refuseScheduling(context)
+  releaseWatchIfCrowded()
   const pointer = isGlobalZctx(self) ? createGlobal(self, type) : C.zsocket_new(self, type)
   if (!pointer) throw failure('zmq_socket')
   noteStarted(context)

@@ -1,11 +1,10 @@
-import { constants } from 'node:os'
 import { boundedText, endpoint } from '../common/arguments.ts'
 import { invalidValue } from '../common/errors.ts'
 import { failure } from '../guards/failure.ts'
 import { IO_THREADS, IPV6, LINGER, PUB } from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
-import { lastErrno } from '../raw/library/errno.ts'
 import { hasRoomForContext } from '../raw/system/headroom.ts'
+import { closeContext, closeSocket, openContext, openSocket } from '../raw/threads/worker-cleanup.ts'
 import { ZAP_ENDPOINT } from '../raw/threads/zap-address.ts'
 import type { Pointer } from '../raw/types.ts'
 import { init } from './system.ts'
@@ -37,25 +36,25 @@ function attemptInside(attempt: Attempt, address: string): void {
   const socket = publisher(init())
   const failed = C[attempt](socket, address) === -1 && failure(attempt, { address })
   if (attempt === 'zmq_bind' && !failed) C.zmq_unbind(socket, address)
-  C.zmq_close(socket)
+  closeSocket(socket)
   if (failed) throw failed
 }
 
 /** Everything else is free again when a context has ended. */
 function attemptOutside(attempt: Attempt, address: string): void {
-  C.zmq_close(publisher(init()))
-  const context = C.zmq_ctx_new()
+  closeSocket(publisher(init()))
+  const context = openContext(0)
   // Without an I/O thread, CZMQ's context cannot use these transports
   if (context) C.zmq_ctx_set(context, IO_THREADS, Math.min(1, C.zmq_ctx_get(init(), IO_THREADS)))
   const socket = publisher(context)
   const failed = C[attempt](socket, address) === -1 && failure(attempt, { address })
-  C.zmq_close(socket)
-  while (C.zmq_ctx_term(context) === -1 && lastErrno() === constants.errno.EINTR);
+  closeSocket(socket)
+  if (context) closeContext(context)
   if (failed) throw failed
 }
 
 function publisher(context: Pointer | null): Pointer {
-  const socket = context && C.zmq_socket(context, PUB)
+  const socket = context && openSocket(context, PUB, 0)
   if (!socket) throw failure('zmq_socket')
   setInteger(socket, LINGER, 0)
   setInteger(socket, IPV6, C.zsys_ipv6())

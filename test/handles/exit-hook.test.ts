@@ -50,6 +50,28 @@ describe('the exit hook', () => {
     assert.equal(code, 1)
   })
 
+  it('runs after listeners that were added later, even just before exit', async () => {
+    const { stdout, code } = await run(`
+      addExitHook(ending('hook'))
+      process.on('exit', () => console.log('first'))
+      await new Promise(setImmediate)
+      process.once('exit', () => console.log('second'))
+      process.exit(4)`)
+    assert.deepEqual([stdout, code], ['first\nsecond\nhook\n', 4])
+  })
+
+  it('runs if a listener calls process.exit', async () => {
+    const { stdout, code } = await run("addExitHook(ending('a')); process.on('exit', () => process.exit(6))")
+    assert.deepEqual([stdout, code], ['a\n', 6])
+  })
+
+  it('runs if a listener throws, even after an uncaught exception', async () => {
+    const { stdout } = await run(
+      "addExitHook(ending('a')); process.on('exit', () => { throw new Error() }); throw new Error()",
+    )
+    assert.equal(stdout, 'a\n')
+  })
+
   it('registers one listener however much there is to end', async () => {
     const { stdout } = await run(
       `const before = process.listenerCount('exit')

@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto'
+import { addonOrigin } from '../../src/raw/library/addon.ts'
 import type { Socket } from '../../src/sockets/base/socket.ts'
 
 /** Sockets of tests, and how they reach each other. */
@@ -55,3 +56,11 @@ export function codeOf(promise: Promise<unknown>): Promise<string | undefined> {
     (error: unknown) => (error as { code?: string }).code ?? (error as Error).name,
   )
 }
+
+/** Environments for a child process. The addon of a native package cannot be left out. */
+export const WITH_AND_WITHOUT_ADDON: [name: string, env: NodeJS.ProcessEnv][] = [['as installed', {}]]
+if (addonOrigin()?.origin === 'build' && process.platform !== 'win32')
+  WITH_AND_WITHOUT_ADDON.push([
+    'without the addon',
+    { CZMQ_PREBUILD: '/nonexistent', CZMQ_EVENT_LOOP: 'poll' },
+  ])

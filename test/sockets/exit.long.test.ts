@@ -198,9 +198,9 @@ for (const way of EVENT_LOOPS) {
       })
     }
 
-    it('makes no socket when its context has ended', async () => {
+    it("leaves sockets open for the program's exit listeners", async () => {
       const outcome = await run(way, 'a socket made while the process ends', natural, 'the main thread')
-      assertEnds(outcome, { ...natural, stdout: 'ready\nERR_CZMQ_DESTROYED\n' }, 'late')
+      assertEnds(outcome, { ...natural, stdout: 'ready\nfalse false\n' }, 'late')
     })
   })
 }

@@ -7,6 +7,7 @@ import { Pull } from '../../src/index.ts'
 import { type Outcome, program, runCode } from '../helpers/child.ts'
 import { describeWith } from '../helpers/describe-with.ts'
 import { freePort } from '../helpers/port.ts'
+import { together } from '../helpers/together.ts'
 
 const DISCARDED = /^czmq: queued messages were discarded, because no peer took them[^\n]*\n$/
 /** Longer than the 5 s for an absent peer. */
@@ -26,8 +27,12 @@ const PRELUDE = `
     return setInterval(() => {}, 1000)
   }`
 
-function run(code: string, onOutput?: (child: ChildProcess) => void): Promise<Outcome> {
-  return runCode(`${PRELUDE}\n${code}`, { deadline: 50_000, onOutput: (_, child) => onOutput?.(child) })
+function run(
+  code: string,
+  onOutput?: (child: ChildProcess) => void,
+  env: NodeJS.ProcessEnv = {},
+): Promise<Outcome> {
+  return runCode(`${PRELUDE}\n${code}`, { env, deadline: 50_000, onOutput: (_, child) => onOutput?.(child) })
 }
 
 /** Resolves to what a peer receives that appears only after the limit. */
@@ -40,24 +45,6 @@ async function withLatePeer(code: (address: string) => string): Promise<Outcome 
   })
   await bound
   return { ...outcome, received: String(await peer.receive({ timeout: 5000 })) }
-}
-
-/** Each case takes seconds of waiting, so they run at the same time. */
-function together(cases: Record<string, () => Promise<void>>): void {
-  const results = new Map<string, PromiseSettledResult<void>>()
-  before(async () => {
-    const start = async ([name, test]: [string, () => Promise<void>]): Promise<void> => {
-      const [result] = await Promise.allSettled([test()])
-      results.set(name, result)
-    }
-    await Promise.all(Object.entries(cases).map(start))
-  })
-  for (const name of Object.keys(cases)) {
-    it(name, () => {
-      const result = results.get(name)
-      if (result?.status !== 'fulfilled') throw result?.reason
-    })
-  }
 }
 
 const discards = (code: string, expected: number) => async (): Promise<void> => {
@@ -88,6 +75,30 @@ describe('process exit after a failure or a signal', function () {
         0,
       ),
     }),
+
+    'gives up in a worker of cluster that has lost its primary': async () => {
+      const worker = program(`${PRELUDE}
+        import 'node:cluster'
+        queue()
+        process.disconnect()`)
+      const { stderr } = await run(
+        `
+        import cluster from 'node:cluster'
+        cluster.setupPrimary({ execArgv: ['--input-type=module', '--eval', process.env.WORKER], exec: 'worker' })
+        cluster.fork()`,
+        undefined,
+        { WORKER: worker },
+      )
+      assert.match(stderr, DISCARDED)
+    },
+    'gives up after --test-force-exit': async () => {
+      const { code, stderr } = await runCode(
+        `${PRELUDE}\nimport { test } from 'node:test'\ntest(() => void queue())`,
+        { execArgv: ['--test-force-exit'], deadline: 50_000 },
+      )
+      assert.equal(code, 0)
+      assert.match(stderr, DISCARDED)
+    },
 
     'prints an uncaught error once, before any wait': async () => {
       const { code, stderr } = await run(`

@@ -8,7 +8,7 @@ import { lastErrno } from '../library/errno.ts'
 import { koffi } from '../library/koffi.ts'
 import { hasRoomForContext } from '../system/headroom.ts'
 import { joinWithin, runJoinable } from '../system/native-threads.ts'
-import { trackActor } from '../threads/worker-cleanup.ts'
+import { runActor, untrackActor } from '../threads/worker-cleanup.ts'
 import type { Pointer } from '../types.ts'
 import { type ActorContext, newActorContext } from './zbeacon-context.ts'
 
@@ -35,8 +35,6 @@ export interface Actor {
   readonly output: Pointer<'void'>
   readonly thread: bigint
   readonly context: ActorContext
-  /** Cancels the cleanup that would stop the actor when this thread ends. */
-  readonly cancelCleanup: () => void
 }
 
 /** The timeout in milliseconds for steps that an actor normally completes at once. */
@@ -65,25 +63,16 @@ export function lastHeadroomErrno(): number {
 export function startActor(port: number): { actor: Actor; hostname: string } | null {
   const sockets = connectedSockets()
   if (!sockets) return null
-  const thread = startThread(sockets.pipe)
+  const thread = startThread(sockets)
   if (thread === null) {
     closeAll(sockets)
     return null
   }
-  const actor = { ...sockets, thread, cancelCleanup: trackForThreadEnd(sockets, thread) }
+  const actor = { ...sockets, thread }
   const hostname = configure(actor, port)
   if (hostname) return { actor, hostname }
   stopActor(actor)
   return null
-}
-
-function trackForThreadEnd(
-  { pipe, control, output, context: { context } }: Sockets,
-  thread: bigint,
-): () => void {
-  return context === null
-    ? () => undefined
-    : trackActor({ context, thread, sockets: [output, control, pipe] })
 }
 
 /**
@@ -110,7 +99,7 @@ function receiveWithRetry<Result>(receive: () => Result | null): Result | null {
   return result
 }
 
-type Sockets = Omit<Actor, 'thread' | 'cancelCleanup'>
+type Sockets = Omit<Actor, 'thread'>
 
 /** Creates and connects the actor's sockets; returns null if too many sockets are open. */
 function connectedSockets(): Sockets | null {
@@ -171,7 +160,7 @@ export function sendCommand(
  * them.
  */
 export function stopActor(actor: Actor): void {
-  actor.cancelCleanup()
+  if (actor.context.context) untrackActor(actor.context.context)
   sendCommand(actor, '$TERM')
   if (joinWithin(actor.thread, TIMEOUT_MS)) closeAll(actor)
 }
@@ -189,7 +178,7 @@ interface SignalCalls {
 let signalCalls: SignalCalls | undefined
 
 /** Starts the actor's thread with all signals blocked, because a signal would stop the actor. */
-function startThread(pipe: Pointer): bigint | null {
+function startThread({ pipe, control, output, context: { context } }: Sockets): bigint | null {
   if (platform.isWindows) return null
   const libc = koffi.load(null)
   signalCalls ??= {
@@ -199,7 +188,9 @@ function startThread(pipe: Pointer): bigint | null {
   const [all, before] = [Buffer.alloc(SIGSET_SIZE), Buffer.alloc(SIGSET_SIZE)]
   signalCalls.sigfillset(all)
   signalCalls.pthreadSigmask(SIG_SETMASK, all, before)
-  const thread = runJoinable('zbeacon', pipe)
+  const thread = context
+    ? runActor('zbeacon', { context, pipe, sockets: [output, control, pipe] })
+    : runJoinable('zbeacon', pipe)
   signalCalls.pthreadSigmask(SIG_SETMASK, before, null)
   return thread
 }

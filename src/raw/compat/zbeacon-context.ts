@@ -2,7 +2,13 @@ import { isMainThread } from 'node:worker_threads'
 import { native } from '../binding/native.ts'
 import * as zmq from '../generated/constants.ts'
 import { shutDownAtThreadEnd, shutDownEarly } from '../threads/thread-end.ts'
-import { hasWorkerCleanup } from '../threads/worker-cleanup.ts'
+import {
+  closeContext,
+  closeSocket,
+  hasWorkerCleanup,
+  openContext,
+  openSocket,
+} from '../threads/worker-cleanup.ts'
 import type { Pointer } from '../types.ts'
 
 /**
@@ -34,16 +40,16 @@ const PROCESS_CONTEXT: ActorContext = {
 
 /** Creates a context without I/O threads, because it uses only `inproc://`. */
 function newPrivateContext(): ActorContext {
-  const context = native.zmq_ctx_new() as Pointer<'void'>
+  const context = openContext(0) as Pointer<'void'>
   native.zmq_ctx_set(context, zmq.IO_THREADS, 0)
   if (!hasWorkerCleanup()) shutDownAtThreadEnd(context)
   return {
     context,
-    open: (type) => native.zmq_socket(context, type),
-    close: (socket) => native.zmq_close(socket),
+    open: (type) => openSocket(context, type, 0),
+    close: closeSocket,
     end: () => {
       shutDownEarly(context)
-      native.zmq_ctx_term(context)
+      closeContext(context)
     },
   }
 }

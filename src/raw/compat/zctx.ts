@@ -2,7 +2,8 @@ import { isMainThread } from 'node:worker_threads'
 import { allocate, free } from '../binding/memory.ts'
 import { native } from '../binding/native.ts'
 import { isInterruptible, TIME_SLICE_MS } from '../io/interruptible.ts'
-import { isCtrlCPending } from '../io/signals.ts'
+import { isCtrlCPending, isSignalled } from '../io/signals.ts'
+import { addon } from '../library/addon.ts'
 import { hasRoomForContext, hasSpareDescriptors } from '../system/headroom.ts'
 import { bindThreads, runDetached } from '../system/native-threads.ts'
 import { startTerminating } from '../threads/context-end.ts'
@@ -10,8 +11,8 @@ import { beforeClose, waitAtExit } from '../threads/exit-wait.ts'
 import {
   closeSocket as closeKept,
   endContext,
+  openContext,
   setTrackedLinger,
-  trackContext,
 } from '../threads/worker-cleanup.ts'
 import { cast, type Pointer, type Ref } from '../types.ts'
 import type { CompatFunction } from './composition.ts'
@@ -95,9 +96,15 @@ function register(values: Partial<Context>): Pointer<'zctx_t'> {
 /** Returns the ZeroMQ context, and creates it on first use; null if it cannot be created. */
 export function instantiate(context: Context): Pointer<'void'> | null {
   if (context.underlying !== null || !hasSpareDescriptors()) return context.underlying
-  context.underlying = native.zmq_init(context.iothreads)
-  if (context.underlying) trackContext(context.underlying, context.linger)
+  context.underlying = openWithThreads(context)
   return context.underlying
+}
+
+/** As `zmq_init`, which refuses a negative number. */
+function openWithThreads({ iothreads, linger }: Context): Pointer<'void'> | null {
+  const underlying = iothreads < 0 ? native.zmq_init(iothreads) : openContext(linger)
+  if (underlying) native.zmq_ctx_set(underlying, ZMQ_IO_THREADS, iothreads)
+  return underlying
 }
 
 /**
@@ -119,10 +126,8 @@ export function wrapSharedContext(underlying: Pointer<'void'>): Pointer<'zctx_t'
 
 /** Creates a `zctx_t` with its own ZeroMQ context; null on failure. Its sockets keep their own linger. */
 export function newContext(): Pointer<'zctx_t'> | null {
-  const underlying = native.zmq_ctx_new() as Pointer<'void'> | null
-  if (!underlying) return null
-  trackContext(underlying, null)
-  return register({ underlying, linger: null })
+  const underlying = openContext(null)
+  return underlying && register({ underlying, linger: null })
 }
 
 /** Whether the threads of a context can start. A context that the library created itself is not checked. */
@@ -170,7 +175,9 @@ function closeAndFree(self: Pointer<'zctx_t'>): UnterminatedContext | null {
  * so does terminating the worker. A native thread then continues to wait.
  */
 function terminate(underlying: Pointer<'void'>): void {
-  if (!isInterruptible && terminateInSlices(underlying)) return
+  // The addon first waits for sockets whose handshakes it watches
+  const hasWatched = addon()?.awaitWatched(underlying, 0) === false
+  if ((!isInterruptible || hasWatched) && terminateInSlices(underlying)) return
   while (native.zmq_ctx_term(underlying) === -1 && native.zmq_errno() === EINTR) {
     if (runDetached('zmq_ctx_term', underlying)) return
   }
@@ -183,7 +190,7 @@ function terminateInSlices(underlying: Pointer<'void'>): boolean {
   // Process exit does not wait for it: if this worker is terminated meanwhile, the messages are abandoned
   const hasEnded = startTerminating(underlying)
   if (hasEnded === null) return false
-  while (!hasEnded(TIME_SLICE_MS) && !isCtrlCPending());
+  while (!hasEnded(TIME_SLICE_MS) && !(isInterruptible ? isSignalled() : isCtrlCPending()));
   return true
 }
 

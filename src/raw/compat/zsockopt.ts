@@ -1,7 +1,7 @@
 import { CzmqError } from '../../common/errors.ts'
-import { native } from '../binding/native.ts'
 import { samples } from '../io/socket-option-samples.ts'
 import { type OptionName, type SocketOption, socketOptions } from '../io/socket-options.ts'
+import { closeContext, closeSocket, openContext, openSocket } from '../threads/worker-cleanup.ts'
 import type { Pointer } from '../types.ts'
 import type { CompatFunction } from './composition.ts'
 import { readOption, writeOption } from './zsocket-options.ts'
@@ -29,13 +29,13 @@ function selfTest(verbose: boolean): number {
 }
 
 function withTemporarySocket(type: number, use: (socket: Pointer) => boolean): boolean {
-  const context = native.zmq_ctx_new()
-  const socket = native.zmq_socket(context, type)
+  const context = openContext(0)
+  const socket = context && openSocket(context, type, 0)
   try {
-    return use(socket)
+    return socket !== null && use(socket)
   } finally {
-    native.zmq_close(socket)
-    native.zmq_ctx_term(context)
+    if (socket) closeSocket(socket)
+    if (context) closeContext(context)
   }
 }
 

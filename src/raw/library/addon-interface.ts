@@ -55,15 +55,17 @@ export interface Addon {
   checkHeadroom: (descriptors: number, threads: number) => number
   /**
    * Opens a socket and tracks it: it is closed when this worker ends, with its context's linger if that has
-   * one. Returns the socket, or -errno. For kinds other than `TRACKED_KIND.plain`, `context` is 0n.
+   * one. Returns the socket, or -errno. For CZMQ's own context, `context` is 0n.
    */
   openSocket: (kind: TrackedKind, context: bigint, type: number, linger: number | null) => bigint | number
   /** Closes a tracked socket; returns false for any other. */
   closeSocket: (socket: bigint) => boolean
   /** Tracks a socket that was opened elsewhere. Its poller, a `void **`, is destroyed first. */
   keepSocket: (socket: bigint, poller: bigint | null) => void
-  /** Tracks a context: it is terminated when this worker ends, after its sockets are closed. */
-  keepContext: (context: bigint, linger: number | null) => void
+  /** Tracks, in place of a socket, the `zlist_t **` whose destruction closes that socket. */
+  keepLent: (socket: bigint, list: bigint) => void
+  /** Creates a context, which is terminated when this worker ends, after its sockets are closed. Returns it, or -errno. */
+  openContext: (linger: number | null) => bigint | number
   /**
    * Tracks the context whose address is in this memory when the worker ends, if any. It needs no `configure`.
    */
@@ -86,10 +88,26 @@ export interface Addon {
   /** Waits up to `milliseconds` for the context to terminate; returns whether it did. */
   hasEnded: (ending: number, milliseconds: number) => boolean
   /**
-   * Tracks an actor (its context, its thread and three sockets), which then ends with this worker. Call
-   * {@link forget} before ending it in another way.
+   * Starts the thread of an actor, which then ends with this worker. The addresses are its context, its function, the argument,
+   * and three sockets. Returns the thread, or 0n. Call {@link forget} before ending it in another way.
    */
-  keepActor: (addresses: BigUint64Array) => void
+  startActor: (addresses: BigUint64Array) => bigint
+  /** Takes the PAIR of a monitor, and closes it after its last event. */
+  discardEvents: (pair: bigint) => void
+  /**
+   * Like {@link discardEvents}, and reports failed handshakes. `socket` is 0n if it is closed. `context`, unless it is 0n, is
+   * not terminated while the closed socket lingers. A warning that is not taken within `delay` ms is written to stderr.
+   */
+  watchEvents: (pair: bigint, socket: bigint, context: bigint, role: WatchRole, delay: number) => void
+  /** Waits briefly for the handshakes of a socket that is to be closed; with `mayTake` 1, may take the socket and return true. */
+  closeWatched: (socket: bigint, mayTake: number) => boolean
+  /** Waits for the closed, watched sockets of a context, or with 0n for all such servers; returns whether they have ended. */
+  awaitWatched: (context: bigint, milliseconds: number) => boolean
+  /** Sets the function that is called when there are warnings. With null, they are written to stderr. */
+  onWarning: (listener: (() => void) | null) => void
+  takeWarning: () => string | undefined
+  /** Records the linger and type of a socket that is about to be closed, for one of its endpoints. Windows lacks it. */
+  noteClosed: (endpoint: string, linger: number, type: number) => void
   /** Writes a message to stderr when this worker ends. The caller chooses the id. */
   setExitMessage: (id: number, text: string) => void
   /** Removes a message that {@link setExitMessage} has registered. */
@@ -123,7 +141,12 @@ export interface Addon {
 
 /**
  * The kinds of tracked sockets. `plain` is a libzmq socket of any context. `counted` is a libzmq socket of
- * CZMQ's own context, which counts its sockets. `zsock` is a `zsock_t` of that context.
+ * CZMQ's own context, which counts its sockets. `zsock` is a `zsock_t` of that context. `monitor` is a plain socket
+ * that receives a monitor's events.
  */
-export const TRACKED_KIND = { plain: 0, counted: 1, zsock: 2 } as const
+export const TRACKED_KIND = { plain: 0, counted: 1, zsock: 2, monitor: 3 } as const
 export type TrackedKind = (typeof TRACKED_KIND)[keyof typeof TRACKED_KIND]
+
+/** Why the handshakes of a socket are watched. */
+export const WATCH_ROLE = { client: 1, connectingServer: 2 } as const
+export type WatchRole = (typeof WATCH_ROLE)[keyof typeof WATCH_ROLE]

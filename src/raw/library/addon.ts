@@ -31,6 +31,10 @@ const FUNCTIONS = [
   'zmq_msg_send',
   'zmq_msg_get',
   'zmq_msg_size',
+  'zmq_getsockopt',
+  'zmq_ctx_new',
+  'zlist_destroy',
+  'zmq_set_linger_handler',
 ]
 
 let configuredAddon: Addon | null | undefined
@@ -62,7 +66,7 @@ export function addonOrigin(): AddonOrigin | null {
   return file ? { path: file.path, origin: file.origin } : null
 }
 
-/** Returns the addresses of {@link FUNCTIONS}; 0 for a draft function that the library lacks. */
+/** Returns the addresses of {@link FUNCTIONS}; 0 for a function that the library lacks. */
 function functionAddresses(): BigUint64Array {
   const { address } = library()
   return BigUint64Array.from(FUNCTIONS, (name) => address(name) ?? 0n)

@@ -110,10 +110,15 @@ function timespec(at: number): BigInt64Array {
 }
 
 /** Like {@link runDetached}, but returns the thread, which the caller must {@link join}. */
-export function runJoinable(name: string, argument: Pointer): bigint | null {
-  if (hasTimedJoin) return start(name, argument, PTHREAD_CREATE_JOINABLE)
+export function runJoinable(
+  name: string,
+  argument: Pointer,
+  startThread = (called: string, value: Pointer): bigint | null =>
+    start(called, value, PTHREAD_CREATE_JOINABLE),
+): bigint | null {
+  if (hasTimedJoin) return startThread(name, argument)
   const call = observedCall(name, argument)
-  const thread = start(call.name, call.argument, PTHREAD_CREATE_JOINABLE)
+  const thread = startThread(call.name, call.argument)
   if (thread === null) call.destroy()
   else observedCalls.set(thread, call)
   return thread

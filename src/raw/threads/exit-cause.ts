@@ -42,10 +42,27 @@ function isInSignalListener(): boolean {
 export function noteExit(code: unknown): void {
   if (!isMainThread) return
   if (process.listenerCount('SIGINT') + process.listenerCount('SIGTERM') > 0) noteSignals()
-  isAbnormal = hasTerminationSignal || isInSignalListener() || fatalError !== null || Number(code ?? 0) !== 0
+  const hasFailed = fatalError !== null || Number(code ?? 0) !== 0
+  isAbnormal = hasFailed || hasTerminationSignal || isInSignalListener() || isForcedByNode()
 }
 
-/** Whether the process is exiting after a failure or a terminating signal. */
+/** The stack frame of `process.exit`, followed by its caller in `cluster` or in the test runner. */
+const FORCED_EXIT = /node:internal\/process\/per_thread.*\n.*node:internal\/(?:cluster|test_runner)\//
+const STACK_FRAMES = 50
+
+/**
+ * Whether Node itself has called `process.exit(0)`: in a worker of `cluster` whose primary has exited, or for
+ * `--test-force-exit`. Only the stack shows that.
+ */
+function isForcedByNode(): boolean {
+  const { stackTraceLimit } = Error
+  Reflect.set(Error, 'stackTraceLimit', STACK_FRAMES)
+  const error = new Error()
+  Reflect.set(Error, 'stackTraceLimit', stackTraceLimit)
+  return FORCED_EXIT.test(String(error.stack))
+}
+
+/** Whether the process is exiting after a failure or a terminating signal, or because Node forces it. */
 export function isAbnormalExit(): boolean {
   return isAbnormal
 }

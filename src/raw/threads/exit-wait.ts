@@ -25,7 +25,7 @@ const GRACE_PERIOD_MS = 1000
 /** The delay in milliseconds before a warning is printed and signals are allowed to kill the process. */
 const WARNING_DELAY_MS = 500
 const WAITING_MESSAGE =
-  "czmq: waiting for queued messages to be delivered. Check that the peer is running and accepts this connection. To discard the messages, set a finite linger, or the context's blocky to false.\n"
+  "czmq: waiting for queued messages to be delivered. Check that the peer is running and accepts this connection. To discard the messages, set a finite linger, or the context's blocky to false. If C code has opened a socket, close it.\n"
 const DISCARDED_MESSAGE =
   'czmq: queued messages were discarded, because no peer took them. To wait longer, set linger.\n'
 
@@ -34,6 +34,11 @@ const infiniteLingerSockets = new Set<Pointer>()
 /** The longest linger that this thread has set, if it is above the limit. */
 let longestLinger = 0
 let exitStart = 0
+let hasWarned = false
+let hasWatches = false
+let hasConnectingServers = false
+/** CZMQ's own context, if the addon has watched one of its sockets. */
+let czmqContext: Pointer | null = null
 
 /** Notes that the program has set the linger of a socket. */
 export function noteLinger(socket: Pointer): void {
@@ -58,6 +63,42 @@ export function beginExit(code: unknown): void {
   noteExit(code)
   exitStart = monotonicTime()
   if (isAbnormalExit()) unconfiguredAddon()?.limitExit()
+  if (hasWatches) addon()?.onWarning(null)
+}
+
+/** Whether this thread's cleanup at exit has begun. */
+export function isExiting(): boolean {
+  return exitStart > 0
+}
+
+/** Notes that the addon watches a socket. If that is in CZMQ's own context, pass the context. */
+export function noteWatch(context: Pointer | null): void {
+  hasWatches = true
+  czmqContext ??= context
+}
+
+/** Notes that a server has connected. It needs its authenticator to deliver messages to a peer that appears later. */
+export function noteConnectingServer(): void {
+  hasConnectingServers = true
+}
+
+/** Whether exit has to close the sockets, and call {@link waitForServers}, before it ends anything else. */
+export function waitsForServers(): boolean {
+  return hasConnectingServers && addon() !== null
+}
+
+/** Waits for the messages of closed servers that connect. A worker, or an abnormal exit, waits only for a moment. */
+export function waitForServers(): void {
+  const hasEnded = (milliseconds: number): boolean => addon()?.awaitWatched(0n, milliseconds) !== false
+  if (isMainThread && !isAbnormalExit()) waitUntil(hasEnded, null)
+  else hasEnded(WARNING_DELAY_MS)
+}
+
+/** Called last. libczmq's exit handler would stop the monitors of its closed sockets, and then wait for the same sockets. */
+export function finishExit(): void {
+  const context = czmqContext
+  if (context && isMainThread)
+    waitUntil((milliseconds) => addon()?.awaitWatched(context, milliseconds) !== false, -1)
 }
 
 /**
@@ -72,15 +113,19 @@ export function waitAtExit(context: Pointer, linger: number | null): void {
     return
   }
   const hasEnded = startTerminating(context)
-  if (hasEnded === null) {
-    native.zmq_ctx_term(context)
-    return
-  }
+  if (hasEnded === null) native.zmq_ctx_term(context)
+  else waitUntil(hasEnded, linger)
+}
+
+function waitUntil(hasEnded: (milliseconds: number) => boolean, linger: number | null): void {
   const deadline = deadlineOf(linger)
   if (hasEnded(WARNING_DELAY_MS)) return
   printFatalError()
   restoreDefaultSignals()
-  if (linger === null && deadline === Number.POSITIVE_INFINITY) writeSync(2, WAITING_MESSAGE)
+  if (linger === null && deadline === Number.POSITIVE_INFINITY && !hasWarned) {
+    hasWarned = true
+    writeSync(2, WAITING_MESSAGE)
+  }
   while (monotonicTime() < deadline)
     if (hasEnded(Math.ceil(Math.min(Math.max(deadline - monotonicTime(), 1), 60_000)))) return
   if (linger === null) writeSync(2, DISCARDED_MESSAGE)

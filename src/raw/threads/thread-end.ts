@@ -199,11 +199,13 @@ export interface LentSocket {
   readonly cell: Pointer
 }
 
-/** Lends a socket to a thread that will end first. The socket is closed when the lending thread ends. */
+/** Lends a socket from `openSocket` to a thread that will end first. The socket is closed when the lending thread ends. */
 export function lend(socket: Pointer): LentSocket {
   const list = newCallList(['zmq_close', socket])
   const cell = cellOf(list)
-  atThreadEnd('zlist_destroy', cell)
+  const keeper = isMainThread ? null : addon()
+  if (keeper) keeper.keepLent(socket, cell)
+  else atThreadEnd('zlist_destroy', cell)
   return { socket, list, cell }
 }
 
@@ -219,7 +221,9 @@ export function closeLent({ list }: LentSocket): void {
 
 /** Closes a socket that this thread has lent, if it is still open. The other thread must not use it any more. */
 export function reclaimAndClose({ cell }: LentSocket): void {
-  if (cachedTable) cFunctions().remove(cachedTable, tableKey('zlist_destroy', cell))
+  const keeper = isMainThread ? null : addon()
+  if (keeper) keeper.closeSocket(cell)
+  else if (cachedTable) cFunctions().remove(cachedTable, tableKey('zlist_destroy', cell))
   else cFunctions().destroyList(cell)
   spareCells.push(cell)
 }

@@ -1,9 +1,14 @@
+import { constants } from 'node:os'
 import { isMainThread } from 'node:worker_threads'
 import { native } from '../binding/native.ts'
+import { PAIR } from '../generated/constants.ts'
 import { addon, unconfiguredAddon } from '../library/addon.ts'
 import { type Addon, TRACKED_KIND } from '../library/addon-interface.ts'
 import { setErrno } from '../library/errno.ts'
+import { library } from '../library/library.ts'
+import { runJoinable } from '../system/native-threads.ts'
 import { cast, type Pointer } from '../types.ts'
+import { forgetAttachment, prepareClose } from './attachments.ts'
 import { closeEarly } from './thread-end.ts'
 
 /**
@@ -24,11 +29,18 @@ export function openSocket(context: Pointer, type: number, linger: number | null
   const opened = workerAddon()?.openSocket(TRACKED_KIND.plain, context, type, linger)
   return opened === undefined
     ? (native.zmq_socket(context, type) as Pointer<'void'> | null)
-    : socketOrNull(opened)
+    : pointerOrNull(opened)
+}
+
+/** Like {@link openSocket}, for a monitor's events. When the worker ends, this PAIR stays open until its last event. */
+export function openMonitorPair(context: Pointer): Pointer | null {
+  const opened = workerAddon()?.openSocket(TRACKED_KIND.monitor, context, PAIR, null)
+  return opened === undefined ? native.zmq_socket(context, PAIR) : pointerOrNull(opened)
 }
 
 /** Closes a socket from {@link openSocket}, or one that is registered for closing when this thread ends. */
 export function closeSocket(socket: Pointer): void {
+  if (!prepareClose(socket, 'defer')) return
   if (!workerAddon()?.closeSocket(socket) && !closeEarly(socket)) native.zmq_close(socket)
 }
 
@@ -37,11 +49,12 @@ export function closeSocket(socket: Pointer): void {
  */
 export function openCzmqSocket(type: number): Pointer<'void'> | null {
   const opened = workerAddon()?.openSocket(TRACKED_KIND.counted, 0n, type, null)
-  return opened === undefined ? native.zsys_socket(type, null, 0) : socketOrNull(opened)
+  return opened === undefined ? native.zsys_socket(type, null, 0) : pointerOrNull(opened)
 }
 
 /** Closes a socket of {@link openCzmqSocket}. */
 export function closeCzmqSocket(socket: Pointer): void {
+  prepareClose(socket, 'wait')
   if (!workerAddon()?.closeSocket(socket)) native.zsys_close(socket, null, 0)
 }
 
@@ -53,15 +66,17 @@ export function openZsock(type: number): Pointer<'zsock_t'> {
 
 /** Destroys a socket from {@link openZsock}. */
 export function closeZsock(socket: Pointer<'zsock_t'>): void {
+  prepareClose(native.zsock_resolve(socket) ?? socket, 'wait')
   if (!workerAddon()?.closeSocket(socket)) native.zsock_destroy([socket])
 }
 
 /** Cancels the cleanup of a socket, because another thread now owns it. */
 export function untrackSocket(socket: Pointer): void {
+  forgetAttachment(socket)
   workerAddon()?.forget(socket)
 }
 
-function socketOrNull(opened: bigint | number): Pointer<'void'> | null {
+function pointerOrNull(opened: bigint | number): Pointer<'void'> | null {
   if (typeof opened === 'bigint') return opened as unknown as Pointer<'void'>
   setErrno(-opened)
   return null
@@ -72,9 +87,16 @@ export function closesCzmqSocketsAtExit(): boolean {
   return isMainThread || hasWorkerCleanup()
 }
 
-/** In a worker, arranges for one of its own ZeroMQ contexts to be terminated when the thread ends. */
-export function trackContext(context: Pointer, linger: number | null): void {
-  workerAddon()?.keepContext(context, linger)
+/** Creates a ZeroMQ context, which in a worker is terminated when the thread ends. On failure, returns null and sets errno. */
+export function openContext(linger: number | null): Pointer<'void'> | null {
+  const opened = workerAddon()?.openContext(linger)
+  return opened === undefined ? (native.zmq_ctx_new() as Pointer<'void'> | null) : pointerOrNull(opened)
+}
+
+/** Terminates a context from {@link openContext} whose sockets are closed and do not linger. */
+export function closeContext(context: Pointer): void {
+  workerAddon()?.forget(context)
+  while (native.zmq_ctx_term(context) === -1 && native.zmq_errno() === constants.errno.EINTR);
 }
 
 /**
@@ -113,18 +135,25 @@ export function endContext(
 /** An actor with its own ZeroMQ context. */
 export interface TrackedActor {
   readonly context: Pointer
-  readonly thread: bigint
+  readonly pipe: Pointer
   readonly sockets: readonly [Pointer, Pointer, Pointer]
 }
 
 /**
- * In a worker, arranges for an actor to be stopped when the thread ends. Returns a function that cancels
- * this; call it before stopping the actor yourself.
+ * Runs a C function with the actor's pipe on a new thread; returns null if none can start. In a worker, the actor is stopped
+ * when the worker ends. Call {@link untrackActor} before stopping it yourself.
  */
-export function trackActor({ context, thread, sockets }: TrackedActor): () => void {
+export function runActor(name: string, { context, pipe, sockets }: TrackedActor): bigint | null {
   const found = workerAddon()
-  found?.keepActor(BigUint64Array.of(context, thread, ...sockets))
-  return () => found?.forget(context)
+  if (!found) return runJoinable(name, pipe)
+  return runJoinable(name, pipe, (called, argument) => {
+    const address = library().address(called)
+    return (address && found.startActor(BigUint64Array.of(context, address, argument, ...sockets))) || null
+  })
+}
+
+export function untrackActor(context: Pointer): void {
+  workerAddon()?.forget(context)
 }
 
 let lastMessageId = 0

@@ -4,6 +4,7 @@ import { lastErrno } from '../library/errno.ts'
 import { hasSpareDescriptors } from '../system/headroom.ts'
 import type { Pointer } from '../types.ts'
 import { isLentSocketOpen, type LentSocket, lend, reclaimAndClose } from './thread-end.ts'
+import { openSocket } from './worker-cleanup.ts'
 import { ZAP_ENDPOINT } from './zap-address.ts'
 
 /**
@@ -21,7 +22,7 @@ export class ZapEndpoint {
 
   /** Binds the endpoint; returns errno on failure. */
   static open(context: Pointer): ZapEndpoint | number {
-    const socket = hasSpareDescriptors() ? native.zmq_socket(context, ROUTER) : null
+    const socket = hasSpareDescriptors() ? openSocket(context, ROUTER, 0) : null
     if (!socket) return lastErrno()
     native.zmq_setsockopt(socket, LINGER, new Uint8Array(4), 4)
     const endpoint = new ZapEndpoint(lend(socket))

@@ -1,7 +1,7 @@
 import { endpoint } from '../../common/arguments.ts'
 import { illegalConstructor } from '../../common/errors.ts'
 import { forgetAddress } from '../../endpoints/attached-addresses.ts'
-import { bindFailure, checkedBind, checkedConnect } from '../../endpoints/attaching.ts'
+import { type Attachable, bindFailure, checkedBind, checkedConnect } from '../../endpoints/attaching.ts'
 import { checkedUnbind } from '../../endpoints/bound-endpoints.ts'
 import { hasHostName, lookUpHost, withNumericHost } from '../../endpoints/host-names.ts'
 import { waitUntilFreeAsync } from '../../endpoints/released-endpoints.ts'
@@ -251,9 +251,8 @@ export abstract class Socket {
 
   #bind(checked: string, numeric: string): string {
     const core = this.#requireOpen()
-    const { handle, pointer: socket } = core
-    const { endpoint: real } = checkedBind({ handle, socket, isAsync: true }, checked, () => {
-      this.#monitorEarly(checked)
+    const socket = core.pointer
+    const { endpoint: real } = checkedBind(this.#attachable(checked), checked, () => {
       if (!checked.startsWith('inproc://')) noteBind(core)
       if (C.zmq_bind(socket, numeric) === -1)
         throw core.publishError(bindFailure('zmq_bind', socket, checked, numeric))
@@ -296,11 +295,9 @@ export abstract class Socket {
   connect(address: string): void {
     const checked = endpoint('address', address)
     const core = this.#requireOpen()
-    const { handle, pointer: socket } = core
     this.#internals.attachCalls++
-    checkedConnect({ handle, socket, isAsync: true }, checked, () => {
-      this.#monitorEarly(checked)
-      if (C.zmq_connect(socket, checked) === -1)
+    checkedConnect(this.#attachable(checked), checked, () => {
+      if (C.zmq_connect(core.pointer, checked) === -1)
         throw core.publishError(failure('zmq_connect', { address: checked }))
     })
     this.#onAttached('zmq_connect', checked)
@@ -339,6 +336,11 @@ export abstract class Socket {
   #publishCommand(name: string, address: string): void {
     const channel = COMMAND_CHANNELS[name]
     if (channel && channels[channel].hasSubscribers) this.#internals.core.publish(channel, { address })
+  }
+
+  #attachable(address: string): Attachable {
+    const { handle, pointer } = this.#internals.core
+    return { handle, socket: pointer, isAsync: true, prepare: () => this.#monitorEarly(address) }
   }
 
   /** Keeps the events of `bind` and `connect` for a later observer. `inproc://` has no events. */

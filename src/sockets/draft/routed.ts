@@ -1,9 +1,12 @@
 import { endpoint, integer } from '../../common/arguments.ts'
 import { CzmqError, invalidType } from '../../common/errors.ts'
+import { watchHandshakes } from '../../endpoints/handshake-watch.ts'
+import { isOwnedSocket } from '../../endpoints/monitors.ts'
 import { failure } from '../../guards/failure.ts'
 import { withWireLimit } from '../../guards/message-limit.ts'
 import { refuseConnect } from '../../guards/sockets.ts'
 import { C } from '../../raw/index.ts'
+import { noteEndpoint } from '../../raw/threads/attachments.ts'
 import { internals, Socket } from '../base/socket.ts'
 import { channels } from '../io/diagnostics.ts'
 import type { SocketOptions } from '../mixins/constructor-options.ts'
@@ -90,9 +93,11 @@ export class Peer extends Socket {
         'ENOTSUP',
         'A Peer with `immediate` cannot connect, because it would get no routing id',
       )
-    const routingId = withWireLimit(pointer, () => C.zmq_connect_peer(pointer, checked))
     const parts = internals(this)
+    watchHandshakes({ handle: parts.core.handle, socket: pointer, isAsync: true }, 'connect', checked)
+    const routingId = withWireLimit(pointer, () => C.zmq_connect_peer(pointer, checked))
     if (routingId === 0) throw parts.core.publishError(failure('zmq_connect_peer', { address: checked }))
+    if (isOwnedSocket(parts.core.handle)) noteEndpoint(pointer, 'connect', checked)
     parts.endpointCount++
     parts.core.servePending()
     if (channels.connect.hasSubscribers) parts.core.publish('connect', { address: checked })

@@ -2,6 +2,8 @@ import { AsyncResource } from 'node:async_hooks'
 import { EventEmitter } from 'node:events'
 import { CzmqError, invalidType, invalidValue } from '../../common/errors.ts'
 import { queueMicrotask } from '../../common/timers.ts'
+import { markHandled } from '../../endpoints/handshake-watch.ts'
+import { type Source, sourceOf, stopMonitor } from '../../endpoints/monitors.ts'
 import { onDestroy } from '../../handles/handle.ts'
 import type { Zsocket } from '../../handles/socket-kinds.ts'
 import type { Socket } from '../base/socket.ts'
@@ -13,9 +15,8 @@ import { checkWaitOptions, type WaitOptions } from '../io/waiting.ts'
 import { decodeEvent, eventTypes } from '../monitor/decode.ts'
 import { takeEarlyMonitor } from '../monitor/early.ts'
 import type { Event, EventOfType, EventType } from '../monitor/events.ts'
-import { monitor, monitorsClosedSocket, stopMonitor } from '../monitor/index.ts'
+import { monitor, warnIfRejected } from '../monitor/index.ts'
 import { publishPeerEvent } from '../monitor/peer-traces.ts'
-import { closeAfterLastEvent } from '../monitor/reading.ts'
 
 export type {
   AuthError,
@@ -47,7 +48,7 @@ export interface EventSubscriber {
   off<E extends EventType>(type: E, listener: Listener<E>): EventSubscriber
 }
 
-const registry = new FinalizationRegistry<[Core, Receiver]>((parts) => closeMonitor(...parts))
+const registry = new FinalizationRegistry<Core>((core) => core.close())
 /** Keeps a socket alive while its observer is referenced or has waiting calls. */
 const observed = new WeakMap<Observer, Socket>()
 const cores = new WeakMap<Observer, Core>()
@@ -90,6 +91,7 @@ export class Observer implements EventSubscriber {
   readonly #core: Core
   /** The core of the observed socket. */
   readonly #observedCore: Core
+  readonly #source: Source
   readonly #receiver: Receiver
   readonly #emitter = new EventEmitter()
   /** The unread events of a closed socket. */
@@ -98,6 +100,7 @@ export class Observer implements EventSubscriber {
   #iterations = 0
   /** Events of `bind` to skip: those from before the observer was created. */
   #finishedBinds: number
+  #hasReceived = false
   #emits = false
   #pumping = false
   #silence = new AbortController()
@@ -117,18 +120,33 @@ export class Observer implements EventSubscriber {
     this.#core = new Core(pair, 'monitor')
     this.#receiver = new Receiver(this.#core)
     this.#core.setOwner(this)
-    registry.register(this, [this.#core, this.#receiver], this.#core)
+    registry.register(this, this.#core, this.#core)
     this.#observedCore = parts.core
-    const stop = (): void => stopMonitor(handle, pair)
-    onDestroy(handle, () => {
-      if (!this.#isRead) this.#keepRest(stop)
-      // libzmq keeps an inproc socket, and so its last event, until its peers are used or its endpoint is
-      // bound
-      else if (parts.usesInproc) stop()
-    })
+    this.#source = sourceOf(handle)
+    onDestroy(pair, onDestroy(handle, Observer.#closingStep(new WeakRef(this))))
     parts.observer = this
     cores.set(this, this.#core)
     observed.set(this, socket)
+  }
+
+  /** The exit hook holds this listener, so it must not keep the observer, and with it the socket. */
+  static #closingStep(reference: WeakRef<Observer>): () => void {
+    return () => {
+      const observer = reference.deref()
+      if (observer) observer.#beforeSocketCloses()
+    }
+  }
+
+  #beforeSocketCloses(): void {
+    const socket = observed.get(this)
+    // libzmq keeps an inproc socket, and so its last event, until its peers are used or its endpoint is bound
+    if (!this.#isRead) this.#keepRest()
+    else if (socket && internals(socket).usesInproc && this.#isCurrent) stopMonitor(this.#source)
+  }
+
+  /** Whether libzmq still sends the socket's events to this observer. */
+  get #isCurrent(): boolean {
+    return this.#source.pair === this.#core.pointer
   }
 
   /** Whether there are no more events: it was closed, or the last one was received. */
@@ -139,8 +157,14 @@ export class Observer implements EventSubscriber {
   /** Stops observing: pending calls reject with `EAGAIN`, iterations end, and listeners are no longer called. */
   close(): void {
     this.#rest = []
+    this.#closeCore()
+  }
+
+  #closeCore(): void {
+    const listened = this.#emitter.listenerCount('handshake:error:auth') > 0
+    if (listened || this.#hasReceived) markHandled(this.#source)
     registry.unregister(this.#core)
-    closeMonitor(this.#core, this.#receiver)
+    this.#core.close()
   }
 
   /** {@link close}, for `using`. */
@@ -157,6 +181,7 @@ export class Observer implements EventSubscriber {
   async receive(options?: WaitOptions): Promise<Event> {
     if (this.#emits)
       throw new CzmqError('EBUSY', 'Observer is in event emitter mode: its listeners get the events')
+    this.#hasReceived = true
     return this.#next(options)
   }
 
@@ -169,7 +194,7 @@ export class Observer implements EventSubscriber {
     if (this.#isStale(event)) return this.#next(options)
     publishPeerEvent(this.#observedCore, event)
     if (event.type === 'end') {
-      this.#core.close()
+      if (this.#isCurrent) this.#source.pair = null
       this.close()
     }
     return event
@@ -260,6 +285,8 @@ export class Observer implements EventSubscriber {
 
   /** An error of a listener becomes an uncaught exception, and does not stop later events. */
   #emit(event: Event): void {
+    if (event.type === 'handshake' || this.#emitter.listenerCount(event.type) === 0)
+      warnIfRejected(this.#source, event)
     try {
       this.#emitter.emit(event.type, event)
     } catch (error) {
@@ -269,22 +296,18 @@ export class Observer implements EventSubscriber {
     }
   }
 
-  /**
-   * Called when the socket is closed while nothing reads its events. Keeps those that have arrived, and stops
-   * the monitor.
-   */
-  #keepRest(stop: () => void): void {
-    if (this.#core.closed) return
-    stop()
+  /** Called when the socket is closed while nothing reads its events. Keeps those that have arrived, and ends them. */
+  #keepRest(): void {
     this.#takeRest()
-    registry.unregister(this.#core)
-    this.#core.close()
+    if (this.#rest.at(-1)?.type !== 'end') this.#rest.push({ type: 'end' })
+    this.#closeCore()
   }
 
   #takeRest(): void {
     try {
       for (let frames = this.#receiver.take(); frames; frames = this.#receiver.take()) {
         const event = decodeEvent(frames)
+        if (!this.#hasReceived) warnIfRejected(this.#source, event)
         if (!this.#isStale(event)) this.#rest.push(event)
       }
     } catch {
@@ -295,30 +318,6 @@ export class Observer implements EventSubscriber {
   /** What `console.log` shows. */
   [Symbol.for('nodejs.util.inspect.custom')](): string {
     return `Observer { ${this.closed ? 'closed' : 'open'} }`
-  }
-}
-
-/**
- * A closed socket sends events until libzmq has destroyed it. Without a receiver for them, libzmq's I/O thread would block
- * forever, and with it all sockets of the context.
- */
-function closeMonitor(core: Core, receiver: Receiver): void {
-  if (core.closed) return
-  if (monitorsClosedSocket(core.handle) && !discardEvents(receiver)) {
-    core.release()
-    closeAfterLastEvent(core.handle)
-  } else core.close()
-}
-
-/** Discards the events that have arrived, and returns whether no more will follow. */
-function discardEvents(receiver: Receiver): boolean {
-  try {
-    for (let frames = receiver.take(); frames; frames = receiver.take())
-      if (decodeEvent(frames).type === 'end') return true
-    return false
-  } catch {
-    // The context has ended
-    return true
   }
 }
 

@@ -1,10 +1,11 @@
+import { sourceOf } from '../../endpoints/monitors.ts'
 import { onDestroy, socketOf } from '../../handles/handle.ts'
 import type { Zsocket } from '../../handles/socket-kinds.ts'
 import { pinned } from '../context/shared.ts'
 import type { Core } from '../io/core.ts'
 import { channels } from '../io/diagnostics.ts'
 import type { Event } from './events.ts'
-import { stopMonitor } from './index.ts'
+import { warnIfRejected } from './index.ts'
 import { nextEvent, whenReadable } from './reading.ts'
 
 /**
@@ -50,24 +51,23 @@ export function isWatched(core: Core): boolean {
 function watch(core: Core, pair: Zsocket): void {
   onDestroy(pair, pinned())
   const pointer = socketOf(pair, 'pair')
+  const source = sourceOf(core.handle)
   const read = (): void => {
     while (!pair.destroyed) {
       const event = nextEvent(pointer)
       if (!event) return
       publishPeerEvent(core, event)
+      warnIfRejected(source, event)
       // An observer has replaced this monitor
       if (event.type === 'end') end()
     }
   }
   const stop = whenReadable(pointer, read)
-  const forget = onDestroy(core.handle, () => {
-    stopMonitor(core.handle, pair)
-    end()
-  })
-  const end = (): void => {
+  const end = (): void => pair.destroy()
+  const forget = onDestroy(core.handle, end)
+  onDestroy(pair, () => {
     watched.delete(core)
     forget()
     stop()
-    pair.destroy()
-  }
+  })
 }

@@ -1,7 +1,5 @@
 import { setImmediate } from '../../common/timers.ts'
 import { ioBackend } from '../../event-loop/index.ts'
-import { onDestroy, socketOf } from '../../handles/handle.ts'
-import type { Zsocket } from '../../handles/socket-kinds.ts'
 import { DONTWAIT } from '../../raw/generated/constants.ts'
 import { hasMoreFrames, receiveBytes } from '../../raw/io/messages.ts'
 import { descriptorOf } from '../../raw/io/socket-state.ts'
@@ -10,19 +8,6 @@ import { decodeEvent } from './decode.ts'
 import type { Event } from './events.ts'
 
 /** Reads the events of a monitor that has no observer. */
-
-/** Closes the pair of a monitor after its last event, without keeping the process alive. */
-export function closeAfterLastEvent(pair: Zsocket): void {
-  const pointer = socketOf(pair, 'pair')
-  const discard = (): void => {
-    while (!pair.destroyed) {
-      const event = nextEvent(pointer)
-      if (!event) return
-      if (event.type === 'end') pair.destroy()
-    }
-  }
-  onDestroy(pair, whenReadable(pointer, discard))
-}
 
 /**
  * Calls `read` whenever events may have arrived, without keeping the process alive. Returns a function that

@@ -197,11 +197,7 @@ export const situations: Record<string, Situation> = {
   'a socket made while the process ends': async ({ Push }) => {
     const push = new Push()
     process.on('exit', () => {
-      try {
-        new Push()
-      } catch (error) {
-        process.stdout.write(`${(error as { code: string }).code}\n`)
-      }
+      process.stdout.write(`${push.closed} ${new Push().closed}\n`)
     })
     return push
   },

@@ -1,0 +1,144 @@
+//  Passes the connections of a libzmq without our patches to delivery.c. The library's `close` is replaced, and the linger time
+//  of a connection is inferred from its port or path.
+//
+//      noteClosed (endpoint: string, linger: number, type: number)
+//                          for such a libzmq, before a socket is closed; `endpoint` is ">port" if the socket connects,
+//                          "<port" if it binds, or an IPC path
+
+#include "../addon.h"
+
+#if defined (_WIN32)
+const export_t delivery_exports [] = { { NULL, NULL } };
+
+#else
+#include "delivery.h"
+#include "../system/imports.h"
+#include <netinet/in.h>
+#include <pthread.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <sys/un.h>
+#include <unistd.h>
+
+enum { MAX_CLOSED = 1024 };
+//  Sockets that are closed within this many milliseconds count as closed together.
+enum { TOGETHER = 1000 };
+
+//  An endpoint of a socket that was closed.
+typedef struct {
+    uint64_t hash;
+    int64_t closed_at;
+    terms_t terms;
+} closed_t;
+
+static pthread_mutex_t s_mutex = PTHREAD_MUTEX_INITIALIZER;     //  For the variables below
+static closed_t s_closed [MAX_CLOSED];  //  A ring of the latest entries
+static size_t s_closed_count;
+
+//  FNV-1a, of one character and a text.
+static uint64_t
+s_hash (char first, const char *rest)
+{
+    uint64_t hash = (14695981039346656037u ^ (unsigned char) first) * 1099511628211u;
+    for (; *rest; rest++)
+        hash = (hash ^ (unsigned char) *rest) * 1099511628211u;
+    return hash;
+}
+
+//  Returns the hash of a connection's address, as noteClosed writes it; 0 if it has none.
+static uint64_t
+s_hash_of (int descriptor, int (*get) (int, struct sockaddr *, socklen_t *), char direction)
+{
+    union { struct sockaddr any; struct sockaddr_in ip; struct sockaddr_un ipc; char bytes [256]; } address;
+    memset (&address, 0, sizeof (address));
+    socklen_t size = sizeof (address) - 1;
+    if (get (descriptor, &address.any, &size) != 0)
+        return 0;
+    if (address.any.sa_family == AF_UNIX)
+        return s_hash (address.ipc.sun_path [0]? address.ipc.sun_path [0]: '@', address.ipc.sun_path + 1);
+    char text [8] = "", *port = text + sizeof (text) - 1;
+    for (unsigned rest = ntohs (address.ip.sin_port); rest > 0; rest /= 10)
+        *--port = (char) ('0' + rest % 10);
+    return s_hash (direction, port);
+}
+
+static int
+s_peer_name (int descriptor, struct sockaddr *address, socklen_t *size)
+{
+    return getpeername (descriptor, address, size);
+}
+
+static int
+s_own_name (int descriptor, struct sockaddr *address, socklen_t *size)
+{
+    return getsockname (descriptor, address, size);
+}
+
+//  Returns the terms of the last socket that was closed with this endpoint. Of sockets that were closed together, the one with
+//  the longest linger time counts.
+static terms_t
+s_infer (uint64_t peer, uint64_t own)
+{
+    terms_t terms = { 0, true, false };
+    int64_t since = 0;
+    pthread_mutex_lock (&s_mutex);
+    for (size_t age = 1; age <= s_closed_count && age <= MAX_CLOSED; age++) {
+        const closed_t *each = &s_closed [(s_closed_count - age) % MAX_CLOSED];
+        if (each->closed_at < since)
+            break;
+        if (each->hash != peer && each->hash != own)
+            continue;
+        since = since? since: each->closed_at - TOGETHER;
+        if (each->terms.deadline > terms.deadline)
+            terms = each->terms;
+    }
+    pthread_mutex_unlock (&s_mutex);
+    return terms;
+}
+
+static int
+s_close (int descriptor)
+{
+    uint64_t peer = s_hash_of (descriptor, s_peer_name, '>');
+    if (peer && delivery_take (descriptor, s_infer (peer, s_hash_of (descriptor, s_own_name, '<'))))
+        return 0;
+    return close (descriptor);
+}
+
+static void
+s_replace_close (void)
+{
+#if defined (IMPORTS_CAN_BE_REPLACED)
+    imports_replace ("libzmq.", (const replacement_t []) { { "close", (uintptr_t) s_close }, { NULL, 0 } });
+#else
+    (void) s_close;
+#endif
+}
+
+static napi_value
+s_note_closed (napi_env env, napi_callback_info info)
+{
+    size_t count = 3;
+    napi_value arguments [3];
+    char endpoint [128] = "";
+    int32_t linger, type;
+    CHECK (napi_get_cb_info (env, info, &count, arguments, NULL, NULL));
+    CHECK (napi_get_value_string_utf8 (env, arguments [0], endpoint, sizeof (endpoint), NULL));
+    CHECK (napi_get_value_int32 (env, arguments [1], &linger));
+    CHECK (napi_get_value_int32 (env, arguments [2], &type));
+    pthread_mutex_lock (&s_mutex);
+    bool is_first = s_closed_count == 0;
+    if (!is_first || linger != 0)
+        s_closed [s_closed_count++ % MAX_CLOSED] =
+            (closed_t) { s_hash (endpoint [0], endpoint + 1), addon_now (), delivery_terms (linger, type, true) };
+    pthread_mutex_unlock (&s_mutex);
+    if (is_first && linger != 0)
+        s_replace_close ();
+    return NULL;
+}
+
+const export_t delivery_exports [] = {
+    { "noteClosed", s_note_closed },
+    { NULL, NULL }
+};
+#endif

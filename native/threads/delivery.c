@@ -1,0 +1,230 @@
+//  Keeps the connections of closed sockets open until their messages are delivered. Process exit waits for them.
+//
+//  libzmq closes a connection as soon as it has written the last message to the system. If the peer then sends a reply or a
+//  heartbeat, the system resets the connection, and the peer loses all that it has not read. So a thread takes over the
+//  descriptor: it ends the output, discards the input, and waits until the peer closes its side, which libzmq does after
+//  reading everything.
+//
+//  The libzmq of the native packages passes each descriptor with its linger time. For any other, see delivery-inference.c.
+
+#include "../addon.h"
+
+#if defined (_WIN32)
+//  Windows does not report what a connection has not delivered.
+bool
+delivery_begin (void)
+{
+    return true;
+}
+
+void
+delivery_configured (const functions_t *zmq)
+{
+    (void) zmq;
+}
+
+#else
+#include "delivery.h"
+#include "../system/system.h"
+#include <stdlib.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+//  Times are in milliseconds. A peer may be inactive for EXIT_PATIENCE at process exit, and for PATIENCE before.
+enum { EXIT_PATIENCE = 10000, PATIENCE = 600000, SIGNALS_AFTER = 500, WARNING_AFTER = 2000 };
+enum { MAX_PAUSE = 100, MAX_READS = 64 };
+enum { ZMQ_PUB = 1, ZMQ_XPUB = 9, ZMQ_PUSH = 8, ZMQ_RADIO = 14, ZMQ_SCATTER = 17 };
+
+static const char s_waiting [] =
+    "czmq: waiting for a peer to read the last messages. To limit the wait, set a finite linger.\n";
+static const char s_maybe_lost [] =
+    "czmq: messages may be lost, because a peer has stopped reading them. To be sure of delivery, have the peer confirm it.\n";
+
+typedef struct connection_s connection_t;
+struct connection_s {
+    int descriptor;
+    terms_t terms;
+    int unsent;                         //  Bytes that the peer's system has not acknowledged
+    int64_t progress_at;                //  When `unsent` last changed
+    int64_t input_at;
+    connection_t *next;
+};
+
+static uv_mutex_t s_mutex;              //  For the variables below
+static uv_cond_t s_changed;
+static connection_t *s_added;           //  Connections that the thread has not taken yet
+static size_t s_open;
+static bool s_is_running, s_is_exiting, s_is_limited, s_is_at_risk, s_has_lost;
+
+terms_t
+delivery_terms (int linger, int type, bool is_inferred)
+{
+    bool only_sends = type == ZMQ_PUSH || type == ZMQ_PUB || type == ZMQ_XPUB || type == ZMQ_RADIO || type == ZMQ_SCATTER;
+    return (terms_t) { linger < 0? INT64_MAX: addon_now () + linger, is_inferred, !only_sends };
+}
+
+//  Discards input, and records progress. Returns false if the peer has closed the connection, or it has failed.
+static bool
+s_poll (connection_t *self, int64_t now)
+{
+    char input [16384];
+    for (int reads = 0; reads < MAX_READS; reads++) {
+        ssize_t size = recv (self->descriptor, input, sizeof (input), MSG_DONTWAIT);
+        if (size == 0 || (size < 0 && errno != EAGAIN && errno != EINTR))
+            return false;
+        if (size < 0)
+            break;
+        self->input_at = now;
+    }
+    int unsent = system_unsent_of (self->descriptor);
+    if (unsent <= 1)                    //  Linux counts the end of the output as one byte
+        unsent = 0;
+    if (unsent != self->unsent)
+        self->progress_at = now;
+    self->unsent = unsent;
+    return true;
+}
+
+//  Whether closing the connection now could lose messages.
+static bool
+s_could_lose (const connection_t *self)
+{
+    return self->unsent > 0 || self->terms.has_replies || self->input_at > 0;
+}
+
+static bool
+s_is_given_up (const connection_t *self, int64_t now, bool is_exiting, bool is_limited)
+{
+    if (is_limited)
+        return now - self->progress_at > EXIT_PATIENCE;
+    if (self->unsent > 0 && !self->terms.is_inferred)
+        return false;
+    int64_t active_at = self->input_at > self->progress_at? self->input_at: self->progress_at;
+    return now - active_at > (is_exiting? EXIT_PATIENCE: PATIENCE);
+}
+
+//  Closes the connections that need no more waiting. It is called with the mutex, and releases it meanwhile.
+static void
+s_serve (connection_t **link)
+{
+    bool is_exiting = s_is_exiting, is_limited = s_is_limited, is_at_risk = false, has_lost = false;
+    size_t closed = 0;
+    uv_mutex_unlock (&s_mutex);
+    int64_t now = addon_now ();
+    while (*link) {
+        connection_t *each = *link;
+        if (s_poll (each, now) && now < each->terms.deadline) {
+            if (!s_is_given_up (each, now, is_exiting, is_limited)) {
+                is_at_risk |= s_could_lose (each);
+                link = &each->next;
+                continue;
+            }
+            has_lost |= s_could_lose (each);
+        }
+        *link = each->next;
+        close (each->descriptor);
+        free (each);
+        closed++;
+    }
+    uv_mutex_lock (&s_mutex);
+    if (has_lost && !s_has_lost)
+        system_write_stderr (s_maybe_lost, sizeof (s_maybe_lost) - 1);
+    s_has_lost |= has_lost;
+    s_is_at_risk = is_at_risk;
+    s_open -= closed;
+    if (s_open == 0)
+        uv_cond_broadcast (&s_changed);
+}
+
+//  Checks at growing intervals, because no event reports that a send queue has changed.
+static void *
+s_run (void *argument)
+{
+    (void) argument;
+    connection_t *connections = NULL;
+    uv_mutex_lock (&s_mutex);
+    for (int pause = 1; s_open > 0; pause = pause < MAX_PAUSE? pause + 1 + pause / 4: MAX_PAUSE) {
+        uv_cond_timedwait (&s_changed, &s_mutex, (uint64_t) pause * 1000000);
+        while (s_added) {
+            connection_t *each = s_added;
+            s_added = each->next;
+            each->next = connections;
+            connections = each;
+            pause = 0;
+        }
+        s_serve (&connections);
+    }
+    s_is_running = false;
+    uv_mutex_unlock (&s_mutex);
+    return NULL;
+}
+
+bool
+delivery_take (int descriptor, terms_t terms)
+{
+    int64_t now = addon_now ();
+    connection_t connection = { descriptor, terms, 0, now, 0, NULL };
+    if (now >= terms.deadline || shutdown (descriptor, SHUT_WR) != 0 || !s_poll (&connection, now))
+        return false;
+    connection_t *self = (connection_t *) malloc (sizeof (connection_t));
+    uv_mutex_lock (&s_mutex);
+    s_is_running = s_is_running || (self && system_start_thread (s_run, NULL));
+    bool is_taken = self && s_is_running;
+    if (is_taken) {
+        *self = connection;
+        self->next = s_added;
+        s_added = self;
+        s_open++;
+    }
+    uv_mutex_unlock (&s_mutex);
+    if (!is_taken)
+        free (self);
+    return is_taken;
+}
+
+static int
+s_on_linger (int descriptor, int linger, int type)
+{
+    return delivery_take (descriptor, delivery_terms (linger, type, false));
+}
+
+static pid_t s_process;                 //  0 until delivery_begin has run
+
+//  A destructor runs after the exit handlers, which terminate the contexts: ours, and that of libczmq.
+__attribute__ ((destructor)) static void
+s_at_exit (void)
+{
+    if (s_process != getpid ())
+        return;
+    bool is_limited = context_end_is_limited (), has_warned = is_limited;
+    int64_t start = addon_now ();
+    uv_mutex_lock (&s_mutex);
+    s_is_exiting = true;
+    s_is_limited = is_limited;
+    uv_cond_broadcast (&s_changed);
+    while (s_open > 0) {
+        uv_cond_timedwait (&s_changed, &s_mutex, (uint64_t) MAX_PAUSE * 1000000);
+        if (addon_now () - start >= SIGNALS_AFTER)
+            system_reset_signals ();
+        if (!has_warned && s_is_at_risk && addon_now () - start >= WARNING_AFTER) {
+            has_warned = true;
+            system_write_stderr (s_waiting, sizeof (s_waiting) - 1);
+        }
+    }
+    uv_mutex_unlock (&s_mutex);
+}
+
+bool
+delivery_begin (void)
+{
+    s_process = getpid ();
+    return uv_mutex_init (&s_mutex) == 0 && uv_cond_init (&s_changed) == 0;
+}
+
+void
+delivery_configured (const functions_t *zmq)
+{
+    if (zmq->set_linger_handler)
+        zmq->set_linger_handler (s_on_linger);
+}
+#endif

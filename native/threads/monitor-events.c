@@ -1,0 +1,119 @@
+//  Receives the events of a monitor, and tracks the handshakes of its socket.
+
+#include "monitor.h"
+#include <string.h>
+
+enum { ZMQ_LINGER = 17, ZMQ_POLLOUT = 2, MECHANISM_MISMATCH = 0x11000002 };
+enum {
+    CONNECTED = 0x1, CONNECT_DELAYED = 0x2, CONNECT_RETRIED = 0x4, CLOSED = 0x80, DISCONNECTED = 0x200,
+    FAILED_OTHER = 0x800, SUCCEEDED = 0x1000, FAILED_PROTOCOL = 0x2000, FAILED_AUTH = 0x4000
+};
+
+//  Without an authenticator, libzmq reports EFAULT.
+static void
+s_on_server_event (monitor_t *self, uint16_t event, uint32_t value)
+{
+    if (event == CONNECT_DELAYED)
+        self->connects++;
+    else if ((event == CONNECTED || event == CLOSED) && self->connects > 0)
+        self->connects--;
+    else if (event == CONNECT_RETRIED && addon_now () + value + MAX_CLOSE_DELAY > self->retry_due)
+        self->retry_due = addon_now () + value + MAX_CLOSE_DELAY;
+    else if (!self->socket && event == SUCCEEDED)
+        self->outcome = HAS_SUCCEEDED;
+    else if (!self->socket && (event == FAILED_AUTH || event == FAILED_PROTOCOL || (event == FAILED_OTHER && value == EFAULT)))
+        self->outcome = HAS_FAILED;
+}
+
+static void
+s_on_event (monitor_t *self, uint16_t event, uint32_t value, const char *address)
+{
+    bool is_failure = event == FAILED_OTHER || event == FAILED_PROTOCOL || event == FAILED_AUTH;
+    if (event == CONNECTED)
+        self->handshakes++;
+    else if ((is_failure || event == SUCCEEDED) && self->handshakes > 0)
+        self->handshakes--;
+    if (event != DISCONNECTED)
+        self->settled_at = is_failure || event == CONNECT_DELAYED? addon_now () + SETTLING_TIME: 0;
+
+    if (self->role == CONNECTING_SERVER)
+        s_on_server_event (self, event, value);
+    else if (self->role == CLIENT && event == SUCCEEDED)
+        monitor_forget_rejection (self, address);
+    else if (self->role == CLIENT && event == FAILED_AUTH)
+        monitor_warn (self, address, value == 300? "status 300": value == 400? "status 400": "status 500");
+    else if (self->role == CLIENT && event == FAILED_PROTOCOL && value == MECHANISM_MISMATCH)
+        monitor_warn (self, address, "another security mechanism");
+}
+
+//  Receives a frame, of which `size` bytes at most are kept. Returns false if there is none.
+static bool
+s_receive (monitor_t *self, void *target, size_t size)
+{
+    message_t frame;
+    self->zmq.msg_init (&frame);
+    int received = addon_receive (&self->zmq, &frame, self->pair, ZMQ_DONTWAIT);
+    if (received > 0)
+        memcpy (target, self->zmq.msg_data (&frame), (size_t) received < size? (size_t) received: size);
+    self->zmq.msg_close (&frame);
+    return received >= 0;
+}
+
+//  Returns an integer option, or 0. Reading ZMQ_EVENTS also processes the socket's commands.
+int
+monitor_option (const functions_t *zmq, void *socket, int option)
+{
+    int value = 0;
+    size_t size = sizeof (value);
+    while (zmq->getsockopt (socket, option, &value, &size) != 0 && zmq->error_number () == EINTR);
+    return value;
+}
+
+void
+monitor_close_pair (monitor_t *self)
+{
+    if (self->pair)
+        self->zmq.close (self->pair);
+    self->pair = NULL;
+}
+
+//  Handles the events that have arrived. A PAIR is writable until its monitor stops or its context is terminated.
+void
+monitor_read (monitor_t *self)
+{
+    if (!self->pair)
+        return;
+    bool is_connected = monitor_option (&self->zmq, self->pair, ZMQ_EVENTS) & ZMQ_POLLOUT;
+    for (unsigned char header [6] = { 0 }; s_receive (self, header, sizeof (header));) {
+        char address [512] = "";
+        uint16_t event;
+        uint32_t value;
+        memcpy (&event, header, sizeof (event));
+        memcpy (&value, header + sizeof (event), sizeof (value));
+        s_receive (self, address, sizeof (address) - 1);
+        s_on_event (self, event, value, address);
+    }
+    if (!is_connected)
+        monitor_close_pair (self);
+}
+
+//  Closing a socket during a handshake can stall it. libzmq then drops a server's request to the authenticator. And a client
+//  without a linger limit waits indefinitely if it is rejected at that moment; the native packages have a patch for that.
+bool
+monitor_may_close (monitor_t *self, int64_t close_by)
+{
+    int64_t now = addon_now ();
+    if (!self->pair || now >= close_by || (self->handshakes == 0 && now >= self->settled_at))
+        return true;
+    int linger = monitor_option (&self->zmq, self->socket, ZMQ_LINGER);
+    return self->role == CLIENT? linger >= 0 || self->zmq.set_linger_handler: linger == 0;
+}
+
+//  A server that has authenticated a peer after it was closed ends only with its authenticator, so that is not awaited.
+bool
+monitor_is_awaited (const monitor_t *self)
+{
+    if (!self->context || (self->socket && !self->close_by) || self->outcome == HAS_FAILED)
+        return false;
+    return self->outcome == NO_OUTCOME || self->connects > 0 || self->handshakes > 0 || addon_now () < self->retry_due;
+}

@@ -1,0 +1,148 @@
+//  The functions of monitors.c for JavaScript.
+//
+//      discardEvents (pair: bigint)         takes a PAIR, and closes it after its last event
+//      watchEvents (pair: bigint, socket: bigint, context: bigint, role: number, delay: number)
+//                                           the same, and reports failed handshakes. `socket` is 0n if it is closed. `context`
+//                                           is not terminated while the closed socket lingers; it may be 0n. JavaScript has
+//                                           `delay` milliseconds to take a warning before it is written to stderr
+//      closeWatched (socket: bigint, mayTake: number)
+//                                           before a watched socket is closed; returns whether the thread will close it
+//      awaitWatched (context: bigint, milliseconds: number)
+//                                           waits for a context's closed sockets, or with 0n for all closed servers; returns
+//                                           whether they have ended
+//      onWarning (listener: function | null)   sets the function that is called when there are warnings; null writes them to stderr
+//      takeWarning ()                       returns the next warning of this thread, or undefined
+
+#include "monitor.h"
+
+//  Reads `addresses` bigints, followed by `numbers` integers.
+static napi_status
+s_arguments (napi_env env, napi_callback_info info, instance_t **instance, size_t addresses, void **address, size_t numbers, int32_t *number)
+{
+    size_t count = 5;
+    napi_value arguments [5];
+    napi_status status = napi_get_cb_info (env, info, &count, arguments, NULL, (void **) instance);
+    for (size_t index = 0; status == napi_ok && index < addresses; index++) {
+        uint64_t value = 0;
+        bool lossless;
+        status = napi_get_value_bigint_uint64 (env, arguments [index], &value, &lossless);
+        address [index] = (void *) (uintptr_t) value;
+    }
+    for (size_t index = 0; status == napi_ok && index < numbers; index++)
+        status = napi_get_value_int32 (env, arguments [addresses + index], &number [index]);
+    return status == napi_ok && !(*instance)->configured? napi_invalid_arg: status;
+}
+
+static napi_value
+s_discard_events (napi_env env, napi_callback_info info)
+{
+    instance_t *instance;
+    void *pair;
+    CHECK (s_arguments (env, info, &instance, 1, &pair, 0, NULL));
+    worker_cleanup_forget (instance, pair);
+    monitors_discard (&instance->zmq, pair);
+    return NULL;
+}
+
+static napi_value
+s_watch_events (napi_env env, napi_callback_info info)
+{
+    instance_t *instance;
+    void *addresses [3];
+    int32_t numbers [2];
+    CHECK (s_arguments (env, info, &instance, 3, addresses, 2, numbers));
+    worker_cleanup_forget (instance, addresses [0]);
+    uv_mutex_lock (&monitors_mutex);
+    monitor_t *self = monitors_take (&instance->zmq, addresses [0], addresses [1]);
+    if (self) {
+        self->context = addresses [2];
+        self->role = (role_t) numbers [0];
+        self->delay = numbers [1];
+        self->owner = instance->warning_listener? instance: NULL;
+        self->listener = instance->warning_listener;
+    }
+    uv_mutex_unlock (&monitors_mutex);
+    return NULL;
+}
+
+static napi_value
+s_close_watched (napi_env env, napi_callback_info info)
+{
+    instance_t *instance;
+    void *socket;
+    int32_t may_take;
+    napi_value result;
+    CHECK (s_arguments (env, info, &instance, 1, &socket, 1, &may_take));
+    bool is_taken = monitors_close (socket, may_take);
+    if (is_taken)
+        worker_cleanup_forget (instance, socket);
+    CHECK (napi_get_boolean (env, is_taken, &result));
+    return result;
+}
+
+static napi_value
+s_await_watched (napi_env env, napi_callback_info info)
+{
+    instance_t *instance;
+    void *context;
+    int32_t milliseconds;
+    napi_value result;
+    CHECK (s_arguments (env, info, &instance, 1, &context, 1, &milliseconds));
+    CHECK (napi_get_boolean (env, monitors_await (context, milliseconds), &result));
+    return result;
+}
+
+//  The instance may have been freed; its address is only compared.
+static void
+s_on_listener_end (napi_env env, void *instance, void *hint)
+{
+    (void) env;
+    (void) hint;
+    monitors_end_all ((const instance_t *) instance);
+}
+
+static napi_value
+s_on_warning (napi_env env, napi_callback_info info)
+{
+    size_t count = 1;
+    napi_value listener, name;
+    napi_valuetype type;
+    instance_t *instance;
+    CHECK (napi_get_cb_info (env, info, &count, &listener, NULL, (void **) &instance));
+    CHECK (napi_typeof (env, listener, &type));
+    if (type != napi_function) {
+        instance->warning_listener = NULL;
+        monitors_end_all (instance);
+        return NULL;
+    }
+    CHECK (napi_create_string_utf8 (env, "czmq.warning", NAPI_AUTO_LENGTH, &name));
+    CHECK (napi_create_threadsafe_function (env, listener, NULL, name, 0, 1, instance, s_on_listener_end, NULL, NULL,
+                                            &instance->warning_listener));
+    CHECK (napi_unref_threadsafe_function (env, instance->warning_listener));
+    return NULL;
+}
+
+static napi_value
+s_take_warning (napi_env env, napi_callback_info info)
+{
+    instance_t *instance;
+    napi_value result = NULL;
+    CHECK (s_arguments (env, info, &instance, 0, NULL, 0, NULL));
+    uv_mutex_lock (&monitors_mutex);
+    text_t **link = monitor_next_warning (instance);
+    if (*link && napi_create_string_utf8 (env, (*link)->text, NAPI_AUTO_LENGTH, &result) == napi_ok)
+        monitor_forget_text (link);
+    monitors_notify ();
+    uv_mutex_unlock (&monitors_mutex);
+    return result;
+}
+
+const export_t monitors_exports [] = {
+    { "discardEvents", s_discard_events },
+    { "watchEvents", s_watch_events },
+    { "closeWatched", s_close_watched },
+    { "awaitWatched", s_await_watched },
+    { "onWarning", s_on_warning },
+    { "takeWarning", s_take_warning },
+    { NULL, NULL }
+};

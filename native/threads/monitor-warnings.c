@@ -1,0 +1,98 @@
+//  Warnings of rejected clients. JavaScript takes them; if it does not, they are written to stderr.
+
+#include "monitor.h"
+#include "../system/system.h"
+#include <stdlib.h>
+#include <string.h>
+
+static text_t *s_warnings;
+
+//  src/endpoints/rejections.ts has the same words.
+static const char s_rejected [] = ": the server rejected this client (";
+static const char s_advice [] =
+    "). Messages that were queued for it are lost, and the socket does not connect to it again. "
+    "Check that the server allows this client's key or password.";
+
+//  Returns the concatenation of a list that ends with NULL; NULL if there is no memory.
+static text_t *
+s_text_new (const char *const *parts)
+{
+    size_t size = 1;
+    for (const char *const *each = parts; *each; each++)
+        size += strlen (*each);
+    text_t *self = (text_t *) calloc (1, sizeof (text_t) + size);
+    for (; self && *parts; parts++)
+        strcat (self->text, *parts);
+    return self;
+}
+
+//  Writes the warnings that JavaScript has not taken in time, and all those of `owner`. Returns when the next one is due.
+int64_t
+monitor_write_warnings (int64_t now, const instance_t *owner)
+{
+    int64_t next = INT64_MAX;
+    for (text_t **link = &s_warnings; *link;) {
+        text_t *each = *link;
+        if (each->write_at > now && each->owner != owner) {
+            next = each->write_at < next? each->write_at: next;
+            link = &each->next;
+            continue;
+        }
+        text_t *line = s_text_new ((const char *[]) { "czmq: [CZMQ_REJECTED] ", each->text, "\n", NULL });
+        if (line)
+            system_write_stderr (line->text, strlen (line->text));
+        *link = each->next;
+        free (line);
+        free (each);
+    }
+    return next;
+}
+
+static text_t **
+s_rejection (monitor_t *self, const char *address)
+{
+    text_t **link = &self->rejected_by;
+    while (*link && strcmp ((*link)->text, address) != 0)
+        link = &(*link)->next;
+    return link;
+}
+
+void
+monitor_forget_text (text_t **link)
+{
+    text_t *found = *link;
+    if (found)
+        *link = found->next;
+    free (found);
+}
+
+void
+monitor_warn (monitor_t *self, const char *address, const char *reason)
+{
+    text_t **link = s_rejection (self, address);
+    if (*link)
+        return;
+    *link = s_text_new ((const char *[]) { address, NULL });
+    for (link = &s_warnings; *link; link = &(*link)->next);
+    text_t *warning = *link = s_text_new ((const char *[]) { address, s_rejected, reason, s_advice, NULL });
+    if (warning && self->owner && napi_call_threadsafe_function (self->listener, NULL, napi_tsfn_nonblocking) == napi_ok) {
+        warning->owner = self->owner;
+        warning->write_at = addon_now () + self->delay;
+    }
+    monitor_write_warnings (0, NULL);
+}
+
+void
+monitor_forget_rejection (monitor_t *self, const char *address)
+{
+    monitor_forget_text (s_rejection (self, address));
+}
+
+text_t **
+monitor_next_warning (const instance_t *owner)
+{
+    text_t **link = &s_warnings;
+    while (*link && (*link)->owner != owner)
+        link = &(*link)->next;
+    return link;
+}

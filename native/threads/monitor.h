@@ -1,0 +1,87 @@
+//  What the files that read monitors share. All functions here need the mutex.
+//
+//      monitors.c              the thread, and the list of monitors
+//      monitor-events.c        what the events say about a socket
+//      monitor-warnings.c      warnings that wait for JavaScript
+//      monitor-exports.c       the functions for JavaScript
+
+#ifndef MONITOR_H_INCLUDED
+#define MONITOR_H_INCLUDED
+
+#include "../addon.h"
+#include <uv.h>
+
+enum { ZMQ_EVENTS = 15 };
+//  Milliseconds that libzmq may need to act on an event, and the longest delay of a close.
+enum { SETTLING_TIME = 100, MAX_CLOSE_DELAY = 400 };
+
+typedef enum { NO_ROLE, CLIENT, CONNECTING_SERVER } role_t;
+typedef enum { NO_OUTCOME, HAS_SUCCEEDED, HAS_FAILED } outcome_t;
+
+//  A warning, or the address of a server that has rejected a client.
+typedef struct text_s text_t;
+struct text_s {
+    const instance_t *owner;
+    int64_t write_at;
+    text_t *next;
+    char text [];
+};
+
+typedef struct monitor_s monitor_t;
+struct monitor_s {
+    functions_t zmq;
+    void *pair;                         //  NULL after the last event
+    void *socket;                       //  NULL once it is closed
+    void *context;
+    role_t role;
+    const instance_t *owner;            //  NULL if warnings are written to stderr
+    napi_threadsafe_function listener;
+    int32_t delay;
+    int pause;
+    int64_t read_at;
+    int handshakes;                     //  In progress
+    int64_t settled_at;
+    int64_t close_by;                   //  Not 0 if the thread has to close the socket
+    outcome_t outcome;                  //  Of the last handshake of a closed server
+    int connects;                       //  In progress
+    int64_t retry_due;                  //  When a peer that is still absent will have caused another event
+    text_t *rejected_by;
+    monitor_t *next;
+};
+
+//  For all monitors and warnings, and for using the sockets in them.
+extern uv_mutex_t monitors_mutex;
+
+monitor_t *
+    monitors_take (const functions_t *zmq, void *pair, void *socket);
+void
+    monitors_notify (void);
+
+int
+    monitor_option (const functions_t *zmq, void *socket, int option);
+void
+    monitor_read (monitor_t *self);
+void
+    monitor_close_pair (monitor_t *self);
+bool
+    monitor_may_close (monitor_t *self, int64_t close_by);
+bool
+    monitor_is_awaited (const monitor_t *self);
+
+//  Warns of a rejection, unless this address has rejected the socket before.
+void
+    monitor_warn (monitor_t *self, const char *address, const char *reason);
+void
+    monitor_forget_rejection (monitor_t *self, const char *address);
+int64_t
+    monitor_write_warnings (int64_t now, const instance_t *owner);
+
+//  Returns the list pointer to the oldest warning of an environment, or to the end of the list.
+text_t **
+    monitor_next_warning (const instance_t *owner);
+
+//  Removes and frees an entry of a list, if there is one.
+void
+    monitor_forget_text (text_t **link);
+
+#endif

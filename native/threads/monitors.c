@@ -1,0 +1,228 @@
+//  Reads the events of socket monitors on a thread of its own. libzmq sends events by blocking calls, also after their socket
+//  was closed. If the receiving PAIR is closed first, an I/O thread blocks forever, and with it all sockets of the context.
+//
+//  The thread also watches handshakes, so that failures are reported even while JavaScript blocks or the process exits.
+
+#include "monitor.h"
+#include "../system/system.h"
+#include <stdlib.h>
+
+//  Milliseconds. Events are queued without limit, so a PAIR is read at intervals that grow to MAX_PAUSE.
+enum { MAX_PAUSE = 500, MAX_CLOSING_PAUSE = 50 };
+
+uv_mutex_t monitors_mutex;
+static uv_cond_t s_changed;
+static monitor_t *s_monitors;
+static bool s_is_running;
+
+static const char s_server_lost [] =
+    "czmq: queued messages were lost, because a closed server socket could not authenticate its peer. "
+    "Keep the socket and its authenticator open until the peer is connected.\n";
+
+static void
+s_serve (monitor_t *self, int64_t now)
+{
+    monitor_read (self);
+    if (self->close_by && monitor_may_close (self, self->close_by)) {
+        monitor_option (&self->zmq, self->socket, ZMQ_EVENTS);
+        self->zmq.close (self->socket);
+        self->socket = NULL;
+        self->close_by = 0;
+        self->pause = 0;
+    }
+    int longest = self->socket && !self->close_by? MAX_PAUSE: MAX_CLOSING_PAUSE;
+    self->pause = self->pause * 2 + 1 < longest? self->pause * 2 + 1: longest;
+    self->read_at = now + self->pause;
+}
+
+static void
+s_remove (monitor_t **link)
+{
+    monitor_t *self = *link;
+    *link = self->next;
+    if (self->outcome == HAS_FAILED)
+        system_write_stderr (s_server_lost, sizeof (s_server_lost) - 1);
+    while (self->rejected_by)
+        monitor_forget_text (&self->rejected_by);
+    free (self);
+}
+
+//  Serves the monitors that are due at `due`. Returns when there is more to do; INT64_MAX for never.
+static int64_t
+s_serve_all (int64_t due)
+{
+    int64_t now = addon_now (), next = INT64_MAX;
+    for (monitor_t **link = &s_monitors; *link;) {
+        monitor_t *each = *link;
+        if (each->read_at <= due)
+            s_serve (each, now);
+        if (each->pair && each->read_at < next)
+            next = each->read_at;
+        if (each->pair || each->socket)
+            link = &each->next;
+        else
+            s_remove (link);
+    }
+    int64_t warning = monitor_write_warnings (now, NULL);
+    return warning < next? warning: next;
+}
+
+static void *
+s_run (void *argument)
+{
+    (void) argument;
+    uv_mutex_lock (&monitors_mutex);
+    for (int64_t now, next; (next = s_serve_all (now = addon_now ())) != INT64_MAX;) {
+        uv_cond_broadcast (&s_changed);
+        uv_cond_timedwait (&s_changed, &monitors_mutex, (uint64_t) (next > now? next - now: 1) * 1000000);
+    }
+    s_is_running = false;
+    uv_cond_broadcast (&s_changed);
+    uv_mutex_unlock (&monitors_mutex);
+    return NULL;
+}
+
+//  Has a monitor read at once. If no thread can start, that is left to the next call, or to those that wait for it.
+static void
+s_wake (monitor_t *self)
+{
+    self->pause = 0;
+    self->read_at = 0;
+    s_is_running = s_is_running || system_start_thread (s_run, NULL);
+    uv_cond_broadcast (&s_changed);
+}
+
+void
+monitors_notify (void)
+{
+    uv_cond_broadcast (&s_changed);
+}
+
+static monitor_t *
+s_find (void *socket)
+{
+    monitor_t *each = socket? s_monitors: NULL;
+    while (each && each->socket != socket)
+        each = each->next;
+    return each;
+}
+
+//  Takes a PAIR. Without memory, it stays open. The caller has the mutex.
+monitor_t *
+monitors_take (const functions_t *zmq, void *pair, void *socket)
+{
+    monitor_t *self = s_find (socket);
+    if (self) {
+        //  The socket's previous monitor was replaced
+        monitor_read (self);
+        monitor_close_pair (self);
+    }
+    else if ((self = (monitor_t *) calloc (1, sizeof (monitor_t)))) {
+        self->next = s_monitors;
+        s_monitors = self;
+    }
+    else
+        return NULL;
+    self->zmq = *zmq;
+    self->pair = pair;
+    self->socket = socket;
+    self->handshakes = self->connects = 0;
+    self->settled_at = addon_now () + SETTLING_TIME;
+    s_wake (self);
+    return self;
+}
+
+void
+monitors_discard (const functions_t *zmq, void *pair)
+{
+    uv_mutex_lock (&monitors_mutex);
+    monitors_take (zmq, pair, NULL);
+    uv_mutex_unlock (&monitors_mutex);
+}
+
+bool
+monitors_is_watched (void *socket)
+{
+    uv_mutex_lock (&monitors_mutex);
+    monitor_t *found = s_find (socket);
+    bool is_watched = found && found->pair;
+    uv_mutex_unlock (&monitors_mutex);
+    return is_watched;
+}
+
+bool
+monitors_close (void *socket, bool may_take)
+{
+    int64_t close_by = addon_now () + MAX_CLOSE_DELAY;
+    bool is_taken = false;
+    uv_mutex_lock (&monitors_mutex);
+    monitor_t *self = s_find (socket);
+    if (self) {
+        for (monitor_read (self); !monitor_may_close (self, close_by); monitor_read (self)) {
+            if ((is_taken = may_take && s_is_running))
+                break;
+            uv_cond_timedwait (&s_changed, &monitors_mutex, 1000000);
+        }
+        if (is_taken)
+            self->close_by = close_by;
+        else {
+            monitor_option (&self->zmq, socket, ZMQ_EVENTS);
+            self->socket = NULL;
+        }
+        s_wake (self);
+    }
+    uv_mutex_unlock (&monitors_mutex);
+    return is_taken;
+}
+
+static bool
+s_is_lingering (void *context)
+{
+    for (monitor_t *each = s_monitors; each; each = each->next)
+        if (monitor_is_awaited (each) && (context? each->context == context: each->role == CONNECTING_SERVER))
+            return true;
+    return false;
+}
+
+bool
+monitors_await (void *context, int64_t milliseconds)
+{
+    int64_t now = addon_now (), until = now + milliseconds;
+    uv_mutex_lock (&monitors_mutex);
+    for (; s_is_lingering (context) && now < until; now = addon_now ()) {
+        uv_cond_timedwait (&s_changed, &monitors_mutex, (uint64_t) MAX_CLOSING_PAUSE * 1000000);
+        if (!s_is_running)
+            s_serve_all (INT64_MAX);
+    }
+    bool has_ended = !s_is_lingering (context);
+    uv_mutex_unlock (&monitors_mutex);
+    return has_ended;
+}
+
+void
+monitors_end_all (const instance_t *instance)
+{
+    uv_mutex_lock (&monitors_mutex);
+    for (monitor_t *each = s_monitors; each; each = each->next)
+        if (each->owner == instance)
+            each->owner = NULL;
+    monitor_write_warnings (0, instance);
+    uv_mutex_unlock (&monitors_mutex);
+}
+
+void
+monitors_at_exit (void)
+{
+    uv_mutex_lock (&monitors_mutex);
+    for (monitor_t *each = s_monitors; each; each = each->next)
+        each->owner = NULL;
+    s_serve_all (INT64_MAX);
+    monitor_write_warnings (INT64_MAX, NULL);
+    uv_mutex_unlock (&monitors_mutex);
+}
+
+bool
+monitors_begin (void)
+{
+    return uv_mutex_init (&monitors_mutex) == 0 && uv_cond_init (&s_changed) == 0;
+}

@@ -1,0 +1,210 @@
+import { isMainThread } from 'node:worker_threads'
+import { type AnyHandle, liveHandles } from '../handles/handle.ts'
+import { globalContext } from '../handles/socket-kinds.ts'
+import { LINGER, MAX_SOCKETS, MECHANISM } from '../raw/generated/constants.ts'
+import { C } from '../raw/index.ts'
+import { readInteger } from '../raw/io/socket-option-access.ts'
+import { addon } from '../raw/library/addon.ts'
+import { type Addon, WATCH_ROLE, type WatchRole } from '../raw/library/addon-interface.ts'
+import { type Attachment, attachmentOf } from '../raw/threads/attachments.ts'
+import { isExiting, noteConnectingServer, noteWatch } from '../raw/threads/exit-wait.ts'
+import { isServer } from '../raw/threads/zap-servers.ts'
+import type { Pointer } from '../raw/types.ts'
+import {
+  ALL_EVENTS,
+  closePair,
+  isClosed,
+  isOwnedSocket,
+  openPair,
+  type Source,
+  sourceOf,
+  startMonitor,
+  stopMonitor,
+} from './monitors.ts'
+import { emitRejection, RejectionReader, Rejections } from './rejections.ts'
+
+/**
+ * Watches the handshakes of sockets whose failure would lose messages in silence: clients of CURVE and PLAIN, and servers that
+ * connect. Only a monitor reports such a failure. A socket is watched whenever the program has no monitor of its own for it.
+ */
+
+/** A socket that needs a watch. */
+interface Subject {
+  readonly source: Source
+  readonly attachment: Attachment
+  readonly rejections: Rejections
+  /** How long a warning may wait for the event loop before it is written to stderr. */
+  readonly warningDelay: number
+  role: WatchRole
+  /** Whether the program reads this socket's rejections from its events. */
+  isHandled: boolean
+  /** Its linger when it was closed. */
+  lastLinger: number
+  reader: RejectionReader | null
+}
+
+/** Each watch takes two of the context's sockets, so watches yield to the program's own sockets. */
+const MAX_WATCHES = isMainThread ? 128 : 16
+const MAX_SOCKETS_IN_USE = 768
+const DEFAULT_MAX_SOCKETS = 1023
+/** A call of the namespaces may block the event loop indefinitely. */
+const WARNING_DELAY_MS = { blocking: 1000, asynchronous: 2 ** 31 - 1 }
+
+const subjects = new WeakMap<Source, Subject>()
+/** The open sockets that are being watched, oldest first. */
+const watched = new Set<Subject>()
+let isListening = false
+
+/** Call it before a socket binds or connects. Without room for a monitor, the socket works all the same. */
+export function watchHandshakes(
+  { handle, socket, isAsync }: { handle: AnyHandle; socket: Pointer; isAsync?: boolean | undefined },
+  action: 'bind' | 'connect',
+  address: string,
+): void {
+  if (!readInteger(socket, MECHANISM) || !isOwnedSocket(handle)) return
+  const source = sourceOf(handle)
+  const known = subjects.get(source)
+  if (address.startsWith('inproc:')) {
+    if (known) onInproc(known)
+    return
+  }
+  const role = isServer(socket) ? WATCH_ROLE.connectingServer : WATCH_ROLE.client
+  if (role === WATCH_ROLE.connectingServer && action === 'bind') return
+  const subject = known ?? newSubject(source, role, WARNING_DELAY_MS[isAsync ? 'asynchronous' : 'blocking'])
+  subject.role = role
+  if (role === WATCH_ROLE.connectingServer) noteConnectingServer()
+  if (source.pair === null && !watched.has(subject)) startWatch(subject)
+}
+
+function newSubject(source: Source, role: WatchRole, warningDelay: number): Subject {
+  const subject: Subject = {
+    source,
+    attachment: attachmentOf(source.socket),
+    rejections: new Rejections(),
+    warningDelay,
+    role,
+    isHandled: false,
+    lastLinger: 0,
+    reader: null,
+  }
+  subjects.set(source, subject)
+  source.beforeClose = () => {
+    subject.lastLinger = readInteger(source.socket, LINGER) ?? 0
+    if (subject.lastLinger !== 0) subject.reader?.awaitHandshakes()
+    endWatch(subject)
+  }
+  return subject
+}
+
+/** A closed socket with `inproc://` peers may end only with its context, which therefore must not wait for the watch. */
+function onInproc(subject: Subject): void {
+  if (subject.attachment.usesInproc) return
+  subject.attachment.usesInproc = true
+  if (watched.has(subject)) startWatch(subject)
+}
+
+function startWatch(subject: Subject): void {
+  const { source } = subject
+  endWatch(subject)
+  // Code that has the pointer may have a monitor of its own
+  if (source.status.isPointerShared || !canWatch(subject)) return
+  let pair: Pointer | null = null
+  try {
+    pair = openPair(source)
+    startMonitor(source, pair, ALL_EVENTS)
+    takePair(subject, pair)
+  } catch {
+    // EMFILE, or the context is ending
+    if (pair) closePair(source, pair)
+  }
+}
+
+function canWatch({ source, role, isHandled, lastLinger }: Subject): boolean {
+  if (!addon() && (!isMainThread || role !== WATCH_ROLE.client || isClosed(source))) return false
+  if (isHandled && (isClosed(source) ? lastLinger : readInteger(source.socket, LINGER)) === 0) return false
+  if (isClosed(source)) return true
+  const hasRoom = watched.size < MAX_WATCHES && socketsInUse() < MAX_SOCKETS_IN_USE
+  return hasRoom && C.zmq_ctx_get(source.context, MAX_SOCKETS) >= DEFAULT_MAX_SOCKETS
+}
+
+function socketsInUse(): number {
+  return liveHandles('zsocket') + liveHandles('zsock') + 2 * watched.size
+}
+
+function takePair(subject: Subject, pair: Pointer): void {
+  const { source, attachment, role, warningDelay } = subject
+  const found = addon()
+  if (!isClosed(source)) watched.add(subject)
+  if (!found) {
+    subject.reader = new RejectionReader(pair, subject.rejections)
+    return
+  }
+  listenForWarnings(found)
+  noteWatch(source.context === globalContext() ? source.context : null)
+  source.pair = null
+  attachment.isWatched = true
+  const context = attachment.usesInproc ? 0n : source.context
+  found.watchEvents(pair, isClosed(source) ? 0n : source.socket, context, role, warningDelay)
+}
+
+function listenForWarnings(found: Addon): void {
+  if (isListening || isExiting()) return
+  isListening = true
+  found.onWarning(() => {
+    for (let text = found.takeWarning(); text !== undefined; text = found.takeWarning()) emitRejection(text)
+  })
+}
+
+/** Forgets a watch. The addon ends its part when the monitor stops. */
+function endWatch(subject: Subject): void {
+  const { reader, source } = subject
+  watched.delete(subject)
+  if (!reader) return
+  subject.reader = null
+  reader.end()
+  if (source.pair === reader.pair) stopMonitor(source)
+  closePair(source, reader.pair)
+}
+
+/** Call it before a socket is created. Ends the oldest watch if sockets are becoming scarce. */
+export function releaseWatchIfCrowded(): void {
+  if (watched.size === 0 || socketsInUse() <= MAX_SOCKETS_IN_USE) return
+  const [oldest] = watched
+  if (!oldest) return
+  endWatch(oldest)
+  const { pair, socket, status } = oldest.source
+  if (pair === null && !status.isPointerShared) C.zmq_socket_monitor(socket, null, 0)
+}
+
+/** Starts a monitor that the program reads. It replaces the socket's watch. */
+export function startOwnMonitor(source: Source, pair: Pointer, events: number): void {
+  const subject = subjects.get(source)
+  if (subject) endWatch(subject)
+  startMonitor(source, pair, events)
+}
+
+/**
+ * Ends a monitor of {@link startOwnMonitor}, and takes its PAIR. The socket is watched again, if it needs that. If the monitor
+ * reports all events, the watch continues with those that are unread.
+ */
+export function endOwnMonitor(source: Source, pair: Pointer, events: number): void {
+  const subject = source.pair === pair ? subjects.get(source) : undefined
+  if (subject && events === ALL_EVENTS && canWatch(subject)) {
+    takePair(subject, pair)
+    return
+  }
+  closePair(source, pair)
+  if (subject && !isClosed(source)) startWatch(subject)
+}
+
+/** Records that the program reads a socket's rejections from its events. */
+export function markHandled(source: Source): void {
+  const subject = subjects.get(source)
+  if (subject) subject.isHandled = true
+}
+
+/** Returns the warnings of a client, for code that reads its monitor; null for any other socket. */
+export function rejectionsOf(source: Source): Rejections | null {
+  const subject = subjects.get(source)
+  return subject?.role === WATCH_ROLE.client ? subject.rejections : null
+}

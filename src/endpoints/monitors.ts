@@ -1,0 +1,132 @@
+import { threadId } from 'node:worker_threads'
+import { invalidValue } from '../common/errors.ts'
+import { failure } from '../guards/failure.ts'
+import {
+  type AnyHandle,
+  type HandleStatus,
+  isOwned,
+  onDestroy,
+  socketOf,
+  statusOf,
+} from '../handles/handle.ts'
+import { globalContext } from '../handles/socket-kinds.ts'
+import { LINGER, PAIR, RCVHWM } from '../raw/generated/constants.ts'
+import { C } from '../raw/index.ts'
+import { writeInteger } from '../raw/io/socket-option-access.ts'
+import { addon } from '../raw/library/addon.ts'
+import { attachmentOf } from '../raw/threads/attachments.ts'
+import {
+  closeCzmqSocket,
+  closeSocket,
+  openCzmqSocket,
+  openMonitorPair,
+} from '../raw/threads/worker-cleanup.ts'
+import { cast, type Pointer } from '../raw/types.ts'
+
+/**
+ * libzmq's socket monitor, for all API levels. It sends events to a PAIR socket by blocking calls, also after the monitored
+ * socket was closed, when it can no longer be stopped. If the PAIR is closed first, all sockets of the context block. So the
+ * addon keeps such a PAIR until its last event. Without the addon, a monitor is stopped before its socket is closed.
+ */
+
+/** A socket that has or had a monitor. This must not refer to its handle, which may be garbage-collected. */
+export interface Source {
+  readonly socket: Pointer
+  readonly context: Pointer
+  readonly status: HandleStatus
+  /** The PAIR that receives the socket's events, while JavaScript owns it; libzmq allows only one. */
+  pair: Pointer | null
+  /** Runs just before the socket is closed. */
+  beforeClose: (() => void) | null
+}
+
+/** The mask of all events in version 1 of libzmq's monitor protocol. */
+export const ALL_EVENTS = 0xffff
+
+/** Distinguishes the threads that share a context. `crypto` would take several milliseconds to load. */
+const INSTANCE = `${threadId}.${Math.random()}`
+let started = 0
+
+const sources = new WeakMap<AnyHandle, Source>()
+
+/**
+ * Returns the record of an open socket.
+ *
+ * @throws TypeError `ERR_INVALID_ARG_VALUE` for a socket that C code made in a context of its own.
+ */
+export function sourceOf(handle: AnyHandle): Source {
+  const known = sources.get(handle)
+  if (known) return known
+  const socket = socketOf(handle, 'socket')
+  const context = contextOf(handle)
+  const source: Source = { socket, context, status: statusOf(handle), pair: null, beforeClose: null }
+  sources.set(handle, source)
+  if (isOwnedSocket(handle)) attachmentOf(socket).beforeClose = closingStep(source)
+  else onDestroy(handle, closingStep(source))
+  return source
+}
+
+/** Whether a handle is a socket that this thread closes, and not an actor or a borrowed socket. */
+export function isOwnedSocket(handle: AnyHandle): boolean {
+  return isOwned(handle) && (handle.kind === 'zsocket' || handle.kind === 'zsock')
+}
+
+function contextOf({ kind, owner }: AnyHandle): Pointer {
+  if (owner === null && kind !== 'zsocket') return globalContext()
+  const context = owner?.kind === 'zctx' ? C.zctx_underlying(cast<'zctx_t'>(owner.pointer)) : null
+  if (!context) throw invalidValue('socket', 'has a context that is not known')
+  return context
+}
+
+function closingStep(source: Source): () => void {
+  return () => {
+    source.beforeClose?.()
+    if (!addon()) stopMonitor(source)
+  }
+}
+
+export function isClosed({ status }: Source): boolean {
+  return status.pointer === null
+}
+
+/** Whether CZMQ has to count a PAIR, so that it does not wait at exit for one that a terminated worker has left. */
+function isCounted({ context }: Source): boolean {
+  return !addon() && context === globalContext()
+}
+
+/** Opens a PAIR for a socket's events. It has no high-water mark, so that no event waits for it. */
+export function openPair(source: Source): Pointer {
+  const pair = isCounted(source) ? openCzmqSocket(PAIR) : openMonitorPair(source.context)
+  if (!pair) throw failure('zmq_socket')
+  for (const option of [RCVHWM, LINGER]) writeInteger(pair, option, 0)
+  return pair
+}
+
+/** Starts a monitor, and stops any previous one. The PAIR connects first, so that every event has a receiver. */
+export function startMonitor(source: Source, pair: Pointer, events: number): void {
+  const address = `inproc://czmq.events.${INSTANCE}.${++started}`
+  if (C.zmq_connect(pair, address) === -1) throw failure('zmq_connect', { address })
+  C.zmq_socket_monitor(source.socket, null, 0)
+  source.pair = null
+  if (C.zmq_socket_monitor(source.socket, address, events) === -1) throw failure('zmq_socket_monitor')
+  source.pair = pair
+}
+
+/** Stops the monitor of a socket that is still open. The monitor then sends its last event. */
+export function stopMonitor(source: Source): void {
+  if (source.pair === null) return
+  source.pair = null
+  C.zmq_socket_monitor(source.socket, null, 0)
+}
+
+/** Closes a PAIR, as soon as no more events are sent to it. */
+export function closePair(source: Source, pair: Pointer): void {
+  if (source.pair === pair && isClosed(source)) {
+    source.pair = null
+    addon()?.discardEvents(pair)
+    return
+  }
+  if (source.pair === pair) stopMonitor(source)
+  if (isCounted(source)) closeCzmqSocket(pair)
+  else closeSocket(pair)
+}

@@ -1,0 +1,112 @@
+import { writeSync } from 'node:fs'
+import { clearInterval, monotonicTime, setInterval } from '../common/timers.ts'
+import { addExitHook, removeExitHook } from '../handles/exit-hook.ts'
+import * as zmq from '../raw/generated/constants.ts'
+import { hasMoreFrames, receiveBytes } from '../raw/io/messages.ts'
+import { isExiting } from '../raw/threads/exit-wait.ts'
+import type { Pointer } from '../raw/types.ts'
+
+/** The warning for a rejected client, and how JavaScript notices a rejection. `native/threads/monitors.c` does the same. */
+
+const CODE = 'CZMQ_REJECTED'
+const READ_INTERVAL_MS = 500
+/** How long libzmq may need to act on an event, and how long a close waits for a handshake. */
+const SETTLING_TIME_MS = 100
+const MAX_CLOSE_DELAY_MS = 400
+const LITTLE_ENDIAN = new Uint8Array(Uint16Array.of(1).buffer)[0] === 1
+const FAILURES: readonly number[] = [
+  zmq.EVENT_HANDSHAKE_FAILED_AUTH,
+  zmq.EVENT_HANDSHAKE_FAILED_PROTOCOL,
+  zmq.EVENT_HANDSHAKE_FAILED_NO_DETAIL,
+]
+const MECHANISM_MISMATCH = 0x11000002
+
+/** Emits the warning. If the thread exits before Node has printed it, it is written to stderr. */
+export function emitRejection(text: string): void {
+  const hook = { end: () => void writeSync(2, `czmq: [${CODE}] ${text}\n`) }
+  if (isExiting()) {
+    hook.end()
+    return
+  }
+  addExitHook(hook)
+  process.emitWarning(text, { type: 'CzmqWarning', code: CODE })
+  process.nextTick(removeExitHook, hook)
+}
+
+/** Warns once for each address, and again after a successful handshake there. */
+export class Rejections {
+  readonly #addresses = new Set<string>()
+
+  /** @param status - The ZAP status; null if the server uses another mechanism. */
+  add(address: string, status: number | null): void {
+    if (this.#addresses.has(address)) return
+    this.#addresses.add(address)
+    const reason = status === null ? 'another security mechanism' : `status ${status}`
+    emitRejection(
+      `${address}: the server rejected this client (${reason}). Messages that were queued for it are lost, and the socket does not connect to it again. Check that the server allows this client's key or password.`,
+    )
+  }
+
+  delete(address: string): void {
+    this.#addresses.delete(address)
+  }
+}
+
+/** Reads the events of a client at intervals, without keeping the process alive. It is used without the addon. */
+export class RejectionReader {
+  readonly pair: Pointer
+  readonly #rejections: Rejections
+  readonly #timer = setInterval(() => this.#read(), READ_INTERVAL_MS).unref()
+  #handshakes = 0
+  #settledAt = monotonicTime() + SETTLING_TIME_MS
+
+  constructor(pair: Pointer, rejections: Rejections) {
+    this.pair = pair
+    this.#rejections = rejections
+  }
+
+  /** Blocks briefly while a handshake is in progress. */
+  awaitHandshakes(): void {
+    const deadline = monotonicTime() + MAX_CLOSE_DELAY_MS
+    const cell = new Int32Array(new SharedArrayBuffer(4))
+    for (this.#read(); !this.#isSettled && monotonicTime() < deadline; this.#read())
+      Atomics.wait(cell, 0, 0, 1)
+  }
+
+  /** Reads the events that have arrived, and stops. The caller closes the PAIR. */
+  end(): void {
+    clearInterval(this.#timer)
+    this.#read()
+  }
+
+  get #isSettled(): boolean {
+    return this.#handshakes === 0 && monotonicTime() >= this.#settledAt
+  }
+
+  #read(): void {
+    for (let header = this.#receive(); header; header = this.#receive()) {
+      const address = hasMoreFrames() ? String(this.#receive()) : ''
+      const view = new DataView(header.buffer, header.byteOffset, header.length)
+      this.#onEvent(view.getUint16(0, LITTLE_ENDIAN), view.getUint32(2, LITTLE_ENDIAN), address)
+    }
+  }
+
+  #receive(): Buffer | null {
+    return receiveBytes(this.pair, zmq.DONTWAIT)
+  }
+
+  #onEvent(event: number, value: number, address: string): void {
+    const isFailure = FAILURES.includes(event)
+    const isSuccess = event === zmq.EVENT_HANDSHAKE_SUCCEEDED
+    if (event === zmq.EVENT_CONNECTED) this.#handshakes++
+    else if ((isFailure || isSuccess) && this.#handshakes > 0) this.#handshakes--
+    if (event !== zmq.EVENT_DISCONNECTED)
+      this.#settledAt =
+        isFailure || event === zmq.EVENT_CONNECT_DELAYED ? monotonicTime() + SETTLING_TIME_MS : 0
+
+    if (isSuccess) this.#rejections.delete(address)
+    if (event === zmq.EVENT_HANDSHAKE_FAILED_AUTH) this.#rejections.add(address, value)
+    if (event === zmq.EVENT_HANDSHAKE_FAILED_PROTOCOL && value === MECHANISM_MISMATCH)
+      this.#rejections.add(address, null)
+  }
+}

@@ -1,0 +1,89 @@
+import { platform } from '../../common/platform.ts'
+import { DISH, LINGER, PULL, STREAM, SUB } from '../generated/constants.ts'
+import { readInteger } from '../io/socket-option-access.ts'
+import { processCommands, typeOf } from '../io/socket-state.ts'
+import { addon } from '../library/addon.ts'
+import { library } from '../library/library.ts'
+import type { Pointer } from '../types.ts'
+
+/** What has to be done before a socket that was bound, connected or monitored is closed. */
+
+/** What is known about an open socket of this thread. */
+export interface Attachment {
+  /** Its ports and IPC paths, as `native/threads/delivery.c` writes them. */
+  readonly endpoints: Set<string>
+  hasConnected: boolean
+  usesInproc: boolean
+  /** Whether the addon has watched its handshakes. */
+  isWatched: boolean
+  beforeClose: (() => void) | null
+}
+
+/** The types that have no messages to deliver, or whose peers need not close their side. */
+const TYPES_WITHOUT_DELIVERY: readonly number[] = [PULL, SUB, DISH, STREAM]
+
+const attachments = new Map<Pointer, Attachment>()
+let cachedInfersLinger: boolean | undefined
+
+/** Returns a socket's record. The socket must be closed by the functions of `worker-cleanup.ts`. */
+export function attachmentOf(socket: Pointer): Attachment {
+  let found = attachments.get(socket)
+  if (!found) {
+    found = {
+      endpoints: new Set(),
+      hasConnected: false,
+      usesInproc: false,
+      isWatched: false,
+      beforeClose: null,
+    }
+    attachments.set(socket, found)
+  }
+  return found
+}
+
+/** Records an endpoint that a socket was bound or connected to. */
+export function noteEndpoint(socket: Pointer, action: 'bind' | 'connect', endpoint: string): void {
+  const attachment = attachmentOf(socket)
+  if (endpoint.startsWith('inproc:')) {
+    attachment.usesInproc = true
+    return
+  }
+  attachment.hasConnected ||= action === 'connect'
+  if (!infersLinger()) return
+  const [, path, port] = /^ipc:\/\/(.+)$|^(?:tcp|wss?):\/\/[^/]*:(\d+)(?:\/|$)/s.exec(endpoint) ?? []
+  if (path !== undefined) attachment.endpoints.add(path)
+  if (port !== undefined) attachment.endpoints.add(`${action === 'connect' ? '>' : '<'}${Number(port)}`)
+}
+
+/** Whether the addon has to infer the linger of a connection, because libzmq does not pass it. */
+function infersLinger(): boolean {
+  cachedInfersLinger ??= !platform.isWindows && addon() !== null && !library().has('zmq_set_linger_handler')
+  return cachedInfersLinger
+}
+
+/**
+ * Call it just before a socket is closed. It may wait briefly for a handshake; with `'defer'`, the addon takes the socket
+ * instead. Returns false if the addon has taken it.
+ */
+export function prepareClose(socket: Pointer, handshake: 'defer' | 'wait'): boolean {
+  const attachment = attachments.get(socket)
+  if (!attachment) return true
+  attachments.delete(socket)
+  attachment.beforeClose?.()
+  if (attachment.hasConnected || attachment.endpoints.size > 0) prepareDelivery(socket, attachment)
+  return !attachment.isWatched || !addon()?.closeWatched(socket, Number(handshake === 'defer'))
+}
+
+function prepareDelivery(socket: Pointer, { endpoints, hasConnected }: Attachment): void {
+  const type = typeOf(socket)
+  if (type === -1 || TYPES_WITHOUT_DELIVERY.includes(type)) return
+  const linger = readInteger(socket, LINGER) ?? 0
+  for (const each of endpoints) addon()?.noteClosed(each, linger, type)
+  // Otherwise the socket would linger for a connection that libzmq has given up
+  if (hasConnected && linger !== 0) processCommands(socket)
+}
+
+/** Forgets a socket that another thread now owns. */
+export function forgetAttachment(socket: Pointer): void {
+  attachments.delete(socket)
+}

@@ -1,0 +1,215 @@
+import assert from 'node:assert/strict'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { setTimeout as pause } from 'node:timers/promises'
+import { Certificate, Context, curveClient, curveServer, Pull, Router } from '../../src/index.ts'
+import { type Outcome, type RunOptions, runCode } from '../helpers/child.ts'
+import { freePort } from '../helpers/port.ts'
+import { describeIf } from '../helpers/skip.ts'
+import { together } from '../helpers/together.ts'
+import { hasAddon } from '../helpers/tools.ts'
+import { WITH_AND_WITHOUT_ADDON } from './ends.ts'
+
+const ANY = 'tcp://127.0.0.1:*'
+const COUNT = 600
+const [service, ada] = [Certificate.generate(), Certificate.generate()]
+
+function run(code: string, options: RunOptions = {}): Promise<Outcome> {
+  const imports = 'Context, curveClient, curveServer, Dealer, Push, zctx, zmq, zsock, zsocket, zstr'
+  return runCode(`import { ${imports} } from '$src/index.ts'\n${code}`, { deadline: 80_000, ...options })
+}
+
+/** Runs a program, and resolves `hasOutput` when it has printed something or has ended. */
+function start(
+  code: string,
+  env: NodeJS.ProcessEnv = {},
+): { hasOutput: Promise<unknown>; outcome: Promise<Outcome> } {
+  let notify = (): void => undefined
+  const printed = new Promise<void>((resolve) => {
+    notify = resolve
+  })
+  const outcome = run(code, { env, onOutput: () => notify() })
+  return { hasOutput: Promise.race([printed, outcome]), outcome }
+}
+
+const sendWithDealer = (address: string, options = '{}'): string => `
+  const socket = new Dealer(${options})
+  socket.connect('${address}')
+  for (let count = 0; count < ${COUNT}; count++) await socket.send(Buffer.alloc(200))
+  console.log('sent')`
+
+const sendWithZsock = (address: string): string => `
+  const socket = zsock.new(zmq.DEALER)
+  zsock.setLinger(socket, -1)
+  zsock.connect(socket, '${address}')
+  for (let count = 0; count < ${COUNT}; count++) zstr.send(socket, 'x'.repeat(200))
+  console.log('sent')`
+
+/** The receiver is behind when the sender exits. Its first reply would reset a connection that is closed. */
+function deliversToSlowReceiver(endpoint: string, program: (address: string) => string) {
+  return async (): Promise<void> => {
+    using sink = new Router({ linger: 0, receiveHighWaterMark: 10, receiveTimeout: 30_000 })
+    const { hasOutput, outcome } = start(program(await sink.bind(endpoint)))
+    await hasOutput
+    await Promise.race([outcome, pause(1500)])
+    for (let count = 0; count < COUNT; count++) {
+      const [peer = ''] = await sink.receive()
+      await sink.send([peer, 'ok'])
+    }
+    const { code, stderr } = await outcome
+    assert.equal(code, 0)
+    assert.doesNotMatch(stderr, /lost/)
+  }
+}
+
+async function runWithStalledReceiver(options: string, ending: string): Promise<Outcome> {
+  using sink = new Router({ linger: 0, receiveHighWaterMark: 10 })
+  return await run(`${sendWithDealer(await sink.bind(ANY), options)}\n${ending}`)
+}
+
+describeIf('the addon on Linux or macOS', hasAddon && process.platform !== 'win32')(
+  'linger at process exit',
+  function () {
+    this.timeout(90_000)
+    together({
+      "covers messages in the system's buffers": deliversToSlowReceiver(ANY, sendWithDealer),
+      'covers them for a zsock': deliversToSlowReceiver(ANY, sendWithZsock),
+      'covers them for a context that was closed': deliversToSlowReceiver(
+        ANY,
+        (address) => `${sendWithDealer(address, '{ context: new Context() }')}\nsocket.context.close()`,
+      ),
+      'covers them over IPC': deliversToSlowReceiver(
+        `ipc://${join(tmpdir(), `czmq-delivery-${process.pid}`)}`,
+        sendWithDealer,
+      ),
+      'says that messages may be lost if the peer stops reading': async () => {
+        const { code, stderr } = await runWithStalledReceiver('{}', 'process.exit(3)')
+        assert.equal(code, 3)
+        assert.match(stderr, /messages may be lost|messages were discarded/)
+      },
+      'ends with a finite linger': async () => {
+        const { code, stderr } = await runWithStalledReceiver('{ linger: 300 }', '')
+        assert.equal(code, 0)
+        assert.doesNotMatch(stderr, /may be lost/)
+      },
+    })
+  },
+)
+
+function rejectedJob(program: (address: string) => string, env: NodeJS.ProcessEnv) {
+  return async (): Promise<void> => {
+    using context = new Context()
+    using sink = new Pull({ context })
+    curveServer(sink, { certificate: service, allow: [] })
+    const { code, stderr } = await run(program(await sink.bind(ANY)), { env })
+    assert.equal(code, 0)
+    assert.equal(stderr.match(/CZMQ_REJECTED.*rejected this client \(status 400\)/g)?.length, 1, stderr)
+  }
+}
+
+const curveJob = (address: string): string => `
+  const socket = new Push()
+  curveClient(socket, { serverKey: ${JSON.stringify(service.publicKey)} })
+  socket.connect('${address}')
+  await socket.send('lost')`
+
+const curveOptions = (space: string): string => `
+  ${space}.setCurveServerkey(socket, ${JSON.stringify(service.publicKey)})
+  ${space}.setCurvePublickey(socket, ${JSON.stringify(ada.publicKey)})
+  ${space}.setCurveSecretkey(socket, ${JSON.stringify(ada.secretKey)})`
+
+const zsocketJob = (address: string): string => `
+  const context = zctx.new()
+  zctx.setLinger(context, -1)
+  const socket = zsocket.new(context, zmq.PUSH)
+  ${curveOptions('zsocket')}
+  zsocket.connect(socket, '${address}')
+  zstr.send(socket, 'lost')
+  zctx.destroy(context)`
+
+const zsockJob = (address: string, type = 'PUSH'): string => `
+  const socket = zsock.new(zmq.${type})
+  zsock.setLinger(socket, -1)
+  ${curveOptions('zsock')}
+  zsock.connect(socket, '${address}')
+  zstr.send(socket, 'lost')`
+
+describeIf('the addon', hasAddon)('a job that its server rejects', function () {
+  this.timeout(90_000)
+  together({
+    'warns once, and ends': rejectedJob(curveJob, {}),
+    'warns after process.exit': rejectedJob((address) => `${curveJob(address)}\nprocess.exit()`, {}),
+    'warns with a zsocket': rejectedJob(zsocketJob, {}),
+    'warns with a zsock': rejectedJob(zsockJob, {}),
+    'warns while it blocks': async () => {
+      using context = new Context()
+      using sink = new Router({ context })
+      curveServer(sink, { certificate: service, allow: [] })
+      const { stderr } = await run(`${zsockJob(await sink.bind(ANY), 'DEALER')}\nzstr.recv(socket)`, {
+        onStart: (child) => child.stderr?.once('data', () => child.kill('SIGKILL')),
+      })
+      assert.match(stderr, /^czmq: \[CZMQ_REJECTED\]/)
+    },
+    'warns if the server appears while exit waits': async () => {
+      const address = `tcp://127.0.0.1:${await freePort('tcp')}`
+      using context = new Context()
+      using sink = new Pull({ context })
+      curveServer(sink, { certificate: service, allow: [] })
+      const { code, stderr } = await run(curveJob(address), {
+        onStart: (child) => child.stderr?.once('data', () => sink.bindSync(address)),
+      })
+      assert.equal(code, 0)
+      assert.match(stderr, /waiting for queued messages.*\n.*rejected this client/)
+    },
+    ...Object.fromEntries(
+      WITH_AND_WITHOUT_ADDON.slice(1).map(([name, env]) => [
+        `warns ${name}`,
+        rejectedJob(
+          (address) =>
+            `${curveJob(address)}\nprocess.on('warning', () => clearInterval(timer))\nconst timer = setInterval(() => {}, 1000)`,
+          env,
+        ),
+      ]),
+    ),
+  })
+})
+
+describeIf('the addon', hasAddon)('a CURVE server that connects', function () {
+  this.timeout(90_000)
+
+  /** The peer appears only when the sender has said that it waits. */
+  async function exitBeforePeer(ending: string, sink: Pull): Promise<Outcome> {
+    const address = `tcp://127.0.0.1:${await freePort('tcp')}`
+    curveClient(sink, { serverKey: service.publicKey, certificate: ada })
+    const keys = {
+      certificate: { publicKey: service.publicKey, secretKey: service.secretKey },
+      allow: [ada.publicKey],
+    }
+    const program = `
+      const socket = new Push({ handshakeInterval: 3000 })
+      const authenticator = curveServer(socket, ${JSON.stringify(keys)})
+      socket.connect('${address}')
+      await socket.send('last')
+      ${ending}`
+    return run(program, { onStart: (child) => child.stderr?.once('data', () => sink.bindSync(address)) })
+  }
+
+  const delivers = (ending: string) => async (): Promise<void> => {
+    using sink = new Pull({ receiveTimeout: 30_000 })
+    const { code, stderr } = await exitBeforePeer(ending, sink)
+    assert.equal(code, 0)
+    assert.doesNotMatch(stderr, /lost/)
+    assert.equal(String(await sink.receive()), 'last')
+  }
+
+  together({
+    'delivers at exit to a peer that appears later': delivers(''),
+    'delivers after it was closed': delivers('socket.close()'),
+    'says that its messages were lost if its authenticator was closed': async () => {
+      using sink = new Pull()
+      const { code, stderr } = await exitBeforePeer('authenticator.close()', sink)
+      assert.equal(code, 0)
+      assert.match(stderr, /queued messages were lost/)
+    },
+  })
+})

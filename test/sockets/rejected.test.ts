@@ -1,0 +1,118 @@
+import assert from 'node:assert/strict'
+import { EventEmitter, once } from 'node:events'
+import {
+  Authenticator,
+  Certificate,
+  Context,
+  curveClient,
+  curveServer,
+  Pull,
+  Push,
+  zmonitor,
+  zsocket,
+} from '../../src/index.ts'
+import { closeAll, open } from './ends.ts'
+
+const service = Certificate.generate()
+
+describe('a rejected client', () => {
+  const reports = new EventEmitter()
+  let context: Context
+  let address: string
+  let warnings: string[]
+  let listeners: NodeJS.WarningListener[]
+
+  function client(): Push {
+    const socket = open(new Push({ context, linger: 0 }))
+    curveClient(socket, { serverKey: service.publicKey })
+    return socket
+  }
+
+  async function nextWarning(): Promise<string> {
+    const [message] = await once(reports, 'warning', { signal: AbortSignal.timeout(30_000) })
+    return String(message)
+  }
+
+  beforeEach(async () => {
+    warnings = []
+    listeners = process.listeners('warning')
+    process.removeAllListeners('warning').on('warning', (warning: Error & { code?: string }) => {
+      if (warning.code !== 'CZMQ_REJECTED' || !warning.message.startsWith(`${address}:`)) return
+      warnings.push(warning.message)
+      reports.emit('warning', warning.message)
+    })
+    context = new Context()
+    const server = open(new Pull({ context }))
+    curveServer(server, { certificate: service, allow: [] })
+    address = await server.bind('tcp://127.0.0.1:*')
+  })
+
+  afterEach(async () => {
+    await closeAll()
+    context.close()
+    process.removeAllListeners('warning')
+    for (const each of listeners) process.on('warning', each)
+  })
+
+  it('warns with the address and the status', async () => {
+    client().connect(address)
+    assert.match(await nextWarning(), /rejected this client \(status 400\)\. Messages that were queued/)
+  })
+
+  it('warns if it is closed before its handshake has ended', async () => {
+    const socket = client()
+    socket.linger = -1
+    socket.connect(address)
+    await socket.send('lost')
+    socket.close()
+    await nextWarning()
+  })
+
+  it('warns if it listens only to other events, once for each address', async () => {
+    const socket = client()
+    for (let attempt = 0; attempt < 2; attempt++) {
+      const ended = new Promise((resolve) => socket.events.once('disconnect', resolve))
+      socket.connect(address)
+      await ended
+      socket.disconnect(address)
+    }
+    await new Promise(setImmediate)
+    assert.equal(warnings.length, 1)
+  })
+
+  it('warns after its observer was closed', async () => {
+    const socket = client()
+    const { events } = socket
+    socket.connect(address)
+    events.close()
+    await nextWarning()
+  })
+
+  it('does not warn if it listens to rejections', async () => {
+    const socket = client()
+    socket.connect(address)
+    await new Promise((resolve) => socket.events.on('handshake:error:auth', resolve))
+    socket.close()
+    client().connect(address)
+    await nextWarning()
+    assert.equal(warnings.length, 1)
+  })
+
+  it('warns for PLAIN', async () => {
+    using other = new Context()
+    using _ = new Authenticator({ context: other, plain: new Map([['ada', 'secret']]) })
+    const server = open(new Pull({ context: other, plainServer: true, zapDomain: 'shop' }))
+    address = await server.bind('tcp://127.0.0.1:*')
+    open(new Push({ context, plainUsername: 'ada', plainPassword: 'wrong' })).connect(address)
+    assert.match(await nextWarning(), /status 400/)
+  })
+
+  it('keeps the zmonitor that it had before it connected', () => {
+    const socket = client().handle
+    using monitor = zmonitor.new(socket)
+    zmonitor.listen(monitor, 'HANDSHAKE_FAILED_AUTH', 'MONITOR_STOPPED')
+    zmonitor.start(monitor)
+    zsocket.connect(socket, address)
+    assert.equal(zmonitor.recv(monitor)?.event, 'HANDSHAKE_FAILED_AUTH')
+  })
+})

@@ -11,6 +11,9 @@ type Emit = (this: unknown, name: string | symbol, ...args: unknown[]) => boolea
 /** `process`, with the undocumented function that `process.exit` calls last. */
 const target = process as unknown as { emit: Emit; reallyExit: (code?: unknown) => never }
 
+/** Marks the listener of each copy of this package, because two copies would move behind each other forever. */
+const MARK = Symbol.for('czmq.exitListener')
+
 /** Calls `finish` once, after the other `exit` listeners. */
 export function afterExitListeners(finish: (code: unknown) => void): void {
   let hasRun = false
@@ -52,9 +55,9 @@ export function afterExitListeners(finish: (code: unknown) => void): void {
     Reflect.set(target, 'emit', wrapper)
   }
 
-  process.on('exit', listener)
-  process.on('newListener' as 'warning', (name: unknown, added?: unknown) => {
-    if (name !== 'exit' || added === listener) return
+  process.on('exit', Object.assign(listener, { [MARK]: true }))
+  process.on('newListener' as 'warning', (name: unknown, added: object = {}) => {
+    if (name !== 'exit' || MARK in added) return
     // Packages such as signal-exit may remove the wrapper again
     queueMicrotask(moveLast)
     if (!wrapper) wrapEmit()

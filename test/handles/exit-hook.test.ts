@@ -60,6 +60,15 @@ describe('the exit hook', () => {
     assert.deepEqual([stdout, code], ['first\nsecond\nhook\n', 4])
   })
 
+  it('runs after the listeners in each of two copies of the package', async () => {
+    const { stdout } = await run(`
+      const copy = await import('$src/handles/exit-hook.ts?copy')
+      addExitHook(ending('hook'))
+      copy.addExitHook(ending('hook'))
+      process.on('exit', () => console.log('listener'))`)
+    assert.equal(stdout, 'listener\nhook\nhook\n')
+  })
+
   it('runs if a listener calls process.exit', async () => {
     const { stdout, code } = await run("addExitHook(ending('a')); process.on('exit', () => process.exit(6))")
     assert.deepEqual([stdout, code], ['a\n', 6])

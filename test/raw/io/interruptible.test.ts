@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict'
 import { runCode } from '../../helpers/child.ts'
+import { skipWithout } from '../../helpers/skip.ts'
+import { hasAddon } from '../../helpers/tools.ts'
 
 /** A profiler interrupts every call that waits, and now and then one that does not; so does a child that ends. */
 const program = `
@@ -67,7 +69,8 @@ const expected = {
 }
 
 describe('a call that a signal interrupts', () => {
-  it('goes on when a signal comes that nobody listens to, and one that does not wait does its work', async () => {
+  it('goes on when a signal comes that nobody listens to, and one that does not wait does its work', async function () {
+    if (!hasAddon) skipWithout(this, 'the addon')
     const { stdout, stderr } = await runCode(program)
     assert.deepEqual(JSON.parse(stdout || '{}'), expected, stderr)
   })

@@ -3,6 +3,7 @@ import { once } from 'node:events'
 import { call, current, oneway } from '../src/index.ts'
 import { freeAddress } from './helpers/address.ts'
 import { block } from './helpers/block.ts'
+import { withStoppedClock } from './helpers/clock.ts'
 import { deferred, opened, until } from './helpers/opened.ts'
 import { deliveryWarnings } from './helpers/warnings.ts'
 
@@ -15,29 +16,22 @@ describe('one-way calls', () => {
   const warnings = deliveryWarnings()
 
   it('that waited for a connection are all made, however long they then wait at the daemon', async () => {
-    const TIMEOUT = 60_000
     const daemon = await start()
     const written: object[] = []
-    const { now } = performance
-    let ahead = 0
-    // Each call seems to take a whole timeout
-    performance.now = () => now.call(performance) + ahead
-    try {
+    const entries = Array.from({ length: 10 }, (_, index) => ({ index, ttl: 7 }))
+    await withStoppedClock(async (advance) => {
+      // Each call takes longer than the timeout, for the clock and for timers
       const write = (entry: object): void => {
         written.push(entry)
         block(11)
-        if (written.length < 5) ahead += TIMEOUT
+        advance(11)
       }
       daemon.provide('com.foo.log', { write })
-      const heartbeat = { interval: 0, timeout: 0 }
-      const log = context({ timeout: TIMEOUT, heartbeat }).connect<Log>(daemon.address, 'com.foo.log')
-      const entries = Array.from({ length: 10 }, (_, index) => ({ index, ttl: 7 }))
+      const log = context({ timeout: 10 }).connect<Log>(daemon.address, 'com.foo.log')
       for (const each of entries) oneway(log).write(each)
       await until(() => written.length === entries.length || warnings.length > 0)
-      assert.deepEqual([written, warnings], [entries, []])
-    } finally {
-      Reflect.deleteProperty(performance, 'now')
-    }
+    })
+    assert.deepEqual([written, warnings], [entries, []])
   })
 
   it('that wait for a connection outlive the call in which they were made', async () => {

@@ -22,21 +22,30 @@ export type Ref<T> = [T | null] | (T | null)[]
 /** What C calls `void *socket`: a CZMQ 4 socket, an actor, or a raw libzmq socket. */
 export type RawSocket = Pointer
 
-/** Memory that C reads or writes during the call only. */
+/**
+ * Memory that C reads or writes. Where a function keeps the address, keep a `Uint8Array` alive yourself, or use `C.malloc`;
+ * only the `arg` of a handler is kept alive for you.
+ */
 export type Memory = Uint8Array | Pointer
+
+/** Memory that C only reads, or only passes on. A string stands for its UTF-8 bytes and a NUL, like a string constant in C. */
+export type ConstMemory = Memory | string
+
+/** `const char *`: a string, or memory that contains a NUL. */
+export type CString = string | Memory
 
 /** `zmq_msg_t`: 64 bytes that libzmq manages; make one with `Buffer.alloc(zmq.MSG_T_SIZE)`. */
 export type MessageMemory = Uint8Array | Pointer<'zmq_msg_t'>
 
 /** A function of `C`, given where C wants a function pointer: `C.zactor_new(C.zproxy, null)`. */
 // biome-ignore lint/suspicious/noExplicitAny: any function of C will do, whatever its parameters
-export type NativeFunction = (...args: any[]) => unknown
+export type NativeFunction<Result = unknown> = (...args: any[]) => Result
 
 /** `zmq_pollitem_t`; `revents` is written by `C.zmq_poll`. */
 export interface PollItem {
   /** A socket, or `null` to poll `fd` instead. */
   socket: RawSocket | null
-  /** A file descriptor; not read when `socket` is set. */
+  /** A file descriptor. If `socket` is set, it is not read, and functions accept an item without it. */
   fd: number
   /** What to wait for: `zmq.POLLIN | zmq.POLLOUT | zmq.POLLERR | zmq.POLLPRI`. */
   events: number
@@ -61,7 +70,20 @@ export type Variadic =
 /** The size of a `zmq_msg_t` in bytes (libzmq 4.1 and later). */
 export const MSG_T_SIZE = 64
 
-/** Gives a pointer the type that its owner knows it has, like a cast in C. */
-export function cast<Name extends string>(pointer: Pointer): Pointer<Name> {
-  return pointer as unknown as Pointer<Name>
+/**
+ * Gives a pointer another type, like a cast in C. It does nothing at run time.
+ *
+ * @example
+ * ```ts
+ * const list = C.zlist_new()
+ * C.zlist_append(list, C.zframe_from('abc'))
+ * C.zframe_destroy([cast<'zframe_t'>(C.zlist_pop(list))])
+ * C.zlist_destroy([list])
+ * ```
+ */
+export function cast<Name extends string>(pointer: Pointer): Pointer<Name>
+/** Gives a pointer that may be NULL another type. */
+export function cast<Name extends string>(pointer: Pointer | null): Pointer<Name> | null
+export function cast(pointer: Pointer | null): Pointer | null {
+  return pointer
 }

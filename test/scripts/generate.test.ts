@@ -213,7 +213,7 @@ describeWithC('the TypeScript declarations', () => {
     assert.match(text, /can block; fresh; takes other_p; keeps keep/)
     assert.match(
       text,
-      /zthing_swap\(other_p: Ref<Pointer<'zthing_t'>>, name: string \| null, keep: Pointer<'zthing_t'>\): Pointer<'zthing_t'> \| null/,
+      /zthing_swap\(other_p: Ref<Pointer<'zthing_t'>>, name: CString \| null, keep: Pointer<'zthing_t'>\): Pointer<'zthing_t'> \| null/,
     )
   })
 

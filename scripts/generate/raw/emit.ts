@@ -1,5 +1,5 @@
-import type { Headers, Prototype } from './headers.ts'
-import { isCallback, koffiPrototype, koffiReturn, REPRESENTATION } from './koffi-types.ts'
+import type { Headers, Parameter, Prototype } from './headers.ts'
+import { isCallback, koffiPrototype } from './koffi-types.ts'
 import type { Note } from './notes.ts'
 import { method, pascal } from './typescript-types.ts'
 
@@ -9,7 +9,7 @@ export function emit(headers: Headers, notes: Record<string, Note>): Map<string,
   const byClass = groupByClass(headers.prototypes)
   for (const [name, prototypes] of byClass)
     files.set(`${fileName(name)}.ts`, classFile(name, prototypes, notes))
-  files.set('callbacks.ts', callbacksFile(headers, notes))
+  files.set('callbacks.ts', callbacksFile(headers))
   files.set('constants.ts', constantsFile(headers))
   files.set('index.ts', indexFile([...byClass.keys()]))
   return files
@@ -50,6 +50,8 @@ function classFile(name: string, prototypes: Prototype[], notes: Record<string, 
 function imports(body: string): string {
   const callbacks = [...new Set(body.match(/\b\w+(?:Fn|Fct|Loader|Destructor)\b/g) ?? [])].sort()
   const types = [
+    'ConstMemory',
+    'CString',
     'Memory',
     'MessageMemory',
     'NativeFunction',
@@ -65,59 +67,39 @@ function imports(body: string): string {
   return lines.join('')
 }
 
-/** Callback types: what koffi needs to build a trampoline, and the JavaScript signature. */
-function callbacksFile(headers: Headers, notes: Record<string, Note>): string {
-  const callbacks = [...headers.callbacks.values()]
-  const rows = callbacks.map((each) => {
-    const types = each.parameters.map((parameter) => callbackScalar(parameter.type))
-    return `  ${each.name}: ['${each.returns.endsWith('*') ? 'void *' : koffiReturn(each.returns, {})}', [${types.map((t) => `'${t}'`).join(', ')}]],\n`
+/** The callback parameters of each function, and the JavaScript signature of each callback type. */
+function callbacksFile(headers: Headers): string {
+  const rows = headers.prototypes.flatMap(({ name, parameters }) => {
+    const indexes = parameters.flatMap((each, index) => (isCallback(each.type) ? [index] : []))
+    return indexes.length > 0 ? [`  ${name}: [${indexes.join(', ')}],\n`] : []
   })
-  const uses = headers.prototypes.flatMap((prototype) =>
-    prototype.parameters.flatMap((each, index) =>
-      isCallback(each.type)
-        ? `  ${prototype.name}: [${index}, '${each.type.replace(' *', '')}', '${notes[prototype.name]?.callback}'],\n`
-        : [],
-    ),
-  )
-  const types = callbacks.map((each) => {
-    const parameters = each.parameters.map(
-      (parameter, index) =>
-        `${parameter.name.startsWith('argument') ? `argument${index}` : parameter.name}: ${callbackTs(parameter.type)}`,
-    )
-    const returns =
-      each.returns === 'void' ? 'void' : each.returns.endsWith('*') ? 'Pointer | null' : 'number'
-    return `/** C: \`${each.returns} (${each.name})\`. */\nexport type ${pascal(each.name)} = (${parameters.join(', ')}) => ${returns}\n`
+  const types = [...headers.callbacks.values()].map(({ name, returns, parameters }) => {
+    const list = parameters.map((each) => `${each.name}: ${callbackParameterType(each)}`).join(', ')
+    return `/** C: \`${returns} (${name})\`. */\nexport type ${pascal(name)} = (${list}) => ${callbackResultType(name, returns)}\n`
   })
   return [
     BANNER,
-    "import type { Pointer } from '../types.ts'\n",
-    '\n/** Return and parameter types of each callback, as koffi names them. */\n',
-    `export const callbackTypes = {\n${rows.join('')}} as const satisfies Record<string, readonly [string, readonly string[]]>\n`,
-    '\n/** Which parameters of which function are callbacks, and when they are called. */\n',
-    `export const callbackParameters = {\n${uniqueFirst(uses).join('')}} as const\n`,
+    "import type { Pointer, PollItem } from '../types.ts'\n",
+    '\n/** The indexes of the parameters that are callbacks. */\n',
+    `export const callbackParameters = {\n${rows.join('')}} as const\n`,
     '\n',
     types.join('\n'),
   ].join('')
 }
 
-/** Functions with two callbacks keep them all: rows of one function are merged. */
-function uniqueFirst(rows: string[]): string[] {
-  const merged = new Map<string, string[]>()
-  for (const row of rows) {
-    const match = /^ {2}(\w+): (.*),\n$/.exec(row)
-    if (match?.[1] && match[2]) merged.set(match[1], [...(merged.get(match[1]) ?? []), match[2]])
-  }
-  return [...merged].map(([name, entries]) => `  ${name}: [${entries.join(', ')}],\n`)
+function callbackParameterType({ type, name }: Parameter): string {
+  if (type === 'zmq_pollitem_t *') return 'PollItem'
+  const [, pointee, isReference] = /^(?:const )?(\w+) \*(\*?)$/.exec(type) ?? []
+  if (pointee === undefined) return 'number'
+  if (isReference) return `Pointer<'${pointee} *'>`
+  if (pointee !== 'void' && pointee !== 'char') return `Pointer<'${pointee}'>`
+  return /^(item[12]|key|item_str)$/.test(name) ? 'Pointer' : 'Pointer | null'
 }
 
-function callbackScalar(type: string): string {
-  return type.endsWith('*') ? 'void *' : (REPRESENTATION[type] ?? type)
-}
-
-function callbackTs(type: string): string {
-  const pointer = /^(?:const )?(\w+) \*(\*?)$/.exec(type)
-  if (!pointer) return 'number'
-  return pointer[1] === 'void' || pointer[1] === 'char' ? 'Pointer | null' : `Pointer<'${pointer[1]}'>`
+function callbackResultType(name: string, type: string): string {
+  if (type === 'void') return 'void'
+  if (type.endsWith('*')) return type === 'char *' ? 'Pointer | string | null' : 'Pointer | null'
+  return /_(compar|hash)/.test(name.replace(/^zhashx?/, '')) ? 'number | bigint' : 'number | void'
 }
 
 function constantsFile(headers: Headers): string {

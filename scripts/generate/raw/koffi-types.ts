@@ -38,8 +38,13 @@ export function koffiReturn(type: string, note: Note): string {
 function koffiParameter(parameter: Parameter, owner: Prototype, note: Note): string {
   const { type, name } = parameter
   const isNullable = note.nullable?.includes(name) ? 'null_' : ''
-  const isMemory = /Memory/.test(tsParameterType(parameter, owner, note)) ? 'memory_' : ''
-  return `${koffiParameterType(type, owner)} ${isNullable}${isMemory}${name}`
+  return `${koffiParameterType(type, owner)} ${isNullable}${memoryMark(parameter, owner, note)}${name}`
+}
+
+function memoryMark(parameter: Parameter, owner: Prototype, note: Note): string {
+  const type = tsParameterType(parameter, owner, note)
+  if (type === 'ConstMemory') return note.literals?.includes(parameter.name) ? 'literal_' : 'text_'
+  return /Memory/.test(type) ? 'memory_' : ''
 }
 
 function koffiParameterType(type: string, owner: Prototype): string {

@@ -18,6 +18,10 @@ export interface Note {
   keeps?: string[]
   /** Parameters that may be NULL. */
   nullable?: string[]
+  /** Parameters that may be strings, although C keeps the pointer: they get the address of a constant. */
+  literals?: string[]
+  /** Prints through CZMQ's log. */
+  logs?: true
   /** Never returns NULL: it would have ended the process instead. */
   neverNull?: true
   variadic?: VariadicKind
@@ -37,7 +41,7 @@ const takesFrame: Note = { takes: ['frame_p'] }
 const keepCallback: Note = { callback: 'until destroyed' }
 
 const zactor: Record<string, Note> = {
-  zactor_new: { ...create, callback: 'foreign thread', nullable: ['args'] },
+  zactor_new: { ...create, callback: 'foreign thread', nullable: ['args'], literals: ['args'] },
   zactor_set_destructor: { callback: 'foreign thread' },
   zactor_send: { takes: ['msg_p'], blocks: true },
   zactor_recv: receive,
@@ -64,9 +68,15 @@ const messages: Record<string, Note> = {
   zframe_strhex: { returns: 'fresh', neverNull: true },
   zframe_strdup: { returns: 'fresh', neverNull: true },
   zframe_eq: { nullable: ['self', 'other'] },
-  zframe_print: { nullable: ['prefix'] },
+  zframe_print: { nullable: ['prefix'], logs: true },
   zframe_fprint: { nullable: ['prefix'] },
-  zframe_frommem: { ...create, callback: 'foreign thread', keeps: ['data'] },
+  zframe_frommem: {
+    ...create,
+    callback: 'foreign thread',
+    keeps: ['data'],
+    nullable: ['destructor', 'hint'],
+  },
+  zframe_print_n: { nullable: ['prefix'], logs: true },
   zmsg_new: create,
   zmsg_new_signal: create,
   zmsg_recv: receive,
@@ -96,16 +106,18 @@ const messages: Record<string, Note> = {
   zmsg_encode: { ...create },
   zmsg_dup: { returns: 'fresh', nullable: ['self'] },
   zmsg_eq: { nullable: ['self', 'other'] },
+  zmsg_print: { logs: true },
+  zmsg_print_n: { logs: true },
   zstr_recv: receive,
   zstr_recv_nowait: { returns: 'fresh' },
   zstr_recv_compress: receive,
   zstr_recvx: { variadic: 'string-refs', blocks: true },
-  zstr_send: { blocks: true },
+  zstr_send: { blocks: true, nullable: ['string'] },
   zstr_sendm: { blocks: true },
   zstr_sendf: { ...format, blocks: true },
   zstr_sendfm: { ...format, blocks: true },
   zstr_sendx: { variadic: 'strings', blocks: true, nullable: ['string'] },
-  zstr_str: { returns: 'fresh', blocks: true },
+  zstr_str: { returns: 'fresh', nullable: ['source'] },
 }
 
 const sockets: Record<string, Note> = {
@@ -131,10 +143,21 @@ const sockets: Record<string, Note> = {
   zsock_signal: { blocks: true },
   zsock_wait: { blocks: true },
   zsock_flush: {},
+  zsock_new_dgram: { nullable: ['endpoint'] },
   zpoller_new: { ...create, variadic: 'pointers', keeps: ['reader'], nullable: ['reader'] },
   zpoller_add: { keeps: ['reader'] },
   zpoller_wait: { returns: 'borrowed', blocks: true },
 }
+
+/** The constructors of sockets accept NULL for a socket without endpoints. */
+const constructors: Record<string, Note> = Object.fromEntries(
+  'pub req rep dealer router push pull xpub xsub pair stream server client radio dish gather scatter'
+    .split(' ')
+    .flatMap((type) => [
+      [`zsock_new_${type}`, { returns: 'fresh', nullable: ['endpoint'] }],
+      [`zsock_new_${type}_checked`, { returns: 'fresh', nullable: ['endpoint', 'filename'] }],
+    ]),
+)
 
 /** The getters of text options allocate what they return. */
 const textOptions: Record<string, Note> = Object.fromEntries(
@@ -160,10 +183,10 @@ const textOptions: Record<string, Note> = Object.fromEntries(
 
 const reactor: Record<string, Note> = {
   zloop_new: create,
-  zloop_reader: { ...keepCallback, nullable: ['arg'] },
-  zloop_poller: { ...keepCallback, nullable: ['arg'] },
-  zloop_timer: { ...keepCallback, nullable: ['arg'] },
-  zloop_ticket: { ...keepCallback, returns: 'borrowed', neverNull: true, nullable: ['arg'] },
+  zloop_reader: { ...keepCallback, nullable: ['arg'], keeps: ['arg'] },
+  zloop_poller: { ...keepCallback, nullable: ['arg'], keeps: ['arg'] },
+  zloop_timer: { ...keepCallback, nullable: ['arg'], keeps: ['arg'] },
+  zloop_ticket: { ...keepCallback, returns: 'borrowed', neverNull: true, nullable: ['arg'], keeps: ['arg'] },
   zloop_start: { blocks: true },
 }
 
@@ -180,12 +203,14 @@ const security: Record<string, Note> = {
   zcert_meta: { returns: 'borrowed' },
   zcert_meta_keys: list,
   zcert_set_meta: format,
+  zcert_print: { logs: true },
   zcertstore_new: { ...create, nullable: ['location'] },
   zcertstore_set_loader: { callback: 'foreign thread', nullable: ['destructor', 'state'] },
   zcertstore_lookup: { returns: 'borrowed' },
   zcertstore_insert: { takes: ['cert_p'] },
   zcertstore_certs: list,
   zcertstore_state: { returns: 'borrowed' },
+  zcertstore_print: { logs: true },
 }
 
 const data: Record<string, Note> = {
@@ -194,14 +219,19 @@ const data: Record<string, Note> = {
   zarmour_decode: { returns: 'fresh' },
   zarmour_mode_str: { returns: 'borrowed', neverNull: true },
   zchunk_new: { returns: 'fresh', nullable: ['data'] },
-  zchunk_frommem: { returns: 'fresh', callback: 'foreign thread', keeps: ['data'] },
+  zchunk_frommem: {
+    returns: 'fresh',
+    callback: 'foreign thread',
+    keeps: ['data'],
+    nullable: ['destructor', 'hint'],
+  },
   zchunk_set: { nullable: ['data'] },
   zchunk_append: { nullable: ['data'] },
   zchunk_extend: { nullable: ['data'] },
   zchunk_data: { returns: 'borrowed' },
   zchunk_read: { returns: 'fresh' },
   zchunk_slurp: { returns: 'fresh' },
-  zchunk_dup: { returns: 'fresh' },
+  zchunk_dup: { returns: 'fresh', nullable: ['self'] },
   zchunk_strhex: { returns: 'fresh', neverNull: true },
   zchunk_strdup: { returns: 'fresh', neverNull: true },
   zchunk_pack: create,
@@ -214,7 +244,7 @@ const data: Record<string, Note> = {
   zconfig_new: { ...create, nullable: ['name', 'parent'] },
   zconfig_load: { returns: 'fresh' },
   zconfig_loadf: { ...format, returns: 'fresh' },
-  zconfig_dup: { returns: 'fresh' },
+  zconfig_dup: { returns: 'fresh', nullable: ['self'] },
   zconfig_name: { returns: 'borrowed' },
   zconfig_value: { returns: 'borrowed' },
   zconfig_put: { nullable: ['value'] },
@@ -243,7 +273,7 @@ const data: Record<string, Note> = {
   zdigest_update: { nullable: ['buffer'] },
   zuuid_new: create,
   zuuid_new_from: create,
-  zuuid_dup: { returns: 'fresh' },
+  zuuid_dup: { returns: 'fresh', nullable: ['self'] },
   zuuid_data: { returns: 'borrowed' },
   zuuid_str: { returns: 'borrowed', neverNull: true },
   zuuid_str_canonical: { returns: 'borrowed', neverNull: true },
@@ -258,13 +288,14 @@ const data: Record<string, Note> = {
   ziflist_address: { returns: 'borrowed' },
   ziflist_broadcast: { returns: 'borrowed' },
   ziflist_netmask: { returns: 'borrowed' },
+  ziflist_print: { logs: true },
 }
 
 const containers: Record<string, Note> = {
   zhash_new: create,
   zhash_unpack: { returns: 'fresh' },
   zhash_pack: { returns: 'fresh' },
-  zhash_dup: { returns: 'fresh' },
+  zhash_dup: { returns: 'fresh', nullable: ['self'] },
   zhash_keys: list,
   zhash_lookup: { returns: 'borrowed' },
   zhash_first: { returns: 'borrowed' },
@@ -279,8 +310,8 @@ const containers: Record<string, Note> = {
   zhashx_unpack_own: { returns: 'fresh', callback: 'during the call', nullable: ['deserializer'] },
   zhashx_pack: { returns: 'fresh' },
   zhashx_pack_own: { returns: 'fresh', callback: 'during the call', nullable: ['serializer'] },
-  zhashx_dup: { returns: 'fresh' },
-  zhashx_dup_v2: { returns: 'fresh' },
+  zhashx_dup: { returns: 'fresh', nullable: ['self'] },
+  zhashx_dup_v2: { returns: 'fresh', nullable: ['self'] },
   zhashx_keys: list,
   zhashx_values: list,
   zhashx_lookup: { returns: 'borrowed' },
@@ -307,7 +338,7 @@ const containers: Record<string, Note> = {
   zlist_last: { returns: 'borrowed' },
   zlist_tail: { returns: 'borrowed' },
   zlist_item: { returns: 'borrowed' },
-  zlist_dup: { returns: 'fresh' },
+  zlist_dup: { returns: 'fresh', nullable: ['self'] },
   zlist_remove: { nullable: ['item'] },
   zlist_sort: { callback: 'during the call', nullable: ['compare'] },
   zlist_comparefn: { callback: 'until destroyed', nullable: ['fn'] },
@@ -315,7 +346,7 @@ const containers: Record<string, Note> = {
   zlistx_new: create,
   zlistx_unpack: { returns: 'fresh' },
   zlistx_pack: { returns: 'fresh' },
-  zlistx_dup: { returns: 'fresh' },
+  zlistx_dup: { returns: 'fresh', nullable: ['self'] },
   zlistx_add_start: { keeps: ['item'], returns: 'borrowed' },
   zlistx_add_end: { keeps: ['item'], returns: 'borrowed' },
   zlistx_insert: { keeps: ['item'], returns: 'borrowed', nullable: ['item'] },
@@ -327,7 +358,7 @@ const containers: Record<string, Note> = {
   zlistx_last: { returns: 'borrowed' },
   zlistx_item: { returns: 'borrowed' },
   zlistx_cursor: { returns: 'borrowed' },
-  zlistx_handle_item: { returns: 'borrowed' },
+  zlistx_handle_item: { returns: 'borrowed', nullable: ['handle'] },
   zlistx_find: { returns: 'borrowed' },
   zlistx_detach: { returns: 'fresh', nullable: ['handle'] },
   zlistx_detach_cur: { returns: 'fresh' },
@@ -340,21 +371,21 @@ const containers: Record<string, Note> = {
 const files: Record<string, Note> = {
   zdir_new: { returns: 'fresh', nullable: ['parent'] },
   zdir_path: { returns: 'borrowed', neverNull: true },
-  zdir_list: list,
+  zdir_list: { ...list, nullable: ['self'] },
   zdir_diff: { returns: 'fresh', neverNull: true, nullable: ['older', 'newer'] },
   zdir_resync: { returns: 'fresh', neverNull: true },
   zdir_cache: create,
   zdir_fprint: {},
-  zdir_flatten: { returns: 'fresh' },
+  zdir_flatten: { returns: 'fresh', nullable: ['self'] },
   zdir_patch_new: create,
-  zdir_patch_dup: { returns: 'fresh' },
+  zdir_patch_dup: { returns: 'fresh', nullable: ['self'] },
   zdir_patch_path: { returns: 'borrowed' },
   zdir_patch_file: { returns: 'borrowed' },
   zdir_patch_vpath: { returns: 'borrowed' },
   zdir_patch_digest: { returns: 'borrowed' },
   zfile_new: { ...create, nullable: ['path'] },
   zfile_tmp: { returns: 'fresh' },
-  zfile_dup: { returns: 'fresh' },
+  zfile_dup: { returns: 'fresh', nullable: ['self'] },
   zfile_filename: { returns: 'borrowed', nullable: ['path'] },
   zfile_read: { returns: 'fresh' },
   zfile_readln: { returns: 'borrowed' },
@@ -408,7 +439,12 @@ const zmq: Record<string, Note> = {
   zmq_term: { takes: ['context'], blocks: true },
   zmq_socket: { ...create },
   zmq_close: { takes: ['s'] },
-  zmq_msg_init_data: { takes: ['data'], callback: 'foreign thread', nullable: ['data', 'ffn', 'hint'] },
+  zmq_msg_init_data: {
+    takes: ['data'],
+    callback: 'foreign thread',
+    nullable: ['data', 'ffn', 'hint'],
+    literals: ['data'],
+  },
   zmq_msg_send: { takes: ['msg'], blocks: true },
   zmq_msg_recv: { blocks: true },
   zmq_msg_data: { returns: 'borrowed', neverNull: true },
@@ -416,7 +452,7 @@ const zmq: Record<string, Note> = {
   zmq_msg_group: { returns: 'borrowed' },
   zmq_setsockopt: { nullable: ['optval'] },
   zmq_send: { blocks: true, nullable: ['buf'] },
-  zmq_send_const: { keeps: ['buf'], blocks: true },
+  zmq_send_const: { keeps: ['buf'], blocks: true, nullable: ['buf'], literals: ['buf'] },
   zmq_recv: { blocks: true, nullable: ['buf'] },
   zmq_sendmsg: { takes: ['msg'], blocks: true },
   zmq_recvmsg: { blocks: true },
@@ -424,23 +460,32 @@ const zmq: Record<string, Note> = {
   zmq_recviov: { blocks: true },
   zmq_socket_monitor: { nullable: ['addr'] },
   zmq_socket_monitor_versioned: { nullable: ['addr'] },
-  zmq_poll: { blocks: true },
+  zmq_poll: { blocks: true, nullable: ['items'] },
   zmq_proxy: { blocks: true, nullable: ['capture'] },
   zmq_proxy_steerable: { blocks: true, nullable: ['capture', 'control'] },
   zmq_device: { blocks: true },
   zmq_atomic_counter_new: create,
   zmq_timers_new: create,
-  zmq_timers_add: { callback: 'until destroyed', nullable: ['arg'] },
+  zmq_timers_add: { callback: 'until destroyed', nullable: ['arg'], keeps: ['arg'] },
   zmq_timers_execute: {},
   zmq_stopwatch_start: create,
   zmq_sleep: { blocks: true },
-  zmq_threadstart: { returns: 'fresh', callback: 'foreign thread', neverNull: true, nullable: ['arg'] },
+  zmq_threadstart: {
+    returns: 'fresh',
+    callback: 'foreign thread',
+    neverNull: true,
+    nullable: ['arg'],
+    literals: ['arg'],
+  },
   zmq_threadclose: { blocks: true },
   zmq_poller_new: create,
   zmq_poller_wait: { blocks: true },
   zmq_poller_wait_all: { blocks: true },
   zmq_z85_encode: { returns: 'borrowed' },
   zmq_z85_decode: { returns: 'borrowed' },
+  zmq_poller_add: { nullable: ['user_data'], literals: ['user_data'] },
+  zmq_poller_add_fd: { nullable: ['user_data'], literals: ['user_data'] },
+  zmq_msg_init_buffer: { nullable: ['buf'] },
 }
 
 /** Every function that has something to say; the rest follows the defaults of `scripts/generate/raw/emit.ts`. */
@@ -448,6 +493,7 @@ export const notes: Record<string, Note> = {
   ...zactor,
   ...messages,
   ...sockets,
+  ...constructors,
   ...textOptions,
   ...reactor,
   ...security,

@@ -16,7 +16,12 @@ export function reviewNotes(headers: Headers, reviewed: Notes): string[] {
 function mistakes(name: string, note: Note, prototype: Prototype | undefined): string[] {
   if (!prototype) return name.startsWith('zdir_watch') ? [] : [`${name}: noted, but no header declares it`]
   const names = new Set(prototype.parameters.map((each) => each.name))
-  const mentioned = [...(note.takes ?? []), ...(note.keeps ?? []), ...(note.nullable ?? [])]
+  const mentioned = [
+    ...(note.takes ?? []),
+    ...(note.keeps ?? []),
+    ...(note.nullable ?? []),
+    ...(note.literals ?? []),
+  ]
   return mentioned.filter((each) => !names.has(each)).map((each) => `${name}: has no parameter ${each}`)
 }
 

@@ -7,11 +7,20 @@ export function pascal(name: string): string {
   return name.replaceAll(/(?:^|_)(\w)/g, (_, letter: string) => letter.toUpperCase())
 }
 
-/** The declaration of one function in the TypeScript interface. */
+/**
+ * The declaration of one function in the TypeScript interface. A callback that can be JavaScript needs a second overload for
+ * the functions of `C`, because TypeScript infers no parameters from a union of function types.
+ */
 export function method(prototype: Prototype, note: Note): string {
   const parameters = prototype.parameters.map((each) => tsParameter(each, prototype, note))
   if (prototype.variadic) parameters.push(`...variadic: ${variadicType(note)}`)
-  return `${comment(prototype, note)}  ${prototype.name}(${parameters.join(', ')}): ${tsReturn(prototype.returns, note)}\n`
+  const signature = `  ${prototype.name}(${parameters.join(', ')}): ${tsReturn(prototype.returns, note)}\n`
+  const loose = signature.replace(/: (\w+(?:Fn|Fct)) \| Pointer/, ': NativeFunction<ReturnType<$1>>')
+  const overload =
+    loose === signature
+      ? ''
+      : `  /** Accepts a function with other parameter types, as after a cast in C. */\n${loose}`
+  return comment(prototype, note) + signature + overload
 }
 
 function comment(prototype: Prototype, note: Note): string {
@@ -22,6 +31,7 @@ function comment(prototype: Prototype, note: Note): string {
     facts.push(isText(prototype.returns) ? "a copy; C's string is freed" : 'fresh')
   if (note.returns === 'borrowed') facts.push('borrowed')
   if (note.takes) facts.push(`takes ${note.takes.join(', ')}`)
+  if (note.logs) facts.push("writes to CZMQ's log, which is off unless `ZSYS_LOGSTREAM` is set")
   if (note.keeps) facts.push(`keeps ${note.keeps.join(', ')}`)
   if (note.callback)
     facts.push(`calls back ${note.callback === 'foreign thread' ? 'on another thread' : note.callback}`)
@@ -41,7 +51,7 @@ function isText(type: string): boolean {
 
 function variadicType(note: Note): string {
   if (note.variadic === 'pointers') return '(Pointer | null)[]'
-  if (note.variadic === 'strings') return '(string | null)[]'
+  if (note.variadic === 'strings') return '(CString | null)[]'
   if (note.variadic === 'string-refs' || note.variadic === 'matches') return '(Ref<string> | null)[]'
   return 'Variadic[]'
 }
@@ -63,30 +73,46 @@ function tsName(name: string): string {
 /** The TypeScript type of a parameter that is not NULL. */
 export function tsParameterType({ type, name }: Parameter, owner: Prototype, note: Note): string {
   if (type === 'void *' && SOCKETS.test(name)) return 'RawSocket'
-  if (type === 'const char *') return 'string'
+  if (type === 'const char *') return isFormat(name, owner, note) ? 'string' : 'CString'
+  if (isReadOnly({ type, name }, note)) return 'ConstMemory'
   if (type === 'va_list') return 'Variadic[]'
   if (/^(const )?zmq_msg_t \*$/.test(type)) return 'MessageMemory'
-  if (type === 'zmq_pollitem_t *') return owner.name === 'zmq_poll' ? 'PollItem[]' : 'PollItem'
+  if (type === 'zmq_pollitem_t *')
+    return owner.name === 'zmq_poll'
+      ? "(PollItem | Omit<PollItem, 'fd'>)[]"
+      : "PollItem | Omit<PollItem, 'fd'>"
   if (isCallback(type)) return callbackParameter(type, note)
   if (/^(int|size_t) \*$/.test(type)) return 'Ref<number>'
-  if (/^(const )?char \*\*$/.test(type)) return owner.variadic ? 'Ref<string>' : 'Ref<Pointer>'
+  // The argument of a container's destructor can be passed on to a function that destroys
+  const passed = owner.parameters.length === 1 && !owner.variadic ? " | Pointer<'void *'>" : ''
+  if (/^(const )?char \*\*$/.test(type)) return owner.variadic ? 'Ref<string>' : `Ref<Pointer>${passed}`
   const reference = /^(\w+) \*\*+$/.exec(type)
-  if (reference) return reference[1] === 'void' ? 'Ref<Pointer>' : `Ref<Pointer<'${reference[1]}'>>`
+  if (reference)
+    return (reference[1] === 'void' ? 'Ref<Pointer>' : `Ref<Pointer<'${reference[1]}'>>`) + passed
   const pointer = /^(?:const |struct )*(\w+) \*$/.exec(type)
   if (!pointer) return scalar(type)
   return /^(void|byte|char|uint8_t|uint32_t)$/.test(pointer[1] ?? '') ? 'Memory' : `Pointer<'${pointer[1]}'>`
 }
 
+/** Whether a parameter is the format or picture that the binding must parse. */
+function isFormat(name: string, { parameters, variadic }: Prototype, note: Note): boolean {
+  return variadic && note.variadic !== 'strings' && parameters.at(-1)?.name === name
+}
+
+/** Whether C only reads a pointer's memory, or only passes the pointer on. */
+function isReadOnly({ type, name }: Parameter, note: Note): boolean {
+  if (/^const (void|byte|uint8_t) \*$/.test(type) || note.literals?.includes(name)) return true
+  return type === 'void *' && (name === 'item' || name === 'arg')
+}
+
 /** A function that another thread calls cannot be JavaScript: it is a function of C (`C.zproxy`) or an address. */
 function callbackParameter(type: string, note: Note): string {
   const name = pascal(type.replace(' *', ''))
-  return note.callback === 'foreign thread'
-    ? 'NativeFunction | Pointer'
-    : `${name} | NativeFunction | Pointer`
+  return note.callback === 'foreign thread' ? 'NativeFunction | Pointer' : `${name} | Pointer`
 }
 
 function scalar(type: string): string {
-  if (type === '_Bool') return 'boolean'
+  if (type === '_Bool') return 'boolean | 0 | 1'
   if (/^(u?int64_t|size_t|time_t|off_t|ssize_t|unsigned long|long)$/.test(type)) return 'number | bigint'
   return 'number'
 }

@@ -19,5 +19,7 @@ export interface Declaration {
   readonly prototype: string
   /** Which parameters are functions that C calls. */
   readonly callbacks: readonly number[]
+  /** Whether the arguments go straight to C, so that a `const char *` can also be memory. */
+  readonly isNative: boolean
   readonly variadic: VariadicKind | undefined
 }

@@ -1,10 +1,11 @@
 import { platform } from '../../common/platform.ts'
 import { koffi } from '../library/koffi.ts'
 import { library } from '../library/library.ts'
-import type { Memory, Pointer, Ref } from '../types.ts'
+import type { ConstMemory, CString, Memory, Pointer, Ref } from '../types.ts'
+import { rememberAddress } from './callbacks.ts'
 import type { Callable } from './declaration.ts'
 
-/** The C library's functions that are needed for CZMQ's `FILE *` parameters and for freeing fresh memory. */
+/** The C library's functions for memory, strings and `FILE *`. Each can be passed as a function pointer. */
 export interface LibcFunctions {
   /** C: `FILE *fopen(const char *path, const char *mode)`; fresh. */
   fopen(path: string, mode: string): Pointer<'FILE'> | null
@@ -20,7 +21,17 @@ export interface LibcFunctions {
    */
   getsockopt(fd: number, level: number, option: number, value: Memory, size: Ref<number>): number
   /** C: `void free(void *memory)`; takes memory. */
-  free(memory: Pointer): void
+  free(memory: Pointer | null): void
+  /** C: `void *malloc(size_t size)`; fresh. */
+  malloc(size: number | bigint): Pointer<'void'> | null
+  /** C: `char *strdup(const char *string)`; fresh. Returns the address, not a JavaScript string. */
+  strdup(string: CString): Pointer<'char'> | null
+  /** C: `void *memcpy(void *dest, const void *src, size_t size)`. With a `Uint8Array` as `dest`, it reads C memory. */
+  memcpy(dest: Memory, src: ConstMemory, size: number | bigint): Pointer<'void'> | null
+  /** C: `int strcmp(const char *first, const char *second)`. */
+  strcmp(first: CString, second: CString): number
+  /** C: `int fputs(const char *string, FILE *stream)`. */
+  fputs(string: CString, stream: Pointer<'FILE'>): number
 }
 
 const prototypes: Record<keyof LibcFunctions, string> = {
@@ -30,7 +41,12 @@ const prototypes: Record<keyof LibcFunctions, string> = {
   fflush: 'int fflush(void * null_stream)',
   getsockopt:
     'int getsockopt(int fd, int level, int option, void * memory_value, _Inout_ unsigned int * size)',
-  free: 'void free(void * memory)',
+  free: 'void free(void * null_memory)',
+  malloc: 'void * malloc(size_t size)',
+  strdup: 'void * strdup(const char * string)',
+  memcpy: 'void * memcpy(void * memory_dest, void * text_src, size_t size)',
+  strcmp: 'int strcmp(const char * first, const char * second)',
+  fputs: 'int fputs(const char * string, void * stream)',
 }
 
 /** Whether `C` has this function from the C library. */
@@ -45,8 +61,9 @@ export function libcPrototype(name: string): string | null {
 
 /** Binds a function of the C library. */
 export function bindLibc(name: keyof LibcFunctions): Callable {
-  const { libc } = library()
-  if (!platform.isWindows) return libc.func(prototypes[name]) as Callable
-  if (name === 'getsockopt') return koffi.load('ws2_32.dll').func(prototypes[name]) as Callable
-  return libc.func(prototypes[name].replace('fdopen', '_fdopen')) as Callable
+  const libc = platform.isWindows && name === 'getsockopt' ? koffi.load('ws2_32.dll') : library().libc
+  const symbol = platform.isWindows && (name === 'fdopen' || name === 'strdup') ? `_${name}` : name
+  const callable = libc.func(prototypes[name].replace(name, symbol)) as Callable
+  rememberAddress(callable, () => libc.symbol(symbol, 'void') as Pointer)
+  return callable
 }

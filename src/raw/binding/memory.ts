@@ -27,6 +27,14 @@ export function allocate(size: number): Pointer {
   return heap().allocate(size)
 }
 
+/** Copies a string into fresh C memory, with a NUL at its end. */
+export function duplicateString(text: string): Pointer {
+  const bytes = Buffer.from(`${text}\0`)
+  const pointer = allocate(bytes.length)
+  boundMemcpy()(pointer, bytes, bytes.length)
+  return pointer
+}
+
 /** Frees memory from {@link allocate} or from C's `malloc`. */
 export function free(pointer: Pointer): void {
   heap().free(pointer)
@@ -60,6 +68,11 @@ function heapOfLibrary(): Heap {
 
 let memcpy: Callable | undefined
 
+function boundMemcpy(): Callable {
+  memcpy ??= library().libc.func('void * memcpy(void * to, void * from, size_t size)') as Callable
+  return memcpy
+}
+
 /** Copies `size` bytes of C memory. `koffi.decode` would take 2 µs where this takes 0.2, for 100 bytes. */
 export function copyBytes(pointer: Pointer, size: number): Buffer {
   const copy = Buffer.allocUnsafe(size)
@@ -69,8 +82,7 @@ export function copyBytes(pointer: Pointer, size: number): Buffer {
 
 /** Copies `size` bytes of C memory to the start of `target`. The caller has checked that they fit. */
 export function copyBytesInto(target: Uint8Array, pointer: Pointer, size: number): void {
-  memcpy ??= library().libc.func('void * memcpy(void * to, void * from, size_t size)') as Callable
-  memcpy(target, pointer, size)
+  boundMemcpy()(target, pointer, size)
 }
 
 /** Writes ASCII characters without a NUL. */

@@ -1,8 +1,8 @@
 import { types } from 'node:util'
 import { sizeOf } from '../../common/arguments.ts'
-import { invalidType, invalidValue, outOfRange } from '../../common/errors.ts'
+import { invalidType, outOfRange } from '../../common/errors.ts'
 import { MSG_T_SIZE, type PollItem } from '../types.ts'
-import type { Callable, Declaration } from './declaration.ts'
+import type { Declaration } from './declaration.ts'
 
 /**
  * Checks arguments before a C call. koffi accepts a number or a string as a pointer, and `undefined` as NULL;
@@ -21,9 +21,13 @@ const REFERENCE = 5
 const POLL_ITEMS = 6
 const NUMBER = 7
 const SIZE = 8
-const FLAG = 9
+export const FLAG = 9
 const LIST = 10
 const COUNTER = 11
+/** Memory that C only reads, so that it can be a string. */
+const DATA = 12
+/** A `const char *` that can be memory. */
+const C_STRING = 13
 /** A flag that is added to a type if the parameter may be NULL. */
 const NULLABLE = 16
 
@@ -32,20 +36,24 @@ const TYPE_DESCRIPTIONS: Record<number, string> = {
   [MEMORY]: 'a Uint8Array or a pointer of C',
   [FUNCTION]: 'a function or a pointer of C',
   [TEXT]: 'a string',
+  [DATA]: 'a string, a Uint8Array or a pointer of C',
+  [C_STRING]: 'a string, a Uint8Array that contains a NUL, or a pointer of C',
   [REFERENCE]: 'an array, whose first element is a pointer of C or null',
   [COUNTER]: 'an array, whose first element is a number',
-  [POLL_ITEMS]: 'an item to poll, or an array of them',
+  [POLL_ITEMS]: 'an item to poll, with events and with a socket or an fd, or an array of such items',
   [NUMBER]: 'a number',
   [SIZE]: 'a size',
-  [FLAG]: 'a boolean',
+  [FLAG]: 'a boolean, 0 or 1',
   [LIST]: 'an array',
 }
 
-interface Parameter {
+export interface Parameter {
   readonly name: string
   readonly type: number
   /** The number of bytes that C reads or writes through this pointer, or {@link SIZE_IN_NEXT_PARAMETER}; 0 if unknown. */
   readonly bytes: number
+  /** Whether C keeps the address of a string. */
+  readonly isKept: boolean
 }
 
 /** Means that the next parameter holds the number of bytes. */
@@ -63,21 +71,24 @@ const FIXED_BUFFER_SIZES: Record<string, number> = {
 }
 
 /**
- * Parses a prototype. In a parameter's name, the prefix `null_` allows NULL, and `memory_` allows memory of
- * any type.
+ * Parses a prototype. In a parameter's name, the prefix `null_` allows NULL, `memory_` allows memory of any
+ * type, `text_` also a string, and `literal_` a string whose address C keeps.
  */
-function parametersOf({ prototype, callbacks, variadic }: Declaration): Parameter[] {
+export function parametersOf({ prototype, callbacks, variadic, isNative }: Declaration): Parameter[] {
   const list = prototype.slice(prototype.indexOf('(') + 1, -1)
   if (list === '') return []
   const fixed = list.split(', ').filter((each) => each !== '...')
   return fixed.map((each, index) => {
-    const [, declared = '', marks = '', name = ''] = /^(.*?) ?((?:null_)?(?:memory_)?)(\w+)$/.exec(each) ?? []
+    const [, declared = '', marks = '', name = ''] =
+      /^(.*?) ?((?:null_)?(?:memory_|text_|literal_)?)(\w+)$/.exec(each) ?? []
     // The first output string is a named parameter; only the others are variadic
     const isOut = index === fixed.length - 1 && (variadic === 'string-refs' || variadic === 'matches')
     const special = callbacks.includes(index) ? FUNCTION : isOut ? LIST : null
-    const type = special ?? typeOf(declared, marks.includes('memory_'))
-    const bytes = type === MEMORY ? requiredBytes(prototype, name, fixed[index + 1] ?? '') : 0
-    return { name, type: marks.startsWith('null_') ? type + NULLABLE : type, bytes }
+    const type = special ?? typeOf(declared, marks, isNative)
+    const bytes =
+      type === MEMORY || type === DATA ? requiredBytes(prototype, name, fixed[index + 1] ?? '') : 0
+    const isKept = marks.endsWith('literal_')
+    return { name, type: marks.startsWith('null_') ? type + NULLABLE : type, bytes, isKept }
   })
 }
 
@@ -89,9 +100,10 @@ function requiredBytes(prototype: string, name: string, next: string): number {
   return FIXED_BUFFER_SIZES[name] ?? (isSize ? SIZE_IN_NEXT_PARAMETER : 0)
 }
 
-function typeOf(declared: string, isMemory: boolean): number {
-  if (declared === 'void *') return isMemory ? MEMORY : POINTER
-  if (declared === 'const char *') return TEXT
+function typeOf(declared: string, marks: string, isNative: boolean): number {
+  if (declared === 'const void *' || /(text|literal)_$/.test(marks)) return DATA
+  if (declared === 'void *') return marks.endsWith('memory_') ? MEMORY : POINTER
+  if (declared === 'const char *') return isNative ? C_STRING : TEXT
   if (declared.includes('czmq_pollitem')) return POLL_ITEMS
   if (declared === '_Inout_ void **') return REFERENCE
   if (declared.startsWith('_Inout_')) return COUNTER
@@ -102,7 +114,8 @@ function typeOf(declared: string, isMemory: boolean): number {
 
 const MAX_ADDRESS = 2n ** 64n - 1n
 
-function isPointer(value: unknown): boolean {
+/** Whether a value can be an address other than NULL. */
+export function isPointer(value: unknown): boolean {
   return typeof value === 'bigint' && value > 0n && value <= MAX_ADDRESS
 }
 
@@ -118,6 +131,12 @@ function matchesType(type: number, value: unknown): boolean {
       return isPointer(value)
     case TEXT:
       return typeof value === 'string'
+    case C_STRING:
+      return typeof value === 'string' || isStringMemory(value)
+    case DATA:
+      return typeof value === 'object'
+        ? ArrayBuffer.isView(value)
+        : typeof value === 'string' || isPointer(value)
     case NUMBER:
       return isNumber(value)
     case SIZE:
@@ -127,7 +146,7 @@ function matchesType(type: number, value: unknown): boolean {
     case FUNCTION:
       return isPointer(value) || typeof value === 'function'
     case FLAG:
-      return typeof value === 'boolean'
+      return typeof value === 'boolean' || value === 0 || value === 1
     case REFERENCE:
       return isPlainArray(value) && (isNullish(value[0]) || isPointer(value[0]))
     case COUNTER:
@@ -139,6 +158,14 @@ function matchesType(type: number, value: unknown): boolean {
     default:
       return false
   }
+}
+
+/** No system maps the first page, so a smaller bigint is a number that was passed by mistake. */
+const MIN_STRING_ADDRESS = 4096n
+
+function isStringMemory(value: unknown): boolean {
+  if (typeof value === 'bigint') return value >= MIN_STRING_ADDRESS && isPointer(value)
+  return types.isUint8Array(value) && Uint8Array.prototype.includes.call(value, 0)
 }
 
 function isNullish(value: unknown): boolean {
@@ -154,24 +181,20 @@ function isPlainArray(value: unknown): value is unknown[] {
 function isPollItem(value: unknown): boolean {
   if (typeof value !== 'object' || value === null || types.isProxy(value)) return false
   const { socket, fd, events } = value as Partial<PollItem>
-  return (isNullish(socket) || isPointer(socket)) && isNumber(fd) && isNumber(events)
+  const hasSource = isNullish(socket) ? isNumber(fd) : isPointer(socket) && isNumber(fd ?? 0)
+  return hasSource && isNumber(events)
 }
 
-function throwInvalidArgument({ name, type }: Omit<Parameter, 'bytes'>, value: unknown): never {
+function throwInvalidArgument({ name, type }: Pick<Parameter, 'name' | 'type'>, value: unknown): never {
   const plain = type > NULLABLE ? type - NULLABLE : type
   if (plain === SIZE && isNumber(value)) throw outOfRange(name, 'a size, which is not negative', value)
   throw invalidType(name, `${TYPE_DESCRIPTIONS[plain]}${type > NULLABLE ? ', or null' : ''}`, value)
 }
 
-/** Throws for too many arguments. A missing argument fails its own type check instead. */
-function throwTooManyArguments(name: string, most: number): never {
-  throw invalidValue(`arguments[${most}]`, `is one too many for ${name}`)
-}
-
 /** Throws if C would read or write past the end of a buffer. */
 function checkSize({ name, bytes }: Parameter, value: unknown, next: unknown): void {
-  if (typeof value !== 'object' || value === null) return
-  const there = byteLengthOf(value)
+  if (typeof value !== 'string' && (typeof value !== 'object' || value === null)) return
+  const there = typeof value === 'string' ? Buffer.byteLength(value) + 1 : byteLengthOf(value)
   if (bytes !== SIZE_IN_NEXT_PARAMETER) {
     if (there < bytes) throw outOfRange(name, `memory of ${bytes} bytes at least`, value)
     return
@@ -198,74 +221,16 @@ function viewSize(view: DataView): number {
   }
 }
 
-/** Wraps a function so that invalid arguments throw a TypeError or a RangeError with a code. */
-export function withArgumentChecks(declaration: Declaration, call: Callable): Callable {
-  const { name, variadic } = declaration
-  const parameters = parametersOf(declaration)
-  const count = parameters.length
-  if (variadic === undefined && count <= 4) return fixedArityWrapper(name, parameters, call)
-  return (...args: unknown[]) => {
-    if (args.length > count && variadic === undefined) throwTooManyArguments(name, count)
-    for (const [index, each] of parameters.entries()) checkArgument(each, args[index], args[index + 1])
-    while (args.length < count) args.push(null)
-    return call(...args)
-  }
-}
-
-function checkArgument(parameter: Parameter, value: unknown, next: unknown): void {
+/** Throws if a value is not valid for its parameter. `next` is the following argument, which may be its size. */
+export function checkArgument(parameter: Parameter, value: unknown, next: unknown): void {
   if (!matchesType(parameter.type, value)) throwInvalidArgument(parameter, value)
   if (parameter.bytes !== 0) checkSize(parameter, value, next)
-}
-
-/**
- * Returns a wrapper for exactly this number of arguments, because creating an argument array would take
- * longer than the call.
- */
-function fixedArityWrapper(name: string, parameters: readonly Parameter[], call: Callable): Callable {
-  const [a, b, c, d] = parameters as readonly [Parameter, Parameter, Parameter, Parameter]
-  switch (parameters.length) {
-    case 0:
-      return (...more: unknown[]) => {
-        if (more.length > 0) throwTooManyArguments(name, 0)
-        return call()
-      }
-    case 1:
-      return (first: unknown, ...more: unknown[]) => {
-        if (more.length > 0) throwTooManyArguments(name, 1)
-        checkArgument(a, first, undefined)
-        return call(first)
-      }
-    case 2:
-      return (first: unknown, second: unknown, ...more: unknown[]) => {
-        if (more.length > 0) throwTooManyArguments(name, 2)
-        checkArgument(a, first, second)
-        checkArgument(b, second, undefined)
-        return call(first, second)
-      }
-    case 3:
-      return (first: unknown, second: unknown, third: unknown, ...more: unknown[]) => {
-        if (more.length > 0) throwTooManyArguments(name, 3)
-        checkArgument(a, first, second)
-        checkArgument(b, second, third)
-        checkArgument(c, third, undefined)
-        return call(first, second, third)
-      }
-    default:
-      return (first: unknown, second: unknown, third: unknown, fourth: unknown, ...more: unknown[]) => {
-        if (more.length > 0) throwTooManyArguments(name, 4)
-        checkArgument(a, first, second)
-        checkArgument(b, second, third)
-        checkArgument(c, third, fourth)
-        checkArgument(d, fourth, undefined)
-        return call(first, second, third, fourth)
-      }
-  }
 }
 
 /** Checks variadic arguments, given as pairs of type and value. A string or a pointer may be NULL. */
 export function checkVariadicPairs(pairs: readonly unknown[]): void {
   for (let index = 0; index < pairs.length; index += 2) {
-    const plain = typeOf(String(pairs[index]), true)
+    const plain = typeOf(String(pairs[index]), 'memory_', true)
     const type = plain === NUMBER || plain === SIZE ? NUMBER : plain + NULLABLE
     const value = pairs[index + 1]
     if (!matchesType(type, value)) throwInvalidArgument({ name: `variadic[${index / 2}]`, type }, value)

@@ -168,7 +168,7 @@ const SEND_PICTURE_TYPES: Record<string, string[]> = {
   8: ['uint64_t'],
   u: ['unsigned int'],
   s: ['const char *'],
-  b: ['void *', 'size_t'],
+  b: ['const void *', 'size_t'],
   c: ['void *'],
   f: ['void *'],
   h: ['void *'],

@@ -1,6 +1,7 @@
 // A file of its own, so that a program that only uses sockets does not load the compositions of all classes.
 
 import type { CompatFunction } from './composition.ts'
+import { legacyFunctions } from './legacy-functions.ts'
 import { vaLists } from './va-lists.ts'
 import { zauth } from './zauth.ts'
 import { zbeacon } from './zbeacon.ts'
@@ -24,6 +25,7 @@ const compositions: Record<string, CompatFunction> = {
   ...zproxy,
   ...zmonitor,
   ...zthread,
+  ...legacyFunctions,
   ...vaLists,
 }
 

@@ -2,6 +2,7 @@ import { bind, isExported } from '../binding/bind.ts'
 import type { Callable } from '../binding/declaration.ts'
 import { allCompositions } from './all-classes.ts'
 import type { CompatFunction } from './composition.ts'
+import type { LegacyFunctions } from './legacy-functions.ts'
 import { type VaListFunctions, vaLists } from './va-lists.ts'
 import type { ZauthCompatFunctions } from './zauth.ts'
 import type { ZbeaconCompatFunctions } from './zbeacon.ts'
@@ -33,6 +34,7 @@ export interface ComposedFunctions
     ZproxyCompatFunctions,
     ZmonitorCompatFunctions,
     ZthreadFunctions,
+    LegacyFunctions,
     VaListFunctions {}
 
 /** Functions of libzmq, `zsock` and `zsys` are not composed, except those with a `va_list`. */

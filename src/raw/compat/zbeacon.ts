@@ -1,6 +1,6 @@
 import { CzmqError } from '../../common/errors.ts'
-import { allocate, free } from '../binding/memory.ts'
-import { cast, type Pointer, type Ref } from '../types.ts'
+import { allocate, copyBytes, free } from '../binding/memory.ts'
+import { type ConstMemory, cast, type Pointer, type Ref } from '../types.ts'
 import type { CompatFunction } from './composition.ts'
 import { type Actor, hasRoomForActors, sendCommand, startActor, stopActor } from './zbeacon-actor.ts'
 import { contextOf } from './zctx.ts'
@@ -21,11 +21,11 @@ export interface ZbeaconCompatFunctions {
   /** C: `void zbeacon_noecho(zbeacon_t *self)`. */
   zbeacon_noecho(self: Pointer<'zbeacon_t'>): void
   /** C: `void zbeacon_publish(zbeacon_t *self, byte *transmit, size_t size)`; 1 to 255 bytes. */
-  zbeacon_publish(self: Pointer<'zbeacon_t'>, transmit: Uint8Array, size: number): void
+  zbeacon_publish(self: Pointer<'zbeacon_t'>, transmit: ConstMemory, size: number): void
   /** C: `void zbeacon_silence(zbeacon_t *self)`. */
   zbeacon_silence(self: Pointer<'zbeacon_t'>): void
   /** C: `void zbeacon_subscribe(zbeacon_t *self, byte *filter, size_t size)`; 0 to 255 bytes. */
-  zbeacon_subscribe(self: Pointer<'zbeacon_t'>, filter: Uint8Array | null, size: number): void
+  zbeacon_subscribe(self: Pointer<'zbeacon_t'>, filter: ConstMemory | null, size: number): void
   /** C: `void zbeacon_unsubscribe(zbeacon_t *self)`. */
   zbeacon_unsubscribe(self: Pointer<'zbeacon_t'>): void
   /**
@@ -117,8 +117,10 @@ function disableEcho(beacon: Beacon): void {
   publishPayload(beacon)
 }
 
-function copyOf(data: Uint8Array | null, size: number): Uint8Array {
-  return Uint8Array.from((data ?? new Uint8Array(0)).subarray(0, size))
+function copyOf(data: ConstMemory | null, size: number): Uint8Array {
+  if (typeof data === 'bigint') return copyBytes(data, Number(size))
+  const bytes = typeof data === 'string' ? Buffer.from(`${data}\0`) : (data ?? new Uint8Array(0))
+  return Uint8Array.from(bytes.subarray(0, Number(size)))
 }
 
 export const zbeacon: Record<keyof ZbeaconCompatFunctions, CompatFunction> = {
@@ -148,8 +150,8 @@ export const zbeacon: Record<keyof ZbeaconCompatFunctions, CompatFunction> = {
     compose: (self: Pointer) => disableEcho(beaconOf(self)),
   },
   zbeacon_publish: {
-    prototype: 'void zbeacon_publish(void * self, void * memory_transmit, size_t size)',
-    compose: (self: Pointer, data: Uint8Array, size: number) => {
+    prototype: 'void zbeacon_publish(void * self, void * text_transmit, size_t size)',
+    compose: (self: Pointer, data: ConstMemory, size: number) => {
       const beacon = beaconOf(self)
       beacon.payload = copyOf(data, size)
       publishPayload(beacon)
@@ -164,8 +166,8 @@ export const zbeacon: Record<keyof ZbeaconCompatFunctions, CompatFunction> = {
     },
   },
   zbeacon_subscribe: {
-    prototype: 'void zbeacon_subscribe(void * self, void * null_memory_filter, size_t size)',
-    compose: (self: Pointer, filter: Uint8Array | null, size: number) =>
+    prototype: 'void zbeacon_subscribe(void * self, void * null_text_filter, size_t size)',
+    compose: (self: Pointer, filter: ConstMemory | null, size: number) =>
       sendCommandOrThrow(beaconOf(self).listener, 'SUBSCRIBE', copyOf(filter, size)),
   },
   zbeacon_unsubscribe: {

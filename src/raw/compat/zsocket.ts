@@ -7,7 +7,7 @@ import { poll } from '../io/poll.ts'
 import { hasSpareDescriptors } from '../system/headroom.ts'
 import { openSocket } from '../threads/worker-cleanup.ts'
 import { noteRole } from '../threads/zap-servers.ts'
-import type { Pointer, Variadic } from '../types.ts'
+import type { ConstMemory, Pointer, Variadic } from '../types.ts'
 import type { CompatFunction } from './composition.ts'
 import { closeSocket, contextOf, startContext } from './zctx.ts'
 
@@ -36,7 +36,7 @@ export interface ZsocketFunctions {
   /** C: `const char *zsocket_type_str(void *socket)`; `UNKNOWN` for a type without a name. */
   zsocket_type_str(socket: Pointer): string
   /** C: `int zsocket_sendmem(void *socket, const void *data, size_t size, int flags)`; can block. */
-  zsocket_sendmem(socket: Pointer, data: Uint8Array | Pointer, size: number, flags: number): number
+  zsocket_sendmem(socket: Pointer, data: ConstMemory | null, size: number, flags: number): number
   /** C: `int zsocket_signal(void *socket)`; can block. Sends an empty frame. */
   zsocket_signal(socket: Pointer): number
   /** C: `int zsocket_wait(void *socket)`; can block. Receives a frame. */
@@ -171,7 +171,7 @@ export const zsocket: Record<keyof ZsocketFunctions, CompatFunction> = {
   zsocket_poll: { prototype: 'bool zsocket_poll(void * socket, int msecs)', compose: isReadable },
   zsocket_type_str: { prototype: 'const char * zsocket_type_str(void * socket)', compose: typeName },
   zsocket_sendmem: {
-    prototype: 'int zsocket_sendmem(void * socket, void * memory_data, size_t size, int flags)',
+    prototype: 'int zsocket_sendmem(void * socket, void * null_text_data, size_t size, int flags)',
     compose: send,
   },
   zsocket_signal: {

@@ -12,5 +12,5 @@ export interface ZauthFunctions {
   /** C: `void zauth(zsock_t *pipe, void *certstore)`; can block. */
   zauth(pipe: Pointer<'zsock_t'>, certstore: Memory | null): void
   /** C: `void zauth_test(_Bool verbose)`. */
-  zauth_test(verbose: boolean): void
+  zauth_test(verbose: boolean | 0 | 1): void
 }

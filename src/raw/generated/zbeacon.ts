@@ -12,5 +12,5 @@ export interface ZbeaconFunctions {
   /** C: `void zbeacon(zsock_t *pipe, void *unused)`; can block. */
   zbeacon(pipe: Pointer<'zsock_t'>, unused: Memory | null): void
   /** C: `void zbeacon_test(_Bool verbose)`. */
-  zbeacon_test(verbose: boolean): void
+  zbeacon_test(verbose: boolean | 0 | 1): void
 }

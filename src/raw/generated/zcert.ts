@@ -1,10 +1,10 @@
 // Made by `npm run generate` from the C headers and scripts/generate/raw/notes.ts. Do not edit.
-import type { Memory, Pointer, RawSocket, Ref, Variadic } from '../types.ts'
+import type { ConstMemory, CString, Pointer, RawSocket, Ref, Variadic } from '../types.ts'
 
 /** Prototypes of zcert as koffi reads them. */
 export const prototypes = {
   zcert_new: 'void * zcert_new()',
-  zcert_new_from: 'void * zcert_new_from(void * memory_public_key, void * memory_secret_key)',
+  zcert_new_from: 'void * zcert_new_from(void * text_public_key, void * text_secret_key)',
   zcert_load: 'void * zcert_load(const char * filename)',
   zcert_destroy: 'void zcert_destroy(_Inout_ void ** self_p)',
   zcert_public_key: 'void * zcert_public_key(void * self)',
@@ -36,11 +36,11 @@ export interface ZcertFunctions {
   /** C: `zcert_t *zcert_new(void)`; fresh. */
   zcert_new(): Pointer<'zcert_t'>
   /** C: `zcert_t *zcert_new_from(const byte *public_key, const byte *secret_key)`; fresh. */
-  zcert_new_from(public_key: Memory, secret_key: Memory): Pointer<'zcert_t'>
+  zcert_new_from(public_key: ConstMemory, secret_key: ConstMemory): Pointer<'zcert_t'>
   /** C: `zcert_t *zcert_load(const char *filename)`; fresh. */
-  zcert_load(filename: string): Pointer<'zcert_t'> | null
+  zcert_load(filename: CString): Pointer<'zcert_t'> | null
   /** C: `void zcert_destroy(zcert_t **self_p)`. */
-  zcert_destroy(self_p: Ref<Pointer<'zcert_t'>>): void
+  zcert_destroy(self_p: Ref<Pointer<'zcert_t'>> | Pointer<'void *'>): void
   /** C: `const byte *zcert_public_key(zcert_t *self)`; borrowed. */
   zcert_public_key(self: Pointer<'zcert_t'>): Pointer<'byte'>
   /** C: `const byte *zcert_secret_key(zcert_t *self)`; borrowed. */
@@ -50,29 +50,29 @@ export interface ZcertFunctions {
   /** C: `const char *zcert_secret_txt(zcert_t *self)`; borrowed. */
   zcert_secret_txt(self: Pointer<'zcert_t'>): string
   /** C: `void zcert_set_meta(zcert_t *self, const char *name, const char *format, ...)`. */
-  zcert_set_meta(self: Pointer<'zcert_t'>, name: string, format: string, ...variadic: Variadic[]): void
+  zcert_set_meta(self: Pointer<'zcert_t'>, name: CString, format: string, ...variadic: Variadic[]): void
   /** C: `const char *zcert_meta(zcert_t *self, const char *name)`; borrowed. */
-  zcert_meta(self: Pointer<'zcert_t'>, name: string): string | null
+  zcert_meta(self: Pointer<'zcert_t'>, name: CString): string | null
   /** C: `zlist_t *zcert_meta_keys(zcert_t *self)`; fresh. */
   zcert_meta_keys(self: Pointer<'zcert_t'>): Pointer<'zlist_t'>
   /** C: `int zcert_save(zcert_t *self, const char *filename)`. */
-  zcert_save(self: Pointer<'zcert_t'>, filename: string): number
+  zcert_save(self: Pointer<'zcert_t'>, filename: CString): number
   /** C: `int zcert_save_public(zcert_t *self, const char *filename)`. */
-  zcert_save_public(self: Pointer<'zcert_t'>, filename: string): number
+  zcert_save_public(self: Pointer<'zcert_t'>, filename: CString): number
   /** C: `int zcert_save_secret(zcert_t *self, const char *filename)`. */
-  zcert_save_secret(self: Pointer<'zcert_t'>, filename: string): number
+  zcert_save_secret(self: Pointer<'zcert_t'>, filename: CString): number
   /** C: `void zcert_apply(zcert_t *self, void *socket)`. */
   zcert_apply(self: Pointer<'zcert_t'>, socket: RawSocket): void
   /** C: `zcert_t *zcert_dup(zcert_t *self)`; fresh. */
   zcert_dup(self: Pointer<'zcert_t'> | null): Pointer<'zcert_t'> | null
   /** C: `_Bool zcert_eq(zcert_t *self, zcert_t *compare)`. */
   zcert_eq(self: Pointer<'zcert_t'>, compare: Pointer<'zcert_t'>): boolean
-  /** C: `void zcert_print(zcert_t *self)`. */
+  /** C: `void zcert_print(zcert_t *self)`; writes to CZMQ's log, which is off unless `ZSYS_LOGSTREAM` is set. */
   zcert_print(self: Pointer<'zcert_t'>): void
   /** C: `void zcert_test(_Bool verbose)`. */
-  zcert_test(verbose: boolean): void
+  zcert_test(verbose: boolean | 0 | 1): void
   /** C: `zcert_t *zcert_new_from_txt(const char *public_txt, const char *secret_txt)`; draft; fresh. */
-  zcert_new_from_txt(public_txt: string, secret_txt: string): Pointer<'zcert_t'>
+  zcert_new_from_txt(public_txt: CString, secret_txt: CString): Pointer<'zcert_t'>
   /** C: `void zcert_unset_meta(zcert_t *self, const char *name)`; draft. */
-  zcert_unset_meta(self: Pointer<'zcert_t'>, name: string): void
+  zcert_unset_meta(self: Pointer<'zcert_t'>, name: CString): void
 }

@@ -30,7 +30,7 @@ export interface ZclockFunctions {
   /** C: `char *zclock_timestr(void)`; a copy; C's string is freed. */
   zclock_timestr(): string
   /** C: `void zclock_test(_Bool verbose)`. */
-  zclock_test(verbose: boolean): void
+  zclock_test(verbose: boolean | 0 | 1): void
   /** C: `void zclock_log(const char *format, ...)`. */
   zclock_log(format: string, ...variadic: Variadic[]): void
 }

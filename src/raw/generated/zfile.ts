@@ -1,11 +1,11 @@
 // Made by `npm run generate` from the C headers and scripts/generate/raw/notes.ts. Do not edit.
-import type { Pointer, Ref } from '../types.ts'
+import type { CString, Pointer, Ref } from '../types.ts'
 
 /** Prototypes of zfile as koffi reads them. */
 export const prototypes = {
   zfile_new: 'void * zfile_new(const char * null_path, const char * name)',
   zfile_destroy: 'void zfile_destroy(_Inout_ void ** self_p)',
-  zfile_dup: 'void * zfile_dup(void * self)',
+  zfile_dup: 'void * zfile_dup(void * null_self)',
   zfile_filename: 'const char * zfile_filename(void * self, const char * null_path)',
   zfile_restat: 'void zfile_restat(void * self)',
   zfile_modified: 'int64_t zfile_modified(void * self)',
@@ -42,13 +42,13 @@ export const prototypes = {
 /** The C functions of zfile. */
 export interface ZfileFunctions {
   /** C: `zfile_t *zfile_new(const char *path, const char *name)`; fresh. */
-  zfile_new(path: string | null, name: string): Pointer<'zfile_t'>
+  zfile_new(path: CString | null, name: CString): Pointer<'zfile_t'>
   /** C: `void zfile_destroy(zfile_t **self_p)`. */
-  zfile_destroy(self_p: Ref<Pointer<'zfile_t'>>): void
+  zfile_destroy(self_p: Ref<Pointer<'zfile_t'>> | Pointer<'void *'>): void
   /** C: `zfile_t *zfile_dup(zfile_t *self)`; fresh. */
-  zfile_dup(self: Pointer<'zfile_t'>): Pointer<'zfile_t'> | null
+  zfile_dup(self: Pointer<'zfile_t'> | null): Pointer<'zfile_t'> | null
   /** C: `const char *zfile_filename(zfile_t *self, const char *path)`; borrowed. */
-  zfile_filename(self: Pointer<'zfile_t'>, path: string | null): string | null
+  zfile_filename(self: Pointer<'zfile_t'>, path: CString | null): string | null
   /** C: `void zfile_restat(zfile_t *self)`. */
   zfile_restat(self: Pointer<'zfile_t'>): void
   /** C: `time_t zfile_modified(zfile_t *self)`. */
@@ -88,23 +88,23 @@ export interface ZfileFunctions {
   /** C: `const char *zfile_digest(zfile_t *self)`; borrowed. */
   zfile_digest(self: Pointer<'zfile_t'>): string | null
   /** C: `void zfile_test(_Bool verbose)`. */
-  zfile_test(verbose: boolean): void
+  zfile_test(verbose: boolean | 0 | 1): void
   /** C: `zfile_t *zfile_tmp(void)`; draft; fresh. */
   zfile_tmp(): Pointer<'zfile_t'> | null
   /** C: `_Bool zfile_exists(const char *filename)`. */
-  zfile_exists(filename: string): boolean
+  zfile_exists(filename: CString): boolean
   /** C: `ssize_t zfile_size(const char *filename)`. */
-  zfile_size(filename: string): number
+  zfile_size(filename: CString): number
   /** C: `mode_t zfile_mode(const char *filename)`. */
-  zfile_mode(filename: string): number
+  zfile_mode(filename: CString): number
   /** C: `int zfile_delete(const char *filename)`. */
-  zfile_delete(filename: string): number
+  zfile_delete(filename: CString): number
   /** C: `_Bool zfile_stable(const char *filename)`. */
-  zfile_stable(filename: string): boolean
+  zfile_stable(filename: CString): boolean
   /** C: `int zfile_mkdir(const char *pathname)`. */
-  zfile_mkdir(pathname: string): number
+  zfile_mkdir(pathname: CString): number
   /** C: `int zfile_rmdir(const char *pathname)`. */
-  zfile_rmdir(pathname: string): number
+  zfile_rmdir(pathname: CString): number
   /** C: `void zfile_mode_private(void)`. */
   zfile_mode_private(): void
   /** C: `void zfile_mode_default(void)`. */

@@ -12,5 +12,5 @@ export interface ZgossipFunctions {
   /** C: `void zgossip(zsock_t *pipe, void *args)`; can block. */
   zgossip(pipe: Pointer<'zsock_t'>, args: Memory | null): void
   /** C: `void zgossip_test(_Bool verbose)`. */
-  zgossip_test(verbose: boolean): void
+  zgossip_test(verbose: boolean | 0 | 1): void
 }

@@ -24,7 +24,7 @@ export interface ZiflistFunctions {
   /** C: `ziflist_t *ziflist_new(void)`; fresh. */
   ziflist_new(): Pointer<'ziflist_t'>
   /** C: `void ziflist_destroy(ziflist_t **self_p)`. */
-  ziflist_destroy(self_p: Ref<Pointer<'ziflist_t'>>): void
+  ziflist_destroy(self_p: Ref<Pointer<'ziflist_t'>> | Pointer<'void *'>): void
   /** C: `void ziflist_reload(ziflist_t *self)`. */
   ziflist_reload(self: Pointer<'ziflist_t'>): void
   /** C: `size_t ziflist_size(ziflist_t *self)`. */
@@ -39,10 +39,10 @@ export interface ZiflistFunctions {
   ziflist_broadcast(self: Pointer<'ziflist_t'>): string | null
   /** C: `const char *ziflist_netmask(ziflist_t *self)`; borrowed. */
   ziflist_netmask(self: Pointer<'ziflist_t'>): string | null
-  /** C: `void ziflist_print(ziflist_t *self)`. */
+  /** C: `void ziflist_print(ziflist_t *self)`; writes to CZMQ's log, which is off unless `ZSYS_LOGSTREAM` is set. */
   ziflist_print(self: Pointer<'ziflist_t'>): void
   /** C: `void ziflist_test(_Bool verbose)`. */
-  ziflist_test(verbose: boolean): void
+  ziflist_test(verbose: boolean | 0 | 1): void
   /** C: `ziflist_t *ziflist_new_ipv6(void)`; draft; fresh. */
   ziflist_new_ipv6(): Pointer<'ziflist_t'>
   /** C: `void ziflist_reload_ipv6(ziflist_t *self)`; draft. */

@@ -12,5 +12,5 @@ export interface ZmonitorFunctions {
   /** C: `void zmonitor(zsock_t *pipe, void *sock)`; can block. */
   zmonitor(pipe: Pointer<'zsock_t'>, sock: RawSocket): void
   /** C: `void zmonitor_test(_Bool verbose)`. */
-  zmonitor_test(verbose: boolean): void
+  zmonitor_test(verbose: boolean | 0 | 1): void
 }

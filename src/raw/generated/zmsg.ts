@@ -1,5 +1,5 @@
 // Made by `npm run generate` from the C headers and scripts/generate/raw/notes.ts. Do not edit.
-import type { Memory, Pointer, RawSocket, Ref, Variadic } from '../types.ts'
+import type { ConstMemory, CString, Pointer, RawSocket, Ref, Variadic } from '../types.ts'
 
 /** Prototypes of zmsg as koffi reads them. */
 export const prototypes = {
@@ -16,8 +16,8 @@ export const prototypes = {
   zmsg_prepend: 'int zmsg_prepend(void * self, _Inout_ void ** frame_p)',
   zmsg_append: 'int zmsg_append(void * self, _Inout_ void ** frame_p)',
   zmsg_pop: 'void * zmsg_pop(void * self)',
-  zmsg_pushmem: 'int zmsg_pushmem(void * self, void * null_memory_data, size_t size)',
-  zmsg_addmem: 'int zmsg_addmem(void * self, void * null_memory_data, size_t size)',
+  zmsg_pushmem: 'int zmsg_pushmem(void * self, void * null_text_data, size_t size)',
+  zmsg_addmem: 'int zmsg_addmem(void * self, void * null_text_data, size_t size)',
   zmsg_pushstr: 'int zmsg_pushstr(void * self, const char * string)',
   zmsg_addstr: 'int zmsg_addstr(void * self, const char * string)',
   zmsg_pushstrf: 'int zmsg_pushstrf(void * self, const char * format, ...)',
@@ -67,7 +67,7 @@ export interface ZmsgFunctions {
   /** C: `zmsg_t *zmsg_new_signal(byte status)`; fresh. */
   zmsg_new_signal(status: number): Pointer<'zmsg_t'>
   /** C: `void zmsg_destroy(zmsg_t **self_p)`. */
-  zmsg_destroy(self_p: Ref<Pointer<'zmsg_t'>>): void
+  zmsg_destroy(self_p: Ref<Pointer<'zmsg_t'>> | Pointer<'void *'>): void
   /** C: `int zmsg_send(zmsg_t **self_p, void *dest)`; can block; takes self_p. */
   zmsg_send(self_p: Ref<Pointer<'zmsg_t'>>, dest: RawSocket): number
   /** C: `int zmsg_sendm(zmsg_t **self_p, void *dest)`; can block; takes self_p. */
@@ -83,13 +83,13 @@ export interface ZmsgFunctions {
   /** C: `zframe_t *zmsg_pop(zmsg_t *self)`; fresh. */
   zmsg_pop(self: Pointer<'zmsg_t'>): Pointer<'zframe_t'> | null
   /** C: `int zmsg_pushmem(zmsg_t *self, const void *data, size_t size)`. */
-  zmsg_pushmem(self: Pointer<'zmsg_t'>, data: Memory | null, size: number | bigint): number
+  zmsg_pushmem(self: Pointer<'zmsg_t'>, data: ConstMemory | null, size: number | bigint): number
   /** C: `int zmsg_addmem(zmsg_t *self, const void *data, size_t size)`. */
-  zmsg_addmem(self: Pointer<'zmsg_t'>, data: Memory | null, size: number | bigint): number
+  zmsg_addmem(self: Pointer<'zmsg_t'>, data: ConstMemory | null, size: number | bigint): number
   /** C: `int zmsg_pushstr(zmsg_t *self, const char *string)`. */
-  zmsg_pushstr(self: Pointer<'zmsg_t'>, string: string): number
+  zmsg_pushstr(self: Pointer<'zmsg_t'>, string: CString): number
   /** C: `int zmsg_addstr(zmsg_t *self, const char *string)`. */
-  zmsg_addstr(self: Pointer<'zmsg_t'>, string: string): number
+  zmsg_addstr(self: Pointer<'zmsg_t'>, string: CString): number
   /** C: `int zmsg_pushstrf(zmsg_t *self, const char *format, ...)`. */
   zmsg_pushstrf(self: Pointer<'zmsg_t'>, format: string, ...variadic: Variadic[]): number
   /** C: `int zmsg_addstrf(zmsg_t *self, const char *format, ...)`. */
@@ -114,7 +114,7 @@ export interface ZmsgFunctions {
   zmsg_encode(self: Pointer<'zmsg_t'>): Pointer<'zframe_t'>
   /** C: `zmsg_t *zmsg_dup(zmsg_t *self)`; fresh. */
   zmsg_dup(self: Pointer<'zmsg_t'> | null): Pointer<'zmsg_t'> | null
-  /** C: `void zmsg_print(zmsg_t *self)`. */
+  /** C: `void zmsg_print(zmsg_t *self)`; writes to CZMQ's log, which is off unless `ZSYS_LOGSTREAM` is set. */
   zmsg_print(self: Pointer<'zmsg_t'>): void
   /** C: `_Bool zmsg_eq(zmsg_t *self, zmsg_t *other)`. */
   zmsg_eq(self: Pointer<'zmsg_t'> | null, other: Pointer<'zmsg_t'> | null): boolean
@@ -123,12 +123,12 @@ export interface ZmsgFunctions {
   /** C: `_Bool zmsg_is(void *self)`. */
   zmsg_is(self: RawSocket): boolean
   /** C: `void zmsg_test(_Bool verbose)`. */
-  zmsg_test(verbose: boolean): void
+  zmsg_test(verbose: boolean | 0 | 1): void
   /** C: `uint32_t zmsg_routing_id(zmsg_t *self)`; draft. */
   zmsg_routing_id(self: Pointer<'zmsg_t'>): number
   /** C: `void zmsg_set_routing_id(zmsg_t *self, uint32_t routing_id)`; draft. */
   zmsg_set_routing_id(self: Pointer<'zmsg_t'>, routing_id: number): void
-  /** C: `void zmsg_print_n(zmsg_t *self, size_t size)`; draft. */
+  /** C: `void zmsg_print_n(zmsg_t *self, size_t size)`; draft; writes to CZMQ's log, which is off unless `ZSYS_LOGSTREAM` is set. */
   zmsg_print_n(self: Pointer<'zmsg_t'>, size: number | bigint): void
   /** C: `zframe_t *zmsg_unwrap(zmsg_t *self)`; fresh. */
   zmsg_unwrap(self: Pointer<'zmsg_t'>): Pointer<'zframe_t'> | null

@@ -24,13 +24,13 @@ export interface ZpollerFunctions {
   /** C: `zpoller_t *zpoller_new(void *reader, ...)`; fresh; keeps reader. */
   zpoller_new(reader: RawSocket | null, ...variadic: (Pointer | null)[]): Pointer<'zpoller_t'>
   /** C: `void zpoller_destroy(zpoller_t **self_p)`. */
-  zpoller_destroy(self_p: Ref<Pointer<'zpoller_t'>>): void
+  zpoller_destroy(self_p: Ref<Pointer<'zpoller_t'>> | Pointer<'void *'>): void
   /** C: `int zpoller_add(zpoller_t *self, void *reader)`; keeps reader. */
   zpoller_add(self: Pointer<'zpoller_t'>, reader: RawSocket): number
   /** C: `int zpoller_remove(zpoller_t *self, void *reader)`. */
   zpoller_remove(self: Pointer<'zpoller_t'>, reader: RawSocket): number
   /** C: `void zpoller_set_nonstop(zpoller_t *self, _Bool nonstop)`. */
-  zpoller_set_nonstop(self: Pointer<'zpoller_t'>, nonstop: boolean): void
+  zpoller_set_nonstop(self: Pointer<'zpoller_t'>, nonstop: boolean | 0 | 1): void
   /** C: `void *zpoller_wait(zpoller_t *self, int timeout)`; can block; borrowed. */
   zpoller_wait(self: Pointer<'zpoller_t'>, timeout: number): Pointer<'void'> | null
   /** C: `_Bool zpoller_expired(zpoller_t *self)`. */
@@ -38,5 +38,5 @@ export interface ZpollerFunctions {
   /** C: `_Bool zpoller_terminated(zpoller_t *self)`. */
   zpoller_terminated(self: Pointer<'zpoller_t'>): boolean
   /** C: `void zpoller_test(_Bool verbose)`. */
-  zpoller_test(verbose: boolean): void
+  zpoller_test(verbose: boolean | 0 | 1): void
 }

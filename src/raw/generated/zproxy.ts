@@ -12,5 +12,5 @@ export interface ZproxyFunctions {
   /** C: `void zproxy(zsock_t *pipe, void *unused)`; can block. */
   zproxy(pipe: Pointer<'zsock_t'>, unused: Memory | null): void
   /** C: `void zproxy_test(_Bool verbose)`. */
-  zproxy_test(verbose: boolean): void
+  zproxy_test(verbose: boolean | 0 | 1): void
 }

@@ -1,21 +1,21 @@
 // Made by `npm run generate` from the C headers and scripts/generate/raw/notes.ts. Do not edit.
-import type { Memory, Pointer, RawSocket, Ref, Variadic } from '../types.ts'
+import type { ConstMemory, CString, Pointer, RawSocket, Ref, Variadic } from '../types.ts'
 
 /** Prototypes of zsock as koffi reads them. */
 export const prototypes = {
   zsock_new: 'void * zsock_new(int type)',
-  zsock_new_pub: 'void * zsock_new_pub(const char * endpoint)',
+  zsock_new_pub: 'void * zsock_new_pub(const char * null_endpoint)',
   zsock_new_sub: 'void * zsock_new_sub(const char * null_endpoint, const char * null_subscribe)',
-  zsock_new_req: 'void * zsock_new_req(const char * endpoint)',
-  zsock_new_rep: 'void * zsock_new_rep(const char * endpoint)',
-  zsock_new_dealer: 'void * zsock_new_dealer(const char * endpoint)',
-  zsock_new_router: 'void * zsock_new_router(const char * endpoint)',
-  zsock_new_push: 'void * zsock_new_push(const char * endpoint)',
-  zsock_new_pull: 'void * zsock_new_pull(const char * endpoint)',
-  zsock_new_xpub: 'void * zsock_new_xpub(const char * endpoint)',
-  zsock_new_xsub: 'void * zsock_new_xsub(const char * endpoint)',
-  zsock_new_pair: 'void * zsock_new_pair(const char * endpoint)',
-  zsock_new_stream: 'void * zsock_new_stream(const char * endpoint)',
+  zsock_new_req: 'void * zsock_new_req(const char * null_endpoint)',
+  zsock_new_rep: 'void * zsock_new_rep(const char * null_endpoint)',
+  zsock_new_dealer: 'void * zsock_new_dealer(const char * null_endpoint)',
+  zsock_new_router: 'void * zsock_new_router(const char * null_endpoint)',
+  zsock_new_push: 'void * zsock_new_push(const char * null_endpoint)',
+  zsock_new_pull: 'void * zsock_new_pull(const char * null_endpoint)',
+  zsock_new_xpub: 'void * zsock_new_xpub(const char * null_endpoint)',
+  zsock_new_xsub: 'void * zsock_new_xsub(const char * null_endpoint)',
+  zsock_new_pair: 'void * zsock_new_pair(const char * null_endpoint)',
+  zsock_new_stream: 'void * zsock_new_stream(const char * null_endpoint)',
   zsock_destroy: 'void zsock_destroy(_Inout_ void ** self_p)',
   zsock_bind: 'int zsock_bind(void * self, const char * format, ...)',
   zsock_endpoint: 'const char * zsock_endpoint(void * self)',
@@ -104,7 +104,7 @@ export const prototypes = {
   zsock_set_tos: 'void zsock_set_tos(void * self, int tos)',
   zsock_set_router_handover: 'void zsock_set_router_handover(void * self, int router_handover)',
   zsock_set_connect_rid: 'void zsock_set_connect_rid(void * self, const char * connect_rid)',
-  zsock_set_connect_rid_bin: 'void zsock_set_connect_rid_bin(void * self, void * memory_connect_rid)',
+  zsock_set_connect_rid_bin: 'void zsock_set_connect_rid_bin(void * self, void * text_connect_rid)',
   zsock_handshake_ivl: 'int zsock_handshake_ivl(void * self)',
   zsock_set_handshake_ivl: 'void zsock_set_handshake_ivl(void * self, int handshake_ivl)',
   zsock_socks_proxy: 'str! zsock_socks_proxy(void * self)',
@@ -128,13 +128,13 @@ export const prototypes = {
   zsock_set_curve_server: 'void zsock_set_curve_server(void * self, int curve_server)',
   zsock_curve_publickey: 'str! zsock_curve_publickey(void * self)',
   zsock_set_curve_publickey: 'void zsock_set_curve_publickey(void * self, const char * curve_publickey)',
-  zsock_set_curve_publickey_bin: 'void zsock_set_curve_publickey_bin(void * self, void * memory_curve_publickey)',
+  zsock_set_curve_publickey_bin: 'void zsock_set_curve_publickey_bin(void * self, void * text_curve_publickey)',
   zsock_curve_secretkey: 'str! zsock_curve_secretkey(void * self)',
   zsock_set_curve_secretkey: 'void zsock_set_curve_secretkey(void * self, const char * curve_secretkey)',
-  zsock_set_curve_secretkey_bin: 'void zsock_set_curve_secretkey_bin(void * self, void * memory_curve_secretkey)',
+  zsock_set_curve_secretkey_bin: 'void zsock_set_curve_secretkey_bin(void * self, void * text_curve_secretkey)',
   zsock_curve_serverkey: 'str! zsock_curve_serverkey(void * self)',
   zsock_set_curve_serverkey: 'void zsock_set_curve_serverkey(void * self, const char * curve_serverkey)',
-  zsock_set_curve_serverkey_bin: 'void zsock_set_curve_serverkey_bin(void * self, void * memory_curve_serverkey)',
+  zsock_set_curve_serverkey_bin: 'void zsock_set_curve_serverkey_bin(void * self, void * text_curve_serverkey)',
   zsock_gssapi_server: 'int zsock_gssapi_server(void * self)',
   zsock_set_gssapi_server: 'void zsock_set_gssapi_server(void * self, int gssapi_server)',
   zsock_gssapi_plaintext: 'int zsock_gssapi_plaintext(void * self)',
@@ -210,13 +210,13 @@ export const prototypes = {
   zsock_fd: 'int zsock_fd(void * self)',
   zsock_events: 'int zsock_events(void * self)',
   zsock_test: 'void zsock_test(bool verbose)',
-  zsock_new_server: 'void * zsock_new_server(const char * endpoint)',
-  zsock_new_client: 'void * zsock_new_client(const char * endpoint)',
-  zsock_new_radio: 'void * zsock_new_radio(const char * endpoint)',
-  zsock_new_dish: 'void * zsock_new_dish(const char * endpoint)',
-  zsock_new_gather: 'void * zsock_new_gather(const char * endpoint)',
-  zsock_new_scatter: 'void * zsock_new_scatter(const char * endpoint)',
-  zsock_new_dgram: 'void * zsock_new_dgram(const char * endpoint)',
+  zsock_new_server: 'void * zsock_new_server(const char * null_endpoint)',
+  zsock_new_client: 'void * zsock_new_client(const char * null_endpoint)',
+  zsock_new_radio: 'void * zsock_new_radio(const char * null_endpoint)',
+  zsock_new_dish: 'void * zsock_new_dish(const char * null_endpoint)',
+  zsock_new_gather: 'void * zsock_new_gather(const char * null_endpoint)',
+  zsock_new_scatter: 'void * zsock_new_scatter(const char * null_endpoint)',
+  zsock_new_dgram: 'void * zsock_new_dgram(const char * null_endpoint)',
   zsock_routing_id: 'uint32_t zsock_routing_id(void * self)',
   zsock_set_routing_id: 'void zsock_set_routing_id(void * self, uint32_t routing_id)',
   zsock_join: 'int zsock_join(void * self, const char * group)',
@@ -224,24 +224,24 @@ export const prototypes = {
   zsock_has_in: 'bool zsock_has_in(void * self)',
   zsock_new_checked: 'void * zsock_new_checked(int type, const char * null_filename, size_t line_nbr)',
   zsock_destroy_checked: 'void zsock_destroy_checked(_Inout_ void ** self_p, const char * null_filename, size_t line_nbr)',
-  zsock_new_pub_checked: 'void * zsock_new_pub_checked(const char * endpoint, const char * filename, size_t line_nbr)',
+  zsock_new_pub_checked: 'void * zsock_new_pub_checked(const char * null_endpoint, const char * null_filename, size_t line_nbr)',
   zsock_new_sub_checked: 'void * zsock_new_sub_checked(const char * null_endpoint, const char * null_subscribe, const char * null_filename, size_t line_nbr)',
-  zsock_new_req_checked: 'void * zsock_new_req_checked(const char * endpoint, const char * filename, size_t line_nbr)',
-  zsock_new_rep_checked: 'void * zsock_new_rep_checked(const char * endpoint, const char * filename, size_t line_nbr)',
-  zsock_new_dealer_checked: 'void * zsock_new_dealer_checked(const char * endpoint, const char * filename, size_t line_nbr)',
-  zsock_new_router_checked: 'void * zsock_new_router_checked(const char * endpoint, const char * filename, size_t line_nbr)',
-  zsock_new_push_checked: 'void * zsock_new_push_checked(const char * endpoint, const char * filename, size_t line_nbr)',
-  zsock_new_pull_checked: 'void * zsock_new_pull_checked(const char * endpoint, const char * filename, size_t line_nbr)',
-  zsock_new_xpub_checked: 'void * zsock_new_xpub_checked(const char * endpoint, const char * filename, size_t line_nbr)',
-  zsock_new_xsub_checked: 'void * zsock_new_xsub_checked(const char * endpoint, const char * filename, size_t line_nbr)',
-  zsock_new_pair_checked: 'void * zsock_new_pair_checked(const char * endpoint, const char * filename, size_t line_nbr)',
-  zsock_new_stream_checked: 'void * zsock_new_stream_checked(const char * endpoint, const char * filename, size_t line_nbr)',
-  zsock_new_server_checked: 'void * zsock_new_server_checked(const char * endpoint, const char * filename, size_t line_nbr)',
-  zsock_new_client_checked: 'void * zsock_new_client_checked(const char * endpoint, const char * filename, size_t line_nbr)',
-  zsock_new_radio_checked: 'void * zsock_new_radio_checked(const char * endpoint, const char * filename, size_t line_nbr)',
-  zsock_new_dish_checked: 'void * zsock_new_dish_checked(const char * endpoint, const char * filename, size_t line_nbr)',
-  zsock_new_gather_checked: 'void * zsock_new_gather_checked(const char * endpoint, const char * filename, size_t line_nbr)',
-  zsock_new_scatter_checked: 'void * zsock_new_scatter_checked(const char * endpoint, const char * filename, size_t line_nbr)',
+  zsock_new_req_checked: 'void * zsock_new_req_checked(const char * null_endpoint, const char * null_filename, size_t line_nbr)',
+  zsock_new_rep_checked: 'void * zsock_new_rep_checked(const char * null_endpoint, const char * null_filename, size_t line_nbr)',
+  zsock_new_dealer_checked: 'void * zsock_new_dealer_checked(const char * null_endpoint, const char * null_filename, size_t line_nbr)',
+  zsock_new_router_checked: 'void * zsock_new_router_checked(const char * null_endpoint, const char * null_filename, size_t line_nbr)',
+  zsock_new_push_checked: 'void * zsock_new_push_checked(const char * null_endpoint, const char * null_filename, size_t line_nbr)',
+  zsock_new_pull_checked: 'void * zsock_new_pull_checked(const char * null_endpoint, const char * null_filename, size_t line_nbr)',
+  zsock_new_xpub_checked: 'void * zsock_new_xpub_checked(const char * null_endpoint, const char * null_filename, size_t line_nbr)',
+  zsock_new_xsub_checked: 'void * zsock_new_xsub_checked(const char * null_endpoint, const char * null_filename, size_t line_nbr)',
+  zsock_new_pair_checked: 'void * zsock_new_pair_checked(const char * null_endpoint, const char * null_filename, size_t line_nbr)',
+  zsock_new_stream_checked: 'void * zsock_new_stream_checked(const char * null_endpoint, const char * null_filename, size_t line_nbr)',
+  zsock_new_server_checked: 'void * zsock_new_server_checked(const char * null_endpoint, const char * null_filename, size_t line_nbr)',
+  zsock_new_client_checked: 'void * zsock_new_client_checked(const char * null_endpoint, const char * null_filename, size_t line_nbr)',
+  zsock_new_radio_checked: 'void * zsock_new_radio_checked(const char * null_endpoint, const char * null_filename, size_t line_nbr)',
+  zsock_new_dish_checked: 'void * zsock_new_dish_checked(const char * null_endpoint, const char * null_filename, size_t line_nbr)',
+  zsock_new_gather_checked: 'void * zsock_new_gather_checked(const char * null_endpoint, const char * null_filename, size_t line_nbr)',
+  zsock_new_scatter_checked: 'void * zsock_new_scatter_checked(const char * null_endpoint, const char * null_filename, size_t line_nbr)',
 } as const
 
 /** How the variable arguments are read. */
@@ -260,32 +260,32 @@ export const variadics = {
 export interface ZsockFunctions {
   /** C: `zsock_t *zsock_new(int type)`; fresh. */
   zsock_new(type: number): Pointer<'zsock_t'>
-  /** C: `zsock_t *zsock_new_pub(const char *endpoint)`. */
-  zsock_new_pub(endpoint: string): Pointer<'zsock_t'> | null
+  /** C: `zsock_t *zsock_new_pub(const char *endpoint)`; fresh. */
+  zsock_new_pub(endpoint: CString | null): Pointer<'zsock_t'> | null
   /** C: `zsock_t *zsock_new_sub(const char *endpoint, const char *subscribe)`; fresh. */
-  zsock_new_sub(endpoint: string | null, subscribe: string | null): Pointer<'zsock_t'> | null
-  /** C: `zsock_t *zsock_new_req(const char *endpoint)`. */
-  zsock_new_req(endpoint: string): Pointer<'zsock_t'> | null
-  /** C: `zsock_t *zsock_new_rep(const char *endpoint)`. */
-  zsock_new_rep(endpoint: string): Pointer<'zsock_t'> | null
-  /** C: `zsock_t *zsock_new_dealer(const char *endpoint)`. */
-  zsock_new_dealer(endpoint: string): Pointer<'zsock_t'> | null
-  /** C: `zsock_t *zsock_new_router(const char *endpoint)`. */
-  zsock_new_router(endpoint: string): Pointer<'zsock_t'> | null
-  /** C: `zsock_t *zsock_new_push(const char *endpoint)`. */
-  zsock_new_push(endpoint: string): Pointer<'zsock_t'> | null
-  /** C: `zsock_t *zsock_new_pull(const char *endpoint)`. */
-  zsock_new_pull(endpoint: string): Pointer<'zsock_t'> | null
-  /** C: `zsock_t *zsock_new_xpub(const char *endpoint)`. */
-  zsock_new_xpub(endpoint: string): Pointer<'zsock_t'> | null
-  /** C: `zsock_t *zsock_new_xsub(const char *endpoint)`. */
-  zsock_new_xsub(endpoint: string): Pointer<'zsock_t'> | null
-  /** C: `zsock_t *zsock_new_pair(const char *endpoint)`. */
-  zsock_new_pair(endpoint: string): Pointer<'zsock_t'> | null
-  /** C: `zsock_t *zsock_new_stream(const char *endpoint)`. */
-  zsock_new_stream(endpoint: string): Pointer<'zsock_t'> | null
+  zsock_new_sub(endpoint: CString | null, subscribe: CString | null): Pointer<'zsock_t'> | null
+  /** C: `zsock_t *zsock_new_req(const char *endpoint)`; fresh. */
+  zsock_new_req(endpoint: CString | null): Pointer<'zsock_t'> | null
+  /** C: `zsock_t *zsock_new_rep(const char *endpoint)`; fresh. */
+  zsock_new_rep(endpoint: CString | null): Pointer<'zsock_t'> | null
+  /** C: `zsock_t *zsock_new_dealer(const char *endpoint)`; fresh. */
+  zsock_new_dealer(endpoint: CString | null): Pointer<'zsock_t'> | null
+  /** C: `zsock_t *zsock_new_router(const char *endpoint)`; fresh. */
+  zsock_new_router(endpoint: CString | null): Pointer<'zsock_t'> | null
+  /** C: `zsock_t *zsock_new_push(const char *endpoint)`; fresh. */
+  zsock_new_push(endpoint: CString | null): Pointer<'zsock_t'> | null
+  /** C: `zsock_t *zsock_new_pull(const char *endpoint)`; fresh. */
+  zsock_new_pull(endpoint: CString | null): Pointer<'zsock_t'> | null
+  /** C: `zsock_t *zsock_new_xpub(const char *endpoint)`; fresh. */
+  zsock_new_xpub(endpoint: CString | null): Pointer<'zsock_t'> | null
+  /** C: `zsock_t *zsock_new_xsub(const char *endpoint)`; fresh. */
+  zsock_new_xsub(endpoint: CString | null): Pointer<'zsock_t'> | null
+  /** C: `zsock_t *zsock_new_pair(const char *endpoint)`; fresh. */
+  zsock_new_pair(endpoint: CString | null): Pointer<'zsock_t'> | null
+  /** C: `zsock_t *zsock_new_stream(const char *endpoint)`; fresh. */
+  zsock_new_stream(endpoint: CString | null): Pointer<'zsock_t'> | null
   /** C: `void zsock_destroy(zsock_t **self_p)`. */
-  zsock_destroy(self_p: Ref<Pointer<'zsock_t'>>): void
+  zsock_destroy(self_p: Ref<Pointer<'zsock_t'>> | Pointer<'void *'>): void
   /** C: `int zsock_bind(zsock_t *self, const char *format, ...)`. */
   zsock_bind(self: Pointer<'zsock_t'>, format: string, ...variadic: Variadic[]): number
   /** C: `const char *zsock_endpoint(zsock_t *self)`; borrowed. */
@@ -297,7 +297,7 @@ export interface ZsockFunctions {
   /** C: `int zsock_disconnect(zsock_t *self, const char *format, ...)`. */
   zsock_disconnect(self: Pointer<'zsock_t'>, format: string, ...variadic: Variadic[]): number
   /** C: `int zsock_attach(zsock_t *self, const char *endpoints, _Bool serverish)`. */
-  zsock_attach(self: Pointer<'zsock_t'>, endpoints: string | null, serverish: boolean): number
+  zsock_attach(self: Pointer<'zsock_t'>, endpoints: CString | null, serverish: boolean | 0 | 1): number
   /** C: `const char *zsock_type_str(zsock_t *self)`; borrowed. */
   zsock_type_str(self: Pointer<'zsock_t'>): string
   /** C: `int zsock_send(void *self, const char *picture, ...)`; can block. */
@@ -337,13 +337,13 @@ export interface ZsockFunctions {
   /** C: `void zsock_set_wss_trust_system(void *self, int wss_trust_system)`. */
   zsock_set_wss_trust_system(self: RawSocket, wss_trust_system: number): void
   /** C: `void zsock_set_wss_hostname(void *self, const char *wss_hostname)`. */
-  zsock_set_wss_hostname(self: RawSocket, wss_hostname: string): void
+  zsock_set_wss_hostname(self: RawSocket, wss_hostname: CString): void
   /** C: `void zsock_set_wss_trust_pem(void *self, const char *wss_trust_pem)`. */
-  zsock_set_wss_trust_pem(self: RawSocket, wss_trust_pem: string): void
+  zsock_set_wss_trust_pem(self: RawSocket, wss_trust_pem: CString): void
   /** C: `void zsock_set_wss_cert_pem(void *self, const char *wss_cert_pem)`. */
-  zsock_set_wss_cert_pem(self: RawSocket, wss_cert_pem: string): void
+  zsock_set_wss_cert_pem(self: RawSocket, wss_cert_pem: CString): void
   /** C: `void zsock_set_wss_key_pem(void *self, const char *wss_key_pem)`. */
-  zsock_set_wss_key_pem(self: RawSocket, wss_key_pem: string): void
+  zsock_set_wss_key_pem(self: RawSocket, wss_key_pem: CString): void
   /** C: `int zsock_out_batch_size(void *self)`. */
   zsock_out_batch_size(self: RawSocket): number
   /** C: `void zsock_set_out_batch_size(void *self, int out_batch_size)`. */
@@ -355,11 +355,11 @@ export interface ZsockFunctions {
   /** C: `char *zsock_socks_password(void *self)`; a copy; C's string is freed. */
   zsock_socks_password(self: RawSocket): string | null
   /** C: `void zsock_set_socks_password(void *self, const char *socks_password)`. */
-  zsock_set_socks_password(self: RawSocket, socks_password: string): void
+  zsock_set_socks_password(self: RawSocket, socks_password: CString): void
   /** C: `char *zsock_socks_username(void *self)`; a copy; C's string is freed. */
   zsock_socks_username(self: RawSocket): string | null
   /** C: `void zsock_set_socks_username(void *self, const char *socks_username)`. */
-  zsock_set_socks_username(self: RawSocket, socks_username: string): void
+  zsock_set_socks_username(self: RawSocket, socks_username: CString): void
   /** C: `void zsock_set_xpub_manual_last_value(void *self, int xpub_manual_last_value)`. */
   zsock_set_xpub_manual_last_value(self: RawSocket, xpub_manual_last_value: number): void
   /** C: `int zsock_router_notify(void *self)`. */
@@ -373,7 +373,7 @@ export interface ZsockFunctions {
   /** C: `char *zsock_metadata(void *self)`; a copy; C's string is freed. */
   zsock_metadata(self: RawSocket): string | null
   /** C: `void zsock_set_metadata(void *self, const char *metadata)`. */
-  zsock_set_metadata(self: RawSocket, metadata: string): void
+  zsock_set_metadata(self: RawSocket, metadata: CString): void
   /** C: `int zsock_loopback_fastpath(void *self)`. */
   zsock_loopback_fastpath(self: RawSocket): number
   /** C: `void zsock_set_loopback_fastpath(void *self, int loopback_fastpath)`. */
@@ -393,7 +393,7 @@ export interface ZsockFunctions {
   /** C: `char *zsock_bindtodevice(void *self)`; a copy; C's string is freed. */
   zsock_bindtodevice(self: RawSocket): string | null
   /** C: `void zsock_set_bindtodevice(void *self, const char *bindtodevice)`. */
-  zsock_set_bindtodevice(self: RawSocket, bindtodevice: string): void
+  zsock_set_bindtodevice(self: RawSocket, bindtodevice: CString): void
   /** C: `int zsock_heartbeat_ivl(void *self)`. */
   zsock_heartbeat_ivl(self: RawSocket): number
   /** C: `void zsock_set_heartbeat_ivl(void *self, int heartbeat_ivl)`. */
@@ -413,7 +413,7 @@ export interface ZsockFunctions {
   /** C: `void zsock_set_xpub_manual(void *self, int xpub_manual)`. */
   zsock_set_xpub_manual(self: RawSocket, xpub_manual: number): void
   /** C: `void zsock_set_xpub_welcome_msg(void *self, const char *xpub_welcome_msg)`. */
-  zsock_set_xpub_welcome_msg(self: RawSocket, xpub_welcome_msg: string): void
+  zsock_set_xpub_welcome_msg(self: RawSocket, xpub_welcome_msg: CString): void
   /** C: `void zsock_set_stream_notify(void *self, int stream_notify)`. */
   zsock_set_stream_notify(self: RawSocket, stream_notify: number): void
   /** C: `int zsock_invert_matching(void *self)`. */
@@ -459,9 +459,9 @@ export interface ZsockFunctions {
   /** C: `void zsock_set_router_handover(void *self, int router_handover)`. */
   zsock_set_router_handover(self: RawSocket, router_handover: number): void
   /** C: `void zsock_set_connect_rid(void *self, const char *connect_rid)`. */
-  zsock_set_connect_rid(self: RawSocket, connect_rid: string): void
+  zsock_set_connect_rid(self: RawSocket, connect_rid: CString): void
   /** C: `void zsock_set_connect_rid_bin(void *self, const byte *connect_rid)`. */
-  zsock_set_connect_rid_bin(self: RawSocket, connect_rid: Memory): void
+  zsock_set_connect_rid_bin(self: RawSocket, connect_rid: ConstMemory): void
   /** C: `int zsock_handshake_ivl(void *self)`. */
   zsock_handshake_ivl(self: RawSocket): number
   /** C: `void zsock_set_handshake_ivl(void *self, int handshake_ivl)`. */
@@ -469,7 +469,7 @@ export interface ZsockFunctions {
   /** C: `char *zsock_socks_proxy(void *self)`; a copy; C's string is freed. */
   zsock_socks_proxy(self: RawSocket): string | null
   /** C: `void zsock_set_socks_proxy(void *self, const char *socks_proxy)`. */
-  zsock_set_socks_proxy(self: RawSocket, socks_proxy: string): void
+  zsock_set_socks_proxy(self: RawSocket, socks_proxy: CString): void
   /** C: `void zsock_set_xpub_nodrop(void *self, int xpub_nodrop)`. */
   zsock_set_xpub_nodrop(self: RawSocket, xpub_nodrop: number): void
   /** C: `void zsock_set_router_mandatory(void *self, int router_mandatory)`. */
@@ -485,7 +485,7 @@ export interface ZsockFunctions {
   /** C: `char *zsock_zap_domain(void *self)`; a copy; C's string is freed. */
   zsock_zap_domain(self: RawSocket): string | null
   /** C: `void zsock_set_zap_domain(void *self, const char *zap_domain)`. */
-  zsock_set_zap_domain(self: RawSocket, zap_domain: string): void
+  zsock_set_zap_domain(self: RawSocket, zap_domain: CString): void
   /** C: `int zsock_mechanism(void *self)`. */
   zsock_mechanism(self: RawSocket): number
   /** C: `int zsock_plain_server(void *self)`. */
@@ -495,11 +495,11 @@ export interface ZsockFunctions {
   /** C: `char *zsock_plain_username(void *self)`; a copy; C's string is freed. */
   zsock_plain_username(self: RawSocket): string | null
   /** C: `void zsock_set_plain_username(void *self, const char *plain_username)`. */
-  zsock_set_plain_username(self: RawSocket, plain_username: string): void
+  zsock_set_plain_username(self: RawSocket, plain_username: CString): void
   /** C: `char *zsock_plain_password(void *self)`; a copy; C's string is freed. */
   zsock_plain_password(self: RawSocket): string | null
   /** C: `void zsock_set_plain_password(void *self, const char *plain_password)`. */
-  zsock_set_plain_password(self: RawSocket, plain_password: string): void
+  zsock_set_plain_password(self: RawSocket, plain_password: CString): void
   /** C: `int zsock_curve_server(void *self)`. */
   zsock_curve_server(self: RawSocket): number
   /** C: `void zsock_set_curve_server(void *self, int curve_server)`. */
@@ -507,21 +507,21 @@ export interface ZsockFunctions {
   /** C: `char *zsock_curve_publickey(void *self)`; a copy; C's string is freed. */
   zsock_curve_publickey(self: RawSocket): string | null
   /** C: `void zsock_set_curve_publickey(void *self, const char *curve_publickey)`. */
-  zsock_set_curve_publickey(self: RawSocket, curve_publickey: string): void
+  zsock_set_curve_publickey(self: RawSocket, curve_publickey: CString): void
   /** C: `void zsock_set_curve_publickey_bin(void *self, const byte *curve_publickey)`. */
-  zsock_set_curve_publickey_bin(self: RawSocket, curve_publickey: Memory): void
+  zsock_set_curve_publickey_bin(self: RawSocket, curve_publickey: ConstMemory): void
   /** C: `char *zsock_curve_secretkey(void *self)`; a copy; C's string is freed. */
   zsock_curve_secretkey(self: RawSocket): string | null
   /** C: `void zsock_set_curve_secretkey(void *self, const char *curve_secretkey)`. */
-  zsock_set_curve_secretkey(self: RawSocket, curve_secretkey: string): void
+  zsock_set_curve_secretkey(self: RawSocket, curve_secretkey: CString): void
   /** C: `void zsock_set_curve_secretkey_bin(void *self, const byte *curve_secretkey)`. */
-  zsock_set_curve_secretkey_bin(self: RawSocket, curve_secretkey: Memory): void
+  zsock_set_curve_secretkey_bin(self: RawSocket, curve_secretkey: ConstMemory): void
   /** C: `char *zsock_curve_serverkey(void *self)`; a copy; C's string is freed. */
   zsock_curve_serverkey(self: RawSocket): string | null
   /** C: `void zsock_set_curve_serverkey(void *self, const char *curve_serverkey)`. */
-  zsock_set_curve_serverkey(self: RawSocket, curve_serverkey: string): void
+  zsock_set_curve_serverkey(self: RawSocket, curve_serverkey: CString): void
   /** C: `void zsock_set_curve_serverkey_bin(void *self, const byte *curve_serverkey)`. */
-  zsock_set_curve_serverkey_bin(self: RawSocket, curve_serverkey: Memory): void
+  zsock_set_curve_serverkey_bin(self: RawSocket, curve_serverkey: ConstMemory): void
   /** C: `int zsock_gssapi_server(void *self)`. */
   zsock_gssapi_server(self: RawSocket): number
   /** C: `void zsock_set_gssapi_server(void *self, int gssapi_server)`. */
@@ -533,11 +533,11 @@ export interface ZsockFunctions {
   /** C: `char *zsock_gssapi_principal(void *self)`; a copy; C's string is freed. */
   zsock_gssapi_principal(self: RawSocket): string | null
   /** C: `void zsock_set_gssapi_principal(void *self, const char *gssapi_principal)`. */
-  zsock_set_gssapi_principal(self: RawSocket, gssapi_principal: string): void
+  zsock_set_gssapi_principal(self: RawSocket, gssapi_principal: CString): void
   /** C: `char *zsock_gssapi_service_principal(void *self)`; a copy; C's string is freed. */
   zsock_gssapi_service_principal(self: RawSocket): string | null
   /** C: `void zsock_set_gssapi_service_principal(void *self, const char *gssapi_service_principal)`. */
-  zsock_set_gssapi_service_principal(self: RawSocket, gssapi_service_principal: string): void
+  zsock_set_gssapi_service_principal(self: RawSocket, gssapi_service_principal: CString): void
   /** C: `int zsock_ipv6(void *self)`. */
   zsock_ipv6(self: RawSocket): number
   /** C: `void zsock_set_ipv6(void *self, int ipv6)`. */
@@ -583,7 +583,7 @@ export interface ZsockFunctions {
   /** C: `char *zsock_tcp_accept_filter(void *self)`; a copy; C's string is freed. */
   zsock_tcp_accept_filter(self: RawSocket): string | null
   /** C: `void zsock_set_tcp_accept_filter(void *self, const char *tcp_accept_filter)`. */
-  zsock_set_tcp_accept_filter(self: RawSocket, tcp_accept_filter: string): void
+  zsock_set_tcp_accept_filter(self: RawSocket, tcp_accept_filter: CString): void
   /** C: `char *zsock_last_endpoint(void *self)`; a copy; C's string is freed. */
   zsock_last_endpoint(self: RawSocket): string | null
   /** C: `void zsock_set_router_raw(void *self, int router_raw)`. */
@@ -609,7 +609,7 @@ export interface ZsockFunctions {
   /** C: `char *zsock_identity(void *self)`; a copy; C's string is freed. */
   zsock_identity(self: RawSocket): string | null
   /** C: `void zsock_set_identity(void *self, const char *identity)`. */
-  zsock_set_identity(self: RawSocket, identity: string): void
+  zsock_set_identity(self: RawSocket, identity: CString): void
   /** C: `int zsock_rate(void *self)`. */
   zsock_rate(self: RawSocket): number
   /** C: `void zsock_set_rate(void *self, int rate)`. */
@@ -659,9 +659,9 @@ export interface ZsockFunctions {
   /** C: `void zsock_set_backlog(void *self, int backlog)`. */
   zsock_set_backlog(self: RawSocket, backlog: number): void
   /** C: `void zsock_set_subscribe(void *self, const char *subscribe)`. */
-  zsock_set_subscribe(self: RawSocket, subscribe: string): void
+  zsock_set_subscribe(self: RawSocket, subscribe: CString): void
   /** C: `void zsock_set_unsubscribe(void *self, const char *unsubscribe)`. */
-  zsock_set_unsubscribe(self: RawSocket, unsubscribe: string): void
+  zsock_set_unsubscribe(self: RawSocket, unsubscribe: CString): void
   /** C: `int zsock_type(void *self)`. */
   zsock_type(self: RawSocket): number
   /** C: `int zsock_rcvmore(void *self)`. */
@@ -671,69 +671,69 @@ export interface ZsockFunctions {
   /** C: `int zsock_events(void *self)`. */
   zsock_events(self: RawSocket): number
   /** C: `void zsock_test(_Bool verbose)`. */
-  zsock_test(verbose: boolean): void
-  /** C: `zsock_t *zsock_new_server(const char *endpoint)`; draft. */
-  zsock_new_server(endpoint: string): Pointer<'zsock_t'> | null
-  /** C: `zsock_t *zsock_new_client(const char *endpoint)`; draft. */
-  zsock_new_client(endpoint: string): Pointer<'zsock_t'> | null
-  /** C: `zsock_t *zsock_new_radio(const char *endpoint)`; draft. */
-  zsock_new_radio(endpoint: string): Pointer<'zsock_t'> | null
-  /** C: `zsock_t *zsock_new_dish(const char *endpoint)`; draft. */
-  zsock_new_dish(endpoint: string): Pointer<'zsock_t'> | null
-  /** C: `zsock_t *zsock_new_gather(const char *endpoint)`; draft. */
-  zsock_new_gather(endpoint: string): Pointer<'zsock_t'> | null
-  /** C: `zsock_t *zsock_new_scatter(const char *endpoint)`; draft. */
-  zsock_new_scatter(endpoint: string): Pointer<'zsock_t'> | null
+  zsock_test(verbose: boolean | 0 | 1): void
+  /** C: `zsock_t *zsock_new_server(const char *endpoint)`; draft; fresh. */
+  zsock_new_server(endpoint: CString | null): Pointer<'zsock_t'> | null
+  /** C: `zsock_t *zsock_new_client(const char *endpoint)`; draft; fresh. */
+  zsock_new_client(endpoint: CString | null): Pointer<'zsock_t'> | null
+  /** C: `zsock_t *zsock_new_radio(const char *endpoint)`; draft; fresh. */
+  zsock_new_radio(endpoint: CString | null): Pointer<'zsock_t'> | null
+  /** C: `zsock_t *zsock_new_dish(const char *endpoint)`; draft; fresh. */
+  zsock_new_dish(endpoint: CString | null): Pointer<'zsock_t'> | null
+  /** C: `zsock_t *zsock_new_gather(const char *endpoint)`; draft; fresh. */
+  zsock_new_gather(endpoint: CString | null): Pointer<'zsock_t'> | null
+  /** C: `zsock_t *zsock_new_scatter(const char *endpoint)`; draft; fresh. */
+  zsock_new_scatter(endpoint: CString | null): Pointer<'zsock_t'> | null
   /** C: `zsock_t *zsock_new_dgram(const char *endpoint)`; draft. */
-  zsock_new_dgram(endpoint: string): Pointer<'zsock_t'> | null
+  zsock_new_dgram(endpoint: CString | null): Pointer<'zsock_t'> | null
   /** C: `uint32_t zsock_routing_id(zsock_t *self)`; draft. */
   zsock_routing_id(self: Pointer<'zsock_t'>): number
   /** C: `void zsock_set_routing_id(zsock_t *self, uint32_t routing_id)`; draft. */
   zsock_set_routing_id(self: Pointer<'zsock_t'>, routing_id: number): void
   /** C: `int zsock_join(void *self, const char *group)`; draft. */
-  zsock_join(self: RawSocket, group: string): number
+  zsock_join(self: RawSocket, group: CString): number
   /** C: `int zsock_leave(void *self, const char *group)`; draft. */
-  zsock_leave(self: RawSocket, group: string): number
+  zsock_leave(self: RawSocket, group: CString): number
   /** C: `_Bool zsock_has_in(void *self)`; draft. */
   zsock_has_in(self: RawSocket): boolean
   /** C: `zsock_t *zsock_new_checked(int type, const char *filename, size_t line_nbr)`; fresh. */
-  zsock_new_checked(type: number, filename: string | null, line_nbr: number | bigint): Pointer<'zsock_t'>
+  zsock_new_checked(type: number, filename: CString | null, line_nbr: number | bigint): Pointer<'zsock_t'>
   /** C: `void zsock_destroy_checked(zsock_t **self_p, const char *filename, size_t line_nbr)`. */
-  zsock_destroy_checked(self_p: Ref<Pointer<'zsock_t'>>, filename: string | null, line_nbr: number | bigint): void
-  /** C: `zsock_t *zsock_new_pub_checked(const char *endpoint, const char *filename, size_t line_nbr)`. */
-  zsock_new_pub_checked(endpoint: string, filename: string, line_nbr: number | bigint): Pointer<'zsock_t'> | null
+  zsock_destroy_checked(self_p: Ref<Pointer<'zsock_t'>>, filename: CString | null, line_nbr: number | bigint): void
+  /** C: `zsock_t *zsock_new_pub_checked(const char *endpoint, const char *filename, size_t line_nbr)`; fresh. */
+  zsock_new_pub_checked(endpoint: CString | null, filename: CString | null, line_nbr: number | bigint): Pointer<'zsock_t'> | null
   /** C: `zsock_t *zsock_new_sub_checked(const char *endpoint, const char *subscribe, const char *filename, size_t line_nbr)`; fresh. */
-  zsock_new_sub_checked(endpoint: string | null, subscribe: string | null, filename: string | null, line_nbr: number | bigint): Pointer<'zsock_t'> | null
-  /** C: `zsock_t *zsock_new_req_checked(const char *endpoint, const char *filename, size_t line_nbr)`. */
-  zsock_new_req_checked(endpoint: string, filename: string, line_nbr: number | bigint): Pointer<'zsock_t'> | null
-  /** C: `zsock_t *zsock_new_rep_checked(const char *endpoint, const char *filename, size_t line_nbr)`. */
-  zsock_new_rep_checked(endpoint: string, filename: string, line_nbr: number | bigint): Pointer<'zsock_t'> | null
-  /** C: `zsock_t *zsock_new_dealer_checked(const char *endpoint, const char *filename, size_t line_nbr)`. */
-  zsock_new_dealer_checked(endpoint: string, filename: string, line_nbr: number | bigint): Pointer<'zsock_t'> | null
-  /** C: `zsock_t *zsock_new_router_checked(const char *endpoint, const char *filename, size_t line_nbr)`. */
-  zsock_new_router_checked(endpoint: string, filename: string, line_nbr: number | bigint): Pointer<'zsock_t'> | null
-  /** C: `zsock_t *zsock_new_push_checked(const char *endpoint, const char *filename, size_t line_nbr)`. */
-  zsock_new_push_checked(endpoint: string, filename: string, line_nbr: number | bigint): Pointer<'zsock_t'> | null
-  /** C: `zsock_t *zsock_new_pull_checked(const char *endpoint, const char *filename, size_t line_nbr)`. */
-  zsock_new_pull_checked(endpoint: string, filename: string, line_nbr: number | bigint): Pointer<'zsock_t'> | null
-  /** C: `zsock_t *zsock_new_xpub_checked(const char *endpoint, const char *filename, size_t line_nbr)`. */
-  zsock_new_xpub_checked(endpoint: string, filename: string, line_nbr: number | bigint): Pointer<'zsock_t'> | null
-  /** C: `zsock_t *zsock_new_xsub_checked(const char *endpoint, const char *filename, size_t line_nbr)`. */
-  zsock_new_xsub_checked(endpoint: string, filename: string, line_nbr: number | bigint): Pointer<'zsock_t'> | null
-  /** C: `zsock_t *zsock_new_pair_checked(const char *endpoint, const char *filename, size_t line_nbr)`. */
-  zsock_new_pair_checked(endpoint: string, filename: string, line_nbr: number | bigint): Pointer<'zsock_t'> | null
-  /** C: `zsock_t *zsock_new_stream_checked(const char *endpoint, const char *filename, size_t line_nbr)`. */
-  zsock_new_stream_checked(endpoint: string, filename: string, line_nbr: number | bigint): Pointer<'zsock_t'> | null
-  /** C: `zsock_t *zsock_new_server_checked(const char *endpoint, const char *filename, size_t line_nbr)`; draft. */
-  zsock_new_server_checked(endpoint: string, filename: string, line_nbr: number | bigint): Pointer<'zsock_t'> | null
-  /** C: `zsock_t *zsock_new_client_checked(const char *endpoint, const char *filename, size_t line_nbr)`; draft. */
-  zsock_new_client_checked(endpoint: string, filename: string, line_nbr: number | bigint): Pointer<'zsock_t'> | null
-  /** C: `zsock_t *zsock_new_radio_checked(const char *endpoint, const char *filename, size_t line_nbr)`; draft. */
-  zsock_new_radio_checked(endpoint: string, filename: string, line_nbr: number | bigint): Pointer<'zsock_t'> | null
-  /** C: `zsock_t *zsock_new_dish_checked(const char *endpoint, const char *filename, size_t line_nbr)`; draft. */
-  zsock_new_dish_checked(endpoint: string, filename: string, line_nbr: number | bigint): Pointer<'zsock_t'> | null
-  /** C: `zsock_t *zsock_new_gather_checked(const char *endpoint, const char *filename, size_t line_nbr)`; draft. */
-  zsock_new_gather_checked(endpoint: string, filename: string, line_nbr: number | bigint): Pointer<'zsock_t'> | null
-  /** C: `zsock_t *zsock_new_scatter_checked(const char *endpoint, const char *filename, size_t line_nbr)`; draft. */
-  zsock_new_scatter_checked(endpoint: string, filename: string, line_nbr: number | bigint): Pointer<'zsock_t'> | null
+  zsock_new_sub_checked(endpoint: CString | null, subscribe: CString | null, filename: CString | null, line_nbr: number | bigint): Pointer<'zsock_t'> | null
+  /** C: `zsock_t *zsock_new_req_checked(const char *endpoint, const char *filename, size_t line_nbr)`; fresh. */
+  zsock_new_req_checked(endpoint: CString | null, filename: CString | null, line_nbr: number | bigint): Pointer<'zsock_t'> | null
+  /** C: `zsock_t *zsock_new_rep_checked(const char *endpoint, const char *filename, size_t line_nbr)`; fresh. */
+  zsock_new_rep_checked(endpoint: CString | null, filename: CString | null, line_nbr: number | bigint): Pointer<'zsock_t'> | null
+  /** C: `zsock_t *zsock_new_dealer_checked(const char *endpoint, const char *filename, size_t line_nbr)`; fresh. */
+  zsock_new_dealer_checked(endpoint: CString | null, filename: CString | null, line_nbr: number | bigint): Pointer<'zsock_t'> | null
+  /** C: `zsock_t *zsock_new_router_checked(const char *endpoint, const char *filename, size_t line_nbr)`; fresh. */
+  zsock_new_router_checked(endpoint: CString | null, filename: CString | null, line_nbr: number | bigint): Pointer<'zsock_t'> | null
+  /** C: `zsock_t *zsock_new_push_checked(const char *endpoint, const char *filename, size_t line_nbr)`; fresh. */
+  zsock_new_push_checked(endpoint: CString | null, filename: CString | null, line_nbr: number | bigint): Pointer<'zsock_t'> | null
+  /** C: `zsock_t *zsock_new_pull_checked(const char *endpoint, const char *filename, size_t line_nbr)`; fresh. */
+  zsock_new_pull_checked(endpoint: CString | null, filename: CString | null, line_nbr: number | bigint): Pointer<'zsock_t'> | null
+  /** C: `zsock_t *zsock_new_xpub_checked(const char *endpoint, const char *filename, size_t line_nbr)`; fresh. */
+  zsock_new_xpub_checked(endpoint: CString | null, filename: CString | null, line_nbr: number | bigint): Pointer<'zsock_t'> | null
+  /** C: `zsock_t *zsock_new_xsub_checked(const char *endpoint, const char *filename, size_t line_nbr)`; fresh. */
+  zsock_new_xsub_checked(endpoint: CString | null, filename: CString | null, line_nbr: number | bigint): Pointer<'zsock_t'> | null
+  /** C: `zsock_t *zsock_new_pair_checked(const char *endpoint, const char *filename, size_t line_nbr)`; fresh. */
+  zsock_new_pair_checked(endpoint: CString | null, filename: CString | null, line_nbr: number | bigint): Pointer<'zsock_t'> | null
+  /** C: `zsock_t *zsock_new_stream_checked(const char *endpoint, const char *filename, size_t line_nbr)`; fresh. */
+  zsock_new_stream_checked(endpoint: CString | null, filename: CString | null, line_nbr: number | bigint): Pointer<'zsock_t'> | null
+  /** C: `zsock_t *zsock_new_server_checked(const char *endpoint, const char *filename, size_t line_nbr)`; draft; fresh. */
+  zsock_new_server_checked(endpoint: CString | null, filename: CString | null, line_nbr: number | bigint): Pointer<'zsock_t'> | null
+  /** C: `zsock_t *zsock_new_client_checked(const char *endpoint, const char *filename, size_t line_nbr)`; draft; fresh. */
+  zsock_new_client_checked(endpoint: CString | null, filename: CString | null, line_nbr: number | bigint): Pointer<'zsock_t'> | null
+  /** C: `zsock_t *zsock_new_radio_checked(const char *endpoint, const char *filename, size_t line_nbr)`; draft; fresh. */
+  zsock_new_radio_checked(endpoint: CString | null, filename: CString | null, line_nbr: number | bigint): Pointer<'zsock_t'> | null
+  /** C: `zsock_t *zsock_new_dish_checked(const char *endpoint, const char *filename, size_t line_nbr)`; draft; fresh. */
+  zsock_new_dish_checked(endpoint: CString | null, filename: CString | null, line_nbr: number | bigint): Pointer<'zsock_t'> | null
+  /** C: `zsock_t *zsock_new_gather_checked(const char *endpoint, const char *filename, size_t line_nbr)`; draft; fresh. */
+  zsock_new_gather_checked(endpoint: CString | null, filename: CString | null, line_nbr: number | bigint): Pointer<'zsock_t'> | null
+  /** C: `zsock_t *zsock_new_scatter_checked(const char *endpoint, const char *filename, size_t line_nbr)`; draft; fresh. */
+  zsock_new_scatter_checked(endpoint: CString | null, filename: CString | null, line_nbr: number | bigint): Pointer<'zsock_t'> | null
 }

@@ -1,5 +1,5 @@
 // Made by `npm run generate` from the C headers and scripts/generate/raw/notes.ts. Do not edit.
-import type { Memory, NativeFunction, Pointer, RawSocket, Ref, Variadic } from '../types.ts'
+import type { CString, Memory, NativeFunction, Pointer, RawSocket, Ref, Variadic } from '../types.ts'
 
 /** Prototypes of zsys as koffi reads them. */
 export const prototypes = {
@@ -110,13 +110,13 @@ export interface ZsysFunctions {
   /** C: `void zsys_shutdown(void)`. */
   zsys_shutdown(): void
   /** C: `void *zsys_socket(int type, const char *filename, size_t line_nbr)`; fresh. */
-  zsys_socket(type: number, filename: string | null, line_nbr: number | bigint): Pointer<'void'> | null
+  zsys_socket(type: number, filename: CString | null, line_nbr: number | bigint): Pointer<'void'> | null
   /** C: `int zsys_close(void *handle, const char *filename, size_t line_nbr)`; takes handle. */
-  zsys_close(handle: RawSocket, filename: string | null, line_nbr: number | bigint): number
+  zsys_close(handle: RawSocket, filename: CString | null, line_nbr: number | bigint): number
   /** C: `char *zsys_sockname(int socktype)`; borrowed. */
   zsys_sockname(socktype: number): string
   /** C: `zsock_t *zsys_create_pipe(zsock_t **backend_p)`; fresh. */
-  zsys_create_pipe(backend_p: Ref<Pointer<'zsock_t'>>): Pointer<'zsock_t'> | null
+  zsys_create_pipe(backend_p: Ref<Pointer<'zsock_t'>> | Pointer<'void *'>): Pointer<'zsock_t'> | null
   /** C: `void zsys_handler_set(zsys_handler_fn *handler_fn)`; calls back on another thread. */
   zsys_handler_set(handler_fn: NativeFunction | Pointer | null): void
   /** C: `void zsys_handler_reset(void)`. */
@@ -124,21 +124,21 @@ export interface ZsysFunctions {
   /** C: `void zsys_catch_interrupts(void)`. */
   zsys_catch_interrupts(): void
   /** C: `_Bool zsys_file_exists(const char *filename)`. */
-  zsys_file_exists(filename: string): boolean
+  zsys_file_exists(filename: CString): boolean
   /** C: `time_t zsys_file_modified(const char *filename)`. */
-  zsys_file_modified(filename: string): number
+  zsys_file_modified(filename: CString): number
   /** C: `int zsys_file_mode(const char *filename)`. */
-  zsys_file_mode(filename: string): number
+  zsys_file_mode(filename: CString): number
   /** C: `int zsys_file_delete(const char *filename)`. */
-  zsys_file_delete(filename: string): number
+  zsys_file_delete(filename: CString): number
   /** C: `_Bool zsys_file_stable(const char *filename)`. */
-  zsys_file_stable(filename: string): boolean
+  zsys_file_stable(filename: CString): boolean
   /** C: `int zsys_dir_create(const char *pathname, ...)`. */
   zsys_dir_create(pathname: string, ...variadic: Variadic[]): number
   /** C: `int zsys_dir_delete(const char *pathname, ...)`. */
   zsys_dir_delete(pathname: string, ...variadic: Variadic[]): number
   /** C: `int zsys_dir_change(const char *pathname)`. */
-  zsys_dir_change(pathname: string): number
+  zsys_dir_change(pathname: CString): number
   /** C: `void zsys_file_mode_private(void)`. */
   zsys_file_mode_private(): void
   /** C: `void zsys_file_mode_default(void)`. */
@@ -148,7 +148,7 @@ export interface ZsysFunctions {
   /** C: `char *zsys_sprintf(const char *format, ...)`; a copy; C's string is freed. */
   zsys_sprintf(format: string, ...variadic: Variadic[]): string | null
   /** C: `SOCKET zsys_udp_new(_Bool routable)`. */
-  zsys_udp_new(routable: boolean): number
+  zsys_udp_new(routable: boolean | 0 | 1): number
   /** C: `int zsys_udp_close(SOCKET handle)`. */
   zsys_udp_close(handle: number): number
   /** C: `int zsys_udp_send(SOCKET udpsock, zframe_t *frame, inaddr_t *address, int addrlen)`. */
@@ -156,13 +156,13 @@ export interface ZsysFunctions {
   /** C: `zframe_t *zsys_udp_recv(SOCKET udpsock, char *peername, int peerlen)`; fresh. */
   zsys_udp_recv(udpsock: number, peername: Memory, peerlen: number): Pointer<'zframe_t'> | null
   /** C: `void zsys_socket_error(const char *reason)`. */
-  zsys_socket_error(reason: string): void
+  zsys_socket_error(reason: CString): void
   /** C: `char *zsys_hostname(void)`; a copy; C's string is freed. */
   zsys_hostname(): string | null
   /** C: `int zsys_daemonize(const char *workdir)`. */
-  zsys_daemonize(workdir: string | null): number
+  zsys_daemonize(workdir: CString | null): number
   /** C: `int zsys_run_as(const char *lockfile, const char *group, const char *user)`. */
-  zsys_run_as(lockfile: string | null, group: string | null, user: string | null): number
+  zsys_run_as(lockfile: CString | null, group: CString | null, user: CString | null): number
   /** C: `_Bool zsys_has_curve(void)`. */
   zsys_has_curve(): boolean
   /** C: `void zsys_set_io_threads(size_t io_threads)`. */
@@ -202,15 +202,15 @@ export interface ZsysFunctions {
   /** C: `int zsys_ipv6(void)`. */
   zsys_ipv6(): number
   /** C: `void zsys_set_interface(const char *value)`. */
-  zsys_set_interface(value: string): void
+  zsys_set_interface(value: CString): void
   /** C: `const char *zsys_interface(void)`; borrowed. */
   zsys_interface(): string
   /** C: `void zsys_set_ipv6_address(const char *value)`. */
-  zsys_set_ipv6_address(value: string): void
+  zsys_set_ipv6_address(value: CString): void
   /** C: `const char *zsys_ipv6_address(void)`; borrowed. */
   zsys_ipv6_address(): string
   /** C: `void zsys_set_ipv6_mcast_address(const char *value)`. */
-  zsys_set_ipv6_mcast_address(value: string): void
+  zsys_set_ipv6_mcast_address(value: CString): void
   /** C: `const char *zsys_ipv6_mcast_address(void)`; borrowed. */
   zsys_ipv6_mcast_address(): string
   /** C: `void zsys_set_auto_use_fd(int auto_use_fd)`. */
@@ -218,13 +218,13 @@ export interface ZsysFunctions {
   /** C: `int zsys_auto_use_fd(void)`. */
   zsys_auto_use_fd(): number
   /** C: `void zsys_set_logident(const char *value)`. */
-  zsys_set_logident(value: string): void
+  zsys_set_logident(value: CString): void
   /** C: `void zsys_set_logstream(FILE *stream)`; keeps stream. */
   zsys_set_logstream(stream: Pointer<'FILE'> | null): void
   /** C: `void zsys_set_logsender(const char *endpoint)`. */
-  zsys_set_logsender(endpoint: string | null): void
+  zsys_set_logsender(endpoint: CString | null): void
   /** C: `void zsys_set_logsystem(_Bool logsystem)`. */
-  zsys_set_logsystem(logsystem: boolean): void
+  zsys_set_logsystem(logsystem: boolean | 0 | 1): void
   /** C: `void zsys_error(const char *format, ...)`. */
   zsys_error(format: string, ...variadic: Variadic[]): void
   /** C: `void zsys_warning(const char *format, ...)`. */
@@ -236,7 +236,7 @@ export interface ZsysFunctions {
   /** C: `void zsys_debug(const char *format, ...)`. */
   zsys_debug(format: string, ...variadic: Variadic[]): void
   /** C: `void zsys_test(_Bool verbose)`. */
-  zsys_test(verbose: boolean): void
+  zsys_test(verbose: boolean | 0 | 1): void
   /** C: `_Bool zsys_is_interrupted(void)`; draft. */
   zsys_is_interrupted(): boolean
   /** C: `void zsys_set_interrupted(void)`; draft. */
@@ -244,7 +244,7 @@ export interface ZsysFunctions {
   /** C: `char *zsys_sprintf_hint(int hint, const char *format, ...)`; draft; a copy; C's string is freed. */
   zsys_sprintf_hint(hint: number, format: string, ...variadic: Variadic[]): string | null
   /** C: `void zsys_set_thread_name_prefix_str(const char *prefix)`; draft. */
-  zsys_set_thread_name_prefix_str(prefix: string): void
+  zsys_set_thread_name_prefix_str(prefix: CString): void
   /** C: `const char *zsys_thread_name_prefix_str(void)`; draft; borrowed. */
   zsys_thread_name_prefix_str(): string
   /** C: `void zsys_set_zero_copy_recv(int zero_copy)`; draft. */
@@ -258,7 +258,7 @@ export interface ZsysFunctions {
   /** C: `_Bool zsys_ipv6_available(void)`; draft. */
   zsys_ipv6_available(): boolean
   /** C: `void zsys_set_ipv4_mcast_address(const char *value)`; draft. */
-  zsys_set_ipv4_mcast_address(value: string): void
+  zsys_set_ipv4_mcast_address(value: CString): void
   /** C: `const char *zsys_ipv4_mcast_address(void)`; draft; borrowed. */
   zsys_ipv4_mcast_address(): string | null
   /** C: `void zsys_set_mcast_ttl(byte value)`; draft. */
@@ -266,13 +266,13 @@ export interface ZsysFunctions {
   /** C: `byte zsys_mcast_ttl(void)`; draft. */
   zsys_mcast_ttl(): number
   /** C: `char *zsys_zprintf(const char *format, zhash_t *args)`; draft; a copy; C's string is freed. */
-  zsys_zprintf(format: string, args: Pointer<'zhash_t'>): string | null
+  zsys_zprintf(format: CString, args: Pointer<'zhash_t'>): string | null
   /** C: `char *zsys_zprintf_error(const char *format, zhash_t *args)`; draft; a copy; C's string is freed. */
-  zsys_zprintf_error(format: string, args: Pointer<'zhash_t'>): string | null
+  zsys_zprintf_error(format: CString, args: Pointer<'zhash_t'>): string | null
   /** C: `char *zsys_zplprintf(const char *format, zconfig_t *args)`; draft; a copy; C's string is freed. */
-  zsys_zplprintf(format: string, args: Pointer<'zconfig_t'>): string | null
+  zsys_zplprintf(format: CString, args: Pointer<'zconfig_t'>): string | null
   /** C: `char *zsys_zplprintf_error(const char *format, zconfig_t *args)`; draft; a copy; C's string is freed. */
-  zsys_zplprintf_error(format: string, args: Pointer<'zconfig_t'>): string | null
+  zsys_zplprintf_error(format: CString, args: Pointer<'zconfig_t'>): string | null
   /** C: `ssize_t zsys_file_size(const char *filename)`. */
-  zsys_file_size(filename: string): number
+  zsys_file_size(filename: CString): number
 }

@@ -2,6 +2,7 @@ import { constants as system } from 'node:os'
 import type { Callable } from '../binding/declaration.ts'
 import { countOf, hasKnownLayout, readField, writeField } from '../binding/loop-fields.ts'
 import { native } from '../binding/native.ts'
+import { countTicketStops } from '../callbacks/handlers.ts'
 import { isInterruptible, mayWaitUntil, shouldRetry, TIME_SLICE_MS } from '../io/interruptible.ts'
 import { markInterruptSeen } from '../io/interrupts.ts'
 import { lastErrno, preserveErrno, setErrno } from '../library/errno.ts'
@@ -37,6 +38,7 @@ function runUntilSignal(loop: Pointer<'zloop_t'>, start: Callable): number | nul
 }
 
 function runSlice(loop: Pointer<'zloop_t'>, start: Callable): number | null {
+  const ticketStops = countTicketStops()
   addSliceTimer(loop)
   let result: number | null
   let hasExpired = false
@@ -47,7 +49,8 @@ function runSlice(loop: Pointer<'zloop_t'>, start: Callable): number | null {
       hasExpired = removeSliceTimer(loop)
     })
   }
-  if (result !== -1 || !hasExpired) return result
+  // CZMQ still calls the tickets that are due after a timer has stopped the loop
+  if (result !== -1 || !hasExpired || countTicketStops() !== ticketStops) return result
   return mayWaitUntil(Number.POSITIVE_INFINITY) ? null : 0
 }
 

@@ -22,11 +22,8 @@ function runLoop(): string {
   let count = 0
   const ids: number[] = []
   const endItself = (_: Pointer, id: number) => count++ * C.zloop_timer_end(loop, id)
-  ids.push(
-    C.zloop_timer(loop, 60, 0, endItself, null),
-    C.zloop_timer(loop, 61, 1, () => count++, null),
-  )
-  ids.push(C.zloop_timer(loop, 81, 1, () => -1, null))
+  const addLast = () => ids.push(C.zloop_timer(loop, 20, 1, () => -1, null)) && count++
+  ids.push(C.zloop_timer(loop, 60, 0, endItself, null), C.zloop_timer(loop, 61, 1, addLast, null))
   const result = C.zloop_start(loop)
   C.zloop_destroy([loop])
   return `${result} ${ids} ${count + 1}`

@@ -29,6 +29,11 @@ const TYPES: readonly [RegExp, unknown, (value: unknown) => boolean][] = [
   [/an array/, [null], isList],
   [/a pointer of C, which/, 1n, (value) => typeof value === 'bigint'],
   [
+    /a string, a Uint8Array/,
+    'a'.repeat(MSG_T_SIZE),
+    (value) => typeof value === 'string' || typeof value === 'bigint' || ArrayBuffer.isView(value),
+  ],
+  [
     /a Uint8Array or a pointer/,
     new Uint8Array(MSG_T_SIZE),
     (value) => typeof value === 'bigint' || ArrayBuffer.isView(value),
@@ -37,7 +42,7 @@ const TYPES: readonly [RegExp, unknown, (value: unknown) => boolean][] = [
   [/a string/, 'a', (value) => typeof value === 'string'],
   [/an item to poll/, { socket: 1n, fd: 0, events: 1, revents: 0 }, isList],
   [/a number|a size/, 0, (value) => typeof value === 'number' || typeof value === 'bigint'],
-  [/a boolean/, true, (value) => typeof value === 'boolean'],
+  [/a boolean/, true, (value) => typeof value === 'boolean' || value === 0 || value === 1],
 ]
 
 function isList(value: unknown): boolean {

@@ -21,10 +21,10 @@ export interface Operation {
 export type Constructor = new (...args: never[]) => object
 
 /**
- * `C` is raw by contract; what crashes there is its caller's business. The API of version 5 calls only the sockets, and
+ * `C` and its pointers are raw by contract; what crashes there is its caller's business. The API of version 5 calls only the sockets, and
  * reports failures as `error` events, which throw without a listener.
  */
-const NOT_WALKED = ['C', 'v5']
+const NOT_WALKED = ['C', 'cast', 'readBytes', 'readPointer', 'readString', 'v5']
 
 /** Everything that can be done, in a fixed order. */
 export function operations(): Operation[] {

@@ -185,7 +185,7 @@ describe('JavaScript functions that C calls', () => {
 
   it('may be forgotten after the call that they were for', async () => {
     const { stdout, stderr, code } = await runCode(
-      `import { C } from '$src/raw/index.ts'
+      `import { C } from '$src/index.ts'
       const list = C.zlist_new()
       C.zlist_append(list, C.zsys_init())
       C.zlist_append(list, C.zsys_init())
@@ -223,7 +223,7 @@ describe('JavaScript functions that C calls', () => {
 
   it('are given back with the object that calls them', async () => {
     const { stdout, stderr, code } = await runCode(
-      `import { C } from '$src/raw/index.ts'
+      `import { C } from '$src/index.ts'
       for (let i = 0; i < 10_000; i++) {
         const loop = C.zloop_new()
         C.zloop_timer(loop, 1, 1, () => 0, null)

@@ -1,0 +1,46 @@
+import type { Callable } from '../binding/declaration.ts'
+import type { Pointer } from '../types.ts'
+import { FreeFunctions } from './free-functions.ts'
+import { countUser } from './trampolines.ts'
+
+/** What a program has set for its lists and tables. */
+
+/** The purposes for which a container keeps a function. */
+export type Role =
+  | 'destructor'
+  | 'duplicator'
+  | 'comparator'
+  | 'keyDestructor'
+  | 'keyDuplicator'
+  | 'keyComparator'
+  | 'hasher'
+
+export interface Container {
+  /** The functions as the program has passed them; null if it has removed one. */
+  readonly functions: { [role in Role]?: Callable | Pointer | null }
+  readonly freeFunctions: FreeFunctions
+  isAutofree: boolean
+}
+
+const containers = new Map<unknown, Container>()
+
+/** Returns the state of a container; undefined if the program has set nothing. */
+export function findContainer(self: unknown): Container | undefined {
+  return containers.size === 0 ? undefined : containers.get(self)
+}
+
+/** Returns the state of a container, and creates it if necessary. */
+export function containerAt(self: Pointer): Container {
+  let container = containers.get(self)
+  if (!container) {
+    container = { functions: {}, freeFunctions: new FreeFunctions(), isAutofree: false }
+    containers.set(self, container)
+    countUser(1)
+  }
+  return container
+}
+
+/** Drops the state of the container at this address, if any. */
+export function forgetContainer(self: unknown): void {
+  if (containers.size > 0 && containers.delete(self)) countUser(-1)
+}

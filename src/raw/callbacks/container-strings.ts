@@ -1,0 +1,111 @@
+import type { Callable } from '../binding/declaration.ts'
+import { findLiteral, withLiteral } from '../binding/literals.ts'
+import { duplicateString, free } from '../binding/memory.ts'
+import { native } from '../binding/native.ts'
+import { cast, type Pointer } from '../types.ts'
+import { type Container, findContainer } from './container-state.ts'
+
+/**
+ * Strings as the items and keys of containers. Whether a container copies them cannot be asked in advance, so
+ * it gets an address that would stay valid, and afterwards it is asked what it has stored.
+ */
+
+/** Returns the address that the container has stored, given the arguments and the result of the function. */
+type Stored = (args: Pointer[], result: Pointer) => Pointer | null
+
+interface Parameter {
+  readonly index: number
+  readonly isKey: boolean
+  /** Missing if the container only compares the argument. */
+  readonly stored?: Stored
+}
+
+const item = (index: number, stored?: Stored): Parameter => ({
+  index,
+  isKey: false,
+  ...(stored && { stored }),
+})
+const key = (index: number, stored?: Stored): Parameter => ({ index, isKey: true, ...(stored && { stored }) })
+
+const inNode: Stored = (_, handle) => native.zlistx_handle_item(handle)
+const atCursor: Stored = ([self]) => native.zhashx_cursor(cast(self as Pointer))
+
+function parametersOf(name: string, lookUp: Callable): Parameter[] {
+  const inTable: Stored = ([self, name]) => lookUp(self, name) as Pointer | null
+  const parameters: Record<string, Parameter[]> = {
+    zlist_append: [item(1, ([self]) => native.zlist_tail(cast(self as Pointer)))],
+    zlist_push: [item(1, ([self]) => native.zlist_head(cast(self as Pointer)))],
+    zlist_exists: [item(1)],
+    zlist_remove: [item(1)],
+    zlist_freefn: [item(1)],
+    zlistx_add_start: [item(1, inNode)],
+    zlistx_add_end: [item(1, inNode)],
+    zlistx_insert: [item(1, inNode)],
+    zlistx_find: [item(1)],
+    zhash_insert: [item(2, inTable)],
+    zhash_update: [item(2, inTable)],
+    zhashx_insert: [key(1, atCursor), item(2, inTable)],
+    zhashx_update: [key(1, atCursor), item(2, inTable)],
+    zhashx_rename: [key(2, atCursor), key(1)],
+    zhashx_lookup: [key(1)],
+    zhashx_delete: [key(1)],
+    zhashx_freefn: [key(1)],
+  }
+  return parameters[name] ?? []
+}
+
+/**
+ * Wraps a function of a container, so that its items and keys can be strings.
+ *
+ * @param lookUp - Returns the item of a table for a key. It must be able to call JavaScript callbacks.
+ */
+export function withContainerStrings(name: string, call: Callable, lookUp: Callable): Callable {
+  return parametersOf(name, lookUp).reduceRight((inner, each) => converting(each, inner), call)
+}
+
+function converting({ index, isKey, stored }: Parameter, call: Callable): Callable {
+  return (...args) => {
+    const value: unknown = args[index]
+    if (typeof value === 'bigint') return call(...args)
+    const container = findContainer(args[0])
+    if (typeof value !== 'string') {
+      if (ArrayBuffer.isView(value) && copiesAsText(container, isKey)) args[index] = terminated(value)
+      return call(...args)
+    }
+    if (isKey && copiesAsText(container, isKey)) return call(...args)
+    if (!stored) {
+      args[index] = findLiteral(value) ?? value
+      return call(...args)
+    }
+    const store = (pointer: Pointer): [unknown, boolean] => {
+      args[index] = pointer
+      const result = call(...args) as Pointer
+      return [result, stored(args, result) === pointer]
+    }
+    return hasDestructor(container, isKey) ? withOwnCopy(value, store) : withLiteral(value, store)
+  }
+}
+
+/** Whether the container is known to read an argument up to a NUL, and to keep only a copy. */
+function copiesAsText(container: Container | undefined, isKey: boolean): boolean {
+  if (!isKey) return container?.isAutofree === true
+  return !container || !('hasher' in container.functions || 'keyDuplicator' in container.functions)
+}
+
+function hasDestructor(container: Container | undefined, isKey: boolean): boolean {
+  return isKey ? container?.functions.keyDestructor !== null : Boolean(container?.functions.destructor)
+}
+
+/** A container that frees what it stores gets a copy of its own. */
+function withOwnCopy(text: string, store: (pointer: Pointer) => [unknown, boolean]): unknown {
+  const pointer = duplicateString(text)
+  const [result, isKept] = store(pointer)
+  if (!isKept) free(pointer)
+  return result
+}
+
+/** Returns the bytes with a NUL, without which C would read past their end. */
+function terminated(view: ArrayBufferView): Uint8Array {
+  const bytes = new Uint8Array(view.buffer, view.byteOffset, view.byteLength)
+  return bytes.includes(0) ? bytes : Buffer.concat([bytes], bytes.length + 1)
+}

@@ -1,0 +1,137 @@
+import type { Callable } from '../binding/declaration.ts'
+import { copyString, duplicateString } from '../binding/memory.ts'
+import { koffi } from '../library/koffi.ts'
+import type { Pointer } from '../types.ts'
+import type { Container, Role } from './container-state.ts'
+import { callDestructor } from './references.ts'
+import { invalidResult, toHash, toOrder, toPointer, toStatus } from './results.ts'
+import { defineTrampoline, hasFailed, rethrowing } from './trampolines.ts'
+
+/**
+ * The trampolines of lists and tables. A comparator or a destructor has no argument that identifies it, but C
+ * calls it only during a function of its container. So the running function determines what to call.
+ */
+
+/** A running function of a container. */
+export interface Operation {
+  readonly name: string
+  readonly container: Container | undefined
+  readonly key: unknown
+  /** The callback that is an argument of this function. */
+  readonly callback: Callable | null
+  /** The free function that C has called. */
+  freedBy: Callable | null
+  /** The number of items and keys that C has stored without a copy, because a duplicator has thrown. */
+  uncopiedCount: number
+  hasUncopiedKey: boolean
+  /** Whether a table has stored NULL, because its duplicator has thrown. */
+  hasUncopiedItem: boolean
+}
+
+let operation: Operation | null = null
+
+/** Runs a function of a container, and then throws the first exception of its callbacks, if any. */
+export function perform<Result>(next: Operation, run: () => Result): Result {
+  const outer = operation
+  operation = next
+  try {
+    return rethrowing(run)
+  } finally {
+    operation = outer
+  }
+}
+
+function required(callback: unknown): Callable {
+  if (typeof callback === 'function') return callback as Callable
+  throw new Error('A container with JavaScript callbacks must be used through C, in the thread that set them')
+}
+
+function functionFor(role: Role): Callable {
+  return required(operation?.container?.functions[role])
+}
+
+const destructor = (role: Role) =>
+  defineTrampoline(['void', 'void *'], (reference: Pointer) => {
+    const isSubstitute = operation?.hasUncopiedItem && koffi.decode(reference, 'void *') === null
+    if (!isSubstitute) callDestructor(functionFor(role), reference)
+  })
+
+/** After a failure, the result -1 neither matches nor swaps any item. */
+const comparator = (find: () => Callable) =>
+  defineTrampoline(
+    ['int', 'void *', 'void *'],
+    (first, second) => (hasFailed() ? -1 : toOrder(find()(first, second))),
+    () => -1,
+  )
+
+/** The functions in which a table copies its items. A table can store NULL; a list aborts the process. */
+const TABLE_INSERTIONS = /^zhashx_(insert|update|rename|dup|load|refresh)$/
+
+function duplicator(role: Role): () => Pointer {
+  const allowsNull = () => role === 'duplicator' && TABLE_INSERTIONS.test(operation?.name ?? '')
+  const duplicate = (item: Pointer | null) => {
+    if (hasFailed()) return substitute(item)
+    const copy = toPointer('duplicator', functionFor(role)(item))
+    if (copy === null && !allowsNull()) throw invalidResult('duplicator', 'a pointer of C', copy)
+    return copy
+  }
+  // The function's wrapper removes what C has stored
+  const substitute = (item: Pointer | null) => {
+    if (!operation) return null
+    if (allowsNull()) {
+      operation.hasUncopiedItem = true
+      return null
+    }
+    if (item && /_(load|refresh)$/.test(operation.name)) return duplicateString(copyString(item))
+    operation.uncopiedCount++
+    operation.hasUncopiedKey ||= role === 'keyDuplicator'
+    return item
+  }
+  return defineTrampoline(['void *', 'void *'], duplicate, substitute)
+}
+
+/** The trampolines of the functions that a container keeps. */
+export const TRAMPOLINES_BY_ROLE: Readonly<Record<Role, () => Pointer>> = {
+  destructor: destructor('destructor'),
+  keyDestructor: destructor('keyDestructor'),
+  duplicator: duplicator('duplicator'),
+  keyDuplicator: duplicator('keyDuplicator'),
+  comparator: comparator(() => operation?.callback ?? functionFor('comparator')),
+  keyComparator: comparator(() => functionFor('keyComparator')),
+  hasher: defineTrampoline(
+    ['size_t', 'void *'],
+    (key) => toHash(functionFor('hasher')(key)),
+    () => 0,
+  ),
+}
+
+/** The trampoline of the functions that free single items. */
+export const freeTrampoline: () => Pointer = defineTrampoline(['void', 'void *'], (item: Pointer | null) => {
+  const callback = required(operation?.container?.freeFunctions.take(item, operation.key))
+  if (operation) operation.freedBy = callback
+  callback(item)
+})
+
+function convert(item: Pointer | null): Pointer | null {
+  const result: unknown = required(operation?.callback)(item)
+  if (operation?.name !== 'zhashx_pack_own') return toPointer('deserializer', result)
+  const text = typeof result === 'string' ? duplicateString(result) : toPointer('serializer', result)
+  if (text === null) throw invalidResult('serializer', 'a string or a pointer of C', result)
+  return text
+}
+
+/** C cannot pack NULL. */
+const failedConversion = () => (operation?.name === 'zhashx_pack_own' ? duplicateString('') : null)
+const converter = defineTrampoline(['void *', 'void *'], convert, failedConversion)
+
+/** The trampolines of callbacks that are used only during one call, by the name of that function. */
+export const TRANSIENT_TRAMPOLINES: Readonly<Record<string, () => Pointer>> = {
+  zlist_sort: TRAMPOLINES_BY_ROLE.comparator,
+  zhashx_pack_own: converter,
+  zhashx_unpack_own: converter,
+  zconfig_execute: defineTrampoline(
+    ['int', 'void *', 'void *', 'int'],
+    (self, argument, level) => toStatus(required(operation?.callback)(self, argument, level)),
+    () => -1,
+  ),
+}

@@ -1,0 +1,175 @@
+import { invalidValue } from '../../common/errors.ts'
+import type { Callable } from '../binding/declaration.ts'
+import { isLiteral } from '../binding/literals.ts'
+import { native } from '../binding/native.ts'
+import { library } from '../library/library.ts'
+import { cast, type Pointer } from '../types.ts'
+import { containerAt, findContainer, forgetContainer, type Role } from './container-state.ts'
+import {
+  freeTrampoline,
+  type Operation,
+  perform,
+  TRAMPOLINES_BY_ROLE,
+  TRANSIENT_TRAMPOLINES,
+} from './container-trampolines.ts'
+import { needsTrampoline } from './references.ts'
+import { hasFailed } from './trampolines.ts'
+
+/** Wraps the functions of `zlist`, `zlistx`, `zhash` and `zhashx`, so that they can call JavaScript. */
+
+const ROLES_BY_SETTER: Readonly<Record<string, Role>> = {
+  zlist_comparefn: 'comparator',
+  zlistx_set_comparator: 'comparator',
+  zlistx_set_destructor: 'destructor',
+  zlistx_set_duplicator: 'duplicator',
+  zhashx_set_destructor: 'destructor',
+  zhashx_set_duplicator: 'duplicator',
+  zhashx_set_key_destructor: 'keyDestructor',
+  zhashx_set_key_duplicator: 'keyDuplicator',
+  zhashx_set_key_comparator: 'keyComparator',
+  zhashx_set_key_hasher: 'hasher',
+}
+/** The functions whose result gets function pointers of its source. */
+const COPYING = /^(zlistx?_dup|zhashx_(dup|keys|values))$/
+const CREATING = /_(new|unpack|unpack_own|dup|dup_v2|keys|values)$/
+
+/** Wraps a function of a container, or `zconfig_execute`. */
+export function withContainerCallbacks(name: string, call: Callable): Callable {
+  const role = ROLES_BY_SETTER[name]
+  if (role) return setting(role, call)
+  if (name.endsWith('_autofree')) return settingAutofree(call)
+  const performing = operating(name, name.endsWith('_freefn') ? settingFreeFunction(name, call) : call)
+  if (name.endsWith('_destroy')) return destroying(performing)
+  return CREATING.test(name) ? creating(name, performing) : performing
+}
+
+function toAddress(role: Role, callback: unknown): unknown {
+  return needsTrampoline(callback) ? TRAMPOLINES_BY_ROLE[role]() : callback
+}
+
+function setting(role: Role, call: Callable): Callable {
+  return (self, callback) => {
+    call(self, toAddress(role, callback))
+    containerAt(self).functions[role] = callback ?? null
+  }
+}
+
+function settingAutofree(call: Callable): Callable {
+  return (self) => {
+    call(self)
+    containerAt(self).isAutofree = true
+  }
+}
+
+function settingFreeFunction(name: string, call: Callable): Callable {
+  return (self, key, callback, ...rest) => {
+    const isScript = needsTrampoline(callback)
+    const item = call(self, key, isScript ? freeTrampoline() : callback, ...rest) as Pointer | null
+    if (isScript) containerAt(self).freeFunctions.set(item, name === 'zlist_freefn' ? null : key, callback)
+    else if (callback && item && isLiteral(item)) {
+      call(self, key, null, ...rest)
+      throw invalidValue('item', 'is a string constant, which cannot be freed. Store the result of C.strdup')
+    }
+    return item
+  }
+}
+
+function destroying(call: Callable): Callable {
+  return (ref) => {
+    const self: unknown = ref[0]
+    try {
+      return call(ref)
+    } finally {
+      forgetContainer(self)
+    }
+  }
+}
+
+function creating(name: string, call: Callable): Callable {
+  const copies = COPYING.test(name)
+  return (...args) => {
+    const result = call(...args) as Pointer | null
+    // C code may have destroyed an earlier container at this address
+    forgetContainer(result)
+    const source = copies ? findContainer(args[0]) : undefined
+    if (result && source) {
+      Object.assign(containerAt(result).functions, source.functions)
+      containerAt(result).isAutofree = source.isAutofree
+    }
+    return result
+  }
+}
+
+function operating(name: string, call: Callable): Callable {
+  const transient = TRANSIENT_TRAMPOLINES[name]
+  const destroys = name.endsWith('_destroy')
+  const updates = name.endsWith('_update')
+  return (...args) => {
+    const container = findContainer(destroys ? args[0][0] : args[0])
+    const callback = transient && needsTrampoline(args[1]) ? args[1] : null
+    if (!container && !callback) return call(...args)
+    if (callback) args[1] = transient?.()
+    const key: unknown = args[1]
+    const operation: Operation = {
+      name,
+      container,
+      key,
+      callback,
+      freedBy: null,
+      uncopiedCount: 0,
+      hasUncopiedKey: false,
+      hasUncopiedItem: false,
+    }
+    return perform(operation, () => {
+      const result: unknown = call(...args)
+      if (updates) keepFreeFunction(operation, args[0], args[1])
+      if (hasFailed()) discardResult(operation, args, result as Pointer)
+      return result
+    })
+  }
+}
+
+/** An update frees the old item, and keeps its free function for the new one. */
+function keepFreeFunction({ name, container, freedBy }: Operation, self: Pointer, key: string): void {
+  if (!freedBy) return
+  const item =
+    name === 'zhash_update' ? native.zhash_lookup(cast(self), key) : native.zhashx_lookup(cast(self), key)
+  container?.freeFunctions.set(item, key, freedBy)
+}
+
+/** Removes what a function has made although a callback has thrown. The caller never gets the result. */
+function discardResult(operation: Operation, [self, key, newKey]: Pointer[], result: Pointer): void {
+  const { name, uncopiedCount, hasUncopiedKey } = operation
+  if (/^zlistx_(add_start|add_end|insert)$/.test(name)) {
+    if (uncopiedCount > 0) native.zlistx_detach(cast(self as Pointer), result)
+  } else if (/^(zlistx_dup|zhashx_keys|zhashx_values)$/.test(name)) destroyList(cast(result), uncopiedCount)
+  else if (/^zhashx_(insert|update|rename)$/.test(name))
+    deleteUncopied(operation, cast(self as Pointer), (name === 'zhashx_rename' ? newKey : key) as Pointer)
+  else if (name === 'zhashx_pack_own') native.zframe_destroy([cast(result)])
+  else if (name === 'zhashx_dup' && result) {
+    if (hasUncopiedKey) native.zhashx_set_key_destructor(cast(result), null)
+    native.zhashx_destroy([cast(result)])
+  }
+}
+
+function destroyList(list: Pointer<'zlistx_t'>, uncopiedCount: number): void {
+  for (let count = 0; count < uncopiedCount; count++) {
+    native.zlistx_last(list)
+    native.zlistx_detach_cur(list)
+  }
+  native.zlistx_destroy([list])
+}
+
+function deleteUncopied(operation: Operation, table: Pointer<'zhashx_t'>, key: Pointer): void {
+  const { container, hasUncopiedKey, hasUncopiedItem } = operation
+  if (!container || !(hasUncopiedKey || hasUncopiedItem)) return
+  const { keyDestructor = library().address('zstr_free') } = container.functions
+  if (hasUncopiedKey) native.zhashx_set_key_destructor(table, null)
+  // A new operation, because comparators are no longer called in one that has failed
+  try {
+    perform({ ...operation }, () => native.zhashx_delete(table, key))
+  } finally {
+    if (hasUncopiedKey)
+      native.zhashx_set_key_destructor(table, toAddress('keyDestructor', keyDestructor) as Pointer)
+  }
+}

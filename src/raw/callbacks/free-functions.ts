@@ -1,0 +1,39 @@
+import type { Callable } from '../binding/declaration.ts'
+import type { Pointer } from '../types.ts'
+
+interface Entry {
+  readonly callback: Callable
+  /** The number of the container's nodes that may still call it. */
+  count: number
+}
+
+/**
+ * The JavaScript functions that free single items of a container. C passes only the item, so they are indexed
+ * by item. A table can have the same item under several keys.
+ */
+export class FreeFunctions {
+  readonly #entries = new Map<Pointer | null, Map<string | null, Entry>>()
+
+  /** Records a function. One for the same item and string key is replaced. */
+  set(item: Pointer | null, key: unknown, callback: Callable): void {
+    const byKey = this.#entries.get(item) ?? new Map<string | null, Entry>()
+    const name = toName(key)
+    const others = name === null ? (byKey.get(name)?.count ?? 0) : 0
+    this.#entries.set(item, byKey.set(name, { callback, count: others + 1 }))
+  }
+
+  /** Removes and returns the function for an item that is being freed, preferably the one for `key`. */
+  take(item: Pointer | null, key: unknown): Callable | undefined {
+    const byKey = this.#entries.get(item)
+    if (!byKey) return undefined
+    const name = byKey.has(toName(key)) ? toName(key) : (byKey.keys().next().value ?? null)
+    const entry = byKey.get(name) as Entry
+    if (--entry.count === 0) byKey.delete(name)
+    if (byKey.size === 0) this.#entries.delete(item)
+    return entry.callback
+  }
+}
+
+function toName(key: unknown): string | null {
+  return typeof key === 'string' ? key : null
+}

@@ -1,0 +1,180 @@
+import type { Callable } from '../binding/declaration.ts'
+import { countOf, hasKnownLayout, readField } from '../binding/loop-fields.ts'
+import { pollItemType } from '../binding/structs.ts'
+import { koffi } from '../library/koffi.ts'
+import type { Pointer, PollItem, Ref } from '../types.ts'
+import { needsTrampoline } from './references.ts'
+import { toStatus } from './results.ts'
+import { countUser, defineTrampoline, hasFailed, rethrowing } from './trampolines.ts'
+
+/**
+ * The handlers of `zloop` and `zmq_timers`. C gets a handler's number in place of the program's `arg`, so one
+ * trampoline serves all handlers of a type. A handler is forgotten when C can no longer call it.
+ */
+
+type Kind = 'reader' | 'poller' | 'timer' | 'ticket'
+
+interface Handler {
+  readonly kind: Kind
+  readonly callback: Callable
+  readonly argument: Pointer | null
+  /** Keeps the memory of `argument` alive. */
+  readonly memory: ArrayBufferView | null
+  readonly owner: Owner
+  /** Identifies the handler to the function that ends it. */
+  readonly key: string
+  callsLeft: number
+}
+
+/** A loop, or a set of timers. */
+interface Owner {
+  readonly numbersByKey: Map<string, number[]>
+  /** The keys of timers that were ended. CZMQ may call these until the end of the loop's current round. */
+  readonly endedTimers: string[]
+}
+
+const handlers = new Map<number, Handler>()
+const owners = new Map<Pointer, Owner>()
+let lastNumber = 0
+let ticketStopCount = 0
+
+/** Returns how often the handler of a ticket has stopped a loop. */
+export function countTicketStops(): number {
+  return ticketStopCount
+}
+
+function dispatch(loop: Pointer, subject: unknown, number: number): number {
+  const handler = handlers.get(number)
+  if (hasFailed()) return -1
+  if (!handler) return 0
+  const given: unknown = handler.kind === 'poller' ? koffi.decode(subject, pollItemType()) : subject
+  let status = -1
+  try {
+    const { callback } = handler
+    status = toStatus(callback(loop, given, handler.argument))
+    return status
+  } finally {
+    // CZMQ keeps a ticket whose handler stops the loop
+    if (handler.kind === 'ticket' && status === -1) ticketStopCount++
+    else if (--handler.callsLeft === 0) forget(handler.owner, handler.key)
+  }
+}
+
+const socketTrampoline = defineTrampoline(['int', 'void *', 'void *', 'uintptr_t'], dispatch, () => -1)
+const timerTrampoline = defineTrampoline(['int', 'void *', 'int', 'uintptr_t'], dispatch, () => -1)
+const zmqTimerTrampoline = defineTrampoline(['void', 'int', 'uintptr_t'], (id: number, number: number) => {
+  const { callback, argument } = handlers.get(number) ?? {}
+  callback?.(id, argument)
+})
+
+function ownerAt(self: Pointer): Owner {
+  let owner = owners.get(self)
+  if (!owner) {
+    owner = { numbersByKey: new Map(), endedTimers: [] }
+    owners.set(self, owner)
+    countUser(1)
+  }
+  return owner
+}
+
+function forget(owner: Owner | undefined, key: string): void {
+  for (const number of owner?.numbersByKey.get(key) ?? []) handlers.delete(number)
+  owner?.numbersByKey.delete(key)
+}
+
+/** Returns the key of a handler, given its socket, item, id or ticket. */
+function keyOf(kind: Kind, subject: unknown): string {
+  if (kind !== 'poller') return `${kind} ${subject}`
+  const { socket, fd } = subject as PollItem
+  return socket ? `socket ${socket}` : `descriptor ${fd}`
+}
+
+function toMemory(argument: unknown): ArrayBufferView | null {
+  if (typeof argument === 'string') return Buffer.from(`${argument}\0`)
+  return ArrayBuffer.isView(argument) ? argument : null
+}
+
+type Wrap = (call: Callable) => Callable
+
+/** Wraps a function whose last two arguments are a handler and its `arg`. */
+function adding(kind: Kind, trampoline: () => Pointer, timesAt?: number): Wrap {
+  return (call) =>
+    (...args) => {
+      const [callback, given] = args.splice(-2)
+      const memory = toMemory(given)
+      const argument = ((memory ? koffi.address(memory) : given) || null) as Pointer | null
+      const number = ++lastNumber
+      const result: unknown = needsTrampoline(callback)
+        ? call(...args, trampoline(), BigInt(number))
+        : call(...args, callback, argument)
+      if (result === -1 || !(memory || needsTrampoline(callback))) return result
+      const key = keyOf(kind, kind === 'reader' || kind === 'poller' ? args[1] : result)
+      const times = timesAt === undefined ? Number(kind === 'ticket') : Number(args[timesAt])
+      const owner = ownerAt(args[0])
+      const callsLeft = times || Number.POSITIVE_INFINITY
+      handlers.set(number, { kind, callback, argument, memory, owner, key, callsLeft })
+      const numbers = owner.numbersByKey.get(key)
+      if (numbers) numbers.push(number)
+      else owner.numbersByKey.set(key, [number])
+      return result
+    }
+}
+
+function ending(kind: Kind): Wrap {
+  return (call) => (self, subject) => {
+    forget(owners.get(self), keyOf(kind, subject))
+    return call(self, subject)
+  }
+}
+
+const endingLoopTimer: Wrap = (call) => (loop, id) => {
+  const owner = owners.get(loop)
+  if (!owner || !hasKnownLayout()) return call(loop, id)
+  if (countOf(loop, 'zombies') === 0) for (const key of owner.endedTimers.splice(0)) forget(owner, key)
+  // A loop that has returned removes timers at once
+  if (readField(loop, 'terminated')) forget(owner, keyOf('timer', id))
+  else owner.endedTimers.push(keyOf('timer', id))
+  return call(loop, id)
+}
+
+const destroying: Wrap = (call) => (ref: Ref<Pointer>) => {
+  const owner = ref[0] && owners.get(ref[0])
+  if (ref[0] && owner) {
+    for (const key of owner.numbersByKey.keys()) forget(owner, key)
+    owners.delete(ref[0])
+    countUser(-1)
+  }
+  return call(ref)
+}
+
+const running: Wrap = (call) => (self) => rethrowing(() => call(self))
+
+/** Completes the item, which koffi needs with all fields. */
+const withItem =
+  (wrap: Wrap): Wrap =>
+  (call) => {
+    const wrapped = wrap(call)
+    return (loop, item: PollItem | PollItem[], ...rest) => {
+      const { socket = null, fd = 0, events = 0 } = (Array.isArray(item) ? item[0] : item) ?? {}
+      return wrapped(loop, { socket, fd: fd ?? 0, events, revents: 0 }, ...rest)
+    }
+  }
+
+/** The wrappers of the functions that add, end or run handlers. */
+export const HANDLER_FUNCTIONS: Readonly<Record<string, Wrap>> = {
+  zloop_reader: adding('reader', socketTrampoline),
+  zloop_reader_end: ending('reader'),
+  zloop_poller: withItem(adding('poller', socketTrampoline)),
+  zloop_poller_end: withItem(ending('poller')),
+  zloop_poller_set_tolerant: withItem((call) => call),
+  zloop_timer: adding('timer', timerTrampoline, 2),
+  zloop_timer_end: endingLoopTimer,
+  zloop_ticket: adding('ticket', timerTrampoline),
+  zloop_ticket_delete: ending('ticket'),
+  zloop_start: running,
+  zloop_destroy: destroying,
+  zmq_timers_add: adding('timer', zmqTimerTrampoline),
+  zmq_timers_cancel: ending('timer'),
+  zmq_timers_execute: running,
+  zmq_timers_destroy: destroying,
+}

@@ -1,0 +1,55 @@
+import { invalidValue } from '../../common/errors.ts'
+import { isNativeFunction } from '../binding/callbacks.ts'
+import type { Callable } from '../binding/declaration.ts'
+import { koffi } from '../library/koffi.ts'
+import type { Pointer, Ref } from '../types.ts'
+
+/**
+ * The destructor of a container gets a `void **`. As in C, it can pass that on to a function such as
+ * `zframe_destroy`, which otherwise takes an array.
+ */
+
+let runningReference: Pointer | null = null
+const trackedFunctions = new WeakSet<Callable>()
+
+/** Calls a destructor. */
+export function callDestructor(destructor: Callable, reference: Pointer): void {
+  const outer = runningReference
+  runningReference = reference
+  try {
+    destructor(reference)
+  } finally {
+    runningReference = outer
+  }
+}
+
+/** Wraps a function whose only parameter is a `void **`, so that it accepts the argument of a running destructor. */
+export function withDestructorReference(call: Callable): Callable {
+  return (...args) => {
+    if (runningReference === null) return call(...args)
+    const reference = runningReference
+    if (Array.isArray(args[0]) && args[0][0] === reference)
+      throw invalidValue(
+        'self_p',
+        "must be the destructor's argument itself, without an array: it is a void **",
+      )
+    if (args[0] !== reference) return call(...args)
+    const ref: Ref<Pointer> = [koffi.decode(reference, 'void *') as Pointer | null]
+    try {
+      return call(ref, ...args.slice(1))
+    } finally {
+      koffi.encode(reference, 'void *', ref[0])
+    }
+  }
+}
+
+/** Records that C must call a function of `C` through JavaScript, because this package tracks its effects. */
+export function markTracked(callable: Callable): void {
+  trackedFunctions.add(callable)
+}
+
+/** Whether a callback needs a trampoline. */
+export function needsTrampoline(value: unknown): value is Callable {
+  if (typeof value !== 'function') return false
+  return !isNativeFunction(value as Callable) || trackedFunctions.has(value as Callable)
+}

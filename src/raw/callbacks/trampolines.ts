@@ -1,0 +1,106 @@
+import { writeSync } from 'node:fs'
+import { inspect } from 'node:util'
+import { isMainThread } from 'node:worker_threads'
+import type { Callable } from '../binding/declaration.ts'
+import { koffi } from '../library/koffi.ts'
+import type { Pointer } from '../types.ts'
+
+/**
+ * The addresses through which C calls JavaScript. koffi has 8192 for the whole process, and one that is
+ * registered during a callback stops working when that callback returns. So each thread has one trampoline for
+ * each purpose, and registers all of them before its first callback.
+ *
+ * After an exception in a callback, koffi would stop calling JavaScript. So a trampoline stores the exception
+ * and returns a failure to C, and the enclosing call throws it.
+ */
+
+interface Trampoline {
+  readonly returns: string
+  readonly parameters: string[]
+  readonly relay: Callable
+  address: Pointer | null
+}
+
+/** A running call of C that may call JavaScript. */
+interface Call {
+  failure: { error: unknown } | null
+}
+
+const trampolines: Trampoline[] = []
+let currentCall: Call | null = null
+/** The number of C objects that have the address of a trampoline. */
+let userCount = 0
+
+/**
+ * Declares a trampoline, and returns a function that returns its address.
+ *
+ * @param signature - The result type and the parameter types, as koffi names them.
+ * @param onFailure - Returns the result for C if `target` has thrown.
+ */
+export function defineTrampoline(
+  [returns, ...parameters]: [string, ...string[]],
+  target: Callable,
+  onFailure: Callable = () => undefined,
+): () => Pointer {
+  const relay = (first: unknown, second: unknown, third: unknown): unknown => {
+    try {
+      return target(first, second, third)
+    } catch (error) {
+      recordFailure(error)
+      return onFailure(first)
+    }
+  }
+  const trampoline: Trampoline = { returns, parameters, relay, address: null }
+  trampolines.push(trampoline)
+  return () => {
+    if (trampoline.address === null) registerAll()
+    return trampoline.address as Pointer
+  }
+}
+
+function registerAll(): void {
+  for (const each of trampolines) {
+    const type = koffi.pointer(koffi.proto(each.returns, each.parameters))
+    each.address ??= koffi.register(each.relay, type) as unknown as Pointer
+  }
+  if (!isMainThread) process.once('exit', unregisterUnused)
+}
+
+/** koffi does not release the trampolines of a worker that has ended. */
+function unregisterUnused(): void {
+  if (userCount > 0 || currentCall) return
+  for (const each of trampolines) {
+    if (each.address) koffi.unregister(each.address)
+    each.address = null
+  }
+}
+
+/** Records that a C object has begun (1) or ceased (-1) to use trampolines. */
+export function countUser(change: 1 | -1): void {
+  userCount += change
+}
+
+function recordFailure(error: unknown): void {
+  if (currentCall) currentCall.failure ??= { error }
+  else writeSync(2, `czmq: a callback failed outside the functions of C: ${inspect(error)}\n`)
+}
+
+/** Whether a callback of the running call has thrown. */
+export function hasFailed(): boolean {
+  return Boolean(currentCall?.failure)
+}
+
+/** Runs a call of C, and then throws the first exception of its callbacks, if any. */
+export function rethrowing<Result>(run: () => Result): Result {
+  const outer = currentCall
+  const call: Call = { failure: null }
+  currentCall = call
+  let result: Result
+  try {
+    result = run()
+  } finally {
+    currentCall = outer
+  }
+  if (call.failure) throw call.failure.error
+  return result
+}

@@ -1,0 +1,101 @@
+import assert from 'node:assert/strict'
+import { C, type Pointer, readBytes, readPointer, readString } from '../../src/index.ts'
+import { runCode } from '../helpers/child.ts'
+
+const WRONG_TYPE = { name: 'TypeError', code: 'ERR_INVALID_ARG_TYPE' }
+const OUT_OF_RANGE = { name: 'RangeError', code: 'ERR_OUT_OF_RANGE' }
+
+describe('C memory', () => {
+  it('is read as a copy of its bytes, as a string and as a pointer', () => {
+    const text = C.strdup('é1') as Pointer
+    const cell = C.malloc(8) as Pointer
+    C.memcpy(cell, new Uint8Array(BigUint64Array.of(text).buffer), 8)
+    const bytes = readBytes(text, 4n)
+    C.memcpy(text, 'ab', 2)
+    assert.deepEqual([...bytes], [0xc3, 0xa9, 0x31, 0])
+    assert.equal(readString(readPointer(cell)), 'ab1')
+    C.memcpy(cell, Buffer.alloc(8), 8)
+    assert.equal(readString(readPointer(cell)), null)
+    assert.equal(readBytes(null, 0).length, 0)
+    for (const each of [text, cell]) C.free(each)
+  })
+
+  it('is not read at something that cannot be an address, or with an impossible size', () => {
+    const text = C.strdup('') as Pointer
+    for (const wrong of [0n, 5, 'text', undefined, Buffer.alloc(8)] as never[]) {
+      assert.throws(() => readBytes(wrong, 1), WRONG_TYPE)
+      assert.throws(() => readString(wrong), WRONG_TYPE)
+      assert.throws(() => readPointer(wrong), WRONG_TYPE)
+    }
+    assert.throws(() => readBytes(null, 1), WRONG_TYPE)
+    assert.throws(() => readBytes(text, '1' as never), WRONG_TYPE)
+    for (const size of [-1, 0.5, Number.NaN, 2n ** 60n])
+      assert.throws(() => readBytes(text, size), OUT_OF_RANGE)
+    C.free(text)
+  })
+
+  it('is not read or written past the end of a buffer or a string', () => {
+    assert.throws(() => C.memcpy(Buffer.alloc(2), 'abc', 3), OUT_OF_RANGE)
+    assert.throws(() => C.memcpy(Buffer.alloc(9), 'abc', 5), OUT_OF_RANGE)
+    assert.throws(() => C.memcpy('abc' as never, 'abc', 3), WRONG_TYPE)
+    assert.throws(() => C.zframe_new('abc', 5), OUT_OF_RANGE)
+    assert.throws(() => C.strdup(Buffer.from('abc')), /contains a NUL/)
+    assert.throws(() => C.strdup(5n as Pointer), WRONG_TYPE)
+  })
+})
+
+describe('the parameters of C', () => {
+  it('accept NULL where C does', () => {
+    const copying = ['zchunk', 'zdir_patch', 'zfile', 'zhash', 'zhashx', 'zlist', 'zlistx', 'zuuid'] as const
+    for (const name of copying) assert.equal(C[`${name}_dup`](null), null, name)
+    for (const type of ['pub', 'req', 'rep', 'dealer', 'router', 'xpub', 'xsub', 'pair', 'stream'] as const) {
+      const socket = C[`zsock_new_${type}`](null)
+      assert.ok(socket, type)
+      C.zsock_destroy([socket])
+    }
+  })
+
+  it('accept only 0 and 1 as numbers for a bool', () => {
+    const armour = C.zarmour_new()
+    for (const flag of [0, 1] as const) {
+      C.zarmour_set_pad(armour, flag)
+      assert.equal(C.zarmour_pad(armour), flag === 1)
+    }
+    assert.throws(() => C.zarmour_set_pad(armour, 2 as never), WRONG_TYPE)
+    C.zarmour_destroy([armour])
+  })
+
+  it('name what a poll item lacks', () => {
+    assert.throws(() => C.zmq_poll([{ socket: null, events: 1, revents: 0 }], 1, 0), /a socket or an fd/)
+  })
+})
+
+describe('the functions that CZMQ 4 has removed', () => {
+  it('zhash_foreach visits items until a result is not 0, and the callback may delete its item', () => {
+    const table = C.zhash_new()
+    for (const key of ['a', 'b', 'c']) C.zhash_insert(table, key, key.toUpperCase())
+    const seen: string[] = []
+    assert.equal(
+      C.zhash_foreach(table, (key) => (key === 'b' ? 7 : 0), null),
+      7,
+    )
+    const visit = (key: string, item: Pointer | null, argument: Pointer | null) => {
+      seen.push(`${key}${readString(argument)}${readString(item)}`)
+      C.zhash_delete(table, key)
+    }
+    assert.equal(C.zhash_foreach(table, visit, '='), 0)
+    assert.deepEqual(seen.sort(), ['a=A', 'b=B', 'c=C'])
+    C.zhash_destroy([table])
+  })
+
+  it('zmsg_dump writes to stderr', async () => {
+    const { stdout, stderr } = await runCode(`
+      import { C } from '$src/index.ts'
+      const message = C.zmsg_new()
+      C.zmsg_addstr(message, 'Hello')
+      C.zmsg_dump(message)
+      C.zmsg_dump(null)`)
+    assert.equal(stdout, '')
+    assert.match(stderr, /^-+\n\[005\] Hello\nNULL\n$/)
+  })
+})

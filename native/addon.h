@@ -8,6 +8,7 @@
 //      io/send-pool.c              reusable memory for large frames that are sent
 //      io/yield.c                  yields the core while JavaScript busy-waits for a message
 //      io/signals.c                detects whether a signal for the program interrupted a call
+//      io/timeouts.c               shortens a socket's timeout for one call in a worker
 //      threads/worker-cleanup.c    closes the sockets and contexts of a worker when it ends
 //      threads/context-end.c       terminates contexts in the background; process exit waits for them
 //      threads/monitor.h           reads the last events of closed sockets, and watches handshakes
@@ -84,6 +85,13 @@ typedef struct {
 
 enum { KOFFI_MAPPINGS = 2 };
 
+//  A socket's timeout that must be restored.
+typedef struct {
+    void *socket;
+    int option;
+    int timeout;
+} shortened_t;
+
 //  One environment: Node's main thread or a worker.
 typedef struct {
     napi_env env;
@@ -101,6 +109,7 @@ typedef struct {
     napi_threadsafe_function warning_listener;  //  NULL if warnings are written to stderr
     exit_message_t *exit_messages [BUCKETS];    //  Exit messages, by id
     mapping_t koffi [KOFFI_MAPPINGS];   //  koffi's stack and heap in a worker; unused entries are NULL
+    shortened_t shortened;
 } instance_t;
 
 enum { ZMQ_DONTWAIT = 1, ZMQ_SNDMORE = 2, ZMQ_SHARED = 3 };
@@ -173,7 +182,7 @@ extern const export_t
     watcher_exports [], receive_exports [], send_exports [], headroom_exports [],
     worker_cleanup_exports [], context_end_exports [], actor_exports [], socket_owners_exports [],
     exit_messages_exports [], koffi_exports [], signals_exports [], receive_pool_exports [], direct_exports [],
-    yield_exports [], weak_exports [], monitors_exports [], delivery_exports [];
+    yield_exports [], weak_exports [], monitors_exports [], delivery_exports [], timeouts_exports [];
 
 //  --------------------------------------------------------------------------
 //  Initialisation, once per process and before any other call. Each returns false if it fails.

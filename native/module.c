@@ -8,7 +8,7 @@
 #include <uv.h>
 
 //  The version of the exports. Raise it with any change to them, here and in src/raw/library/addon-file.ts.
-enum { INTERFACE = 17 };
+enum { INTERFACE = 18 };
 
 static napi_value
 s_configure (napi_env env, napi_callback_info info)
@@ -91,7 +91,7 @@ NAPI_MODULE_INIT ()
         s_exports, watcher_exports, receive_exports, send_exports, headroom_exports,
         worker_cleanup_exports, context_end_exports, actor_exports, socket_owners_exports, exit_messages_exports, koffi_exports,
         signals_exports, receive_pool_exports, direct_exports, yield_exports, weak_exports,
-        monitors_exports, delivery_exports,
+        monitors_exports, delivery_exports, timeouts_exports,
     };
     for (size_t index = 0; index < sizeof (exported) / sizeof (exported [0]); index++)
         for (const export_t *each = exported [index]; each->name; each++) {

@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict'
-import { type Outcome, runChild, runCode } from '../helpers/child.ts'
+import { execFile, spawnSync } from 'node:child_process'
+import { promisify } from 'node:util'
+import { type Outcome, program, runChild, runCode } from '../helpers/child.ts'
+import { describeWith } from '../helpers/describe-with.ts'
 
 const describePosix = process.platform === 'win32' ? describe.skip : describe
+const describeOnLinux = process.platform === 'linux' ? describe : describe.skip
 
 function assertPrinted({ stdout, stderr, code }: Outcome, expected: unknown): void {
   assert.deepEqual({ stderr, code }, { stderr: '', code: 0 })
@@ -43,7 +47,7 @@ for (const [title, env] of [
 ] as const) {
   describePosix(`zsys.catchInterrupts ${title}`, () => {
     it('sets the flag while the program blocks, and ends the next wait', async () => {
-      const program = `
+      const body = `
         import { spawn } from 'node:child_process'
         import { C, zctx, zmq, zpoller, zsock, zstr, zsys } from '$src/index.ts'
         const socket = zsock.new(zmq.PULL)
@@ -81,8 +85,36 @@ for (const [title, env] of [
       const imports = `import { once } from 'node:events'
         import { constants } from 'node:os'
         import { setImmediate } from 'node:timers/promises'`
-      const outcome = await runCode(`${imports}${program}`, { env })
+      const outcome = await runCode(`${imports}${body}`, { env })
       assertPrinted(outcome, [true, true, 1, null, 0, null, null, true, false, true])
     })
   })
 }
+
+describeOnLinux('a wait in a terminal', () => {
+  describeWith('script', spawnSync('script', ['--version']).status === 0, 'that is resized', () => {
+    it('ends only if the program has a listener for SIGWINCH', async () => {
+      const CODE = program(`
+        import { spawn } from 'node:child_process'
+        import { getSystemErrorName } from 'node:util'
+        import { C, zmq } from '$src/index.ts'
+        const socket = C.zsock_new(zmq.PULL)
+        const wait = (timeout) => {
+          C.zsock_set_rcvtimeo(socket, timeout)
+          return C.zstr_recv(socket) ?? getSystemErrorName(-C.zmq_errno())
+        }
+        console.log(process.stdout.isTTY ? 'terminal' : 'pipe')
+        const resizing = spawn('sh', ['-c', 'while kill -WINCH $PPID; do sleep 0.02; done'])
+        process.kill(process.pid, 'SIGWINCH')
+        console.log(wait(100))
+        process.on('SIGWINCH', () => undefined)
+        console.log(wait(-1))
+        resizing.kill()
+        C.zsock_destroy([socket])`)
+      const env = { ...process.env, CODE, NODE: process.execPath, SHELL: '/bin/sh' }
+      const command = '"$NODE" --input-type=module --eval "$CODE"'
+      const { stdout } = await promisify(execFile)('script', ['-qec', command, '/dev/null'], { env })
+      assert.equal(stdout, 'terminal\r\nEAGAIN\r\nEINTR\r\n')
+    })
+  })
+})

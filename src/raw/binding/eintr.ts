@@ -28,7 +28,13 @@ export function retryOnEintr(call: Callable): Callable {
 /** Like {@link retryOnEintr}, but only for calls whose last argument makes them non-blocking. */
 function retryIfNonBlocking(call: Callable, mustNotWait: (last: number) => boolean): Callable {
   const now = retryOnEintr(call)
-  return (...args) => (mustNotWait(args.at(-1) as number) ? now(...args) : call(...args))
+  return (...args) => {
+    const result: unknown = call(...args)
+    if (result !== -1 || lastErrno() !== system.errno.EINTR || !mustNotWait(args.at(-1) as number))
+      return result
+    setErrno(0)
+    return now(...args)
+  }
 }
 
 /** Functions that never wait, besides `…_recv_nowait`. Regular expressions would take 0.5 ms of the start to compile. */

@@ -5,10 +5,11 @@ import { monotonicTime } from '../../common/timers.ts'
 import type { Callable } from '../binding/declaration.ts'
 import { retryOnEintr } from '../binding/eintr.ts'
 import { DONTWAIT } from '../generated/constants.ts'
+import type { Addon } from '../library/addon-interface.ts'
 import { lastErrno, setErrno } from '../library/errno.ts'
 import { library } from '../library/library.ts'
 import type { Pointer } from '../types.ts'
-import { hasUnseenInterrupt, markInterruptSeen } from './interrupts.ts'
+import { hasUnseenInterrupt, markInterruptSeen, signalAddon } from './interrupts.ts'
 import { isCtrlCPending, isSignalled } from './signals.ts'
 
 /**
@@ -88,9 +89,41 @@ export function interruptible(call: Callable, socketAt: number, option: number):
  * @param option - The socket's timeout: `RCVTIMEO` or `SNDTIMEO`.
  */
 export function callInterruptibly<Result>(call: () => Result, socket: Pointer, option: number): Result {
-  if (!mayBlock()) return callInSlices(call, socket, option)
-  const result = call()
-  return shouldRetry(result) ? callInSlices(call, socket, option) : result
+  if (mayBlock()) {
+    const result = call()
+    return shouldRetry(result) ? callInSlices(call, socket, option) : result
+  }
+  const result = callBriefly(call, socket, option)
+  return result === MUST_WAIT ? callInSlices(call, socket, option) : result
+}
+
+/** Means that a call has done nothing, and must be repeated in time slices. */
+export const MUST_WAIT: unique symbol = Symbol('must wait')
+let cachedAddon: Addon | null | undefined
+
+/**
+ * Makes a blocking call with a timeout of 1 ms, which is enough for most. The addon changes the timeout five
+ * times as fast as {@link callInSlices} does.
+ */
+export function callBriefly<Result>(
+  call: () => Result,
+  socket: Pointer,
+  option: number,
+): Result | typeof MUST_WAIT {
+  if (cachedAddon === undefined) cachedAddon = signalAddon()
+  const timeout = cachedAddon?.shortenTimeout(socket, option)
+  if (timeout === undefined) return MUST_WAIT
+  let errno: number | null = null
+  try {
+    const result = call()
+    if (result !== -1 && result !== null) return result
+    if (shouldRetry(result) || (timeout !== 0 && wouldBlock(result))) return MUST_WAIT
+    errno = lastErrno()
+    return result
+  } finally {
+    cachedAddon?.restoreTimeout()
+    if (errno !== null) setErrno(errno)
+  }
 }
 
 /**

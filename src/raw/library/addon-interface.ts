@@ -133,6 +133,13 @@ export interface Addon {
   catchInterrupts: (flags: BigUint64Array | null) => void
   /** Returns how often the handlers have set the variables of {@link catchInterrupts}. */
   interruptCount: () => number
+  /**
+   * Sets a socket's `RCVTIMEO` or `SNDTIMEO` to 1 ms, unless it is 0, and returns the former value. Returns
+   * undefined, without a change, if the socket is invalid or thread-safe. It resolves a `zsock_t` or an actor.
+   */
+  shortenTimeout: (socket: bigint, option: number) => number | undefined
+  /** Undoes the last {@link shortenTimeout}. */
+  restoreTimeout: () => void
   /** Whether a listener for SIGINT or SIGTERM has received its signal. */
   wasAskedToEnd: () => boolean
   /** Lets SIGHUP, SIGINT and SIGTERM end the process, even if it is the first one of a container. */

@@ -15,19 +15,19 @@ import { type Spinner, spinnerFor } from '../runtime/spinner.ts'
 import type { KnownFunction } from '../tasks/known.ts'
 import { EngineDied } from './errors.ts'
 import { Introductions } from './introductions.ts'
-import type * as jobs from './job.ts'
+import type { Job as AnyJob, Work as AnyWork, Home } from './job.ts'
 import { Lifetime, type Limits } from './lifetime.ts'
 import { onAbort } from './on-abort.ts'
 import { ProcessState, type Replacement } from './process-state.ts'
-import { Processes } from './processes.ts'
+import { type Process, Processes } from './processes.ts'
 import { type Sent, SentJobs } from './sent-jobs.ts'
 import { settleAnswered, settleLost } from './settle.ts'
 import { type Setup, SetupJob } from './setup.ts'
 import { Statistics } from './statistics.ts'
 import { abortReason } from './stop-reasons.ts'
 
-export type Job = jobs.Job<EngineQueue>
-export type Work = jobs.Work<EngineQueue>
+export type Job = AnyJob<EngineQueue>
+export type Work = AnyWork<EngineQueue>
 
 export interface QueueSettings extends Limits {
   concurrency: number
@@ -53,12 +53,10 @@ export class EngineQueue {
   readonly protocol: number
   info: EngineInfo
   readonly #process: ProcessState
-  readonly #processes: Processes
+  readonly #processes: Processes<EngineQueue>
   readonly #startSuccessor: (number: number) => number
   readonly #link: Link
   readonly #setup: Setup | undefined
-  readonly #jobs: SentJobs<EngineQueue>
-  readonly #sent: ReadonlyMap<number, Sent<EngineQueue>>
   readonly #works = new Set<Work>()
   readonly #introductions = new Introductions()
   readonly #spinner: Spinner | null
@@ -75,7 +73,6 @@ export class EngineQueue {
   ) {
     this.#link = link
     this.#process = new ProcessState(name)
-    this.#processes = new Processes(number)
     this.#startSuccessor = settings.startSuccessor
     this.name = name
     this.info = info
@@ -85,12 +82,20 @@ export class EngineQueue {
     this.lifetime = new Lifetime(settings)
     this.#setup = settings.setup
     this.#spinner = spinnerFor(settings.spin)
-    this.#jobs = new SentJobs(this.concurrency, {
-      mustLoad: ({ uses }) =>
-        protocol >= SINCE.uses && uses !== null && this.#introductions.loading.has(uses.id),
-      expired: (task, sent, error) => this.#stop(task, sent, error),
-    })
-    this.#sent = this.#jobs.all
+    this.#processes = new Processes(
+      number,
+      (process) =>
+        new SentJobs(this.concurrency, {
+          mustLoad: ({ uses }) =>
+            protocol >= SINCE.uses && uses !== null && this.#introductions.loading.has(uses.id),
+          expired: (task, sent, error) => this.#stop(process, task, sent, error),
+        }),
+    )
+  }
+
+  /** The jobs of the process that takes tasks. */
+  get #sent(): ReadonlyMap<number, Sent<EngineQueue>> {
+    return this.#processes.current.jobs.all
   }
 
   /** Prepares its first process. Rejects with the error of `setup`. */
@@ -106,7 +111,7 @@ export class EngineQueue {
   }
 
   /** The process that a stream belongs to if it opens now. */
-  get home(): jobs.Home {
+  get home(): Home {
     return this.#processes.current
   }
 
@@ -124,7 +129,7 @@ export class EngineQueue {
 
   /** Milliseconds that its jobs will probably take. */
   get load(): number {
-    return this.#jobs.load
+    return this.#processes.current.jobs.load
   }
 
   /** Its jobs, and the streams that will ask for more. */
@@ -133,7 +138,7 @@ export class EngineQueue {
   }
 
   get pending(): number {
-    return this.#sent.size
+    return this.#processes.pending
   }
 
   /** From now on the engine takes jobs of this work, in turn with those of others. */
@@ -147,6 +152,7 @@ export class EngineQueue {
 
   /** Asks for jobs as long as there is room. Called when there may be new ones. */
   offer(): void {
+    if (this.#processes.retired.size > 0) this.#serveRetired()
     if (!this.#process.isReady || this.#process.isClosing || this.#sent.size >= MOST) return
     const exceeded = this.#exceeded
     if (exceeded !== null) {
@@ -169,6 +175,14 @@ export class EngineQueue {
     }
   }
 
+  /** The streams of retired processes wait neither for the successor's setup, nor for its tasks. */
+  #serveRetired(): void {
+    const isRetired = (home: Home) => home !== this.home && home.death === null
+    for (const work of [...this.#works])
+      for (let job = work.nextRequest?.(this, isRetired); job; job = work.nextRequest?.(this, isRetired))
+        this.#send(job)
+  }
+
   /** The limit because of which it gets no more jobs. Streams postpone it if the process cannot be retired. */
   get #exceeded(): keyof Limits | null {
     const { exceeded } = this.lifetime
@@ -188,10 +202,11 @@ export class EngineQueue {
     this.#processes.retire(this.#startSuccessor(home.number))
     this.#introductions.clear()
     this.lifetime.reset()
+    this.#serveRetired()
   }
 
   /** A stream of this process has ended. */
-  release(home: jobs.Home): void {
+  release(home: Home): void {
     if (home.death !== null) return
     if (--home.streams === 0 && home !== this.home) void this.#link.stop(home.number)
     this.offer()
@@ -212,8 +227,9 @@ export class EngineQueue {
     this.lifetime.count(job.calls)
     this.#process.hadCalls ||= job.kind === KIND.CALL
     // If its process has ended, the current one reports that it lacks the stream
-    const engine = job.home?.death === null ? job.home.number : this.number
-    this.#jobs.add(task, job, engine)
+    const { number: engine, jobs } =
+      job.home?.death === null ? this.#processes.get(job.home.number) : this.#processes.current
+    jobs.add(task, job)
     this.#link.send({ kind: job.kind, task, body: job.body, frames: job.frames, engine })
     this.#spinner?.begin()
   }
@@ -225,35 +241,36 @@ export class EngineQueue {
 
   /** Has its host stop reading what it prints, or go on. */
   pause(isPaused: boolean): void {
-    if (this.protocol >= SINCE.uses && !this.#process.isGone) this.#sendToAll(KIND.PAUSE, String(isPaused))
-  }
-
-  #sendToAll(kind: number, body: string): void {
-    for (const engine of this.#processes.numbers) this.#link.send({ kind, task: 0, body, engine })
+    if (this.protocol < SINCE.uses || this.#process.isGone) return
+    for (const { number } of this.#processes.all)
+      this.#link.send({ kind: KIND.PAUSE, task: 0, body: String(isPaused), engine: number })
   }
 
   /** Stops a job that is no longer wanted. It is told when it has ended. */
   stop(job: Job, error: unknown): void {
-    for (const [task, sent] of this.#sent) if (sent.job === job) this.#stop(task, sent, error)
+    for (const { number, jobs } of this.#processes.all)
+      for (const [task, sent] of jobs.all) if (sent.job === job) this.#stop(number, task, sent, error)
   }
 
-  #stop(task: number, sent: Sent<EngineQueue>, error: unknown): void {
+  #stop(engine: number, task: number, sent: Sent<EngineQueue>, error: unknown): void {
     if (sent.reason !== null) return
     sent.reason = { error }
     const body = error instanceof DOMException && error.name === 'TimeoutError' ? TIMED_OUT : 'null'
-    this.#link.send({ kind: KIND.CANCEL, task, body, engine: sent.process })
+    this.#link.send({ kind: KIND.CANCEL, task, body, engine })
   }
 
   /** Interrupts what runs, whoever wants it. */
   interrupt(): void {
-    if (this.#sent.size === 0 || !this.#process.isReady) return
-    for (const sent of this.#sent.values()) sent.isExposed = true
-    this.#sendToAll(KIND.INTERRUPT, 'null')
+    for (const { number, jobs } of this.#processes.all) {
+      if (jobs.all.size === 0 || (number === this.number && !this.#process.isReady)) continue
+      for (const sent of jobs.all.values()) sent.isExposed = true
+      this.#link.send({ kind: KIND.INTERRUPT, task: 0, body: 'null', engine: number })
+    }
   }
 
   /** While its process is replaced, there may be jobs that wait for the new one. */
   get #isIdle(): boolean {
-    return this.#sent.size === 0 && (this.#process.isReady || this.#process.isGone)
+    return this.pending === 0 && (this.#process.isReady || this.#process.isGone)
   }
 
   /** Resolves when it has nothing to do. */
@@ -276,13 +293,14 @@ export class EngineQueue {
 
   /** How errors and lines name what a task does. */
   nameOf(task: number): string | undefined {
-    return this.#sent.get(task)?.job.name
+    return this.#processes.all.find(({ jobs }) => jobs.all.has(task))?.jobs.all.get(task)?.job.name
   }
 
   /** Resolves when the new process is ready. */
   restart(): Promise<void> {
-    for (const number of this.#processes.retired) void this.#link.stop(number)
-    this.#replace('by restart()')
+    this.#stopRetired()
+    // A host gives up an engine whose first process ends before it is ready
+    if (!this.#processes.isStarting) this.#replace('by restart()')
     return this.#process.whenReady()
   }
 
@@ -293,33 +311,36 @@ export class EngineQueue {
 
   async close(): Promise<void> {
     this.#process.isClosing = true
-    await Promise.all(this.#processes.numbers.map((number) => this.#link.stop(number)))
+    await Promise.all(this.#processes.all.map(({ number }) => this.#link.stop(number)))
   }
 
   receive(message: Incoming): void {
     const { kind, task, frames } = message
-    if (ANSWERS.has(kind)) this.#answered(message)
-    else if (kind === KIND.REPORT || kind === KIND.ITEM) this.#sent.get(task)?.job.report(message)
-    else if (message.engine !== this.number) this.#receiveFromRetired(message)
-    else if (kind === KIND.LOADED) this.#loaded(this.#sent.get(task)?.job.uses)
+    const process = this.#processes.get(message.engine)
+    if (ANSWERS.has(kind)) this.#answered(process, message)
+    else if (kind === KIND.REPORT || kind === KIND.ITEM) process.jobs.all.get(task)?.job.report(message)
+    else if (process !== this.home) {
+      if (kind === KIND.DIED) this.#retiredDied(process, JSON.parse(String(frames[0])))
+    } else if (kind === KIND.LOADED) this.#loaded(this.#sent.get(task)?.job.uses)
     else if (kind === KIND.READY) this.#started(JSON.parse(String(frames[0])))
     else if (kind === KIND.STATUS) this.#measured(Number(String(frames[0])))
-    else if (kind === KIND.DIED) this.#died(JSON.parse(String(frames[0])))
+    else if (kind === KIND.DIED) this.#died(process, JSON.parse(String(frames[0])))
   }
 
-  #receiveFromRetired({ kind, engine, frames }: Incoming): void {
-    if (kind !== KIND.DIED) return
-    const death = JSON.parse(String(frames[0])) as DeathBody
-    this.#processes.died(engine, death)
+  #retiredDied(process: Process<EngineQueue>, death: DeathBody): void {
+    this.#processes.died(process, death)
     if (!death.final) {
       this.statistics.died++
       // Its host would replace it. Not at once, because the host is still reporting the death
-      queueMicrotask(() => void this.#link.stop(engine))
+      queueMicrotask(() => void this.#link.stop(process.number))
     }
-    settleLost(this.#jobs.takeAll(engine), death, this)
-    this.#jobs.watch()
+    settleLost(process.jobs.takeAll(), death, this)
     this.offer()
     this.#tellIdle()
+  }
+
+  #stopRetired(): void {
+    for (const number of this.#processes.retired.keys()) void this.#link.stop(number)
   }
 
   #measured(bytes: number): void {
@@ -329,11 +350,12 @@ export class EngineQueue {
 
   #loaded(uses: KnownFunction | null | undefined): void {
     if (uses) this.#introductions.loading.delete(uses.id)
-    this.#jobs.watch()
+    this.#processes.current.jobs.watch()
   }
 
   #started({ protocol: _, ...info }: ReadyBody): void {
     this.info = info
+    this.#processes.isStarting = false
     this.#prepare()
   }
 
@@ -359,30 +381,30 @@ export class EngineQueue {
     else if (!(error instanceof EngineDied)) this.#replace('after its setup failed')
   }
 
-  #answered(message: Incoming): void {
-    const sent = this.#jobs.take(message.task)
+  #answered(process: Process<EngineQueue>, message: Incoming): void {
+    const sent = process.jobs.take(message.task)
     if (sent === undefined) return
     this.#spinner?.end()
     if (this.#sent.size > 0) this.#spinner?.begin()
-    if (this.#process.isReady && sent.process === this.number) this.lifetime.measure(this.statistics.memory)
+    if (this.#process.isReady && process === this.home) this.lifetime.measure(this.statistics.memory)
     settleAnswered(sent, message, this)
-    this.#jobs.watch()
+    process.jobs.watch()
     this.offer()
     this.#tellIdle()
   }
 
-  #died(cause: DeathBody): void {
+  #died(process: Process<EngineQueue>, cause: DeathBody): void {
     this.#spinner?.end()
     this.#introductions.clear()
     this.lifetime.reset()
     if (!this.#process.isEnding) this.statistics.died++
     this.#process.died(cause, (death) => {
-      this.#processes.died(this.number, death)
-      settleLost(this.#jobs.takeAll(this.number), death, this)
+      this.#processes.died(process, death)
+      settleLost(process.jobs.takeAll(), death, this)
     })
     if (cause.final) {
       for (const work of [...this.#works]) work.left()
-      for (const number of this.#processes.retired) void this.#link.stop(number)
+      this.#stopRetired()
     }
     this.#tellIdle()
   }

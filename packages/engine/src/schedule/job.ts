@@ -48,6 +48,8 @@ export interface Work<Engine> {
   readonly ahead: number
   /** The next job for an engine, or null if there is none at present. */
   next(engine: Engine): Job<Engine> | null
+  /** The next request of a stream whose process passes the test. */
+  nextRequest?(engine: Engine, isWanted: (home: Home) => boolean): Job<Engine> | null
   /** An engine takes no more jobs. What none of the others can do has failed. */
   left(): void
 }

@@ -5,41 +5,62 @@
 import { MOST_RETIRED } from '../host/options.ts'
 import type { DeathBody } from '../message/message.ts'
 import type { Home } from './job.ts'
+import type { SentJobs } from './sent-jobs.ts'
 
-export class Processes {
+export interface Process<Engine> extends Home {
+  readonly jobs: SentJobs<Engine>
+}
+
+export class Processes<Engine> {
   /** The process that takes tasks. */
-  current: Home
-  readonly #retired = new Map<number, Home>()
+  current: Process<Engine>
+  /** By the link's numbers. */
+  readonly retired = new Map<number, Process<Engine>>()
+  /** Whether the current process is a successor that has not sent READY yet. */
+  isStarting = false
+  readonly #newJobs: (number: number) => SentJobs<Engine>
 
   /** @param number by which the link knows the first process */
-  constructor(number: number) {
-    this.current = { number, streams: 0, death: null }
+  constructor(number: number, newJobs: (number: number) => SentJobs<Engine>) {
+    this.#newJobs = newJobs
+    this.current = this.#newProcess(number)
   }
 
-  /** The link's numbers of the retired processes. */
-  get retired(): number[] {
-    return [...this.#retired.keys()]
+  get all(): Process<Engine>[] {
+    return [this.current, ...this.retired.values()]
   }
 
-  get numbers(): number[] {
-    return [this.current.number, ...this.#retired.keys()]
+  /** The number of jobs that they have. */
+  get pending(): number {
+    let count = this.current.jobs.all.size
+    if (this.retired.size > 0) for (const { jobs } of this.retired.values()) count += jobs.all.size
+    return count
   }
 
   get canRetire(): boolean {
-    return this.#retired.size < MOST_RETIRED
+    return this.retired.size < MOST_RETIRED
+  }
+
+  /** The retired process with this number, or else the current one. */
+  get(number: number): Process<Engine> {
+    return this.retired.get(number) ?? this.current
   }
 
   /** @param successor the link's number of the process that takes over */
   retire(successor: number): void {
-    this.#retired.set(this.current.number, this.current)
-    this.current = { number: successor, streams: 0, death: null }
+    this.retired.set(this.current.number, this.current)
+    this.current = this.#newProcess(successor)
+    this.isStarting = true
   }
 
   /** A process has ended. Unless that is final, its host starts another one under the same number. */
-  died(number: number, death: DeathBody): void {
-    const home = this.#retired.get(number) ?? this.current
-    home.death ??= death
-    if (home === this.current) this.current = { number, streams: 0, death: null }
-    else if (death.final) this.#retired.delete(number)
+  died(process: Process<Engine>, death: DeathBody): void {
+    process.death ??= death
+    if (process === this.current) this.current = this.#newProcess(process.number)
+    else if (death.final) this.retired.delete(process.number)
+  }
+
+  #newProcess(number: number): Process<Engine> {
+    return { number, streams: 0, death: null, jobs: this.#newJobs(number) }
   }
 }

@@ -1,6 +1,7 @@
 // Tasks that wait for an engine, the first one first.
 
 import type { EngineQueue, Job, Work } from './engine-queue.ts'
+import type { Home } from './job.ts'
 import { canRun, noEngine } from './languages.ts'
 import { onAbort } from './on-abort.ts'
 import type { Pool } from './pool.ts'
@@ -14,6 +15,8 @@ export class TaskQueue implements Work {
   #waiting: (Task | undefined)[] = []
   #next = 0
   #isReturning = false
+  /** Whether it has had a request of a stream. Other queues are not searched for one. */
+  #hasRequests = false
 
   /**
    * @param pool the engines that take its tasks
@@ -40,6 +43,7 @@ export class TaskQueue implements Work {
       return task.result
     }
     task.queue = this
+    if (task.home !== null) this.#hasRequests = true
     if (signal) this.#heed(signal, task)
     this.#waiting.push(task)
     // Engines know of a queue only while it has tasks: there may be many, one for each selection of engines
@@ -58,6 +62,16 @@ export class TaskQueue implements Work {
       return task
     }
     return null
+  }
+
+  nextRequest(engineQueue: EngineQueue, isWanted: (home: Home) => boolean): Job | null {
+    if (!this.#hasRequests) return null
+    const index = this.#waiting.findIndex((task) => task?.home && isWanted(task.home))
+    const task = this.#waiting[index]
+    if (task === undefined) return null
+    this.#remove(index)
+    task.engineQueue = engineQueue
+    return task
   }
 
   left(): void {

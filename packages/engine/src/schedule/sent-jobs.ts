@@ -7,8 +7,6 @@ import { loadTimeoutError, timeoutError } from './stop-reasons.ts'
 /** A job that was sent. */
 export interface Sent<Engine> {
   readonly job: Job<Engine>
-  /** The link's number of the process that has it. */
-  readonly process: number
   /** Why it is no longer wanted. */
   reason: { error: unknown } | null
   timer: PatientTimer | null
@@ -41,9 +39,9 @@ export class SentJobs<Engine> {
     this.#clocks = clocks
   }
 
-  add(task: number, job: Job<Engine>, process: number): void {
+  add(task: number, job: Job<Engine>): void {
     this.load += job.expected
-    this.all.set(task, { job, process, reason: null, timer: null, isLoading: false, isExposed: false })
+    this.all.set(task, { job, reason: null, timer: null, isLoading: false, isExposed: false })
     if (job.timeout !== undefined) this.watch()
   }
 
@@ -59,9 +57,8 @@ export class SentJobs<Engine> {
     return sent
   }
 
-  /** Takes the jobs of a process. */
-  takeAll(process: number): [task: number, Sent<Engine>][] {
-    const taken = [...this.all].filter(([, sent]) => sent.process === process)
+  takeAll(): [task: number, Sent<Engine>][] {
+    const taken = [...this.all]
     for (const [task] of taken) this.take(task)
     return taken
   }

@@ -28,7 +28,6 @@ class Request extends Task {
   item: (message: Incoming) => void = () => {}
   /** Is called before the engine gets its next job. */
   succeeded: (engineQueue: EngineQueue) => void = () => {}
-  home: Home | null = null
   /** Milliseconds that it ran. */
   time = 0
 

@@ -6,6 +6,7 @@ import type { KnownFunction } from '../tasks/known.ts'
 import { tell } from './callbacks.ts'
 import type { EngineQueue, Job } from './engine-queue.ts'
 import { calledFrom, countOpen, EngineDied, type Origin } from './errors.ts'
+import type { Home } from './job.ts'
 import type { TaskOptions } from './options.ts'
 import { errorFrom } from './task-error.ts'
 
@@ -37,6 +38,8 @@ export class Task implements Job {
   #reject: (reason: unknown) => void = nothing
   /** The engine that has it. */
   engineQueue: EngineQueue | null = null
+  /** The process that has its generator, if it is a request of an open stream. */
+  home: Home | null = null
   /** Where it is put back if it can begin again. */
   queue: { takeBack(task: Task): void } | null = null
 

@@ -46,6 +46,27 @@ describe('an engine that reaches its limit with open streams', () => {
     equal((await all(two)).length, 199)
   })
 
+  it('lets old streams go on while the new process is busy, and ends them on restart', async () => {
+    await using engines = await Engines.start({ count: 1, maxTasks: 2 })
+    const [one, two] = [engines.stream(pids), engines.stream(pids)]
+    await Promise.all([pidOf(one), pidOf(two)])
+    const stop = new AbortController()
+    const endless = rejects(engines.with({ signal: stop.signal }).run(() => new Promise(() => {})))
+    equal((await all(one)).length, 199)
+    stop.abort()
+    await endless
+    await engines.at(0)?.restart()
+    await rejects(all(two), { name: 'EngineDied' })
+    equal(await engines.run(() => 1), 1)
+  })
+
+  it('can be restarted while the new process starts', async () => {
+    await using engines = await Engines.start({ count: 1, maxTasks: 1 })
+    await pidOf(engines.stream(pids))
+    await engines.at(0)?.restart()
+    equal(await engines.run(() => 1), 1)
+  })
+
   it('warns if maxMemory is below the size of a new engine', async () => {
     const warned = once(process, 'warning')
     await using _engines = await Engines.start({ count: 1, maxMemory: 200_000 })

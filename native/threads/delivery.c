@@ -32,7 +32,8 @@ delivery_configured (const functions_t *zmq)
 
 //  Times are in milliseconds. A peer may be inactive for EXIT_PATIENCE at process exit, and for PATIENCE before.
 enum { EXIT_PATIENCE = 10000, PATIENCE = 600000, SIGNALS_AFTER = 500, WARNING_AFTER = 2000 };
-enum { MAX_PAUSE = 100, MAX_READS = 64 };
+//  The thread stays for IDLE_TIME, so that a series of closes does not start one each.
+enum { IDLE_TIME = 20, MAX_PAUSE = 100, MAX_READS = 64 };
 enum { ZMQ_PUB = 1, ZMQ_XPUB = 9, ZMQ_PUSH = 8, ZMQ_RADIO = 14, ZMQ_SCATTER = 17 };
 
 static const char s_waiting [] =
@@ -143,8 +144,10 @@ s_run (void *argument)
     (void) argument;
     connection_t *connections = NULL;
     uv_mutex_lock (&s_mutex);
-    for (int pause = 1; s_open > 0; pause = pause < MAX_PAUSE? pause + 1 + pause / 4: MAX_PAUSE) {
-        uv_cond_timedwait (&s_changed, &s_mutex, (uint64_t) pause * 1000000);
+    for (int pause = 1; ; pause = pause < MAX_PAUSE? pause + 1 + pause / 4: MAX_PAUSE) {
+        uv_cond_timedwait (&s_changed, &s_mutex, (uint64_t) (s_open > 0? pause: IDLE_TIME) * 1000000);
+        if (s_open == 0)
+            break;
         while (s_added) {
             connection_t *each = s_added;
             s_added = each->next;

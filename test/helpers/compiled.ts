@@ -25,6 +25,8 @@ import { sourcesNamedBy } from './imports.ts'
 const ROOT = join(import.meta.dirname, '../..')
 const COMPILED = join(ROOT, 'build/test-compiled')
 const FOLDERS = ['src', 'test']
+/** Projects that are compiled by their own tools. */
+const PROJECTS = /^package[/\\](?:dependents|packed|remote-tools)[/\\]/
 const HOUR = 3_600_000
 const programs = {
   target: 'node20',
@@ -122,6 +124,8 @@ function compileAll(tests: readonly string[], only?: Record<string, string>): st
   if (existsSync(folder)) return folder
   removeOld()
   const unfinished = `${folder}.${process.pid}`
+  // An earlier attempt may have failed
+  rmSync(unfinished, { recursive: true, force: true })
   if (isLinked) linkPackage(unfinished)
   else buildSync({ ...sources, entryPoints, outdir: unfinished })
   const { outputFiles = [] } = buildSync({
@@ -155,7 +159,7 @@ type File = [name: string, source: string]
 
 function filesIn(folder: string): File[] {
   return readdirSync(join(ROOT, folder), { recursive: true, encoding: 'utf8' })
-    .filter((name) => name.endsWith('.ts'))
+    .filter((name) => name.endsWith('.ts') && !PROJECTS.test(name))
     .sort()
     .map((name) => [join(folder, name), readFileSync(join(ROOT, folder, name), 'utf8')])
 }

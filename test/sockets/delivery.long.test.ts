@@ -96,12 +96,22 @@ describeIf('the addon on Linux or macOS', hasAddon && process.platform !== 'win3
   },
 )
 
+/** Binds the server after the job has sent. A job that is rejected before that would wait forever to send. */
+async function runRejected(
+  server: Pull | Router,
+  program: (address: string) => string,
+  options: RunOptions,
+): Promise<Outcome> {
+  const address = `tcp://127.0.0.1:${await freePort('tcp')}`
+  curveServer(server, { certificate: service, allow: [] })
+  return run(program(address), { ...options, onOutput: () => server.bindSync(address) })
+}
+
 function rejectedJob(program: (address: string) => string, env: NodeJS.ProcessEnv) {
   return async (): Promise<void> => {
     using context = new Context()
     using sink = new Pull({ context })
-    curveServer(sink, { certificate: service, allow: [] })
-    const { code, stderr } = await run(program(await sink.bind(ANY)), { env })
+    const { code, stderr } = await runRejected(sink, program, { env })
     assert.equal(code, 0)
     assert.equal(stderr.match(/CZMQ_REJECTED.*rejected this client \(status 400\)/g)?.length, 1, stderr)
   }
@@ -111,7 +121,8 @@ const curveJob = (address: string): string => `
   const socket = new Push()
   curveClient(socket, { serverKey: ${JSON.stringify(service.publicKey)} })
   socket.connect('${address}')
-  await socket.send('lost')`
+  await socket.send('lost')
+  console.log('sent')`
 
 const curveOptions = (space: string): string => `
   ${space}.setCurveServerkey(socket, ${JSON.stringify(service.publicKey)})
@@ -125,6 +136,7 @@ const zsocketJob = (address: string): string => `
   ${curveOptions('zsocket')}
   zsocket.connect(socket, '${address}')
   zstr.send(socket, 'lost')
+  console.log('sent')
   zctx.destroy(context)`
 
 const zsockJob = (address: string, type = 'PUSH'): string => `
@@ -132,7 +144,8 @@ const zsockJob = (address: string, type = 'PUSH'): string => `
   zsock.setLinger(socket, -1)
   ${curveOptions('zsock')}
   zsock.connect(socket, '${address}')
-  zstr.send(socket, 'lost')`
+  zstr.send(socket, 'lost')
+  console.log('sent')`
 
 describeIf('the addon', hasAddon)('a job that its server rejects', function () {
   this.timeout(90_000)
@@ -144,8 +157,8 @@ describeIf('the addon', hasAddon)('a job that its server rejects', function () {
     'warns while it blocks': async () => {
       using context = new Context()
       using sink = new Router({ context })
-      curveServer(sink, { certificate: service, allow: [] })
-      const { stderr } = await run(`${zsockJob(await sink.bind(ANY), 'DEALER')}\nzstr.recv(socket)`, {
+      const job = (address: string): string => `${zsockJob(address, 'DEALER')}\nzstr.recv(socket)`
+      const { stderr } = await runRejected(sink, job, {
         onStart: (child) => child.stderr?.once('data', () => child.kill('SIGKILL')),
       })
       assert.match(stderr, /^czmq: \[CZMQ_REJECTED\]/)

@@ -143,7 +143,15 @@ describe('zproxy', () => {
     const port = zproxy.frontend(proxy, zmq.PULL, 'tcp://127.0.0.1:*')
     zproxy.backend(proxy, zmq.PUSH, 'inproc://zproxy-back')
     const sink = use(zsock.newPull('>inproc://zproxy-back'))
-    zstr.send(use(zsock.newPush(`>tcp://127.0.0.1:${port}`)), 'open')
+    const stranger = use(zsock.new(zmq.PUSH))
+    zsock.setSndtimeo(stranger, 100)
+    zsock.connect(stranger, `tcp://127.0.0.1:${port}`)
+    try {
+      zstr.send(stranger, 'open')
+    } catch (error) {
+      // A client that was rejected has no connection to queue the message for
+      if ((error as { code?: string }).code !== 'EAGAIN') throw error
+    }
     const client = zmq.curveKeypair()
     const faucet = use(zsock.new(zmq.PUSH))
     zsock.setCurveServerkey(faucet, server.publicKey)

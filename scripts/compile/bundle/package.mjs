@@ -3,7 +3,7 @@
 // file of its own, which is loaded on first use.
 
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { basename, dirname, join, posix, relative } from 'node:path'
+import { basename, dirname, join, posix, relative, sep } from 'node:path'
 import { build } from 'esbuild'
 import { builtins } from './modules.mjs'
 
@@ -77,7 +77,7 @@ function isClassInSource(name) {
  */
 function writeEntry(path, textOf) {
   const entry = join(folder, relative('dist', path))
-  const code = relative(dirname(entry), join(folder, CODE_FOLDER, basename(path)))
+  const code = relative(dirname(entry), join(folder, CODE_FOLDER, basename(path))).replaceAll(sep, '/')
   write(entry, textOf(code.startsWith('.') ? code : `./${code}`))
 }
 

@@ -1,8 +1,9 @@
 // `npm test` and `npm run test:long`: set-up, then static checks beside mocha. The last line on stdout is always "N passed, N failed".
 //
-//   node scripts/test.mjs [--long | --mocha-only] [--verbose] [test files and options for mocha]
+//   node scripts/test.mjs [--long | --mocha-only | --no-build] [--verbose] [test files and options for mocha]
 //
 // With --long, the files *.long.test.ts are run, without it all others. With --mocha-only all files are run, after a build, without checks.
+// --no-build also omits the build. It is for other runtimes than the one that built the addon, which setup would replace.
 
 import { spawnSync } from 'node:child_process'
 import { runChecks } from './test/checks.mjs'
@@ -15,9 +16,9 @@ process.exitCode = await main(process.argv.slice(2))
 /** @param {string[]} args */
 async function main(args) {
   const [first = ''] = args
-  if (!setUp(first === '--mocha-only' ? 'build' : 'test')) return giveUp()
+  if (first !== '--no-build' && !setUp(first === '--mocha-only' ? 'build' : 'test')) return giveUp()
   omitExtraCertificates()
-  if (first === '--mocha-only') return show(await runMocha(args.slice(1)))
+  if (first === '--mocha-only' || first === '--no-build') return show(await runMocha(args.slice(1)))
   const extent = first === '--long' ? 'long' : 'quick'
   const options = ['--forbid-only', ...args.filter((arg) => arg !== '--long')]
   const [checks, tests] = await Promise.all([runChecks(extent), runMocha(options, extent)])

@@ -38,12 +38,13 @@ export function testFiles(extent) {
   /** @type {string[]} */
   const patterns = configuration().spec
   return patterns
-    .flatMap((pattern) => filesOf(pattern.replace(/\/\*\*.*/, '')))
+    .flatMap(filesMatching)
     .filter((file) => extent === 'all' || file.endsWith(LONG) === (extent === 'long'))
 }
 
-/** @param {string} folder */
-function filesOf(folder) {
+/** @param {string} pattern as in .mocharc.json: all test files below a folder */
+export function filesMatching(pattern) {
+  const folder = pattern.replace(/\/\*\*.*/, '')
   if (!existsSync(folder)) return []
   return readdirSync(folder, { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith('.test.ts'))

@@ -34,7 +34,7 @@ const LOAD_TIMEOUT_MS = 180_000
 const TAIL_LINE_COUNT = 60
 
 /**
- * If the process dies in one file, the files after it run in a new process.
+ * If the process dies or mocha gives up in one file, the files after it run in a new process.
  *
  * @param {import('./files.mjs').Job} job
  * @param {Settings} settings
@@ -69,7 +69,7 @@ async function runProcess({ files, nice }, settings) {
     const times = Object.fromEntries(Object.entries(result.times).map(([file, ms]) => [sourceOf(file), ms]))
     if (report.file === undefined && !report.ended && files.length > 1)
       result.problems.push(`mocha: these files did not run: ${files.join(', ')}`)
-    const current = report.ended ? -1 : tests.files.indexOf(report.file ?? '')
+    const current = report.ended && !report.aborted ? -1 : tests.files.indexOf(report.file ?? '')
     return { result: { ...result, times }, remaining: current === -1 ? [] : files.slice(current + 1) }
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error)
@@ -112,7 +112,6 @@ function commandLine({ hooks, files, loader }, options) {
     '--expose-gc',
     'node_modules/mocha/bin/mocha.js',
     '--no-config',
-    '--fail-zero',
     ...(hasTimeout ? [] : [`--timeout=${configuration().timeout}`]),
     `--require=${hooks}`,
     ...['--reporter', 'scripts/test/reporter.cjs'],

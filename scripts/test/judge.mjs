@@ -46,14 +46,24 @@ export function judge(ending, report) {
  * @param {Report} report
  * @returns {string[]}
  */
-function findProblems({ status, signal, killedAfter }, { passed, failures, running, ended, leftover }) {
+function findProblems({ status, signal, killedAfter }, { failures, running, ended, leftover }) {
   const where = running === null ? 'outside a test' : `in the test "${running}"`
   if (killedAfter !== undefined) return [`mocha: killed after ${killedAfter / 1000} s ${where}`]
   if (signal !== null) return [`mocha: ended by ${signal} ${where}`]
   if (!ended) return [`mocha: the process ended with exit code ${status} ${where}`]
   if (leftover !== undefined) return [`mocha: the tests left something running: ${leftover}`]
-  if (status !== 0 && failures.length === 0) return [`mocha: exit code ${status} although no test failed`]
-  return passed + failures.length === 0 ? ['mocha: no test was executed'] : []
+  return status !== 0 && failures.length === 0 ? [`mocha: exit code ${status} although no test failed`] : []
+}
+
+/**
+ * Fails a run without tests. One of its processes may have none, because they were skipped or not selected.
+ *
+ * @param {Result} result
+ * @returns {Result}
+ */
+export function requireTests(result) {
+  if (result.passed + result.failed > 0) return result
+  return { ...result, failed: 1, problems: ['mocha: no test was executed'] }
 }
 
 /**

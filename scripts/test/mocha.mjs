@@ -2,9 +2,9 @@
 
 import { existsSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
-import { jobsOf, testFiles } from './files.mjs'
+import { filesMatching, jobsOf, testFiles } from './files.mjs'
 import { runGroup } from './group.mjs'
-import { addResults, EMPTY_RESULT } from './judge.mjs'
+import { addResults, EMPTY_RESULT, requireTests } from './judge.mjs'
 import { Progress, showSlowest } from './output.mjs'
 
 /** @typedef {import('./judge.mjs').Result} Result */
@@ -13,20 +13,23 @@ import { Progress, showSlowest } from './output.mjs'
 const PROCESS_COUNT = Math.min(availableParallelism() + 1, 8)
 
 /**
- * @param {string[]} args test files, `--verbose` and options for mocha; without files, all of the extent run
+ * @param {string[]} args test files or patterns as in .mocharc.json, `--verbose` and options for mocha;
+ *   without files, all of the extent run
  * @param {import('./files.mjs').Extent} [extent]
  * @returns {Promise<Result>}
  */
 export async function runMocha(args, extent = 'all') {
-  const missing = args.filter((arg) => arg.endsWith('.test.ts') && !existsSync(arg))
+  const missing = args.filter((arg) => arg.endsWith('.test.ts') && !isPattern(arg) && !existsSync(arg))
   if (missing.length > 0) {
     const problems = missing.map((file) => `mocha: there is no ${file}`)
     return { ...EMPTY_RESULT, failed: problems.length, problems }
   }
   const files = args.filter(isTestFile)
-  const options = args.filter((arg) => !isTestFile(arg))
+  const options = args.filter((arg) => !isTestFile(arg) && !isPattern(arg))
+  if (args.some(isPattern))
+    return runInGroups([...files, ...args.filter(isPattern).flatMap(filesMatching)], options)
   if (files.length === 0) return runInGroups(testFiles(extent), options)
-  return runGroup({ files }, { options: options.filter((option) => option !== '--verbose') })
+  return requireTests(await runGroup({ files }, { options: options.filter((each) => each !== '--verbose') }))
 }
 
 /**
@@ -49,7 +52,12 @@ export async function runInGroups(files, args) {
   }
   await Promise.all(Array.from({ length: PROCESS_COUNT }, runJobs))
   if (verbose) showSlowest(result)
-  return result
+  return requireTests(result)
+}
+
+/** @param {string} arg */
+function isPattern(arg) {
+  return arg.endsWith('/**/*.test.ts')
 }
 
 /** @param {string} arg */

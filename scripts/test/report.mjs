@@ -15,6 +15,7 @@ import { existsSync, readFileSync } from 'node:fs'
  * @property {string} [file] the current file
  * @property {boolean} ended whether the last test has finished
  * @property {string} [leftover] what kept the process alive after that
+ * @property {boolean} [aborted] whether a root hook has failed, after which mocha runs no more tests
  */
 
 /** @typedef {Partial<Report> & { failure?: string, skip?: Skip, elapsed?: number }} Change a line of the file */

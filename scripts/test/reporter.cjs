@@ -73,6 +73,7 @@ function reportResults(runner) {
   runner.on(constants.EVENT_TEST_FAIL, (test, error) => {
     const text = error instanceof Error ? (error.stack ?? error.message) : String(error)
     save({ failure: `${test.fullTitle()}\n${text.slice(0, MAX_ERROR_CHARACTERS)}` })
+    if (String(test.type) === 'hook' && test.parent?.root) save({ aborted: true })
   })
   runner.on(constants.EVENT_TEST_PENDING, (test) => save({ skip: describeSkip(test) }))
 }

@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { pathToFileURL } from 'node:url'
 import { compiledPath, compiledText } from './compiled.ts'
+import { limitToTimeout } from './timeout.ts'
 
 /** Processes and sockets take several times as long to start in Wine. */
 const SLOWNESS = process.platform === 'win32' ? 5 : 1
@@ -24,7 +25,7 @@ export interface RunOptions {
   cwd?: string
   /** Options of Node itself, for example `--expose-gc`. */
   execArgv?: string[]
-  /** Milliseconds after which the child is killed and the run fails. */
+  /** Milliseconds after which the child is killed and the run fails; at the latest just before the test times out. */
   deadline?: number
   /** Sent repeatedly between the child's first and second line of output, to hit a blocking call whose start cannot be observed. */
   interrupt?: NodeJS.Signals
@@ -77,15 +78,16 @@ async function run(
     outcome.stderr += chunk
   })
   if (interrupt) repeatSignal(child, interrupt, () => outcome.stdout.split('\n').length === 2)
+  const limit = limitToTimeout(deadline * SLOWNESS)
   return new Promise((resolve, reject) => {
     const timer = setTimeout(() => {
       child.kill('SIGKILL')
       reject(
         new Error(
-          `the child did not end within ${deadline * SLOWNESS} ms; stdout: ${outcome.stdout}; stderr: ${outcome.stderr}`,
+          `the child did not end within ${limit} ms; stdout: ${outcome.stdout}; stderr: ${outcome.stderr}`,
         ),
       )
-    }, deadline * SLOWNESS)
+    }, limit)
     child.once('error', reject)
     child.once('close', (code, signal) => {
       clearTimeout(timer)

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { liveHandles } from '../../src/index.ts'
 import { freePort } from './port.ts'
+import { setCurrentTest } from './timeout.ts'
 
 /** Node 21 and later warn about a delay that is negative or not a number, and users would see that. */
 const timerWarnings: string[] = []
@@ -13,8 +14,13 @@ export const mochaHooks = {
     process.env.CZMQ_TEST_ABSENT ??= `tcp://127.0.0.1:${await freePort('tcp')}`
   },
 
+  beforeEach(this: Mocha.Context): void {
+    setCurrentTest(this.currentTest)
+  },
+
   /** Every test leaves nothing behind: what it makes it destroys. */
   afterEach(): void {
+    setCurrentTest(undefined)
     assert.equal(liveHandles(), 0, 'handles that the test did not destroy')
     assert.deepEqual(timerWarnings.splice(0), [])
   },

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { groupsOf, jobsOf, testFiles } from '../../scripts/test/files.mjs'
@@ -8,7 +8,7 @@ import { EMPTY_RESULT, judge } from '../../scripts/test/judge.mjs'
 import { compiledPath } from '../helpers/compiled.ts'
 
 /** `npm test` without its checks, on a test file of its own. */
-describe('node scripts/test.mjs --mocha-only', () => {
+describe('node scripts/test.mjs', () => {
   let folder: string
 
   beforeEach(() => {
@@ -22,7 +22,7 @@ describe('node scripts/test.mjs --mocha-only', () => {
   ): { status: number | null; last: string; stdout: string; stderr: string } {
     const file = join(folder, 'sample.test.ts')
     writeFileSync(file, source)
-    const command = ['scripts/test.mjs', '--mocha-only', file, ...args]
+    const command = ['scripts/test.mjs', '--no-build', file, ...args]
     const { status, stdout, stderr } = spawnSync(process.execPath, command, { encoding: 'utf8' })
     return { status, last: stdout.trimEnd().split('\n').at(-1) ?? '', stdout, stderr: stderr.trim() }
   }
@@ -58,7 +58,7 @@ describe('node scripts/test.mjs --mocha-only', () => {
     const file = join(folder, 'sample.test.ts')
     writeFileSync(file, source)
     const env = { ...process.env, NODE_EXTRA_CA_CERTS: '/dev/null' }
-    assert.equal(spawnSync(process.execPath, ['scripts/test.mjs', '--mocha-only', file], { env }).status, 0)
+    assert.equal(spawnSync(process.execPath, ['scripts/test.mjs', '--no-build', file], { env }).status, 0)
   })
 
   it('counts a failing hook', () => {
@@ -67,7 +67,7 @@ describe('node scripts/test.mjs --mocha-only', () => {
   })
 
   it('runs nothing when a file does not exist', () => {
-    const command = ['scripts/test.mjs', '--mocha-only', 'test/missing.test.ts']
+    const command = ['scripts/test.mjs', '--no-build', 'test/missing.test.ts']
     const { status, stdout, stderr } = spawnSync(process.execPath, command, { encoding: 'utf8' })
     assert.deepEqual(
       [status, stdout, stderr],
@@ -113,6 +113,32 @@ describe('node scripts/test.mjs --mocha-only', () => {
     const { last, stderr } = run(`describe('a test', () => { it('blocks', function () { ${block} }) })`, next)
     assert.equal(stderr, 'mocha: killed after 0.5 s in the test "a test blocks"')
     assert.equal(last, '1 passed, 1 failed')
+  })
+
+  it('runs the following files after a test has left a handle', () => {
+    const next = join(folder, 'next.test.ts')
+    writeFileSync(next, `describe('next', () => { ${passing} })`)
+    const index = JSON.stringify(join(import.meta.dirname, '../../src/index.ts'))
+    const source = `import { zframe } from ${index}
+      describe('a test', () => { it('leaks', () => { Object.assign(globalThis, { kept: zframe.new(Buffer.from('x')) }) }) })`
+    assert.equal(run(source, next).last, '2 passed, 1 failed')
+  })
+
+  it('kills a child that hangs before its test times out, and shows its output', () => {
+    const helper = JSON.stringify(join(import.meta.dirname, '../helpers/child.ts'))
+    const { stdout, stderr } = run(`import { runCode } from ${helper}
+      before(() => runCode(''))
+      it('waits', () => runCode('setInterval(() => {}, 1000)')).timeout(3500)`)
+    assert.match(stdout, /failed: waits\nError: the child did not end within \d+ ms; stdout:/)
+    assert.equal(stderr, '')
+  })
+
+  it('takes a pattern, and lets a process have none of the selected tests', () => {
+    const tests = join(folder, 'many')
+    mkdirSync(tests)
+    for (let index = 0; index < 12; index++)
+      writeFileSync(join(tests, `${index}.test.ts`), "it('is not chosen')")
+    assert.equal(run(passing, `${tests}/**/*.test.ts`, '-g', 'passes').last, '1 passed, 0 failed')
   })
 
   it('lists skipped tests and suites by what they need', () => {

@@ -25,7 +25,7 @@ export function runSanitized(machine, addon) {
     process.execPath,
     [
       'scripts/test.mjs',
-      '--mocha-only',
+      '--no-build',
       'test/native/addon.test.ts',
       'test/direct/connection.test.ts',
       'packages/remote/test/transport/direct/sockets.test.ts',

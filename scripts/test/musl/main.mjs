@@ -92,6 +92,6 @@ function partsOf(runtime, program, extent) {
 function suites(node, files) {
   return groupsOf(files).map((group) => [
     basename(dirname(String(group[0]))),
-    () => count(node, ['scripts/test.mjs', '--mocha-only', ...withoutExceptions, ...group], process.env),
+    () => count(node, ['scripts/test.mjs', '--no-build', ...withoutExceptions, ...group], process.env),
   ])
 }

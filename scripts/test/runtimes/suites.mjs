@@ -54,7 +54,7 @@ export function runSuite(runtime, program, way, extent) {
     ...(runtime.kind === 'node' && { CZMQ_EVENT_LOOP: way }),
   }
   if (extent !== 'brief' && runtime.kind === 'node')
-    return count(program, ['scripts/test.mjs', '--mocha-only', ...testFiles(way, extent)], env)
+    return count(program, ['scripts/test.mjs', '--no-build', ...testFiles(way, extent)], env)
   const options = runtime.kind === 'deno' ? ['run', '--allow-all', '--no-lock'] : []
   return count(program, [...options, smoke], env, smokeDeadline)
 }

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
 import { configuration } from '../files.mjs'
-import { judge } from '../judge.mjs'
+import { judge, requireTests } from '../judge.mjs'
 import { readReport } from '../report.mjs'
 import { tests } from './exceptions.mjs'
 import { windowsPath } from './wine.mjs'
@@ -68,7 +68,8 @@ export async function runMocha({ wine, node, only, deadline = deadlines.brief },
       },
     )
     process.stdout.write(output)
-    return judge({ status, signal, ...(late && { killedAfter: deadline }) }, readReport(reportFile))
+    const ending = { status, signal, ...(late && { killedAfter: deadline }) }
+    return requireTests(judge(ending, readReport(reportFile)))
   } finally {
     rmSync(folder, { recursive: true, force: true })
   }

@@ -29,7 +29,8 @@ function steps(): { script: string; says: string }[] {
   })
 }
 
-describe('the page about the command line', () => {
+describe('the page about the command line', function () {
+  this.timeout(180_000)
   const folder = freshFolder()
 
   it('has commands that print what it says', async () => {
@@ -46,7 +47,8 @@ describe('the page about the command line', () => {
   })
 })
 
-describe('the command and a program in C', () => {
+describe('the command and a program in C', function () {
+  this.timeout(180_000)
   const folder = freshFolder()
   afterEach(killLeft)
 

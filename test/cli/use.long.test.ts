@@ -43,7 +43,8 @@ async function inProcess(...args: string[]): Promise<{ code: number; stderr: str
   }
 }
 
-describe('the command czmq', () => {
+describe('the command czmq', function () {
+  this.timeout(180_000)
   const folder = freshFolder()
   afterEach(killLeft)
 

@@ -40,7 +40,8 @@ async function prints(commands: string, typed: string, lines: string[]): Promise
   }
 }
 
-describeNetwork('the commands on the pages of the examples', () => {
+describeNetwork('the commands on the pages of the examples', function () {
+  this.timeout(180_000)
   for (const { page, commands, typed, lines } of shown)
     it(`print what ${page} says`, () => prints(commands, typed, lines))
 

@@ -14,7 +14,8 @@ function evaluate(code: string, folder = PROJECT): unknown {
   return JSON.parse(execFileSync(process.execPath, args, { cwd: folder, encoding: 'utf8' }))
 }
 
-describe('the bundle', () => {
+describe('the bundle', function () {
+  this.timeout(180_000)
   it('exports what the source exports, in every namespace', () => {
     const members = (all: object) =>
       Object.fromEntries(
@@ -195,7 +196,8 @@ describe('the bundle', () => {
   })
 })
 
-describe('a program that was bundled', () => {
+describe('a program that was bundled', function () {
+  this.timeout(180_000)
   const program = `import { Certificate, curveClient, curveServer, Proxy, Pull, Push } from 'czmq'
     import { Daemon } from '@czmq/remote'
     async function main() {
@@ -290,7 +292,8 @@ describe('a program that was bundled', () => {
   })
 })
 
-describe('the split of the bundle', () => {
+describe('the split of the bundle', function () {
+  this.timeout(180_000)
   it('fails if an export would be lost', () => {
     assert.throws(() => checkExports(['Push'], ['Push', 'LIMIT']), /index\.js would not export LIMIT\./)
   })

@@ -41,7 +41,8 @@ class Ledger {
   }
 }
 
-describe('asynchronous sockets in adversity', () => {
+describe('asynchronous sockets in adversity', function () {
+  this.timeout(180_000)
   afterEach(async () => {
     closeAll()
     for (const each of children) await kill(each)

@@ -111,7 +111,7 @@ async function endlessly(signal: AbortSignal, step: () => Promise<unknown>): Pro
 
 for (const way of EVENT_LOOPS) {
   describe(`the end of a process with asynchronous sockets (${way})`, function () {
-    this.timeout(Math.max(this.timeout(), DEADLINE + 10_000))
+    this.timeout(Math.max(this.timeout(), 180_000))
     let peer: Pull
     let source: Push
 

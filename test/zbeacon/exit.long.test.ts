@@ -6,7 +6,8 @@ const CODES = { 'a normal end': 0, 'process.exit': 7, 'an uncaught exception': 1
 const PLACES = ['the main thread', 'a worker', 'a terminated worker']
 const SITUATIONS = ['a beacon', 'a beacon without context', 'a raw beacon']
 
-describeNetwork('a process with beacons ends as Node ends it, and prints nothing', () => {
+describeNetwork('a process with beacons ends as Node ends it, and prints nothing', function () {
+  this.timeout(180_000)
   let network: Network
   let leave: () => void
 

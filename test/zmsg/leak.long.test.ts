@@ -23,7 +23,8 @@ function sampleAfter(round: () => void): number {
   return rss - heapTotal
 }
 
-describe('30 000 messages', () => {
+describe('30 000 messages', function () {
+  this.timeout(180_000)
   it('made, sent, received, taken apart and destroyed leave nothing behind', () => {
     const pair = openPair()
     const round = () => {

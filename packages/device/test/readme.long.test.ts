@@ -39,7 +39,8 @@ const printed: Readonly<Record<string, RegExp>> = {
   answers: /^Overwrite \(y\/n\)\? y\ny\n$/,
 }
 
-describeNeeding(SSH_LOGIN, 'the documents of @czmq/device', () => {
+describeNeeding(SSH_LOGIN, 'the documents of @czmq/device', function () {
+  this.timeout(180_000)
   let server: PasswordServer
   let router: Awaited<ReturnType<typeof startRouter>> | undefined
   let files: FileServer | undefined

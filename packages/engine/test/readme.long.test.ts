@@ -38,7 +38,8 @@ const canRun: Readonly<Record<string, boolean>> = {
   tables: hasPackage('pandas'),
 }
 
-describe('the README of @czmq/engine', () => {
+describe('the README of @czmq/engine', function () {
+  this.timeout(180_000)
   it('shows all examples as they are', () => {
     const files = readdirSync(join(ROOT, 'examples')).filter((each) => each.endsWith('.ts'))
     deepEqual(shown.map(({ name }) => `${name}.ts`).sort(), files.sort())

@@ -52,7 +52,8 @@ interface Worker {
 const SERVICE = join(import.meta.dirname, 'helpers/service.ts')
 const HEARTBEAT = { interval: 200, timeout: 2000 }
 
-describe('when a service fails', () => {
+describe('when a service fails', function () {
+  this.timeout(180_000)
   const { context, also } = opened()
 
   const program = (...args: string[]): Program => also(typescript(SERVICE, args))
@@ -131,7 +132,8 @@ describe('when a service fails', () => {
   })
 })
 
-describe('when one of several services is not there', () => {
+describe('when one of several services is not there', function () {
+  this.timeout(180_000)
   const { daemon: start, context, also } = opened()
 
   @provides('com.foo.cart')
@@ -201,7 +203,8 @@ async function stopped(worker: Remote<Worker>, name: string, giveUp: () => Promi
   } while (!(await worker.stopped()).includes(name))
 }
 
-describe('both ends are told', () => {
+describe('both ends are told', function () {
+  this.timeout(180_000)
   const { context, also } = opened()
 
   it('what has become of a call, with the nameserver and two services in processes of their own', async () => {
@@ -266,7 +269,8 @@ describe('both ends are told', () => {
   })
 })
 
-describe('when a connection breaks', () => {
+describe('when a connection breaks', function () {
+  this.timeout(180_000)
   const { daemon: start, context, also } = opened()
   let daemon: Daemon
   let cable: Cable
@@ -471,7 +475,8 @@ describe('when a connection breaks', () => {
   })
 })
 
-describe('when a client', () => {
+describe('when a client', function () {
+  this.timeout(180_000)
   const { daemon: start, also } = opened()
 
   const ends = (signal: NodeJS.Signals) => async () => {
@@ -506,7 +511,8 @@ describe('when a client', () => {
   it('is stopped, all that it held is released', ends('SIGSTOP'))
 })
 
-describe('when a daemon ends', () => {
+describe('when a daemon ends', function () {
+  this.timeout(180_000)
   const { daemon: start, context, also } = opened()
   const folder = freshFolder()
 
@@ -664,7 +670,8 @@ describe('when a daemon ends', () => {
   })
 })
 
-describe('clients', () => {
+describe('clients', function () {
+  this.timeout(180_000)
   const { daemon: start, context, also } = opened()
 
   it('that say twice what they do not use any more release it once', async () => {

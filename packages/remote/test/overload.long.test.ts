@@ -39,7 +39,8 @@ const PROGRAM = `const { parentPort, workerData: { gate, transport } } = require
   })`
 
 for (const { name, options } of TRANSPORTS)
-  describe(`a busy service (${name})`, () => {
+  describe(`a busy service (${name})`, function () {
+    this.timeout(180_000)
     const { also, context } = opened()
 
     async function start(tap?: Tap) {

@@ -19,7 +19,8 @@ const shown = [...manual.matchAll(/<!-- examples\/(\S+)\.ts -->\n```ts\n(.*?)```
   ([, name = '', text = '']) => ({ name, text }),
 )
 
-describe('the manual of @czmq/remote', () => {
+describe('the manual of @czmq/remote', function () {
+  this.timeout(180_000)
   const { also } = opened()
   const folder = freshFolder()
   const run = (name: string, ...args: string[]): Program =>

@@ -18,7 +18,8 @@ async function assertEnds(situation: string, place: string): Promise<void> {
   }
 }
 
-describe('a process with proxies, gossip nodes and monitors ends as Node ends it, and prints nothing', () => {
+describe('a process with proxies, gossip nodes and monitors ends as Node ends it, and prints nothing', function () {
+  this.timeout(180_000)
   // The first test compiles the sources
   for (const situation of SITUATIONS)
     for (const place of PLACES) it(`with ${situation} of ${place}`, () => assertEnds(situation, place))

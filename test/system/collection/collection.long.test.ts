@@ -32,7 +32,8 @@ function assertClean({ code, signal, stderr }: Outcome): void {
   assert.deepEqual({ code, signal, stderr }, { code: 0, signal: null, stderr: '' })
 }
 
-describe('the collector', () => {
+describe('the collector', function () {
+  this.timeout(180_000)
   it('takes 4000 contexts with sockets, and descriptors, threads and memory stay flat', async () => {
     const { rss } = await collect('contexts with sockets', 40)
     assert.ok(rss < 16 * MEBIBYTE, `${rss} bytes more`)

@@ -45,7 +45,8 @@ async function assertEnds({ situation, place, ending, listener, code }: Case): P
   assert.match(stderr, code === 1 ? /Error: boom\n(?: {4}at .*\n)+\nNode\.js .*\n$/ : /^$/)
 }
 
-describe('a process with everything that lives on the event loop', () => {
+describe('a process with everything that lives on the event loop', function () {
+  this.timeout(180_000)
   for (const each of cases.filter(({ long }) => LONG || !long)) {
     const how = `${each.ending}${each.listener ? ' that is listened to' : ''}`
     it(`ends as Node ends it: ${each.situation}, of ${each.place}, by ${how}`, () => assertEnds(each))

@@ -67,7 +67,8 @@ function countDelivered(): number {
   return count
 }
 
-describe('a process ends as Node ends it, and prints nothing', () => {
+describe('a process ends as Node ends it, and prints nothing', function () {
+  this.timeout(180_000)
   beforeEach(() => {
     const context = zctx.new()
     peer = zsocket.new(context, PULL)

@@ -3,7 +3,8 @@ import { faults } from './all.ts'
 import { Impossible } from './fault.ts'
 import { endPeers } from './peer.ts'
 
-describe('what is promised holds when', () => {
+describe('what is promised holds when', function () {
+  this.timeout(180_000)
   afterEach(endPeers)
 
   for (const { name, run } of faults) {

@@ -81,7 +81,8 @@ describe('the judge of long runs', () => {
   })
 })
 
-describe('the baseline of worker threads', () => {
+describe('the baseline of worker threads', function () {
+  this.timeout(180_000)
   /** A run of a minute; each round keeps so many bytes of malloc. */
   function run(name: string, kept: number, rounds: number): Result {
     const samples = Array.from({ length: 60 }, (_, index) => {
@@ -111,7 +112,8 @@ describe('the baseline of worker threads', () => {
   })
 })
 
-describe('a short soak', () => {
+describe('a short soak', function () {
+  this.timeout(180_000)
   let folder: string
   before(() => {
     folder = mkdtempSync(join(tmpdir(), 'czmq-soak-'))

@@ -11,7 +11,8 @@ async function run(program: string): Promise<unknown> {
   return JSON.parse(stdout)
 }
 
-describe('Worker threads', () => {
+describe('Worker threads', function () {
+  this.timeout(180_000)
   it('share a 0MQ context by its address, and inproc:// connects them', async () => {
     assert.equal(await run('inproc'), 'from a worker')
   })

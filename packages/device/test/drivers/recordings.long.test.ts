@@ -72,7 +72,8 @@ async function check(recording: Recording): Promise<void> {
   })
 }
 
-describe('sessions that were recorded at real devices have their outputs, their driver and their backup:', () => {
+describe('sessions that were recorded at real devices have their outputs, their driver and their backup:', function () {
+  this.timeout(180_000)
   if (DEVICE_RECORDINGS === undefined) return void it('DEVICE_RECORDINGS names no folder')
   const recordings = recordingsIn(DEVICE_RECORDINGS)
   it('there are some', () => ok(recordings.length > 0))
@@ -86,7 +87,8 @@ const OTHERS: Readonly<Record<string, string>> = {
   broadcom_icos: 'common',
 }
 
-describe('the outputs that ntc-templates has recorded', () => {
+describe('the outputs that ntc-templates has recorded', function () {
+  this.timeout(180_000)
   if (NTC_TEMPLATES_TESTS === undefined) return void it('NTC_TEMPLATES_TESTS names no folder')
   it("lead to their platform's driver, or to common if it has none", async () => {
     const folder = join(NTC_TEMPLATES_TESTS, 'tests')

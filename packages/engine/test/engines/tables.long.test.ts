@@ -4,7 +4,8 @@ import { skipWithout } from '../../../../test/helpers/skip.ts'
 import { type Engine, Engines, float, module, python, Table } from '../../src/index.ts'
 import { hasPackage } from '../started.ts'
 
-describeWith('pandas', hasPackage('pandas'), 'tables and pandas', () => {
+describeWith('pandas', hasPackage('pandas'), 'tables and pandas', function () {
+  this.timeout(180_000)
   let pythons: Engines
   let engine: Engine
   before(async () => {

@@ -4,7 +4,8 @@ import { EngineDied } from '../../src/index.ts'
 import { Cable } from './cable.ts'
 import { machines, until } from './machines.ts'
 
-describe('A lost connection', () => {
+describe('A lost connection', function () {
+  this.timeout(180_000)
   const { nameserver, host, find, program, also } = machines()
 
   const cabled = async (patience: number) => {

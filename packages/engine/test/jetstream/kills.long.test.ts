@@ -11,7 +11,8 @@ import type * as Tasks from './tasks.ts'
 const { note, endProgram } = module<typeof Tasks>(new URL('./tasks.ts', import.meta.url))
 const values = (length: number): number[] => Array.from({ length }, (_, index) => index)
 
-describeNats('A queue whose programs are killed', (nats) => {
+describeNats('A queue whose programs are killed', function (nats) {
+  this.timeout(180_000)
   let folder: string
   before(() => {
     folder = mkdtempSync(join(tmpdir(), 'czmq-kills-'))

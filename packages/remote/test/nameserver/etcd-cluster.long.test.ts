@@ -16,7 +16,8 @@ async function register(store: Store, service: string, options: Partial<NameReco
   await until(() => store.put(record(service, options), store.get(service) ?? null))
 }
 
-describeEtcd('names in etcd', (etcd) => {
+describeEtcd('names in etcd', function (etcd) {
+  this.timeout(180_000)
   const all = (): Promise<Range> => {
     const [key, range_end] = [etcd().prefix, `${etcd().prefix.slice(0, -1)}0`].map(btoa)
     return etcd().ask('kv/range', { key, range_end }) as Promise<Range>

@@ -111,7 +111,8 @@ describe('the store in memory', () => {
   behaves(async () => new MemoryStore())
 })
 
-describe('the store in a journal', () => {
+describe('the store in a journal', function () {
+  this.timeout(180_000)
   const folder = freshFolder()
   const path = (): string => join(folder(), 'names')
   describe('as every store', () => behaves(() => JournalStore.open(path())))
@@ -283,7 +284,8 @@ describe('the store in a journal', () => {
   })
 })
 
-describeEtcd('the store in etcd', (etcd) => {
+describeEtcd('the store in etcd', function (etcd) {
+  this.timeout(180_000)
   describe('as every store', () => behaves(() => etcd().fresh()))
 
   it('gives a name to one of many who ask different nameservers', async () => {

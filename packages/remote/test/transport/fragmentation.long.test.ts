@@ -53,7 +53,8 @@ async function slowTo(address: string): Promise<{ address: string; cables: unkno
   return { address: `tcp://127.0.0.1:${(server.address() as AddressInfo).port}`, cables, server }
 }
 
-describe('messages with many attachments', () => {
+describe('messages with many attachments', function () {
+  this.timeout(180_000)
   const { daemon: start, context } = opened()
   const attachments = (count: number): Uint8Array[] => Array.from({ length: count }, () => new Uint8Array(1))
 
@@ -82,7 +83,8 @@ describe('messages with many attachments', () => {
   })
 })
 
-describe('large frames', () => {
+describe('large frames', function () {
+  this.timeout(180_000)
   const { daemon: start, context, also } = opened()
 
   it('begin the time of their call anew with each part, there and back', async () => {

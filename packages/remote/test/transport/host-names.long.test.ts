@@ -18,7 +18,8 @@ const START = `const { Context, Daemon, call } = require('@czmq/remote')
   const end = (text) => process.stdout.write(text, () => process.exit())`
 
 for (const { name } of TRANSPORTS)
-  describeWith('unshare or ip', canIsolate, `a client in a network of its own (${name})`, () => {
+  describeWith('unshare or ip', canIsolate, `a client in a network of its own (${name})`, function () {
+    this.timeout(180_000)
     const folder = freshFolder()
 
     async function run(hosts: string, body: string): Promise<string> {

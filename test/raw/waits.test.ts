@@ -3,16 +3,18 @@ import { execFile, spawnSync } from 'node:child_process'
 import { promisify } from 'node:util'
 import { type Outcome, program, runChild, runCode } from '../helpers/child.ts'
 import { describeWith } from '../helpers/describe-with.ts'
+import { describeIf } from '../helpers/skip.ts'
+import { EVENT_LOOPS, hasAddon } from '../helpers/tools.ts'
 
-const describePosix = process.platform === 'win32' ? describe.skip : describe
-const describeOnLinux = process.platform === 'linux' ? describe : describe.skip
+const describePosix = describeIf('signals', process.platform !== 'win32')
+const describeOnLinux = describeIf('Linux and the addon', process.platform === 'linux' && hasAddon)
 
 function assertPrinted({ stdout, stderr, code }: Outcome, expected: unknown): void {
   assert.deepEqual({ stderr, code }, { stderr: '', code: 0 })
   assert.deepEqual(JSON.parse(stdout), expected)
 }
 
-describe('the waits of C', () => {
+describeIf('the addon', hasAddon)('the waits of C', () => {
   const RESULTS = {
     zstr_recv: 'null EAGAIN',
     zmsg_recv: 'null EAGAIN',
@@ -25,6 +27,7 @@ describe('the waits of C', () => {
     zpoller_wait: 'null true',
     zsocket_poll: 'false',
     zclock_sleep: 'undefined',
+    zctx_destroy: 'undefined',
     zloop_start: '-1 1,2,3 3',
     'a signal for zstr_recvx': '-1 next',
     'out of turn': '-1 EFSM',
@@ -41,11 +44,9 @@ describe('the waits of C', () => {
   })
 })
 
-for (const [title, env] of [
-  ['with the addon', {}],
-  ['without the addon', { CZMQ_EVENT_LOOP: 'poll' }],
-] as const) {
-  describePosix(`zsys.catchInterrupts ${title}`, () => {
+for (const eventLoop of EVENT_LOOPS) {
+  const env = { CZMQ_EVENT_LOOP: eventLoop }
+  describePosix(`zsys.catchInterrupts (${eventLoop})`, () => {
     it('sets the flag while the program blocks, and ends the next wait', async () => {
       const body = `
         import { spawn } from 'node:child_process'

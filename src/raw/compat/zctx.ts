@@ -171,7 +171,7 @@ function closeAndFree(self: Pointer<'zctx_t'>): UnterminatedContext | null {
 }
 
 /**
- * Terminates a context, and blocks until it has ended. A signal ends the wait, so that its listener can run;
+ * Terminates a context, and blocks until it has ended. A signal with a listener ends the wait, and
  * so does terminating the worker. A native thread then continues to wait.
  */
 function terminate(underlying: Pointer<'void'>): void {
@@ -179,7 +179,7 @@ function terminate(underlying: Pointer<'void'>): void {
   const hasWatched = addon()?.awaitWatched(underlying, 0) === false
   if ((!isInterruptible || hasWatched) && terminateInSlices(underlying)) return
   while (native.zmq_ctx_term(underlying) === -1 && native.zmq_errno() === EINTR) {
-    if (runDetached('zmq_ctx_term', underlying)) return
+    if (isSignalled() && runDetached('zmq_ctx_term', underlying)) return
   }
 }
 

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto'
 import { allocate, free } from '../binding/memory.ts'
 import { native } from '../binding/native.ts'
 import * as zmq from '../generated/constants.ts'
+import { waitInterruptibly } from '../io/interruptible.ts'
 import { hasMoreFrames, receiveBytes } from '../io/messages.ts'
 import { poll } from '../io/poll.ts'
 import { openSocket } from '../threads/worker-cleanup.ts'
@@ -118,7 +119,8 @@ function destroy(self: Pointer): void {
 function receive(self: Pointer): Pointer<'zmsg_t'> | null {
   const { pair, verbose, ended } = monitorOf(self)
   const item = { socket: pair, fd: 0, events: zmq.POLLIN, revents: 0 }
-  if (ended || poll([item], RECEIVE_TIMEOUT_MS) !== 1) return null
+  const wait = (slice: number) => poll([item], slice)
+  if (ended || waitInterruptibly(RECEIVE_TIMEOUT_MS, wait, (count) => count === 0) !== 1) return null
   const header = receiveBytes(pair, zmq.DONTWAIT)
   if (header?.length !== HEADER_SIZE) return null
   const address = hasMoreFrames() ? (receiveBytes(pair, zmq.DONTWAIT)?.toString() ?? '') : ''

@@ -29,6 +29,16 @@ function runLoop(): string {
   return `${result} ${ids} ${count + 1}`
 }
 
+/** Returns a context with a message that cannot be delivered. */
+function lingeringContext(): Pointer<'zctx_t'> {
+  const context = C.zctx_new()
+  C.zctx_set_linger(context, TIMEOUT_MS)
+  const socket = C.zsocket_new(context, zmq.PUSH)
+  C.zsocket_connect(socket, 'ipc:///dev/null/absent')
+  C.zstr_send(socket, 'undelivered')
+  return context
+}
+
 function measure(): Record<string, string> {
   const [receiver, sender, requester] = [open(zmq.PULL), open(zmq.PUSH), open(zmq.REQ)]
   C.zsock_set_rcvtimeo(receiver, TIMEOUT_MS)
@@ -48,6 +58,7 @@ function measure(): Record<string, string> {
     zpoller_wait: () => `${C.zpoller_wait(poller, TIMEOUT_MS)} ${C.zpoller_expired(poller)}`,
     zsocket_poll: () => `${C.zsocket_poll(raw(receiver), TIMEOUT_MS)}`,
     zclock_sleep: () => `${C.zclock_sleep(TIMEOUT_MS)}`,
+    zctx_destroy: () => `${C.zctx_destroy([lingeringContext()])}`,
     zloop_start: runLoop,
   }
   const results: Record<string, string> = {}

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
-import { execFile, spawnSync } from 'node:child_process'
+import { execFile } from 'node:child_process'
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { runChild } from '../../helpers/child.ts'
-import { describeWith } from '../../helpers/describe-with.ts'
+import { describeWithC } from '../../helpers/tools.ts'
 import { describeNetwork, enter, makeNetwork } from '../../zbeacon/network.ts'
 
 /** Each program in `programs` exists in C and, line for line, in TypeScript. Both must print the same. */
@@ -16,8 +16,6 @@ const NAMES = readdirSync(join(import.meta.dirname, 'programs'))
   .map((file) => file.slice(0, -2))
 /** `signals` leaves the interrupt flags set, so it is the last. */
 const LOCAL_NAMES = [...NAMES.filter((name) => name !== 'beacon' && name !== 'signals'), 'signals']
-const hasHeaders =
-  spawnSync('cc', ['-E', '-xc', '-'], { input: '#if !__has_include (<czmq.h>)\n#error\n#endif' }).status === 0
 
 /** Splits the output by program. */
 function sectionsOf(output: string): Map<string, string> {
@@ -25,7 +23,7 @@ function sectionsOf(output: string): Map<string, string> {
   return new Map(sections.map(([, name = '', text = '']) => [name, text]))
 }
 
-describeWith("C compiler with CZMQ's headers", hasHeaders, 'a program in C and its port to `C`', () => {
+describeWithC('a program in C and its port to `C`', () => {
   let folder: string
   let assertSame: (name: string) => void
 

@@ -1,5 +1,6 @@
 import type { Callable } from '../binding/declaration.ts'
 import { copyString, duplicateString } from '../binding/memory.ts'
+import { isPointer } from '../binding/parameters.ts'
 import { koffi } from '../library/koffi.ts'
 import type { Pointer } from '../types.ts'
 import type { Container, Role } from './container-state.ts'
@@ -115,9 +116,9 @@ export const freeTrampoline: () => Pointer = defineTrampoline(['void', 'void *']
 function convert(item: Pointer | null): Pointer | null {
   const result: unknown = required(operation?.callback)(item)
   if (operation?.name !== 'zhashx_pack_own') return toPointer('deserializer', result)
-  const text = typeof result === 'string' ? duplicateString(result) : toPointer('serializer', result)
-  if (text === null) throw invalidResult('serializer', 'a string or a pointer of C', result)
-  return text
+  if (typeof result === 'string') return duplicateString(result)
+  if (isPointer(result)) return result as Pointer
+  throw invalidResult('serializer', 'a string or a pointer of C', result)
 }
 
 /** C cannot pack NULL. */

@@ -64,6 +64,7 @@ function settingAutofree(call: Callable): Callable {
 function settingFreeFunction(name: string, call: Callable): Callable {
   return (self, key, callback, ...rest) => {
     const isScript = needsTrampoline(callback)
+    if (name === 'zlist_freefn') forgetPoppedItems(self)
     const item = call(self, key, isScript ? freeTrampoline() : callback, ...rest) as Pointer | null
     if (isScript) containerAt(self).freeFunctions.set(item, name === 'zlist_freefn' ? null : key, callback)
     else if (callback && item && isLiteral(item)) {
@@ -72,6 +73,21 @@ function settingFreeFunction(name: string, call: Callable): Callable {
     }
     return item
   }
+}
+
+/** The number of popped items whose free functions may be kept, besides one for each item in the list. */
+const MAX_POPPED_COUNT = 64
+
+/** `zlist_pop` does not call an item's free function, and another node may have the same item. */
+function forgetPoppedItems(list: Pointer<'zlist_t'>): void {
+  const freeFunctions = findContainer(list)?.freeFunctions
+  if (!freeFunctions || freeFunctions.size <= 2 * native.zlist_size(list) + MAX_POPPED_COUNT) return
+  // Walking a copy leaves the list's cursor unchanged
+  const copy = native.zlist_dup(list) as Pointer<'zlist_t'>
+  const items = new Set<Pointer | null>()
+  for (let item = native.zlist_first(copy); item; item = native.zlist_next(copy)) items.add(item)
+  native.zlist_destroy([copy])
+  freeFunctions.retain(items)
 }
 
 function destroying(call: Callable): Callable {

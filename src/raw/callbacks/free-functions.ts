@@ -14,6 +14,16 @@ interface Entry {
 export class FreeFunctions {
   readonly #entries = new Map<Pointer | null, Map<string | null, Entry>>()
 
+  /** The number of different items. */
+  get size(): number {
+    return this.#entries.size
+  }
+
+  /** Forgets the functions of all other items. */
+  retain(items: ReadonlySet<Pointer | null>): void {
+    for (const item of this.#entries.keys()) if (!items.has(item)) this.#entries.delete(item)
+  }
+
   /** Records a function. One for the same item and string key is replaced. */
   set(item: Pointer | null, key: unknown, callback: Callable): void {
     const byKey = this.#entries.get(item) ?? new Map<string | null, Entry>()

@@ -22,6 +22,7 @@ import { waitAsInC } from './timeouts.ts'
  */
 
 type Wrap = (call: Callable) => Callable
+
 /** The types whose receive functions can fail at once, although a poll would wait. */
 const FAILING_RECEIVERS: readonly number[] = [zmq.REQ, zmq.REP, zmq.PUB, zmq.PUSH, zmq.RADIO, zmq.SCATTER, -1]
 

@@ -68,6 +68,18 @@ describe('the callbacks of containers', () => {
     assert.deepEqual(calls, ['b', 'a'])
   })
 
+  it('still free the items of a queue from which many have been popped', () => {
+    const queue = C.zlist_new()
+    const freed: number[] = []
+    for (let index = 1; index <= 300; index++) {
+      C.zlist_append(queue, BigInt(index) as Pointer)
+      C.zlist_freefn(queue, BigInt(index) as Pointer, () => freed.push(index), true)
+      if (index > 3) C.zlist_pop(queue)
+    }
+    C.zlist_destroy([queue])
+    assert.deepEqual(freed, [298, 299, 300])
+  })
+
   it('sort by fractions and large differences, and report a result that is not a number', () => {
     const list = C.zlist_new()
     for (const each of ['2', '3', '1']) C.zlist_append(list, each)

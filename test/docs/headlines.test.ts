@@ -1,0 +1,41 @@
+import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { ROOT } from './files.ts'
+
+const read = (page: string): string => readFileSync(join(ROOT, page), 'utf8')
+
+/** Returns the numbers at which the cells of a benchmark's first row with this title begin. */
+function numbersOf(benchmark: string, title: string): number[] {
+  const lines = read(`benchmark/${benchmark}/README.md`).split('\n')
+  const row = lines.find((line) => line.startsWith(`| ${title}`)) ?? assert.fail(`no row ${title}`)
+  return row
+    .split('|')
+    .slice(2, -1)
+    .map((cell) => Number.parseFloat(cell.replaceAll(',', '')))
+}
+
+function assertSays(page: string, text: string): void {
+  assert.ok(read(page).replace(/\s+/g, ' ').includes(text), `${page} does not say "${text}"`)
+}
+
+describe('the headline results in the READMEs', () => {
+  it('match the benchmark against gRPC', () => {
+    const [, remote = 0, , grpc = 0] = numbersOf('remote', 'one call after the other')
+    for (const page of ['README.md', 'packages/remote/README.md'])
+      assertSays(page, `are ${(remote / grpc).toFixed(1)} times as fast as`)
+  })
+
+  it('match the benchmark against piscina', () => {
+    const [many, single] = ['a message an item', 'one after the other'].map((title) =>
+      numbersOf('engine', `x * 2, ${title}`).at(-1),
+    )
+    assertSays('packages/engine/README.md', `at ${many} times the rate of piscina`)
+    assertSays('packages/engine/README.md', `one after the other at ${single} times`)
+  })
+
+  it('match the benchmark against netmiko', () => {
+    const ratio = numbersOf('device', '300 devices: login').at(-1) ?? 0
+    assertSays('packages/device/README.md', `${Math.round(ratio)} times as fast as with netmiko`)
+  })
+})

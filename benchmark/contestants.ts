@@ -48,11 +48,10 @@ export function sockets(): Contestants {
   })
 }
 
-/** A program with the namespaces, whose first argument is the library: with this checkout, and with the other one. */
-export function namespaceBuilds(name: string): Contestants {
-  const program = nodeProgram(name)
+/** The same program with the namespaces of the other checkout, if there is one. */
+export function withBase(name: string, program: Program): Contestants {
   const base = baseEntry()
-  return { czmq: withArguments(program, 'czmq'), ...(base && { base: withArguments(program, base) }) }
+  return base ? { [name]: { ...program, env: { ...DEFAULT_LIBRARY, CZMQ_ENTRY: base } } } : {}
 }
 
 /** The API of zeromq.js 5, as czmq and zeromq.js 6 offer it. */
@@ -79,11 +78,13 @@ export function cFlow(): Program {
 
 /** All that can send and receive a flow of messages between two processes. */
 export function flows(): Contestants {
+  const namespaces = withArguments(nodeProgram('namespaces.ts'), 'zframe')
   return selected({
     ...inC(cFlow()),
     'C, CZMQ': withArguments(cProgram('throughput'), 'zframe'),
     ...sockets(),
-    'czmq namespaces': withArguments(nodeProgram('namespaces.ts'), 'zframe'),
+    'czmq namespaces': namespaces,
+    ...withBase('base namespaces', namespaces),
     ...python('peer.py'),
   })
 }

@@ -1,5 +1,6 @@
-import { namespaceBuilds } from './contestants.ts'
-import { cProgram, medians, type Program, ratio, start, table, whole } from './measure.ts'
+import { withBase } from './contestants.ts'
+import { cProgram, medians, nodeProgram, type Program, ratio, start, table, whole } from './measure.ts'
+import { DEFAULT_LIBRARY } from './native-package.ts'
 
 const C_NAME = 'C, CZMQ'
 /** The number of messages of each class that take about half a second. */
@@ -15,7 +16,9 @@ async function nanoseconds(program: Program, kind: string, count: number): Promi
 
 /** The CPU time in which the namespaces and C create, send, receive and destroy a message, over inproc in one thread. */
 export async function frames(runs: number): Promise<string> {
-  const all = { [C_NAME]: cProgram('frames'), ...namespaceBuilds('frames.ts') }
+  // All use the system's library, so that only the binding differs
+  const czmq = { ...nodeProgram('frames.ts'), env: DEFAULT_LIBRARY }
+  const all = { [C_NAME]: cProgram('frames'), czmq, ...withBase('base', czmq) }
   const names = Object.keys(all)
   const rows: string[][] = []
   for (const kind of ['zstr', 'zframe', 'zmsg'] as const) {

@@ -25,7 +25,7 @@ const SIZES: Record<string, Work> = {
   '64 KiB': { size: 65_536, count: 25_000 },
   '1 MiB': { size: 1_048_576, count: 2500 },
 }
-const SLOW: readonly string[] = ['zeromq.js', 'zeromq/v5-compat', 'czmq namespaces']
+const SLOW: readonly string[] = ['zeromq.js', 'zeromq/v5-compat', 'czmq namespaces', 'base namespaces']
 /** From here on it matters whose memory a message is in. */
 const LARGE = 65_536
 const ENDPOINTS = { tcp: 'tcp://127.0.0.1:*', ipc: 'ipc://*' }

@@ -1,8 +1,10 @@
-/** The same as `frames.c`, with the namespaces: `frames.ts LIBRARY zstr|zframe|zmsg COUNT`. */
+/** The same as `frames.c`, with the namespaces: `frames.ts zstr|zframe|zmsg COUNT`. */
 export {}
 
-const [library = '', kind = '', countText] = process.argv.slice(2)
-const { zctx, zframe, zmq, zmsg, zsocket, zstr }: typeof import('czmq') = await import(library)
+const [kind = '', countText] = process.argv.slice(2)
+const { zctx, zframe, zmq, zmsg, zsocket, zstr }: typeof import('czmq') = await import(
+  process.env.CZMQ_ENTRY ?? 'czmq'
+)
 
 const context = zctx.new()
 const receiver = zsocket.new(context, zmq.PULL)

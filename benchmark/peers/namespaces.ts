@@ -3,7 +3,10 @@
  * `namespaces.ts zstr|zframe|raw pull|push COUNT SIZE PARTS ENDPOINT`. `zstr` and `raw` know one part only.
  */
 import { readFileSync } from 'node:fs'
-import { C, zctx, zframe, zmq, zsocket, zstr } from 'czmq'
+
+const { C, zctx, zframe, zmq, zsocket, zstr }: typeof import('czmq') = await import(
+  process.env.CZMQ_ENTRY ?? 'czmq'
+)
 
 const [storey = '', direction, countText, sizeText, partsText, endpoint = ''] = process.argv.slice(2)
 const [count, size, parts] = [Number(countText), Number(sizeText), Number(partsText)]

@@ -1,5 +1,6 @@
 // Checks of the arguments that a C function has and its form in a namespace lacks. Each check accepts arguments that do
-// not change the result, and otherwise throws a TypeError with the form to use.
+// not change the result, and otherwise throws a TypeError with the form to use. Functions that are called for each
+// message first test `extra.length`, so that V8 does not have to create the array.
 
 import { types } from 'node:util'
 import { sizeOf } from './arguments.ts'

@@ -158,7 +158,7 @@ function createHandle<Name extends string>(
     onUse: null,
     isPointerShared: false,
     place: isDebugging() ? creationStack() : '',
-    end: () => destroyObject(state, 'exit'),
+    end: destroyAtExit,
   }
   if (ownerState) {
     ownerState.children ??= new Set()
@@ -167,6 +167,11 @@ function createHandle<Name extends string>(
   const handle = constructHandle(state, owner) as Handle<Name>
   if (ownership === 'owned') track(state, handle)
   return handle
+}
+
+/** The exit hook of all objects. A closure for each handle would slow down frames. */
+function destroyAtExit(this: ObjectState): void {
+  destroyObject(this, 'exit')
 }
 
 /** Destroys an object whose public wrapper was garbage-collected. */

@@ -65,7 +65,7 @@ function pointer(self: Zframe): Pointer<'zframe_t'> {
  */
 function create(data?: Uint8Array): Zframe
 function create(data?: Uint8Array, ...extra: unknown[]): Zframe {
-  checkSize('zframe.new(data)', data, extra)
+  if (extra.length > 0) checkSize('zframe.new(data)', data, extra)
   if (data === undefined) return newEmpty()
   if (typeof data === 'string') throw invalidType('data', 'a Uint8Array; for a string, use zframe.from', data)
   return adopt(zframeKind, newFrame(bytes('data', data)))
@@ -263,7 +263,7 @@ export function eq(self: Zframe | null, other: Zframe | null): boolean {
  */
 export function reset(self: Zframe, data: Uint8Array): void
 export function reset(self: Zframe, data: Uint8Array, ...extra: unknown[]): void {
-  checkSize('zframe.reset(frame, data)', data, extra)
+  if (extra.length > 0) checkSize('zframe.reset(frame, data)', data, extra)
   const frame = cast<'zframe_t'>(ownedPointerOf(zframeKind, self))
   const size = sizeOf(bytes('data', data))
   reserve(size)

@@ -14,7 +14,7 @@ import { pointer } from './pointer.ts'
  */
 export function pushmem(self: Zmsg, data: Uint8Array): void
 export function pushmem(self: Zmsg, data: Uint8Array, ...extra: unknown[]): void {
-  checkSize('zmsg.pushmem(message, data)', data, extra)
+  if (extra.length > 0) checkSize('zmsg.pushmem(message, data)', data, extra)
   put(self, bytes('data', data), 'zmsg_pushmem')
 }
 
@@ -26,7 +26,7 @@ export function pushmem(self: Zmsg, data: Uint8Array, ...extra: unknown[]): void
  */
 export function addmem(self: Zmsg, data: Uint8Array): void
 export function addmem(self: Zmsg, data: Uint8Array, ...extra: unknown[]): void {
-  checkSize('zmsg.addmem(message, data)', data, extra)
+  if (extra.length > 0) checkSize('zmsg.addmem(message, data)', data, extra)
   put(self, bytes('data', data), 'zmsg_addmem')
 }
 
@@ -37,7 +37,7 @@ export function addmem(self: Zmsg, data: Uint8Array, ...extra: unknown[]): void 
  */
 export function pushstr(self: Zmsg, string: string): void
 export function pushstr(self: Zmsg, string: string, ...extra: unknown[]): void {
-  checkFormat('zmsg.pushstr(message, string)', string, extra)
+  if (extra.length > 0) checkFormat('zmsg.pushstr(message, string)', string, extra)
   put(self, utf8('string', string), 'zmsg_pushmem')
 }
 
@@ -48,7 +48,7 @@ export function pushstr(self: Zmsg, string: string, ...extra: unknown[]): void {
  */
 export function addstr(self: Zmsg, string: string): void
 export function addstr(self: Zmsg, string: string, ...extra: unknown[]): void {
-  checkFormat('zmsg.addstr(message, string)', string, extra)
+  if (extra.length > 0) checkFormat('zmsg.addstr(message, string)', string, extra)
   put(self, utf8('string', string), 'zmsg_addmem')
 }
 

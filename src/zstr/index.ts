@@ -54,7 +54,7 @@ export function recvNowait(source: AnySocket): string | null {
  */
 export function send(dest: AnySocket, string: string): void
 export function send(dest: AnySocket, string: string, ...extra: unknown[]): void {
-  checkFormat('zstr.send(socket, string)', string, extra)
+  if (extra.length > 0) checkFormat('zstr.send(socket, string)', string, extra)
   const socket = socketOf(dest, 'dest')
   if (sendText(socket, text('string', string), 0) === -1) throw transferFailure('zstr_send', socket)
 }
@@ -67,7 +67,7 @@ export function send(dest: AnySocket, string: string, ...extra: unknown[]): void
  */
 export function sendm(dest: AnySocket, string: string): void
 export function sendm(dest: AnySocket, string: string, ...extra: unknown[]): void {
-  checkFormat('zstr.sendm(socket, string)', string, extra)
+  if (extra.length > 0) checkFormat('zstr.sendm(socket, string)', string, extra)
   const socket = socketOf(dest, 'dest')
   refuseParts(socket)
   if (sendText(socket, text('string', string), SNDMORE) === -1) throw transferFailure('zstr_sendm', socket)

@@ -5,23 +5,31 @@ import type { Callable } from './declaration.ts'
  * `[frame]`. koffi takes ten times as long to copy an ordinary array in and out. Other functions are returned unchanged.
  */
 export function withPointerCell(prototype: string, call: Callable): Callable {
-  const parameters = prototype.slice(prototype.indexOf('(') + 1).split(', ')
+  const parameters = prototype.slice(prototype.indexOf('(') + 1, -1).split(', ')
   const index = parameters.findIndex((each) => each.startsWith('_Inout_ void **'))
-  if (index === -1 || prototype.includes('...')) return call
+  if (index === -1 || index > 1 || parameters.length > 3 || parameters.includes('...')) return call
   const cell = new BigUint64Array(1)
+  const words = new Uint32Array(cell.buffer)
+  const callWith = withArity(parameters.length, call)
   // A callback, such as the destructor of a frame, can call the function again
   let isInUse = false
-  return (...args) => {
-    const ref: unknown = args[index]
-    if (isInUse || !Array.isArray(ref) || ref.length !== 1 || typeof ref[0] !== 'bigint') return call(...args)
+  return (first, second, third) => {
+    const ref: unknown = index === 0 ? first : second
+    if (isInUse || !Array.isArray(ref) || ref.length !== 1 || typeof ref[0] !== 'bigint')
+      return callWith(first, second, third)
     cell[0] = ref[0]
-    args[index] = cell
     isInUse = true
     try {
-      return call(...args)
+      return index === 0 ? callWith(cell, second, third) : callWith(first, cell, third)
     } finally {
       isInUse = false
-      ref[0] = cell[0] || null
+      ref[0] = words[0] === 0 && words[1] === 0 ? null : cell[0]
     }
   }
+}
+
+/** koffi requires the exact number of arguments, and spreading an array of them is slow. */
+function withArity(count: number, call: Callable): Callable {
+  if (count === 1) return (first) => call(first)
+  return count === 2 ? (first, second) => call(first, second) : call
 }

@@ -31,16 +31,22 @@ const MAX_CACHED_SOCKETS = 256
  * pointers.
  */
 const functionsBySocket = new Map<Pointer, SocketFunctions>()
-let lastSocket: Pointer | undefined
-let lastFunctions: SocketFunctions | null = null
 
-/** Returns the functions for a socket, which is usually the socket of the previous call. */
-function functionsFor(socket: Pointer): SocketFunctions | null {
-  if (socket !== lastSocket) {
-    lastSocket = socket
-    lastFunctions = functionsBySocket.get(socket) ?? createFunctions(socket)
+/** The socket of the previous call in one direction. Many programs receive from one socket and send to another. */
+interface LastUsed {
+  socket: Pointer | undefined
+  functions: SocketFunctions | null
+}
+
+const lastSender: LastUsed = { socket: undefined, functions: null }
+const lastReceiver: LastUsed = { socket: undefined, functions: null }
+
+function functionsFor(socket: Pointer, last: LastUsed): SocketFunctions | null {
+  if (socket !== last.socket) {
+    last.socket = socket
+    last.functions = functionsBySocket.get(socket) ?? createFunctions(socket)
   }
-  return lastFunctions
+  return last.functions
 }
 
 function createFunctions(socket: Pointer): SocketFunctions | null {
@@ -63,7 +69,7 @@ function blockingFlags(): number {
 
 /** Sends one frame; -1 when it failed, and errno says why. `text` must not contain NUL. */
 export function sendText(socket: Pointer, text: string, flags: number): number {
-  const line = functionsFor(socket)
+  const line = functionsFor(socket, lastSender)
   if (line === null) return sendByKoffi(socket, text, flags)
   const how = flags | blockingFlags()
   const errno = how === 0 ? line.sendWithoutFlags(text) : line.send(text, how)
@@ -80,7 +86,7 @@ export function sendText(socket: Pointer, text: string, flags: number): number {
  */
 export function receiveText(socket: Pointer, flags: number): string | null {
   const how = flags | blockingFlags()
-  const result = functionsFor(socket)?.receive(how)
+  const result = functionsFor(socket, lastReceiver)?.receive(how)
   if (typeof result === 'string') return result
   if (result === undefined) return receiveByKoffi(socket, flags)
   if (typeof result !== 'number') return decodeFrame(result)

@@ -32,13 +32,14 @@ describe('a task', () => {
       const raw = C.zactor_new((pipe) => {
         C.zsock_signal(pipe, 0)
         C.zstr_send(pipe, C.zstr_recv(pipe) + typeof pipe)
-        C.zstr_recv(pipe)
+        console.log(C.zstr_recv(pipe))
       }, null)
       C.zstr_send(raw, 'a ')
       console.log(C.zactor_is(raw), C.zstr_recv(raw))
-      const ref = [raw]
-      C.zactor_destroy(ref)
-      console.log(ref)
+      const list = C.zlistx_new()
+      C.zlistx_set_destructor(list, C.zactor_destroy)
+      C.zlistx_add_end(list, raw)
+      C.zlistx_destroy([list])
 
       const context = zctx.new()
       zctx.setSndhwm(context, 7)
@@ -56,15 +57,7 @@ describe('a task', () => {
 
       zthread.new((text) => zstr.send(zsock.newPush('inproc://results'), text), 'detached')
       console.log(zstr.recv(results))`)
-    const lines = [
-      'working',
-      'true hello one',
-      'working',
-      'hello two',
-      'stopped',
-      'true a bigint',
-      '[ null ]',
-    ]
+    const lines = ['working', 'true hello one', 'working', 'hello two', 'stopped', 'true a bigint', '$TERM']
     assert.deepEqual({ code, stdout }, { code: 0, stdout: [...lines, 'hwm 7!', 'detached', ''].join('\n') })
   })
 

@@ -103,7 +103,7 @@ export class Connection {
    * @param command the next one, which need not be told about the loss of its own effect
    * @throws ConnectionLost once, if a session has ended in a state that cannot be restored
    */
-  async open(signal: AbortSignal = new AbortController().signal, command = ''): Promise<Session> {
+  async open(signal?: AbortSignal, command = ''): Promise<Session> {
     if (this.#session !== null && this.mode !== null) return this.#session
     this.trial.release()
     const lost = this.#continuity.take(command)
@@ -115,7 +115,7 @@ export class Connection {
     this.#continuity.begin(session.position)
     if (lost !== null && lost.mode !== this.mode) await this.enter(lost.mode)
     for (const each of lost?.commands ?? [])
-      if (!(await this.run(each, { signal })).ok) throw this.#lost("the shell's directory")
+      if (!(await this.run(each, signal ? { signal } : {})).ok) throw this.#lost("the shell's directory")
     return session
   }
 
@@ -124,7 +124,7 @@ export class Connection {
     return new ConnectionLost(message, this.endpoint.about(null, false))
   }
 
-  async #logIn(signal: AbortSignal): Promise<Session> {
+  async #logIn(signal: AbortSignal | undefined): Promise<Session> {
     const parts = { behaviour: this.profile.behaviour, observer: this.observer, guard: () => this.guard() }
     const context = this.endpoint.context((hop) => {
       this.reached = hop

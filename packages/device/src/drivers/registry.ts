@@ -17,6 +17,7 @@ const families = new Map(
 )
 /** The keys of drivers and families, by their spelling without hyphens. */
 const byLetters = new Map([...families.keys()].map((key) => [key.replaceAll('-', ''), key]))
+const behaviours = new WeakMap<Driver, Behaviour>()
 const parents = new WeakMap<Driver, Driver>()
 for (const each of [common, ...known]) register(each)
 
@@ -95,6 +96,12 @@ function lookUp<T>(all: ReadonlyMap<string, T>, key: string): T | undefined {
 
 /** Everything about a driver, with what it has of others. */
 export function behaviourOf(driver: Driver): Behaviour {
+  const behaviour = behaviours.get(driver) ?? combine(driver)
+  behaviours.set(driver, behaviour)
+  return behaviour
+}
+
+function combine(driver: Driver): Behaviour {
   const { modes, start = null, setUp = [], tearDown = [], rules, ...lines } = inherit(ancestry(driver))
   const { refusals = [], checks = [], relearn = [], logs = [] } = lines
   const remarks = ancestry(driver).flatMap((each) => each.remarks ?? [])

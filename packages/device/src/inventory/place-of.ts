@@ -151,7 +151,7 @@ function urlOf({ protocol, user, host, port }: Parts): string {
   // A program and a transcript have no user or port
   if (protocol === 'local' || protocol === 'replay') return `${protocol}://${host}`
   const login = user === null ? '' : `${encodeURIComponent(user)}@`
-  return `${protocol}://${login}${isIPv6(host) ? `[${host}]` : host}${port === null ? '' : `:${port}`}`
+  return `${protocol}://${login}${host.includes(':') && isIPv6(host) ? `[${host}]` : host}${port === null ? '' : `:${port}`}`
 }
 
 /** Those that have no field of their own, by their names. */

@@ -56,9 +56,15 @@ export function ruleForEvent(state: string, event: Event, rules: Rules): Rule | 
 
 /** Of rules in one place, those that name the state come first. */
 function ruleFor(state: string, rules: Rules, isMeant: (rule: Rule) => boolean): Rule | null {
-  const ordered = rules.flatMap((place) => [
-    ...place.filter((rule) => rule.in !== undefined && [rule.in].flat().includes(state)),
-    ...place.filter((rule) => rule.in === undefined),
-  ])
-  return ordered.find(isMeant) ?? null
+  for (const place of rules) {
+    const found =
+      place.find((rule) => isIn(rule, state) && isMeant(rule)) ??
+      place.find((rule) => rule.in === undefined && isMeant(rule))
+    if (found !== undefined) return found
+  }
+  return null
+}
+
+function isIn({ in: states }: Rule, state: string): boolean {
+  return typeof states === 'string' ? states === state : (states?.includes(state) ?? false)
 }

@@ -32,14 +32,20 @@ const NAME = '[\\w.@-]+'
 const CUT = 12
 /** So many letters of a name are compared. */
 const LONGEST = 64
+/** All devices of a driver share the patterns, which are kept for at most this many names. */
+const MAX_KEPT = 1000
 
 /** The modes of a driver, as a graph. */
 export class Modes {
   readonly #modes: ReadonlyMap<string, Mode>
+  readonly #stepsWithSecret: readonly (Way & { from: string })[]
   readonly #kept = new Map<string, readonly (readonly [mode: string, pattern: RegExp])[]>()
 
   constructor(modes: Readonly<Record<string, Mode>> = {}) {
     this.#modes = new Map(Object.entries(modes))
+    this.#stepsWithSecret = this.names
+      .flatMap((from) => this.#waysFrom(from).map((way) => ({ ...way, from })))
+      .filter(({ secret }) => secret !== undefined)
   }
 
   get names(): readonly string[] {
@@ -104,6 +110,7 @@ export class Modes {
     const kept = this.#kept.get(name)
     if (kept !== undefined) return kept
     const made = [...this.#modes].map(([mode, { prompt }]) => [mode, patternOf(prompt, name)] as const)
+    if (this.#kept.size >= MAX_KEPT) this.#kept.clear()
     this.#kept.set(name, made)
     return made
   }
@@ -113,8 +120,7 @@ export class Modes {
     const typed = command.trim()
     const isStep = ({ send, from }: { send: string; from: string }) =>
       send === typed || (typed.length > 1 && send.startsWith(typed) && !this.isShell(from))
-    const steps = this.names.flatMap((from) => this.#waysFrom(from).map((way) => ({ ...way, from })))
-    return steps.find((step) => step.secret !== undefined && isStep(step))?.secret ?? null
+    return this.#stepsWithSecret.find(isStep)?.secret ?? null
   }
 
   /** The shortest way, or null if there is none. */

@@ -34,6 +34,7 @@ export function hasLine(lines: readonly string[], patterns: readonly (RegExp | u
 
 /** A refusal is the last thing that a device says about a command; further up it may be part of a log. */
 export function isRefusal(text: string, refusals: readonly RegExp[]): boolean {
+  if (text === '') return false
   const all = text
     .slice(-2000)
     .split('\n')

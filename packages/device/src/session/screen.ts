@@ -59,7 +59,9 @@ export class Screen {
     this.length += received.length
     if (this.#head.length < HEAD) this.#head += received.slice(0, HEAD)
     let at = 0
-    for (const found of text.matchAll(CONTROL)) {
+    // matchAll would copy the pattern for each piece
+    CONTROL.lastIndex = 0
+    for (let found = CONTROL.exec(text); found !== null; found = CONTROL.exec(text)) {
       if (found.index > at) this.#write(text.slice(at, found.index))
       this.#control(found[0], found[1], found[2])
       at = found.index + found[0].length
@@ -142,7 +144,7 @@ export class Screen {
   clear(watcher: Watcher | null = null): void {
     this.#older = new StoredText()
     this.#recent = []
-    this.#cut.clear()
+    if (this.#cut.size > 0) this.#cut.clear()
     this.#line = new Line()
     this.#head = ''
     this.#watcher = watcher

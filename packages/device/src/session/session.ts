@@ -89,7 +89,7 @@ export class Session {
   readonly #dialogue: Dialogue
   readonly #conversation: Conversation
   /** Closing a transport ends only what it has started so far, so one that is still opening needs a signal. */
-  readonly #abandoned = new AbortController()
+  #opening: AbortController | null = null
   #isReady = false
 
   constructor(options: SessionOptions) {
@@ -134,10 +134,13 @@ export class Session {
    *
    * @param own the device's own rules, which come before those of its driver
    */
-  async logIn(signal: AbortSignal, own: readonly Rule[]): Promise<void> {
+  async logIn(signal: AbortSignal | undefined, own: readonly Rule[]): Promise<void> {
     const { transport, keyring, connectTimeout, behaviour } = this.#options
     keyring.begin()
-    await transport.open(this.#terminal, anySignal(signal, this.#abandoned.signal))
+    this.#opening = new AbortController()
+    const opening = this.#opening.signal
+    await transport.open(this.#terminal, signal === undefined ? opening : anySignal(signal, opening))
+    this.#opening = null
     this.#dialogue.enter('login')
     await this.#conversation.learn([own, ...behaviour.rules], { timeout: connectTimeout, signal })
   }
@@ -149,7 +152,7 @@ export class Session {
   }
 
   /** Prepares the session after the login. Resolves to the step to the driver's first mode if the device has refused it. */
-  async setUp(signal: AbortSignal, own: readonly Rule[]): Promise<RefusedStep | null> {
+  async setUp(signal: AbortSignal | undefined, own: readonly Rule[]): Promise<RefusedStep | null> {
     const limits = { timeout: this.#options.connectTimeout, signal }
     await this.#entered(own, limits)
     const refused = await this.#start(own, limits)
@@ -169,7 +172,7 @@ export class Session {
   /** Ends a session in which nobody knows what the device would still send. */
   abandon(): Promise<void> {
     this.#isReady = false
-    this.#abandoned.abort()
+    this.#opening?.abort()
     return this.#options.transport.close()
   }
 

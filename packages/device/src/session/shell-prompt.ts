@@ -1,4 +1,4 @@
-import { randomBytes } from 'node:crypto'
+import { randomUUID } from 'node:crypto'
 
 /** Shells that need different commands to set a prompt. */
 export type Dialect = 'posix' | 'zsh' | 'fish' | 'csh'
@@ -52,7 +52,7 @@ export interface ShellPrompt {
 
 /** A random text for a command that the package makes up. Transcripts have a placeholder for it. */
 export function newMark(): string {
-  return randomBytes(4).toString('hex')
+  return randomUUID().slice(0, 8)
 }
 
 /** The mark in a command that sets a shell's prompt or names a configuration session, or null if a text has none. */
@@ -78,11 +78,15 @@ const COMMANDS: Readonly<Record<Dialect, (id: string) => string>> = {
     ` function fish_prompt; printf '_''${id}:%s:%s> ' $status $__user; end; set -g __user (id -u); function fish_right_prompt; end; function fish_mode_prompt; end; function __break --on-event fish_postexec; echo; end; set -gx PAGER cat`,
 }
 
+/**
+ * Our prompt with any mark; a pattern for each session would have to be compiled for each. An escape character at the end of the output
+ * takes the "_" for its own. In the echo, a quote is before the mark.
+ */
+const PROMPT = /(?:_|(?<!'))([\da-f]{8}):(\d+|\+):(\d*)> /g
+const PROMPT_AT_END = new RegExp(`${PROMPT.source}$`)
+
 export function shellPrompt(): ShellPrompt {
   const id = newMark()
-  // An escape character at the end of the output takes the "_" for its own; in the echo, a quote is before the number
-  const source = `(?:_|(?<!'))${id}:(\\d+|\\+):(\\d*)> `
-  const [anywhere, end] = [new RegExp(source), new RegExp(`${source}$`)]
   return {
     command: (dialect) => COMMANDS[dialect](id),
     reader(dialect) {
@@ -90,11 +94,12 @@ export function shellPrompt(): ShellPrompt {
       return dialect === 'fish' ? ` eval (sh -c '${read}')` : ` eval "$(${read})"`
     },
     read(line) {
-      const [, status, user] = end.exec(line.slice(-64)) ?? []
-      if (status === undefined) return null
+      if (!line.endsWith('> ')) return null
+      const [, mark, status, user] = PROMPT_AT_END.exec(line.slice(-64)) ?? []
+      if (mark !== id) return null
       return { status: status === '+' ? '+' : Number(status), sign: user === '0' ? '#' : '$' }
     },
-    isIn: (line) => anywhere.test(line),
+    isIn: (line) => line.includes(id) && [...line.matchAll(PROMPT)].some(([, mark]) => mark === id),
     cut(line) {
       const at = line.indexOf(`${id}:`)
       return at < 0 ? line : line.slice(0, at).replace(/_$/, '')

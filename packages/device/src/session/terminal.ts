@@ -42,7 +42,8 @@ export class Terminal implements Listener {
   readonly #decoder = new StringDecoder('utf8')
   #received = 0
   #waiting: Waiting | null = null
-  #ended: Ended | null = null
+  /** The error is made only if something waits, because its stack trace takes time. */
+  #ended: { failure: DeviceError | null } | null = null
 
   constructor(transport: Transport) {
     this.#transport = transport
@@ -64,8 +65,8 @@ export class Terminal implements Listener {
   }
 
   end(failure: DeviceError | null): void {
-    this.#ended = new Ended(failure)
-    this.#waiting?.fail(this.#ended)
+    this.#ended = { failure }
+    this.#waiting?.fail(new Ended(failure))
   }
 
   /** Resolves when `find` finds something, and rejects with `Ended`, `Timeout`, `Cancelled` or `OutputTooLarge`. */
@@ -105,7 +106,7 @@ export class Terminal implements Listener {
       const waiting: Waiting = { look, fail }
       this.#waiting = waiting
       this.#transport.keepAlive(true)
-      if (this.#ended !== null) return fail(this.#ended)
+      if (this.#ended !== null) return fail(new Ended(this.#ended.failure))
       if (limits.signal?.aborted) return cancel()
       limits.signal?.addEventListener('abort', cancel)
       look()

@@ -12,7 +12,7 @@ export function isEncoding(name: unknown): name is string {
 
 /** The encoding of a name that {@link isEncoding} accepts. */
 export function encodingOf(name = 'utf-8'): Encoding {
-  const standard = standardName(name) ?? name
+  const standard = made.has(name) ? name : (standardName(name) ?? name)
   const encoding = made.get(standard) ?? new Encoding(standard)
   made.set(standard, encoding)
   return encoding

@@ -1,13 +1,12 @@
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
-import { anySignal } from '../session/any-signal.ts'
 import type { Listener } from '../session/transport.ts'
 import {
   Cancelled,
   type Circumstances,
   ConnectionLost,
   ConnectionRefused,
-  type DeviceError,
+  DeviceError,
   HostNotFound,
   Unreachable,
 } from '../target/errors.ts'
@@ -33,15 +32,20 @@ export class Tcp implements Stream {
     const { host, port, connectTimeout, about } = this.#target
     const socket = connect({ host, port, noDelay: true, keepAlive: true, keepAliveInitialDelay: 30_000 })
     this.#socket = socket
-    const limit = anySignal(signal, AbortSignal.timeout(connectTimeout))
+    const cancel = () => socket.destroy(new Cancelled('The signal was aborted', about))
+    const giveUp = () =>
+      socket.destroy(new Unreachable(`${about.hop} did not respond within ${connectTimeout} ms`, about))
+    const timer = setTimeout(giveUp, connectTimeout)
+    signal.addEventListener('abort', cancel)
+    if (signal.aborted) cancel()
     try {
-      await once(socket, 'connect', { signal: limit })
+      await once(socket, 'connect')
     } catch (error) {
       socket.on('error', () => {}).destroy()
-      if (signal.aborted) throw new Cancelled('The signal was aborted', about)
-      if (limit.aborted)
-        throw new Unreachable(`${about.hop} did not respond within ${connectTimeout} ms`, about)
-      throw notConnected(error, about)
+      throw error instanceof DeviceError ? error : notConnected(error, about)
+    } finally {
+      clearTimeout(timer)
+      signal.removeEventListener('abort', cancel)
     }
     let failure: DeviceError | null = null
     socket.on('data', (bytes) => listener.data(bytes))
@@ -61,8 +65,8 @@ export class Tcp implements Stream {
   async close(): Promise<void> {
     const socket = this.#socket
     if (socket === null || socket.closed) return
-    socket.destroy()
-    await once(socket, 'close')
+    // A connection that is cancelled emits its error first
+    await new Promise((resolve) => socket.destroy().once('close', resolve))
   }
 
   keepAlive(isNeeded: boolean): void {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { existsSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
+import { itIf } from '../../../../test/helpers/skip.ts'
 
 /** What a login to the password server needs: the client, and a terminal for the server's shell. */
 export const SSH_LOGIN: readonly string[] = ['ssh', 'script']
@@ -25,7 +26,7 @@ export function describeNeeding(
 /** The same for one test. */
 export function itNeeding(programs: readonly string[], title: string, test: Mocha.AsyncFunc): void {
   const missing = programs.filter((name) => !hasProgram(name))
-  const reason = `there is no ${missing.join(' or ')}`
-  if (missing.length === 0) it(title, test)
-  else it(`${title}: ${reason}`, process.env.CI === 'true' ? () => assert.fail(reason) : undefined)
+  const need = missing.join(' or ')
+  if (missing.length > 0 && process.env.CI === 'true') it(title, () => assert.fail(`there is no ${need}`))
+  else itIf(need, missing.length === 0)(title, test)
 }

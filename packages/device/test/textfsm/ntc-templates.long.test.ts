@@ -3,6 +3,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { parse as parseYaml } from 'yaml'
+import { itIf } from '../../../../test/helpers/skip.ts'
 import { findDriver } from '../../src/drivers/registry.ts'
 import { withScript } from '../bed/scripted.ts'
 
@@ -43,7 +44,7 @@ function problemsOf(folder: string, platform: string): Promise<string[]> {
 }
 
 describe('the templates of ntc-templates give the recorded rows through a device', function () {
-  if (!NTC_TEMPLATES_TESTS) return void it('NTC_TEMPLATES_TESTS names no folder')
+  if (!NTC_TEMPLATES_TESTS) return void itIf('NTC_TEMPLATES_TESTS', false)('of each platform', () => {})
   this.timeout(300_000)
   const top = join(NTC_TEMPLATES_TESTS, 'tests')
   const platforms = readdirSync(top, { withFileTypes: true })

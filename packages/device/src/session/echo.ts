@@ -9,6 +9,10 @@ const PROMPT_END = /[>#$%\]:)]$/
 const SCROLLED = /[$<]([^$<]{8,})$|[>#\]]([^$>#]{8,})[$>]$/
 /** A line that is longer is not an echo, even if it was written anew for each letter. */
 const LONGEST = 262_144
+/** A line that begins with this many letters of a long command is its echo. */
+const TELLING_LETTERS = 100
+/** A line editor that wraps an echo puts at most this many letters in a row. */
+const WIDEST_ROW = 1000
 
 /**
  * What is known about the echo of the far end. Once it has echoed, it is `always` waited for. A shell's echo is `optional`, because its
@@ -28,15 +32,20 @@ export class Echo {
   readonly #typed: readonly string[]
   readonly #logs: readonly RegExp[]
   readonly #echoing: Echoing
+  readonly #isLong: boolean
   /** The typed line whose echo is next, and how many of its letters have been seen. */
   #next = 0
   #found = 0
 
   /** @param typed one line, or several with returns between them */
-  constructor(typed: string, options: { logs?: readonly RegExp[]; echoing?: Echoing } = {}) {
+  constructor(
+    typed: string,
+    options: { logs?: readonly RegExp[]; echoing?: Echoing; isLong?: boolean } = {},
+  ) {
     this.#typed = typed.split('\r').map(lettersOf)
     this.#logs = options.logs ?? []
     this.#echoing = options.echoing ?? 'unknown'
+    this.#isLong = options.isLong ?? false
   }
 
   /** Have all typed lines been echoed? */
@@ -74,6 +83,9 @@ export class Echo {
     if (beforeLog(shown, this.#logs) !== null)
       return line.endsWith(rest) && (this.#found > 0 || rest.length > 3)
     const common = commonLength(line, rest)
+    // A terminal drops parts of a long echo if it cannot send them fast enough
+    const isWrapped = common === line.length && common <= WIDEST_ROW
+    if (this.#isLong && common >= TELLING_LETTERS && !isWrapped) return true
     const isInterrupted = common > 0 && isLog(behind(shown, common), this.#logs)
     if (common === line.length || isInterrupted) return this.#count(common, letters)
     if (written !== null)

@@ -5,13 +5,8 @@ import type { Behaviour } from './behaviour.ts'
 import { Conversation } from './conversation.ts'
 import { Dialogue } from './dialogue.ts'
 import type { Keyring } from './keyring.ts'
-import {
-  LineTooLong,
-  longestLineOf,
-  MAX_LINE_BYTES,
-  SHORT_LINE_BYTES,
-  TERMINAL_LINE_BYTES,
-} from './long-lines.ts'
+import { checkAnswers, checkLines } from './line-checks.ts'
+import { LineTooLong, SHORT_LINE_BYTES } from './long-lines.ts'
 import { type Rule, ruleForEvent } from './machine.ts'
 import type { Way } from './modes.ts'
 import { SECRET_QUESTION } from './password-question.ts'
@@ -181,12 +176,7 @@ export class Session {
     const texts: string[] = []
     let output: Output = { text: '', status: null, isComplete: true, isRefused: false }
     const lines = command.split(/\r?\n/)
-    const longest = Math.max(
-      0,
-      ...(request.answers ?? []).map(([, each]) => (typeof each === 'string' ? Buffer.byteLength(each) : 0)),
-    )
-    if (longest > TERMINAL_LINE_BYTES && this.position.isShell)
-      throw new LineTooLong(longest, `but a terminal may cut an answer after ${TERMINAL_LINE_BYTES}`)
+    if (this.#conversation.prompts.isShell) checkAnswers(request.answers)
     const lastLong = lines.findLastIndex((line) => Buffer.byteLength(line) > SHORT_LINE_BYTES)
     for (const [index, line] of lines.entries()) {
       // A line may have started another program. A probe must not become part of a quote or a block
@@ -205,22 +195,10 @@ export class Session {
 
   /** @throws LineTooLong unless each line of a command would arrive whole */
   async checkLength(command: string, own: readonly Rule[], limits: Limits): Promise<void> {
-    const bytes = longestLineOf(command)
     const { behaviour, isReplay } = this.#options
-    if (bytes <= SHORT_LINE_BYTES || isReplay) return
-    const conversation = this.#conversation
-    const { isShell, mode } = this.position
-    if (bytes > MAX_LINE_BYTES) throw new LineTooLong(bytes, `and the limit is ${MAX_LINE_BYTES}`)
-    if (!isShell) {
-      // The command line that a driver describes has an editor. Any other program may read from a plain terminal
-      if (bytes <= TERMINAL_LINE_BYTES || (mode !== 'other' && behaviour.modes.names.length > 0)) return
-      throw new LineTooLong(bytes, `but a terminal may cut it after ${TERMINAL_LINE_BYTES}`)
-    }
-    if (bytes > (conversation.longLines?.bytes ?? 0))
-      await conversation.tryLongLines(bytes, [own, ...behaviour.rules], { ...limits, maxOutput: undefined })
-    if (conversation.longLines === null) throw new LineTooLong(bytes, 'and this shell would cut it')
-    if (conversation.longLines.delivery === 'read' && /[\r\n]/.test(command))
-      throw new LineTooLong(bytes, 'and this shell takes such a line only as a command of its own')
+    if (isReplay) return
+    const hasModes = behaviour.modes.names.length > 0
+    await checkLines(this.#conversation, command, { hasModes, rules: [own, ...behaviour.rules], limits })
   }
 
   /**

@@ -88,6 +88,23 @@ describe('an output is whole, and has nothing else, with', () => {
 })
 
 describe('a reply', () => {
+  it('has no echo of a long line of which the terminal has dropped a part', () => {
+    const command = `echo ${'abcdefg'.repeat(200)} | wc -c`
+    const script: Script = {
+      prompt: 'ada@host:~$ ',
+      echo: (line, console) =>
+        console.write(
+          `${line.length > 1000 ? line.slice(0, 500) + line.slice(903) : line}\n`.replaceAll('\x04', ''),
+        ),
+      reply: (line, console) => {
+        const mark = /'_''(\w+):/.exec(line)?.[1]
+        if (mark !== undefined) console.prompt = `_${mark}:0:1> `
+        return line.startsWith('echo') ? '1401' : ''
+      },
+    }
+    return withScript(script, {}, async ({ host }) => equal(await host(command), '1401'))
+  })
+
   it('keeps the messages in a file', () =>
     withScript(fixed('core#', { more: `Crash report\n${LOG}` }), {}, async ({ host }) =>
       equal(await host('more flash:last'), `Crash report\n${LOG}`),

@@ -1,0 +1,45 @@
+import type { Secret } from '../target/secret.ts'
+import type { Conversation } from './conversation.ts'
+import {
+  LineTooLong,
+  longestLineOf,
+  MAX_LINE_BYTES,
+  SHORT_LINE_BYTES,
+  TERMINAL_LINE_BYTES,
+} from './long-lines.ts'
+import type { Rules } from './machine.ts'
+import type { Limits } from './terminal.ts'
+
+/**
+ * May send a probe to a shell.
+ *
+ * @throws LineTooLong unless each line of a command would arrive whole
+ */
+export async function checkLines(
+  conversation: Conversation,
+  command: string,
+  { hasModes, rules, limits }: { hasModes: boolean; rules: Rules; limits: Limits },
+): Promise<void> {
+  const bytes = longestLineOf(command)
+  if (bytes <= SHORT_LINE_BYTES) return
+  if (bytes > MAX_LINE_BYTES) throw new LineTooLong(bytes, `and the limit is ${MAX_LINE_BYTES}`)
+  if (!conversation.prompts.isShell) {
+    // The command line that a driver describes has an editor. Any other program may read from a plain terminal
+    if (bytes <= TERMINAL_LINE_BYTES || (hasModes && conversation.mode !== 'other')) return
+    throw new LineTooLong(bytes, `but a terminal may cut it after ${TERMINAL_LINE_BYTES}`)
+  }
+  if (bytes > (conversation.longLines?.bytes ?? 0))
+    await conversation.tryLongLines(bytes, rules, { ...limits, maxOutput: undefined })
+  if (conversation.longLines === null) throw new LineTooLong(bytes, 'and this shell would cut it')
+  if (conversation.longLines.delivery === 'read' && /[\r\n]/.test(command))
+    throw new LineTooLong(bytes, 'and this shell takes such a line only as a command of its own')
+}
+
+/** @throws LineTooLong for an answer that the terminal of a shell may cut */
+export function checkAnswers(answers: readonly (readonly [RegExp, string | Secret])[] = []): void {
+  for (const [, answer] of answers) {
+    const bytes = typeof answer === 'string' ? Buffer.byteLength(answer) : 0
+    if (bytes > TERMINAL_LINE_BYTES)
+      throw new LineTooLong(bytes, `but a terminal may cut an answer after ${TERMINAL_LINE_BYTES}`)
+  }
+}

@@ -10,29 +10,25 @@ describe('zproxy and zgossip whose thread ends', () => {
       import { zgossip, zproxy } from '$src/index.ts'
       const { Worker } = workerThreads
       let last
-      const terminated = class extends Worker {
-        constructor(...options) {
-          super(...options)
-          void this.terminate()
-        }
-      }
-      const kept = class extends Worker {
+      // The built package reads the class only once
+      let terminates = true
+      workerThreads.Worker = class extends Worker {
         constructor(...options) {
           super(...options)
           last = this
+          if (terminates) void this.terminate()
         }
       }
-      const use = (type) => { workerThreads.Worker = type; syncBuiltinESMExports() }
+      syncBuiltinESMExports()
       const attempt = (name, action) => {
         const began = performance.now()
         let outcome = 'done'
         try { action() } catch (error) { outcome = error.code }
         console.log(name, outcome, performance.now() - began < 10000 ? 'soon' : 'late')
       }
-      use(terminated)
       attempt('zproxy.new', () => zproxy.new())
       attempt('zgossip.new', () => zgossip.new())
-      use(kept)
+      terminates = false
       const proxy = zproxy.new()
       void last.terminate()
       attempt('pause', () => zproxy.pause(proxy))

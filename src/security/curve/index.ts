@@ -93,7 +93,7 @@ export function curveServer(socket: Socket, options: CurveServerOptions): Authen
 
 /**
  * Makes a socket a CURVE client, which connects only to the server with this key. Call it before `bind` and `connect`. See
- * {@link curveServer}. Only the socket's `events` report whether the server accepted it; `docs/guide/security.md` lists them.
+ * {@link curveServer}. A rejected client emits the warning `CZMQ_REJECTED`; `docs/guide/security.md` lists its `events`.
  *
  * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`: also for a secret key in the place of the server's, a
  *   certificate without one, keys that do not belong together, and a socket that uses a mechanism already.

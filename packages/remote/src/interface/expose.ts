@@ -222,7 +222,8 @@ function membersSaid(object: object, options: NamedOptions): Members {
   for (const [name, value] of Object.entries(object)) {
     const given = Object.hasOwn(options, name) ? options[name] : undefined
     const made = given || !isNamed ? ownMember(name, value, given) : null
-    if (made) members.set(name, made)
+    const hasSetter = Object.getOwnPropertyDescriptor(object, name)?.set !== undefined
+    if (made) members.set(name, given?.settable && hasSetter ? attribute(name, given, true) : made)
   }
   if (members.size === 0) throw nothingIn(object)
   return members

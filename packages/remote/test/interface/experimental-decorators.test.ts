@@ -57,6 +57,19 @@ describe('with experimentalDecorators', () => {
     assert.equal(await settable.level, 2)
   })
 
+  it('the option settable also applies to a setter of a plain object', async () => {
+    let level = 1
+    const accessor = { enumerable: true, get: () => level, set: (value: number) => (level = value) }
+    const object = Object.defineProperties({ fixed: 1 }, { level: accessor, hidden: accessor })
+    const daemon = await start()
+    const methods = { level: { settable: true }, fixed: { settable: true }, hidden: {} }
+    daemon.provide('com.foo.plain', object as Record<keyof typeof methods, number>, { methods })
+    const proxy = context().connect(daemon.address, 'com.foo.plain')
+    await invoke(proxy, '=level', [2])
+    assert.equal(level, 2)
+    for (const name of ['=fixed', '=hidden']) await assert.rejects(invoke(proxy, name, [3]), /cannot be set/)
+  })
+
   it('fields and static methods are refused', () => {
     class Stock {
       count = 0

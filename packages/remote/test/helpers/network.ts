@@ -52,6 +52,11 @@ export class Network {
     return ['ip', 'netns', 'exec', this.#host(which)]
   }
 
+  /** Lets programs reach others on their own host. */
+  enableLoopback(): void {
+    for (const each of [this.#host('a'), this.#host('b')]) ip('-n', each, 'link', 'set', 'lo', 'up')
+  }
+
   /** Nothing passes any more, and nobody is told. */
   cut(): void {
     ip('-n', this.#host('a'), 'link', 'set', 'cable', 'down')

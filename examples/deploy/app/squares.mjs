@@ -1,0 +1,11 @@
+// Runs tasks on the hosts of engines: node squares.mjs CERTIFICATE
+
+import { Engines } from '@czmq/engine'
+
+const engines = await Engines.find({
+  nameserver: process.env.CZMQ_REMOTE_NAMESERVER?.split(',') ?? [],
+  certificate: process.argv[2],
+  connectTimeout: 30_000,
+})
+console.log(await engines.map((value) => value ** 2, [1, 2, 3]).toArray())
+await engines.close()

@@ -77,14 +77,19 @@ export class Conversation {
     const { dialogue } = this.#options
     const isNew = limits.newPrompt === true || this.#behaviour.relearn.some((each) => line.search(each) >= 0)
     const isLong = this.prompts.isShell && longestLineOf(line) > SHORT_LINE_BYTES
-    if (isLong && this.longLines?.delivery === 'read')
-      await this.exchange(this.#shell.reader(this.#dialect), rules, limits)
+    if (isLong && this.longLines?.delivery === 'read') {
+      const answer = await this.exchange(this.#shell.reader(this.#dialect), rules, limits)
+      // The line editor would get the line, and cut it
+      if (answer.status !== '+') return { ...answer, status: answer.status || 1, hasFailed: true }
+    }
     const exchange = this.#exchangeOf(line, isNew ? 'soon' : null, isLong)
     try {
       const end = await this.#run(exchange, rules, limits)
       const text = this.#outputOf(line, exchange, end)
       const hasFailed = dialogue.hasFailed || end === 'retyped'
       const { questions } = dialogue
+      // An outer shell may be of another kind
+      if (LEAVING.test(line)) this.longLines = null
       if (end === 'new') await this.learn(rules, limits, this.prompts.isShell ? 'shell' : 'other')
       // A rule may have led to another state
       dialogue.enter(this.mode)

@@ -90,8 +90,12 @@ export function shellPrompt(): ShellPrompt {
   return {
     command: (dialect) => COMMANDS[dialect](id),
     reader(dialect) {
-      const read = `printf "_""${id}:+:> " >&2; IFS= read -r line && printf %s "$line"`
-      return dialect === 'fish' ? ` eval (sh -c '${read}')` : ` eval "$(${read})"`
+      // As in `command`, the quotes keep the echo from looking like the prompt
+      const prompt = `'_''${id}:+:> '`
+      const read = 'IFS= read -r line && printf %s "$line"'
+      return dialect === 'fish'
+        ? ` eval (sh -c 'printf "$0" >&2; ${read}' ${prompt})`
+        : ` eval "$(printf ${prompt} >&2; ${read})"`
     },
     read(line) {
       if (!line.endsWith('> ')) return null

@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import type { Keyring } from '../session/keyring.ts'
+import { longestLineOf, SHORT_LINE_BYTES } from '../session/long-lines.ts'
 import { markIn } from '../session/shell-prompt.ts'
 import { driverIn, parseTranscript, type Step } from '../session/transcript.ts'
 import type { Listener, Transport } from '../session/transport.ts'
@@ -75,7 +76,12 @@ export class Replay implements Transport {
       order.find((scene) => scene.prompt === prompt && scene.typed === text) ??
       order.find((scene) => scene.prompt === prompt && this.#isTyped(scene, text)) ??
       // Behind a line that the device printed by itself, the prompt is not known
-      order.find((scene) => (prompt === '' || scene.prompt === '') && scene.typed === text)
+      order.find((scene) => (prompt === '' || scene.prompt === '') && scene.typed === text) ??
+      // Some shells get a long line at the prompt for more, after a command that a replay does not send
+      order.find(
+        (scene) =>
+          scene.typed === text && scene.prompt.endsWith(':+:> ') && longestLineOf(text) > SHORT_LINE_BYTES,
+      )
     if (next !== undefined) this.#play(this.#scenes.indexOf(next))
     else if (markIn(text) === null) this.#end(this.#unknown(text))
     else this.#ignore(text)
@@ -94,8 +100,9 @@ export class Replay implements Transport {
       .map((part) => part.replace(/[\\^$.*+?()[\]{}|/-]/g, '\\$&'))
       .join('(.*?)')
     const [, ...found] = new RegExp(`^${pattern}$`, 's').exec(text) ?? []
+    if (found.length === 0) return false
     for (const [index, name] of namesIn(typed).entries()) this.#placeholders.set(name, found[index] ?? name)
-    return found.length > 0
+    return true
   }
 
   #play(index: number): void {

@@ -61,6 +61,15 @@ for (const shell of ['bash', 'dash', 'zsh', 'tcsh', 'fish', 'busybox sh'])
       deepEqual([existsSync(join(path, 'early')), await host('echo next')], [false, 'next'])
     })
 
+    it('is one line in a transcript, which can be played', async () => {
+      const command = `echo ${'x'.repeat(5999)} | wc -c`
+      await host.close()
+      host.record(join(path, 'transcript'))
+      equal(await host(command), '6000')
+      await using replayed = device(`replay://${path}/transcript`)
+      equal(await replayed(command), '6000')
+    })
+
     if (shell !== 'fish' && shell !== 'tcsh')
       it('arrives whole in a here-document, or is rejected', async () => {
         const sent = host(`cat >${path}/file <<END\n${wordsOf(9000)}\nEND`)
@@ -71,18 +80,6 @@ for (const shell of ['bash', 'dash', 'zsh', 'tcsh', 'fish', 'busybox sh'])
   })
 
 describeNeeding(['script'], 'a long line', () => {
-  it('is one line in a transcript, which can be played', async () => {
-    const { path, remove } = testFolder()
-    const command = `echo ${'tulip4711 '.repeat(600)}| wc -c`
-    await using host = device('local:///bin/sh')
-    host.record(join(path, 'transcript'))
-    equal(await host(command), '6000')
-    await host.close()
-    await using replayed = device(`replay://${path}/transcript`)
-    equal(await replayed(command), '6000')
-    remove()
-  })
-
   it('is rejected for a program that may read from a plain terminal', async () => {
     await using host = device('local:///bin/sh')
     await rejects(host('read x', { answers: [[/^/, 'x'.repeat(4096)]] }), /may cut an answer/)

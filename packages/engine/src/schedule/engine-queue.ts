@@ -9,22 +9,21 @@ import {
   KIND,
   type ReadyBody,
   SINCE,
-  TIMED_OUT,
 } from '../message/message.ts'
 import { type Spinner, spinnerFor } from '../runtime/spinner.ts'
 import type { KnownFunction } from '../tasks/known.ts'
 import { EngineDied } from './errors.ts'
+import { IdleWaiters } from './idle-waiters.ts'
 import { Introductions } from './introductions.ts'
 import type { Job as AnyJob, Work as AnyWork, Home } from './job.ts'
-import { Lifetime, type Limits } from './lifetime.ts'
-import { onAbort } from './on-abort.ts'
+import { Lifetime, type Limits, warnOfOlderHost } from './lifetime.ts'
 import { ProcessState, type Replacement } from './process-state.ts'
 import { type Process, Processes } from './processes.ts'
-import { type Sent, SentJobs } from './sent-jobs.ts'
+import type { Sent } from './sent-jobs.ts'
 import { settleAnswered, settleLost } from './settle.ts'
 import { type Setup, SetupJob } from './setup.ts'
 import { Statistics } from './statistics.ts'
-import { abortReason } from './stop-reasons.ts'
+import { Works } from './works.ts'
 
 export type Job = AnyJob<EngineQueue>
 export type Work = AnyWork<EngineQueue>
@@ -41,9 +40,6 @@ export interface QueueSettings extends Limits {
 /** Jobs that an engine has at once, however short they are. */
 const MOST = 512
 
-/** Tasks of all engines have different numbers. */
-let lastTask = 0
-
 export class EngineQueue {
   readonly name: string
   readonly concurrency: number
@@ -57,12 +53,14 @@ export class EngineQueue {
   readonly #startSuccessor: (number: number) => number
   readonly #link: Link
   readonly #setup: Setup | undefined
-  readonly #works = new Set<Work>()
+  readonly #works = new Works<EngineQueue>(this, {
+    hasRoom: (ahead) => this.#hasRoom(ahead),
+    send: (job) => this.#send(job),
+  })
   readonly #introductions = new Introductions()
   readonly #spinner: Spinner | null
-
-  /** Those who wait until it has nothing to do. */
-  readonly #awaited: (() => void)[] = []
+  /** While its process is replaced, there may be jobs that wait for the new one. */
+  readonly #idle = new IdleWaiters(() => this.pending === 0 && (this.#process.isReady || this.isGone))
 
   constructor(
     link: Link,
@@ -82,15 +80,11 @@ export class EngineQueue {
     this.lifetime = new Lifetime(settings)
     this.#setup = settings.setup
     this.#spinner = spinnerFor(settings.spin)
-    this.#processes = new Processes(
-      number,
-      (process) =>
-        new SentJobs(this.concurrency, {
-          mustLoad: ({ uses }) =>
-            protocol >= SINCE.uses && uses !== null && this.#introductions.loading.has(uses.id),
-          expired: (task, sent, error) => this.#stop(process, task, sent, error),
-        }),
-    )
+    this.#processes = new Processes(link, number, {
+      concurrency: this.concurrency,
+      mustLoad: ({ uses }) =>
+        protocol >= SINCE.uses && uses !== null && this.#introductions.loading.has(uses.id),
+    })
   }
 
   /** The jobs of the process that takes tasks. */
@@ -143,11 +137,11 @@ export class EngineQueue {
 
   /** From now on the engine takes jobs of this work, in turn with those of others. */
   join(work: Work): void {
-    this.#works.add(work)
+    this.#works.all.add(work)
   }
 
   leave(work: Work): void {
-    this.#works.delete(work)
+    this.#works.all.delete(work)
   }
 
   /** Asks for jobs as long as there is room. Called when there may be new ones. */
@@ -155,51 +149,36 @@ export class EngineQueue {
     if (this.#processes.retired.size > 0) this.#serveRetired()
     if (!this.#process.isReady || this.#process.isClosing || this.#sent.size >= MOST) return
     const exceeded = this.#exceeded
-    if (exceeded !== null) {
-      this.#renew(`because of ${exceeded}`)
-      return
-    }
-    let refused = 0
-    while (refused < this.#works.size) {
-      const [work] = this.#works
-      if (work === undefined) return
-      // Each has its turn
-      this.#works.delete(work)
-      this.#works.add(work)
-      const job = this.#hasRoom(work.ahead) ? work.next(this) : null
-      if (job === null) refused++
-      else {
-        refused = 0
-        this.#send(job)
-      }
-    }
+    if (exceeded === null) this.#works.sendJobs()
+    else this.#renew(`because of ${exceeded}`)
   }
 
   /** The streams of retired processes wait neither for the successor's setup, nor for its tasks. */
   #serveRetired(): void {
-    const isRetired = (home: Home) => home !== this.home && home.death === null
-    for (const work of [...this.#works])
-      for (let job = work.nextRequest?.(this, isRetired); job; job = work.nextRequest?.(this, isRetired))
-        this.#send(job)
+    this.#works.sendRequests((home) => home !== this.home && home.death === null)
   }
 
   /** The limit because of which it gets no more jobs. Streams postpone it if the process cannot be retired. */
   get #exceeded(): keyof Limits | null {
     const { exceeded } = this.lifetime
     if (exceeded === null || this.home.streams === 0) return exceeded
-    return this.protocol >= SINCE.successors && this.#processes.canRetire ? exceeded : null
+    if (this.protocol >= SINCE.successors) return this.#processes.canRetire ? exceeded : null
+    warnOfOlderHost(this.name, exceeded)
+    return null
   }
 
   /** Replaces or retires the process, once it has no jobs except requests of streams. */
   #renew(reason: string): void {
-    const { home } = this
-    for (const { job } of this.#sent.values()) if (!job.home) return
-    if (home.streams === 0) {
-      this.#replace(reason)
-      return
-    }
+    const home = this.#processes.current
+    // Its streams go on meanwhile: a task may be endless, or wait for their reader
+    if (home.jobs.hasTasks) this.#works.sendRequests((each) => each === home)
+    else if (home.streams === 0) this.#replace(reason)
+    else this.#retire(reason)
+  }
+
+  #retire(reason: string): void {
     this.#process.retired(reason)
-    this.#processes.retire(this.#startSuccessor(home.number))
+    this.#processes.retire(this.#startSuccessor(this.number))
     this.#introductions.clear()
     this.lifetime.reset()
     this.#serveRetired()
@@ -208,7 +187,7 @@ export class EngineQueue {
   /** A stream of this process has ended. */
   release(home: Home): void {
     if (home.death !== null) return
-    if (--home.streams === 0 && home !== this.home) void this.#link.stop(home.number)
+    this.#processes.release(home)
     this.offer()
   }
 
@@ -220,17 +199,12 @@ export class EngineQueue {
   }
 
   #send(job: Job): void {
-    const task = ++lastTask
     if (job.uses !== null)
       for (const message of this.#introductions.messagesFor(job.uses))
         this.#link.send({ ...message, engine: this.number })
     this.lifetime.count(job.calls)
     this.#process.hadCalls ||= job.kind === KIND.CALL
-    // If its process has ended, the current one reports that it lacks the stream
-    const { number: engine, jobs } =
-      job.home?.death === null ? this.#processes.get(job.home.number) : this.#processes.current
-    jobs.add(task, job)
-    this.#link.send({ kind: job.kind, task, body: job.body, frames: job.frames, engine })
+    this.#processes.send(job)
     this.#spinner?.begin()
   }
 
@@ -248,57 +222,28 @@ export class EngineQueue {
 
   /** Stops a job that is no longer wanted. It is told when it has ended. */
   stop(job: Job, error: unknown): void {
-    for (const { number, jobs } of this.#processes.all)
-      for (const [task, sent] of jobs.all) if (sent.job === job) this.#stop(number, task, sent, error)
-  }
-
-  #stop(engine: number, task: number, sent: Sent<EngineQueue>, error: unknown): void {
-    if (sent.reason !== null) return
-    sent.reason = { error }
-    const body = error instanceof DOMException && error.name === 'TimeoutError' ? TIMED_OUT : 'null'
-    this.#link.send({ kind: KIND.CANCEL, task, body, engine })
+    this.#processes.cancel(job, error)
   }
 
   /** Interrupts what runs, whoever wants it. */
   interrupt(): void {
-    for (const { number, jobs } of this.#processes.all) {
-      if (jobs.all.size === 0 || (number === this.number && !this.#process.isReady)) continue
-      for (const sent of jobs.all.values()) sent.isExposed = true
-      this.#link.send({ kind: KIND.INTERRUPT, task: 0, body: 'null', engine: number })
-    }
-  }
-
-  /** While its process is replaced, there may be jobs that wait for the new one. */
-  get #isIdle(): boolean {
-    return this.pending === 0 && (this.#process.isReady || this.#process.isGone)
+    for (const process of this.#processes.all)
+      if (process !== this.home || this.#process.isReady) this.#processes.interrupt(process)
   }
 
   /** Resolves when it has nothing to do. */
   idle(signal?: AbortSignal): Promise<void> {
-    return new Promise((resolve, reject) => {
-      if (signal?.aborted) return reject(abortReason(signal))
-      if (this.#isIdle) return resolve()
-      const forget = signal && onAbort(signal, () => reject(abortReason(signal)))
-      this.#awaited.push(() => {
-        forget?.()
-        resolve()
-      })
-    })
-  }
-
-  #tellIdle(): void {
-    if (this.#awaited.length === 0 || !this.#isIdle) return
-    for (const resolve of this.#awaited.splice(0)) resolve()
+    return this.#idle.wait(signal)
   }
 
   /** How errors and lines name what a task does. */
   nameOf(task: number): string | undefined {
-    return this.#processes.all.find(({ jobs }) => jobs.all.has(task))?.jobs.all.get(task)?.job.name
+    return this.#processes.jobOf(task)?.name
   }
 
   /** Resolves when the new process is ready. */
   restart(): Promise<void> {
-    this.#stopRetired()
+    this.#processes.stopRetired()
     // A host gives up an engine whose first process ends before it is ready
     if (!this.#processes.isStarting) this.#replace('by restart()')
     return this.#process.whenReady()
@@ -327,20 +272,13 @@ export class EngineQueue {
     else if (kind === KIND.DIED) this.#died(process, JSON.parse(String(frames[0])))
   }
 
-  #retiredDied(process: Process<EngineQueue>, death: DeathBody): void {
+  #retiredDied(process: Process<EngineQueue>, cause: DeathBody): void {
+    const death = this.#process.explained(cause)
     this.#processes.died(process, death)
-    if (!death.final) {
-      this.statistics.died++
-      // Its host would replace it. Not at once, because the host is still reporting the death
-      queueMicrotask(() => void this.#link.stop(process.number))
-    }
+    if (!death.final) this.statistics.died++
     settleLost(process.jobs.takeAll(), death, this)
     this.offer()
-    this.#tellIdle()
-  }
-
-  #stopRetired(): void {
-    for (const number of this.#processes.retired.keys()) void this.#link.stop(number)
+    this.#idle.check()
   }
 
   #measured(bytes: number): void {
@@ -370,7 +308,7 @@ export class EngineQueue {
   #ready(): void {
     this.#process.ready()
     this.offer()
-    this.#tellIdle()
+    this.#idle.check()
   }
 
   /** A process that is not prepared gets no tasks. */
@@ -390,7 +328,7 @@ export class EngineQueue {
     settleAnswered(sent, message, this)
     process.jobs.watch()
     this.offer()
-    this.#tellIdle()
+    this.#idle.check()
   }
 
   #died(process: Process<EngineQueue>, cause: DeathBody): void {
@@ -403,9 +341,9 @@ export class EngineQueue {
       settleLost(process.jobs.takeAll(), death, this)
     })
     if (cause.final) {
-      for (const work of [...this.#works]) work.left()
-      this.#stopRetired()
+      for (const work of [...this.#works.all]) work.left()
+      this.#processes.stopRetired()
     }
-    this.#tellIdle()
+    this.#idle.check()
   }
 }

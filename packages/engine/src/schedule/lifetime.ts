@@ -7,6 +7,17 @@ export interface Limits {
 /** The values of `maxMemory` that a warning has been about. */
 const warned = new Set<number>()
 
+let hasWarnedOfHost = false
+
+/** Warns once that open streams postpone a replacement, because the host cannot run a successor beside the process. */
+export function warnOfOlderHost(engine: string, limit: keyof Limits): void {
+  if (hasWarnedOfHost) return
+  hasWarnedOfHost = true
+  process.emitWarning(
+    `${engine} has reached ${limit}, but is not replaced while it has open streams, because its host has an older version of @czmq/engine. Update it there`,
+  )
+}
+
 /** Counts the work of an engine's process, and decides when it is replaced. */
 export class Lifetime {
   readonly #maxTasks: number

@@ -82,7 +82,7 @@ export class ProcessState {
    * @param settle deals with its jobs, while `isEnding` still says whether that was wanted
    */
   died(cause: DeathBody, settle: (death: DeathBody) => void): void {
-    const death = this.isClosing ? { problem: CLOSED, ...cause } : cause
+    const death = this.explained(cause)
     this.isReady = false
     this.isGone = death.final
     if (death.final && !this.isClosing)
@@ -96,6 +96,11 @@ export class ProcessState {
     settle(death)
     this.#restartReason = null
     if (death.final) this.#reject(new EngineDied('its restart', this.#name, death))
+  }
+
+  /** Adds to the death of a process that the program has closed the engine, if it has. */
+  explained(cause: DeathBody): DeathBody {
+    return this.isClosing ? { problem: CLOSED, ...cause } : cause
   }
 
   #reject(error: Error): void {

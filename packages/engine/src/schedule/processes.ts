@@ -3,13 +3,23 @@
 // block a program that reads two streams in step.
 
 import { MOST_RETIRED } from '../host/options.ts'
-import type { DeathBody } from '../message/message.ts'
-import type { Home } from './job.ts'
-import type { SentJobs } from './sent-jobs.ts'
+import type { Link } from '../links/link.ts'
+import { type DeathBody, KIND, TIMED_OUT } from '../message/message.ts'
+import type { Home, Job } from './job.ts'
+import { type Sent, SentJobs } from './sent-jobs.ts'
 
 export interface Process<Engine> extends Home {
   readonly jobs: SentJobs<Engine>
 }
+
+export interface ProcessSettings<Engine> {
+  readonly concurrency: number
+  /** Whether the engine must load the job's function first, and reports when it has. */
+  mustLoad(job: Job<Engine>): boolean
+}
+
+/** Tasks of all engines have different numbers. */
+let lastTask = 0
 
 export class Processes<Engine> {
   /** The process that takes tasks. */
@@ -18,11 +28,13 @@ export class Processes<Engine> {
   readonly retired = new Map<number, Process<Engine>>()
   /** Whether the current process is a successor that has not sent READY yet. */
   isStarting = false
-  readonly #newJobs: (number: number) => SentJobs<Engine>
+  readonly #link: Link
+  readonly #settings: ProcessSettings<Engine>
 
   /** @param number by which the link knows the first process */
-  constructor(number: number, newJobs: (number: number) => SentJobs<Engine>) {
-    this.#newJobs = newJobs
+  constructor(link: Link, number: number, settings: ProcessSettings<Engine>) {
+    this.#link = link
+    this.#settings = settings
     this.current = this.#newProcess(number)
   }
 
@@ -46,6 +58,45 @@ export class Processes<Engine> {
     return this.retired.get(number) ?? this.current
   }
 
+  /** Sends a request of a stream to its process. Other jobs go to the current one, which also reports that a stream's process has ended. */
+  send(job: Job<Engine>): void {
+    const task = ++lastTask
+    const { number: engine, jobs } = job.home?.death === null ? this.get(job.home.number) : this.current
+    jobs.add(task, job)
+    this.#link.send({ kind: job.kind, task, body: job.body, frames: job.frames, engine })
+  }
+
+  jobOf(task: number): Job<Engine> | undefined {
+    return this.all.find(({ jobs }) => jobs.all.has(task))?.jobs.all.get(task)?.job
+  }
+
+  cancel(job: Job<Engine>, error: unknown): void {
+    for (const { number, jobs } of this.all)
+      for (const [task, sent] of jobs.all) if (sent.job === job) this.#cancel(number, task, sent, error)
+  }
+
+  #cancel(engine: number, task: number, sent: Sent<Engine>, error: unknown): void {
+    if (sent.reason !== null) return
+    sent.reason = { error }
+    const body = error instanceof DOMException && error.name === 'TimeoutError' ? TIMED_OUT : 'null'
+    this.#link.send({ kind: KIND.CANCEL, task, body, engine })
+  }
+
+  interrupt({ number, jobs }: Process<Engine>): void {
+    if (jobs.all.size === 0) return
+    for (const sent of jobs.all.values()) sent.isExposed = true
+    this.#link.send({ kind: KIND.INTERRUPT, task: 0, body: 'null', engine: number })
+  }
+
+  /** A stream has ended. A retired process ends with its last one. */
+  release(home: Home): void {
+    if (--home.streams === 0 && home !== this.current) void this.#link.stop(home.number)
+  }
+
+  stopRetired(): void {
+    for (const number of this.retired.keys()) void this.#link.stop(number)
+  }
+
   /** @param successor the link's number of the process that takes over */
   retire(successor: number): void {
     this.retired.set(this.current.number, this.current)
@@ -58,9 +109,16 @@ export class Processes<Engine> {
     process.death ??= death
     if (process === this.current) this.current = this.#newProcess(process.number)
     else if (death.final) this.retired.delete(process.number)
+    // A retired process needs no replacement. Not at once, because the host is still reporting the death
+    else queueMicrotask(() => void this.#link.stop(process.number))
   }
 
   #newProcess(number: number): Process<Engine> {
-    return { number, streams: 0, death: null, jobs: this.#newJobs(number) }
+    const { concurrency, mustLoad } = this.#settings
+    const jobs = new SentJobs<Engine>(concurrency, {
+      mustLoad,
+      expired: (task, sent, error) => this.#cancel(number, task, sent, error),
+    })
+    return { number, streams: 0, death: null, jobs }
   }
 }

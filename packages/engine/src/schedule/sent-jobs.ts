@@ -39,6 +39,12 @@ export class SentJobs<Engine> {
     this.#clocks = clocks
   }
 
+  /** Whether there is a job that is not a request of an open stream. */
+  get hasTasks(): boolean {
+    for (const { job } of this.all.values()) if (!job.home) return true
+    return false
+  }
+
   add(task: number, job: Job<Engine>): void {
     this.load += job.expected
     this.all.set(task, { job, reason: null, timer: null, isLoading: false, isExposed: false })

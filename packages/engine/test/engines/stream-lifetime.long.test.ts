@@ -60,6 +60,26 @@ describe('an engine that reaches its limit with open streams', () => {
     equal(await engines.run(() => 1), 1)
   })
 
+  it('lets its streams go on while it waits for its last task', async () => {
+    await using engines = await Engines.start({ count: 1, concurrency: 2, maxTasks: 2 })
+    const stream = engines.stream(pids)
+    const old = await pidOf(stream)
+    const stop = new AbortController()
+    const endless = rejects(engines.with({ signal: stop.signal }).run(() => new Promise(() => {})))
+    deepEqual(await all(stream), Array(199).fill(old))
+    stop.abort()
+    await endless
+    notEqual(await engines.run(() => process.pid), old)
+  })
+
+  it('reports to the streams of an old process that it was closed', async () => {
+    await using engines = await Engines.start({ count: 1, maxTasks: 1 })
+    const stream = engines.stream(pids)
+    await pidOf(stream)
+    await engines.close()
+    await rejects(all(stream), /It was closed before the task finished/)
+  })
+
   it('can be restarted while the new process starts', async () => {
     await using engines = await Engines.start({ count: 1, maxTasks: 1 })
     await pidOf(engines.stream(pids))

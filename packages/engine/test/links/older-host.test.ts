@@ -1,4 +1,5 @@
-import { deepEqual, rejects, throws } from 'node:assert/strict'
+import { deepEqual, match, rejects, throws } from 'node:assert/strict'
+import { once } from 'node:events'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { Engine } from '../../src/engines/engine.ts'
 import { type Start, startEngines } from '../../src/engines/start.ts'
@@ -45,7 +46,9 @@ describeWith('python3', HAS_PYTHON, 'an older host', () => {
       /which lacks tuple\(\)/,
     )
     const pids = python<() => number[]>('lambda: [__import__("os").getpid()] * 200')
+    const warned = once(process, 'warning')
     const [one, other] = [engines.stream(pids), engines.stream(pids)]
     deepEqual(await one.next(), await other.next())
+    match(String((await warned)[0]), /has reached maxTasks, but .* its host has an older version/)
   })
 })

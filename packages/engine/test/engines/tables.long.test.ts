@@ -83,6 +83,9 @@ describeWith('pandas', hasPackage('pandas'), 'tables and pandas', function () {
       { city_index: 'b', n_index: 1, city: 'b', n: 1 },
     ])
     deepEqual(await rows('sales.groupby("city").city.count().head(1)'), [{ city_index: 'a', city: 1 }])
+    deepEqual(await rows('sales.assign(n_index=0).set_index("n", drop=False).head(1)'), [
+      { n_index_index: 1, city: 'b', n: 1, n_index: 0 },
+    ])
     deepEqual(await rows('sales[["n"]].sum()'), [{ index: 'n', value: 7 }])
   })
 
@@ -99,12 +102,18 @@ describeWith('pandas', hasPackage('pandas'), 'tables and pandas', function () {
     }
   })
 
-  it('keep all labels of a Series except 0, 1, 2, …', async () => {
+  it('keep all labels of a Series except the plain index', async () => {
     const names = async (code: string) => (await engine.evaluate<Table>(code)).names
-    for (const index of ['range(2021, 2024)', 'range(0, 6, 2)', '[2, 1, 0]', '[0.0, 1.0, 2.0]'])
+    for (const index of [
+      'range(2021, 2024)',
+      'range(0, 6, 2)',
+      '[2, 1, 0]',
+      'np.arange(3)',
+      '[0.0, 1.0, 2.0]',
+    ])
       deepEqual(await names(`pd.Series([1, 2, 3], ${index})`), ['index', 'value'], index)
-    for (const index of ['range(3)', '[0, 1, 2]'])
-      deepEqual(await names(`pd.Series([1, 2, 3], ${index})`), ['value'], index)
+    deepEqual(await names('pd.Series([1, 2, 3])'), ['value'])
+    equal((await names('pd.Series([0, 0, 1]).value_counts()'))[0], 'index')
     deepEqual(await rows('sales.n.nlargest(2)'), [
       { index: 2, n: 4 },
       { index: 1, n: 2 },
@@ -134,6 +143,11 @@ describeWith('pandas', hasPackage('pandas'), 'tables and pandas', function () {
 
   it('may have NA in a label, and times at the ends of the calendar', async () => {
     deepEqual(await rows('pd.Series([1], name=("a", pd.NA))'), [{ 'a_<NA>': 1 }])
+    deepEqual(await rows('pd.Series([pd.Timestamp.min, pd.Timestamp.max]).dt.tz_localize("UTC")'), [
+      { value: new Date('1677-09-21T00:12:43.145Z') },
+      { value: new Date('2262-04-11T23:47:16.854Z') },
+    ])
+    deepEqual(await rows('pd.Series([pd.Timestamp.min])'), [{ value: new Date('1677-09-21T05:08:45.145Z') }])
     await engine.execute('from datetime import datetime')
     deepEqual(await engine.evaluate('[datetime.min, datetime.max, np.datetime64("20000-01-01")]'), [
       new Date('0001-01-01T04:56:02Z'),

@@ -59,7 +59,9 @@ def pandas_series(table: Any) -> list[tuple[str, Any]]:
         unnamed = 'index' if index.nlevels == 1 and 'index' not in names else f'level_{level}'
         name = unnamed if label is None else name_of(label)
         # As the result of groupby('city')['city'].count() has
-        name = f'{name}_index' if name in names else name
+        while name in names:
+            name += '_index'
+        names.add(name)
         levels.append((name, index.get_level_values(level).to_series()))
     return levels + own
 
@@ -70,10 +72,8 @@ def is_numbering(table: Any, pd: Any) -> bool:
     if table.ndim == 2:
         # Before pandas 2, the index of DataFrame() has objects
         return index.dtype.kind in 'iu' or table.shape == (0, 0)
-    # Other integers may be years, or what value_counts has counted
-    if index.empty:
-        return isinstance(index, pd.RangeIndex)
-    return index.dtype.kind in 'iu' and index.equals(pd.RangeIndex(len(index)))
+    # Other integers may be years, or the keys of value_counts and groupby, even if they are 0, 1, 2, …
+    return isinstance(index, pd.RangeIndex) and index.equals(pd.RangeIndex(len(index)))
 
 
 def name_of(label: Any) -> str:
@@ -87,8 +87,8 @@ def pandas_column(series: Any) -> tuple[str, Any, str]:
         return category_column(series.cat.categories, series.cat.codes.to_numpy())
     if is_time(dtype):
         if series.dt.tz is None:
-            return 'date', local_milliseconds(series.to_numpy('datetime64[ms]'), np), 'datetime'
-        return 'date', utc_milliseconds(series.dt.tz_convert(None).to_numpy('datetime64[ms]'), np), 'datetime'
+            return 'date', local_milliseconds(times_of(series, np), np), 'datetime'
+        return 'date', utc_milliseconds(times_of(series.dt.tz_convert(None), np), np), 'datetime'
     if isinstance(dtype, np.dtype) and dtype.kind in 'biuf':
         return (*numeric_column(series.to_numpy(), None), dtype.name)
     missing = series.isna().to_numpy()
@@ -100,6 +100,10 @@ def pandas_column(series: Any) -> tuple[str, Any, str]:
 
 def is_time(dtype: Any) -> bool:
     return dtype.kind == 'M' and 'date32' not in dtype.name and 'date64' not in dtype.name
+
+
+def times_of(series: Any, np: Any) -> Any:
+    return series.to_numpy() if isinstance(series.dtype, np.dtype) else series.to_numpy('datetime64[ms]')
 
 
 def text_type(dtype: Any) -> str:

@@ -43,7 +43,10 @@ def local_shift(wall: int, fold: int = 0) -> int:
 
 def utc_milliseconds(values: Any, np: Any) -> Any:
     """Returns floats for an array of datetime64 in UTC, with NaN for NaT."""
-    result = values.astype('datetime64[ms]').astype('i8').astype('f8')
+    if values.dtype.name == 'datetime64[ns]':  # numpy's own conversion overflows at Timestamp.min
+        result = (values.astype('i8') // 1_000_000).astype('f8')
+    else:
+        result = values.astype('datetime64[ms]').astype('i8').astype('f8')
     result[np.isnat(values)] = np.nan
     return result
 

@@ -159,7 +159,7 @@ function olderFingerprintOf(task: Uint8Array): number {
 export function checkSameItem(index: number, task: Uint8Array, stored: number): void {
   if (stored !== 0 && stored !== fingerprintOf(task) && stored !== olderFingerprintOf(task))
     throw new Error(
-      `A batch with this id exists, and has a result for another item ${index}. Use a new id for other items`,
+      `A batch with this id exists, and has a result for another item ${index}. Use a new id for other items or other args`,
     )
 }
 

@@ -22,13 +22,15 @@ export class Requests {
   /** Ends the requests once the tasks that the server has already sent have arrived. These would otherwise wait for `ackWait`. */
   drain(): void {
     for (const request of this.#open) {
-      // The client ends a request whose subscription is drained, but has no method for that
-      const { sub } = request as ConsumerMessages & { sub: Subscription }
-      if (sub.isDraining()) continue
+      // The client ends a request whose subscription is drained, but has no method for that. `sub` is not public, so
+      // package.json requires an exact version of the client. With another one, the request may have to end at once
+      const { sub } = request as ConsumerMessages & { sub?: Subscription }
+      if (sub?.isDraining()) continue
       const close = () => void request.close()
       const timer = setTimeout(close, LONGEST_DRAIN)
       void request.closed().then(() => clearTimeout(timer))
-      sub.drain().catch(close)
+      if (sub === undefined) close()
+      else sub.drain().catch(close)
     }
   }
 

@@ -1,3 +1,4 @@
+import { types } from 'node:util'
 import { NamedArguments } from '../message/encode.ts'
 import { type AnyFunction, register } from './known.ts'
 
@@ -42,6 +43,8 @@ function nameOf(source: string): string {
  */
 export function kwargs(values: Readonly<Record<string, unknown>>): never {
   checkNamed(values)
+  if (types.isMap(values))
+    throw new TypeError('kwargs() takes an object. Convert a Map: kwargs(Object.fromEntries(map))')
   return new NamedArguments(values) as never
 }
 

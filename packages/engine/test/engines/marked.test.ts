@@ -49,6 +49,7 @@ describeEngines('float() and tuple() in Node.js', { count: 1 }, (engines) => {
 
   it('refuse other values', () => {
     throws(() => float('1' as never), /float\(\) takes a number/)
+    throws(() => kwargs(new Map([['a', 1]]) as never), /Convert a Map/)
     throws(() => tuple(1 as never), /tuple\(\) takes an array/)
   })
 })

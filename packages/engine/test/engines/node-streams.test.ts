@@ -1,0 +1,24 @@
+import { equal, ok } from 'node:assert/strict'
+import { all } from '../items.ts'
+import { describeEngines } from '../started.ts'
+
+/** Yields how many interruptible scripts have run. By the engine's clock, each takes 3 ms, as on a busy machine, and a step none. */
+async function* scriptCounts(length: number): AsyncGenerator<number> {
+  const { prototype } = (await import('node:vm')).Script
+  const run = prototype.runInThisContext
+  let scripts = 0
+  prototype.runInThisContext = function (options) {
+    scripts++
+    return run.call(this, options)
+  }
+  performance.now = () => 3 * scripts
+  for (let step = 0; step < length; step++) yield scripts
+}
+
+describeEngines('a stream of a Node.js engine', { count: 1 }, (engines) => {
+  it('runs short steps without an interruptible script, even if scripts are slow', async () => {
+    const counts = await all(engines().stream(scriptCounts, 300))
+    ok((counts[50] ?? 0) >= 50)
+    equal(new Set(counts.slice(150)).size, 1)
+  })
+})

@@ -32,11 +32,14 @@ function workerOf(index: number): Worker {
 
 /** Daemons with a port each, whose methods have all been called. */
 async function startDaemons(): Promise<void> {
-  const client = new Context({ timeout: 60_000, connectTimeout: 60_000, heartbeat: { interval: 0 } })
+  const rarely = { heartbeat: { interval: 0 }, peerInterval: 10_000 }
+  const client = new Context({ timeout: 60_000, connectTimeout: 60_000, ...rarely })
   const heartbeat = { interval: Number(interval) }
+  // Otherwise each daemon with a certificate has two threads of its own. Without one, `context` would make it use libzmq
+  const secured = curve.certificate ? { ...curve, context } : {}
   for (let index = Number(first); index <= Number(last); index++) {
     const about = { service: `/worker/${index}`, metadata: [`rack-${index % 20}`], metrics: true }
-    const daemon = await Daemon.start({ address: ADDRESS, nameserver, heartbeat, ...about, ...curve })
+    const daemon = await Daemon.start({ address: ADDRESS, nameserver, heartbeat, ...about, ...secured })
     daemon.provide('com.foo.worker', workerOf(index))
     const proxy = client.connect<Worker>(withKey(daemon.address), 'com.foo.worker')
     await Promise.all([daemon.registered, ...METHODS.map(async (each) => proxy[each]?.())])

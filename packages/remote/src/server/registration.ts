@@ -15,6 +15,7 @@ import { limited } from '../common/waiting.ts'
 import { LEASE, LONGEST_LEASE, type NameData, type NameserverApi } from '../services/nameserver-api.ts'
 import { publicKeyOf } from '../transport/curve.ts'
 import type { DiscoveryOptions } from '../transport/discovery.ts'
+import { HEARTBEAT } from '../transport/heartbeat.ts'
 
 /** How a daemon is registered; times are in milliseconds. */
 export interface RegistrationOptions {
@@ -58,6 +59,11 @@ interface Registered {
 }
 
 const CONNECT_TIMEOUT = 5000
+/**
+ * Milliseconds between heartbeats, at most. The lease keeps a name, so they only have to find a silent nameserver. At one a second, they
+ * are most of the work of an idle daemon and of its nameserver.
+ */
+const HEARTBEAT_INTERVAL = 5000
 /** After a failure it is tried again so many milliseconds later, then after twice as many, up to when it renews anyway. */
 const FIRST_PAUSE = 100
 /** The longest pause while another service has the name: that may be a predecessor, and clients wait from the moment it ends. */
@@ -88,8 +94,11 @@ export class Registration {
     const { certificate, context, nameserver = [], discovery, lease: wanted = LEASE } = options
     const lease = Math.min(wanted, LONGEST_LEASE)
     this.#lease = lease
+    const interval = Math.max(HEARTBEAT.interval, Math.min(HEARTBEAT_INTERVAL, lease / 3))
     this.#context = new Context({
       nameserver,
+      heartbeat: { interval },
+      peerInterval: interval,
       connectTimeout: Math.min(CONNECT_TIMEOUT, lease),
       // Whoever comes in its place may know nothing
       lost: () => this.changed(),

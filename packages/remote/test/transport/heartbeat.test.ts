@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { connect } from 'node:net'
-import { Dealer } from 'czmq'
+import { Dealer, Router } from 'czmq'
 import { DEALER, encodeParts } from '../../../../test/helpers/zmtp.ts'
-import { pack, VERSION } from '../../src/protocol/messages.ts'
+import { pack, splitAddress, unpack, VERSION } from '../../src/protocol/messages.ts'
 import { heartbeatOf, heartbeatOptions, requestedInterval } from '../../src/transport/heartbeat.ts'
 import { portOf } from '../helpers/cable.ts'
 import { opened, until } from '../helpers/opened.ts'
@@ -59,6 +59,19 @@ describe("a client's request for rare heartbeats", () => {
     const asked = [5000, 0.5, 1e9, -1, '5000', null, undefined].map(requestedInterval)
     assert.deepEqual(asked, [5000, 1, 10_000, 0, 0, 0, 0])
   })
+
+  for (const [lease, interval] of [
+    [60_000, 5000],
+    [6000, 2000],
+    [300, 1000],
+  ] as const)
+    it(`is for ${interval} ms from a daemon that registers with a lease of ${lease} ms`, async () => {
+      using nameserver = new Router({ linger: 0 })
+      const service = await daemon({ nameserver: await nameserver.bind('tcp://127.0.0.1:*'), lease })
+      service.provide('test.one', { get: () => 1 })
+      const { command, header } = unpack(splitAddress(await nameserver.receive())?.body ?? [])
+      assert.deepEqual([command, header.heartbeat], ['HELLO', interval])
+    })
 
   /** A client that has sent HELLO and replies to nothing, with all the bytes that it has received. */
   async function client(address: string, header: object): Promise<{ bytes: Buffer }> {

@@ -14,7 +14,7 @@ import { invalidValue } from './errors.ts'
  */
 export function checkSize(form: string, data: unknown, extra: readonly unknown[]): void {
   const size = extra[0]
-  if (size === undefined || isWholeSize(data, size) || isIteration(data, extra)) return
+  if (isAbsent(size) || isWholeSize(data, size) || isIteration(data, extra, checkSize)) return
   const replacement =
     data === null ? 'Buffer.alloc(size) in place of null' : 'data.subarray(0, size) for a part'
   throw invalidValue('size', `is not the size of the data. Use ${form}, with ${replacement}`)
@@ -23,13 +23,13 @@ export function checkSize(form: string, data: unknown, extra: readonly unknown[]
 /** Checks the values that follow a `printf` format. Without `%` in the string, C ignores them, too. */
 export function checkFormat(form: string, format: unknown, extra: readonly unknown[]): void {
   if (extra[0] === undefined || typeof format !== 'string' || !format.includes('%')) return
-  if (!isIteration(format, extra))
+  if (!isIteration(format, extra, checkFormat))
     throw invalidValue('format', `is never formatted. Use ${form}, with a template literal for the values`)
 }
 
 /** Checks the arguments through which C returns results. A number cannot be one: it is the index of `Array.from`. */
 export function checkOutputs(form: string, last: unknown, extra: readonly unknown[]): void {
-  if (isAbsent(extra[0]) || typeof extra[0] === 'number' || isIteration(last, extra)) return
+  if (isAbsent(extra[0]) || typeof extra[0] === 'number' || isIteration(last, extra, checkOutputs)) return
   throw invalidValue('output', `is not supported, because the function returns its result. Use ${form}`)
 }
 
@@ -38,12 +38,47 @@ export function checkAbsent(name: string, value: unknown, form: string): void {
   if (!isAbsent(value)) throw invalidValue(name, `is not supported. Use ${form}`)
 }
 
-/** Whether the arguments are those that `map` or `forEach` passes after a value. */
-export function isIteration(value: unknown, extra: readonly unknown[]): boolean {
+type Check = (...args: never[]) => unknown
+
+/**
+ * Whether the arguments are those that `map`, `forEach` or `Array.from` passes after a value.
+ *
+ * @param check - The running function of this module that the namespace's function has called.
+ */
+export function isIteration(value: unknown, extra: readonly unknown[], check: Check = isIteration): boolean {
   const [key, collection] = extra
+  if (extra.length === 1) return typeof key === 'number' ? hasBuiltInCaller(check) : isStreamOptions(key)
   if (types.isMap(collection) || types.isSet(collection)) return true
   const isList = Array.isArray(collection) || types.isTypedArray(collection)
   return isList && typeof key === 'number' && Object.is(collection[key], value)
+}
+
+/** Whether a value is the second argument that `map` of a stream passes. */
+function isStreamOptions(value: unknown): boolean {
+  return (value as { signal?: unknown } | null | undefined)?.signal instanceof AbortSignal
+}
+
+/**
+ * Whether a built-in function has called the caller of `check`. `Array.from` and `map` of an iterator pass only an
+ * index after the value, so the arguments alone look like C's `data, size`.
+ */
+function hasBuiltInCaller(check: Check): boolean {
+  const saved = {
+    prepareStackTrace: Reflect.get(Error, 'prepareStackTrace'),
+    stackTraceLimit: Error.stackTraceLimit,
+  }
+  // Reflect.set does not throw with --frozen-intrinsics
+  Reflect.set(Error, 'prepareStackTrace', (_: unknown, sites: unknown) => sites)
+  Reflect.set(Error, 'stackTraceLimit', 2)
+  try {
+    const holder: { stack?: NodeJS.CallSite[] | string } = {}
+    Error.captureStackTrace(holder, check)
+    const { stack = [] } = holder
+    if (typeof stack === 'string') return stack.split('\n')[2]?.endsWith(' (<anonymous>)') === true
+    return stack[1] !== undefined && (stack[1].isNative() || stack[1].getLineNumber() === null)
+  } finally {
+    for (const [name, value] of Object.entries(saved)) Reflect.set(Error, name, value)
+  }
 }
 
 function isAbsent(value: unknown): boolean {

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { Readable } from 'node:stream'
 import * as czmq from '../../src/index.ts'
 import { declarationOf } from '../../src/raw/binding/bind.ts'
 import { compositionOf } from '../../src/raw/compat/index.ts'
@@ -107,6 +108,28 @@ describe('the arguments that only the C function has', () => {
     using message = zmsg.new()
     new Set(['1%', '2%']).forEach(zmsg.addstr.bind(null, message))
     assert.equal(zmsg.size(message), 2)
+  })
+
+  it('are not confused with the index of Array.from, or the options of a stream', async () => {
+    const settings = () => [Reflect.get(Error, 'prepareStackTrace'), Error.stackTraceLimit]
+    const before = settings()
+    const frames = [
+      ...Array.from([data, data], zframe.new),
+      ...(await Readable.from([data]).map(zframe.new).toArray()),
+    ]
+    assert.deepEqual(frames.map(zframe.size), [8, 8, 8])
+    frames.forEach(zframe.destroy)
+    const chunks = Array.from(new Set(['ab', 'cde']), zchunk.new)
+    assert.deepEqual(chunks.map(zchunk.size), [2, 3])
+    chunks.forEach(zchunk.destroy)
+    assert.deepEqual(Array.from(Array.from([data, data], zmq.z85Encode), zmq.z85Decode), [data, data])
+    using message = zmsg.new()
+    Array.from(['1%', '2%'], zmsg.addstr.bind(null, message))
+    assert.equal(zmsg.size(message), 2)
+    using socket = czmq.zsock.new(zmq.PULL)
+    Array.from([socket], czmq.zmonitor.new).forEach(czmq.zmonitor.destroy)
+    assert.throws(() => Array.from([data], (each) => call(zframe.new, each, 4)), /not the size of the data/)
+    assert.deepEqual(settings(), before)
   })
 
   describe('are used', () => {

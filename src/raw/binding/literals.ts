@@ -1,3 +1,4 @@
+import { writeSync } from 'node:fs'
 import type { Pointer } from '../types.ts'
 import { duplicateString, free } from './memory.ts'
 
@@ -8,6 +9,11 @@ import { duplicateString, free } from './memory.ts'
 
 const addressesByText = new Map<string, Pointer>()
 const addresses = new Set<Pointer>()
+
+/** The approximate memory of a constant, besides its text. */
+const OVERHEAD_BYTES = 150
+const WARNING_BYTES = 16 * 1024 * 1024
+let totalBytes = 0
 
 /** Returns the address of a constant with this text; undefined if there is none yet. */
 export function findLiteral(text: string): Pointer | undefined {
@@ -39,6 +45,18 @@ export function withLiteral<Result>(text: string, use: (pointer: Pointer) => [Re
   else {
     addressesByText.set(text, pointer)
     addresses.add(pointer)
+    countBytes(2 * text.length + OVERHEAD_BYTES)
   }
   return result
+}
+
+/** A program may keep the address of a constant, so none can be freed. One that makes very many is warned once. */
+function countBytes(bytes: number): void {
+  const isFirstExcess = totalBytes <= WARNING_BYTES && totalBytes + bytes > WARNING_BYTES
+  totalBytes += bytes
+  if (!isFirstExcess) return
+  writeSync(
+    2,
+    'czmq: the strings that C has kept without a copy take more than 16 MiB, and are never freed. For strings that change, use autofree, a duplicator or C.strdup.\n',
+  )
 }

@@ -2,6 +2,7 @@ import { invalidValue } from '../../common/errors.ts'
 import type { Callable } from '../binding/declaration.ts'
 import { isLiteral } from '../binding/literals.ts'
 import { native } from '../binding/native.ts'
+import { koffi } from '../library/koffi.ts'
 import { library } from '../library/library.ts'
 import { cast, type Pointer } from '../types.ts'
 import { containerAt, findContainer, forgetContainer, type Role } from './container-state.ts'
@@ -13,6 +14,7 @@ import {
   TRANSIENT_TRAMPOLINES,
 } from './container-trampolines.ts'
 import { needsTrampoline } from './references.ts'
+import { invalidResult, toPointer } from './results.ts'
 import { hasFailed } from './trampolines.ts'
 
 /** Wraps the functions of `zlist`, `zlistx`, `zhash` and `zhashx`, so that they can call JavaScript. */
@@ -31,6 +33,7 @@ const ROLES_BY_SETTER: Readonly<Record<string, Role>> = {
 }
 /** The functions whose result gets function pointers of its source. */
 const COPYING = /^(zlistx?_dup|zhashx_(dup|keys|values))$/
+const LIST_INSERTIONS = /^zlistx_(add_start|add_end|insert)$/
 const CREATING = /_(new|unpack|unpack_own|dup|dup_v2|keys|values)$/
 
 /** Wraps a function of a container, or `zconfig_execute`. */
@@ -38,6 +41,7 @@ export function withContainerCallbacks(name: string, call: Callable): Callable {
   const role = ROLES_BY_SETTER[name]
   if (role) return setting(role, call)
   if (name.endsWith('_autofree')) return settingAutofree(call)
+  if (LIST_INSERTIONS.test(name)) return operating(name, duplicatingFirst(call))
   const performing = operating(name, name.endsWith('_freefn') ? settingFreeFunction(name, call) : call)
   if (name.endsWith('_destroy')) return destroying(performing)
   return CREATING.test(name) ? creating(name, performing) : performing
@@ -58,6 +62,25 @@ function settingAutofree(call: Callable): Callable {
   return (self) => {
     call(self)
     containerAt(self).isAutofree = true
+  }
+}
+
+/**
+ * Calls a list's JavaScript duplicator before C runs. C aborts the process if it gets no copy, and a callback
+ * returns none when its worker is terminated.
+ */
+function duplicatingFirst(call: Callable): Callable {
+  return (self, item, ...rest) => {
+    const duplicator = findContainer(self)?.functions.duplicator
+    if (!needsTrampoline(duplicator)) return call(self, item, ...rest)
+    const copy = toPointer('duplicator', duplicator(ArrayBuffer.isView(item) ? koffi.address(item) : item))
+    if (copy === null) throw invalidResult('duplicator', 'a pointer of C', copy)
+    native.zlistx_set_duplicator(self, null)
+    try {
+      return call(self, copy, ...rest)
+    } finally {
+      native.zlistx_set_duplicator(self, TRAMPOLINES_BY_ROLE.duplicator())
+    }
   }
 }
 
@@ -156,9 +179,7 @@ function keepFreeFunction({ name, container, freedBy }: Operation, self: Pointer
 /** Removes what a function has made although a callback has thrown. The caller never gets the result. */
 function discardResult(operation: Operation, [self, key, newKey]: Pointer[], result: Pointer): void {
   const { name, uncopiedCount, hasUncopiedKey } = operation
-  if (/^zlistx_(add_start|add_end|insert)$/.test(name)) {
-    if (uncopiedCount > 0) native.zlistx_detach(cast(self as Pointer), result)
-  } else if (/^(zlistx_dup|zhashx_keys|zhashx_values)$/.test(name)) destroyList(cast(result), uncopiedCount)
+  if (/^(zlistx_dup|zhashx_keys|zhashx_values)$/.test(name)) destroyList(cast(result), uncopiedCount)
   else if (/^zhashx_(insert|update|rename)$/.test(name))
     deleteUncopied(operation, cast(self as Pointer), (name === 'zhashx_rename' ? newKey : key) as Pointer)
   else if (name === 'zhashx_pack_own') native.zframe_destroy([cast(result)])

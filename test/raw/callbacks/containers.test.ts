@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { C, cast, type Pointer, readPointer, readString } from '../../../src/index.ts'
+import { runCode } from '../../helpers/child.ts'
 
 const MORE_THAN_TRAMPOLINES = 9000
 
@@ -180,6 +181,19 @@ describe('strings in containers', () => {
     assert.notEqual(C.zlistx_first(list), C.zlistx_next(list))
     assert.deepEqual(textsOf(list), ['same', 'same'])
     C.zlistx_destroy([list])
+  })
+
+  it('cause one warning if the constants take much memory, and none if they are copied', async () => {
+    const { stderr } = await runCode(`
+      import { writeSync } from 'node:fs'
+      import { C } from '$src/index.ts'
+      const [copying, keeping] = [C.zhash_new(), C.zhash_new()]
+      C.zhash_autofree(copying)
+      for (const table of [copying, keeping]) {
+        for (let index = 0; index < 20; index++) C.zhash_update(table, 'key', String(index).padEnd(1e6))
+        writeSync(2, 'done\\n')
+      }`)
+    assert.match(stderr, /^done\nczmq: the strings that C has kept .*\ndone\n$/)
   })
 
   it('cannot be given to C.free if they are constants', () => {

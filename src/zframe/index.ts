@@ -33,7 +33,7 @@ import type { AnySocket } from '../handles/socket-kinds.ts'
 import { retryOnEintr } from '../raw/binding/eintr.ts'
 import { RCVTIMEO, SNDTIMEO } from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
-import { callInterruptibly } from '../raw/io/interruptible.ts'
+import { callInterruptibly, prepareSend } from '../raw/io/interruptible.ts'
 import { cast, type Pointer } from '../raw/types.ts'
 import { contentOf, copyContent, newFrame, reserve } from './content.ts'
 
@@ -140,6 +140,7 @@ export function send(self: Zframe, dest: AnySocket, flags = 0): void {
   const socket = socketOf(dest, 'dest')
   if (checked & MORE) refuseParts(socket)
   const call = () => C.zframe_send([frame], socket, checked)
+  prepareSend(socket, (checked & MORE) !== 0)
   const result = checked & DONTWAIT ? retryOnEintr(call)() : callInterruptibly(call, socket, SNDTIMEO)
   if (result === -1) throw transferFailure('zframe_send', socket)
   if (!reused) markTaken(self)

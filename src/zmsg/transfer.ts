@@ -7,7 +7,7 @@ import type { AnySocket } from '../handles/socket-kinds.ts'
 import { RCVTIMEO, SNDTIMEO } from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
 import { endBrokenMessage } from '../raw/io/broken-message.ts'
-import { callInterruptibly } from '../raw/io/interruptible.ts'
+import { callInterruptibly, prepareSend } from '../raw/io/interruptible.ts'
 import { lastErrno } from '../raw/library/errno.ts'
 import { cast } from '../raw/types.ts'
 import { forgetAllBut } from './lent.ts'
@@ -68,6 +68,7 @@ function transfer(self: Zmsg, dest: AnySocket, call: 'zmsg_send' | 'zmsg_sendm')
   const socket = socketOf(dest, 'dest')
   const size = C.zmsg_size(message)
   if (size > 1) refuseParts(socket)
+  prepareSend(socket, call === 'zmsg_sendm')
   if (callInterruptibly(() => C[call]([message], socket), socket, SNDTIMEO) === 0) {
     markTaken(self)
     return

@@ -26,7 +26,7 @@ import { retryOnEintr } from '../raw/binding/eintr.ts'
 import { DYNAMIC_PORTS } from '../raw/compat/zsocket.ts'
 import { RCVTIMEO, SNDTIMEO } from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
-import { callInterruptibly, waitInterruptibly } from '../raw/io/interruptible.ts'
+import { callInterruptibly, prepareSend, waitInterruptibly } from '../raw/io/interruptible.ts'
 import type { Pointer } from '../raw/types.ts'
 import { type Zctx, zctxKind } from '../zctx/kind.ts'
 import { make } from './make.ts'
@@ -368,6 +368,7 @@ export function sendmem(socket: Zsocket, data: Uint8Array, flags = 0, ...extra: 
   const options = integer('flags', extra[0] ?? flags, 0, FRAME_FLAGS)
   if (options & FRAME_MORE) refuseParts(pointer)
   const send = () => C.zsocket_sendmem(pointer, checked, sizeOf(checked), options)
+  prepareSend(pointer, (options & FRAME_MORE) !== 0)
   const result = options & FRAME_DONTWAIT ? retryOnEintr(send)() : callInterruptibly(send, pointer, SNDTIMEO)
   if (result === -1) throw transferFailure('zsocket_sendmem', pointer)
 }

@@ -46,6 +46,15 @@ describeIf('the addon', hasAddon)('the waits of C', () => {
 
 for (const eventLoop of EVENT_LOOPS) {
   const env = { CZMQ_EVENT_LOOP: eventLoop }
+  describe(`a worker (${eventLoop})`, () => {
+    it('sends as C does, never a last frame alone, and can be terminated in a duplicator', async () => {
+      assertPrinted(await runChild('test/raw/children/worker-sends.ts', { env }), {
+        firstFrames: ['next message'],
+        strings: [[0, 0, 0, 0], ['', 'é€', 'cut', '', 'const'], 'text'],
+      })
+    })
+  })
+
   describePosix(`zsys.catchInterrupts (${eventLoop})`, () => {
     it('sets the flag while the program blocks, and ends the next wait', async () => {
       const body = `

@@ -4,12 +4,13 @@ import { platform } from '../../common/platform.ts'
 import { monotonicTime } from '../../common/timers.ts'
 import type { Callable } from '../binding/declaration.ts'
 import { retryOnEintr } from '../binding/eintr.ts'
-import { DONTWAIT } from '../generated/constants.ts'
+import { DONTWAIT, SNDMORE, SNDTIMEO } from '../generated/constants.ts'
 import type { Addon } from '../library/addon-interface.ts'
 import { lastErrno, setErrno } from '../library/errno.ts'
 import { library } from '../library/library.ts'
 import type { Pointer } from '../types.ts'
 import { hasUnseenInterrupt, markInterruptSeen, signalAddon } from './interrupts.ts'
+import { noteFrame } from './partial-messages.ts'
 import { isCtrlCPending, isSignalled } from './signals.ts'
 
 /**
@@ -74,12 +75,20 @@ export function interruptible(call: Callable, socketAt: number, option: number):
   const now = retryOnEintr(call)
   return (...args) => {
     const flags = args.at(-1) as number
+    const socket = args[socketAt] as Pointer
+    const mayTry = option !== SNDTIMEO || prepareSend(socket, (flags & SNDMORE) !== 0)
     if (flags & DONTWAIT) return now(...args)
+    if (!mayTry) return callInterruptibly(() => call(...args) as unknown, socket, option)
     const blocks = mayBlock()
     const result: unknown = blocks ? call(...args) : now(...args.slice(0, -1), flags | DONTWAIT)
     const isToWait = blocks ? shouldRetry(result) : wouldBlock(result)
-    return isToWait ? callInSlices(() => call(...args), args[socketAt] as Pointer, option) : result
+    return isToWait ? callInSlices(() => call(...args), socket, option) : result
   }
+}
+
+/** Records a frame before it is sent. Returns whether a blocking send may first be tried with `ZMQ_DONTWAIT`. */
+export function prepareSend(socket: Pointer, hasMore: boolean): boolean {
+  return isInterruptible || noteFrame(socket, hasMore)
 }
 
 /**

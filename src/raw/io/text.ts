@@ -1,11 +1,11 @@
 import { constants } from 'node:buffer'
 import { constants as system } from 'node:os'
-import { DONTWAIT } from '../generated/constants.ts'
+import { DONTWAIT, SNDMORE, SNDTIMEO } from '../generated/constants.ts'
 import { addon } from '../library/addon.ts'
 import type { Addon } from '../library/addon-interface.ts'
 import { setErrno } from '../library/errno.ts'
 import type { Pointer } from '../types.ts'
-import { mayBlock } from './interruptible.ts'
+import { callInterruptibly, mayBlock, prepareSend } from './interruptible.ts'
 import { frameTooLongError, receiveText as receiveByKoffi, sendText as sendByKoffi } from './messages.ts'
 import { isSignalled } from './signals.ts'
 
@@ -71,12 +71,29 @@ function blockingFlags(): number {
 export function sendText(socket: Pointer, text: string, flags: number): number {
   const line = functionsFor(socket, lastSender)
   if (line === null) return sendByKoffi(socket, text, flags)
+  if (!prepareSend(socket, (flags & SNDMORE) !== 0) && flags === 0) return sendLastFrame(line, socket, text)
   const how = flags | blockingFlags()
   const errno = how === 0 ? line.sendWithoutFlags(text) : line.send(text, how)
   if (errno === undefined) return 0
   if (shouldRetry(errno, flags, how)) return sendByKoffi(socket, text, flags)
   setErrno(errno)
   return -1
+}
+
+/** Sends one frame if the addon can do so without waiting. `text` must not contain NUL. */
+export function trySendText(socket: Pointer, text: string, flags: number): boolean {
+  const line = functionsFor(socket, lastSender)
+  return line !== null && line.send(text, flags | DONTWAIT) === undefined
+}
+
+function sendLastFrame(line: SocketFunctions, socket: Pointer, text: string): number {
+  const send = () => {
+    const errno = line.sendWithoutFlags(text)
+    if (errno === undefined) return 0
+    setErrno(errno)
+    return -1
+  }
+  return callInterruptibly(send, socket, SNDTIMEO)
 }
 
 /**

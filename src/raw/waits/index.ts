@@ -6,6 +6,7 @@ import { catchInterrupts } from '../io/interrupts.ts'
 import { withNodeSignalsBlocked } from '../io/signals.ts'
 import { startTerminating } from '../threads/context-end.ts'
 import type { Pointer } from '../types.ts'
+import { withFirstAttempt } from './first-attempts.ts'
 import { runLoop } from './loop.ts'
 import { proxyInSlices } from './proxy.ts'
 import { SOCKET_WAITS } from './sockets.ts'
@@ -77,5 +78,6 @@ const OTHER_WAITS: Readonly<Record<string, Wrap>> = {
 /** Wraps a function if it can wait, or if it changes which signals end a wait. */
 export function withWaiting(name: string, call: Callable): Callable {
   const wrap = SOCKET_WAITS[name] ?? OTHER_WAITS[name]
-  return wrap ? wrap(call) : call
+  if (!wrap) return call
+  return isInterruptible ? wrap(call) : withFirstAttempt(name, call, wrap(call))
 }

@@ -14,6 +14,7 @@ import { poll } from '../io/poll.ts'
 import { typeOf } from '../io/socket-state.ts'
 import { lastErrno, setErrno } from '../library/errno.ts'
 import type { Pointer } from '../types.ts'
+import { ZFRAME_DONTWAIT } from './first-attempts.ts'
 import { waitAsInC } from './timeouts.ts'
 
 /**
@@ -110,7 +111,6 @@ function withoutOldErrno(call: Callable): Callable {
 
 const receiver = (options?: Options) => waiting(zmq.RCVTIMEO, options)
 const sender = (options?: Options) => waiting(zmq.SNDTIMEO, options)
-const ZFRAME_DONTWAIT = 4
 
 const NAMES_BY_WRAP: readonly [Wrap, string][] = [
   [receiver({ failure: null }), 'zstr_recv zstr_recv_compress zframe_recv zmsg_recv zactor_recv'],

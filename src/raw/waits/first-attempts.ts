@@ -1,0 +1,88 @@
+import type { Callable } from '../binding/declaration.ts'
+import { native } from '../binding/native.ts'
+import { DONTWAIT, SERVER, SNDMORE } from '../generated/constants.ts'
+import { MUST_WAIT, shouldRetry, wouldBlock } from '../io/interruptible.ts'
+import { noteFrame } from '../io/partial-messages.ts'
+import { trySendText } from '../io/text.ts'
+import type { Pointer } from '../types.ts'
+
+/**
+ * The fast path of threads that wait in time slices. Most calls need not wait, and a non-blocking attempt costs
+ * half as much as a call with a shortened timeout.
+ */
+
+/** Returns the result of the function, or `MUST_WAIT` if the attempt has done nothing. */
+type Attempt = (call: Callable, args: unknown[]) => unknown
+
+export const ZFRAME_DONTWAIT = 4
+const ZFRAME_MORE = 1
+
+/** Adds a flag to the last argument. */
+function withFlag(call: Callable, args: unknown[], dontwait: number): unknown {
+  const last = args.length - 1
+  const flags = Number(args[last])
+  args[last] = flags | dontwait
+  const result: unknown = call(...args)
+  args[last] = flags
+  const mustWait = result === -1 && (flags & dontwait) === 0 && wouldBlock(result)
+  return mustWait || (result === -1 && shouldRetry(result)) ? MUST_WAIT : result
+}
+
+const receiveWithFlags: Attempt = (call, args) => withFlag(call, args, DONTWAIT)
+
+function sendWithFlags(socketAt: number, more: number, dontwait: number): Attempt {
+  return (call, args) => {
+    const hasMore = (Number(args[args.length - 1]) & more) !== 0
+    return noteFrame(args[socketAt] as Pointer, hasMore) ? withFlag(call, args, dontwait) : MUST_WAIT
+  }
+}
+
+/** After any failure, the real function is called. It knows the routing id that a SERVER socket needs. */
+function sendString(flags: number): Attempt {
+  return (_, [dest, text]) => {
+    const socket = dest as Pointer
+    if (!noteFrame(socket, flags !== 0) || typeof text !== 'string' || text.includes('\0')) return MUST_WAIT
+    const resolved = native.zsock_resolve(socket)
+    return resolved && trySendText(resolved, text, flags) ? 0 : MUST_WAIT
+  }
+}
+
+/** Unlike `zstr_recv`, the non-blocking function does not store the routing id of a SERVER socket. */
+const receiveString: Attempt = (_, [source]) => {
+  const socket = source as Pointer<'zsock_t'>
+  if (native.zsock_is(socket) && native.zsock_type(socket) === SERVER) return MUST_WAIT
+  return native.zstr_recv_nowait(socket) ?? MUST_WAIT
+}
+
+/** For a function that has no non-blocking form, and only records the "more" flag of its last frame. */
+function noAttempt(socketAt: number, hasMore: boolean): Attempt {
+  return (_, args) => {
+    noteFrame(args[socketAt] as Pointer, hasMore)
+    return MUST_WAIT
+  }
+}
+
+const NAMES_BY_ATTEMPT: readonly [Attempt, string][] = [
+  [receiveWithFlags, 'zmq_recv zmq_recvmsg zmq_msg_recv'],
+  [receiveString, 'zstr_recv'],
+  [sendWithFlags(0, SNDMORE, DONTWAIT), 'zmq_send zmq_send_const zmq_sendmsg'],
+  [sendWithFlags(1, SNDMORE, DONTWAIT), 'zmq_msg_send'],
+  [sendWithFlags(0, ZFRAME_MORE, ZFRAME_DONTWAIT), 'zsocket_sendmem'],
+  [sendWithFlags(1, ZFRAME_MORE, ZFRAME_DONTWAIT), 'zframe_send'],
+  [sendString(0), 'zstr_send'],
+  [sendString(SNDMORE), 'zstr_sendm'],
+  [noAttempt(0, true), 'zstr_sendfm zstr_sendm_compress'],
+  [noAttempt(1, true), 'zmsg_sendm'],
+  [noAttempt(0, false), 'zstr_sendf zstr_sendx zstr_send_compress zsock_send zsock_vsend zsock_bsend'],
+  [noAttempt(1, false), 'zmsg_send'],
+]
+
+/** Wraps the waiting form of a function so that it is called only if a non-blocking attempt is not enough. */
+export function withFirstAttempt(name: string, call: Callable, waiting: Callable): Callable {
+  const attempt = NAMES_BY_ATTEMPT.find(([, names]) => names.split(' ').includes(name))?.[0]
+  if (!attempt) return waiting
+  return (...args) => {
+    const result = attempt(call, args)
+    return result === MUST_WAIT ? waiting(...args) : result
+  }
+}

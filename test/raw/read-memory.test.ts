@@ -1,4 +1,7 @@
 import assert from 'node:assert/strict'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { C, type Pointer, readBytes, readPointer, readString } from '../../src/index.ts'
 import { runCode } from '../helpers/child.ts'
 
@@ -67,6 +70,45 @@ describe('the parameters of C', () => {
 
   it('name what a poll item lacks', () => {
     assert.throws(() => C.zmq_poll([{ socket: null, events: 1, revents: 0 }], 1, 0), /a socket or an fd/)
+  })
+})
+
+describe('the functions of the C library', () => {
+  it('compare, fill and measure memory, but not past the end of a buffer', () => {
+    const bytes = Buffer.alloc(4)
+    C.memset(bytes, 0x61, 3)
+    assert.deepEqual(
+      [C.strlen(bytes), C.memcmp(bytes, 'aaa', 4), Math.sign(C.memcmp('ab', bytes, 2))],
+      [3, 0, 1],
+    )
+    assert.throws(() => C.memset(bytes, 0, 5), { code: 'ERR_OUT_OF_RANGE' })
+    assert.throws(() => C.memcmp('a', bytes, 3), { code: 'ERR_OUT_OF_RANGE' })
+    assert.throws(() => C.memcmp(bytes, 'a', 3), { code: 'ERR_OUT_OF_RANGE' })
+  })
+
+  it('write, seek and read a file, but not past the end of a buffer', () => {
+    const folder = mkdtempSync(join(tmpdir(), 'czmq-libc-'))
+    const file = C.fopen(join(folder, 'data'), 'w+b') as Pointer<'FILE'>
+    try {
+      const bytes = Buffer.alloc(4)
+      assert.deepEqual(
+        [C.fwrite('abcdef', 2, 3, file), C.fseek(file, -3, 2), C.fread(bytes, 1, 4, file)],
+        [3, 0, 3],
+      )
+      assert.equal(bytes.toString(), 'def\0')
+      assert.throws(() => C.fread(bytes, 2, 3, file), { code: 'ERR_OUT_OF_RANGE' })
+      assert.throws(() => C.fwrite(bytes, 1, 5, file), { code: 'ERR_OUT_OF_RANGE' })
+    } finally {
+      C.fclose(file)
+      rmSync(folder, { recursive: true })
+    }
+  })
+})
+
+describe('an error for an array', () => {
+  it('names the invalid element', () => {
+    assert.throws(() => C.zstr_free(['text' as never]), /"string_p\[0\]".*need not be freed/)
+    assert.throws(() => C.zmq_poll([{ fd: 0 } as never], 1, 0), /"items\[0\]"/)
   })
 })
 

@@ -51,5 +51,9 @@ function toFunctionPointer(value: unknown): unknown {
   if (typeof value !== 'function') return value
   const address = addresses.get(value as Callable)
   if (address) return address()
-  throw invalidType('callback', 'a function of C or an address, because another thread calls it', value)
+  throw invalidType(
+    'callback',
+    'a function of C or an address, because another thread or a signal handler calls it',
+    value,
+  )
 }

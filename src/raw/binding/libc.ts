@@ -32,6 +32,18 @@ export interface LibcFunctions {
   strcmp(first: CString, second: CString): number
   /** C: `int fputs(const char *string, FILE *stream)`. */
   fputs(string: CString, stream: Pointer<'FILE'>): number
+  /** C: `int memcmp(const void *first, const void *second, size_t size)`. */
+  memcmp(first: ConstMemory, second: ConstMemory, size: number | bigint): number
+  /** C: `void *memset(void *dest, int byte, size_t size)`. */
+  memset(dest: Memory, byte: number, size: number | bigint): Pointer<'void'> | null
+  /** C: `size_t strlen(const char *string)`. */
+  strlen(string: CString): number
+  /** C: `size_t fread(void *dest, size_t size, size_t count, FILE *stream)`. */
+  fread(dest: Memory, size: number | bigint, count: number | bigint, stream: Pointer<'FILE'>): number
+  /** C: `size_t fwrite(const void *data, size_t size, size_t count, FILE *stream)`. */
+  fwrite(data: ConstMemory, size: number | bigint, count: number | bigint, stream: Pointer<'FILE'>): number
+  /** C: `int fseek(FILE *stream, long offset, int whence)`. `SEEK_SET` is 0, `SEEK_CUR` 1 and `SEEK_END` 2. */
+  fseek(stream: Pointer<'FILE'>, offset: number | bigint, whence: number): number
 }
 
 const prototypes: Record<keyof LibcFunctions, string> = {
@@ -47,6 +59,12 @@ const prototypes: Record<keyof LibcFunctions, string> = {
   memcpy: 'void * memcpy(void * memory_dest, void * text_src, size_t size)',
   strcmp: 'int strcmp(const char * first, const char * second)',
   fputs: 'int fputs(const char * string, void * stream)',
+  memcmp: 'int memcmp(void * text_first, void * text_second, size_t size)',
+  memset: 'void * memset(void * memory_dest, int byte, size_t size)',
+  strlen: 'size_t strlen(const char * string)',
+  fread: 'size_t fread(void * memory_dest, size_t width, size_t count, void * stream)',
+  fwrite: 'size_t fwrite(void * text_data, size_t width, size_t count, void * stream)',
+  fseek: 'int fseek(void * stream, long offset, int whence)',
 }
 
 /** Whether `C` has this function from the C library. */

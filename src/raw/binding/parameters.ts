@@ -188,6 +188,18 @@ function isPollItem(value: unknown): boolean {
 function throwInvalidArgument({ name, type }: Pick<Parameter, 'name' | 'type'>, value: unknown): never {
   const plain = type > NULLABLE ? type - NULLABLE : type
   if (plain === SIZE && isNumber(value)) throw outOfRange(name, 'a size, which is not negative', value)
+  if (plain === REFERENCE && isPlainArray(value)) {
+    const advice = typeof value[0] === 'string' ? '; a JavaScript string need not be freed' : ''
+    throw invalidType(`${name}[0]`, `a pointer of C or null${advice}`, value[0])
+  }
+  if (plain === POLL_ITEMS && isPlainArray(value)) {
+    const index = value.findIndex((each) => !isPollItem(each))
+    throw invalidType(
+      `${name}[${index}]`,
+      'an item to poll, with events and with a socket or an fd',
+      value[index],
+    )
+  }
   throw invalidType(name, `${TYPE_DESCRIPTIONS[plain]}${type > NULLABLE ? ', or null' : ''}`, value)
 }
 

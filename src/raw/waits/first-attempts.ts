@@ -4,6 +4,7 @@ import { DONTWAIT, SERVER, SNDMORE } from '../generated/constants.ts'
 import { MUST_WAIT, shouldRetry, wouldBlock } from '../io/interruptible.ts'
 import { noteFrame } from '../io/partial-messages.ts'
 import { trySendText } from '../io/text.ts'
+import { library } from '../library/library.ts'
 import type { Pointer } from '../types.ts'
 
 /**
@@ -47,10 +48,13 @@ function sendString(flags: number): Attempt {
   }
 }
 
+let hasRoutingIds: boolean | undefined
+
 /** Unlike `zstr_recv`, the non-blocking function does not store the routing id of a SERVER socket. */
 const receiveString: Attempt = (_, [source]) => {
   const socket = source as Pointer<'zsock_t'>
-  if (native.zsock_is(socket) && native.zsock_type(socket) === SERVER) return MUST_WAIT
+  hasRoutingIds ??= library().has('zsock_routing_id')
+  if (hasRoutingIds && native.zsock_is(socket) && native.zsock_type(socket) === SERVER) return MUST_WAIT
   return native.zstr_recv_nowait(socket) ?? MUST_WAIT
 }
 

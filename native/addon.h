@@ -298,7 +298,7 @@ bool
 //  Call it before a socket is closed. It waits briefly for a handshake in progress. With `may_take`, it returns true
 //  instead, and the socket is closed afterwards on another thread.
 bool
-    monitors_close (void *socket, bool may_take);
+    monitors_close (void *socket, bool may_take, bool has_one_peer);
 
 //  Waits for the watched sockets of a context that were closed, because terminating the context stops their monitors. With
 //  NULL, waits for the servers of all contexts. Returns whether they have ended.

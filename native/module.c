@@ -8,7 +8,7 @@
 #include <uv.h>
 
 //  The version of the exports. Raise it with any change to them, here and in src/raw/library/addon-file.ts.
-enum { INTERFACE = 18 };
+enum { INTERFACE = 19 };
 
 static napi_value
 s_configure (napi_env env, napi_callback_info info)

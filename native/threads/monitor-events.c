@@ -3,7 +3,7 @@
 #include "monitor.h"
 #include <string.h>
 
-enum { ZMQ_LINGER = 17, ZMQ_POLLOUT = 2, MECHANISM_MISMATCH = 0x11000002 };
+enum { ZMQ_POLLOUT = 2, MECHANISM_MISMATCH = 0x11000002 };
 enum {
     CONNECTED = 0x1, CONNECT_DELAYED = 0x2, CONNECT_RETRIED = 0x4, CLOSED = 0x80, DISCONNECTED = 0x200,
     FAILED_OTHER = 0x800, SUCCEEDED = 0x1000, FAILED_PROTOCOL = 0x2000, FAILED_AUTH = 0x4000
@@ -75,6 +75,8 @@ monitor_close_pair (monitor_t *self)
     if (self->pair)
         self->zmq.close (self->pair);
     self->pair = NULL;
+    self->handshakes = self->connects = 0;
+    self->settled_at = 0;
 }
 
 //  Handles the events that have arrived. A PAIR is writable until its monitor stops or its context is terminated.
@@ -103,7 +105,7 @@ bool
 monitor_may_close (monitor_t *self, int64_t close_by)
 {
     int64_t now = addon_now ();
-    if (!self->pair || now >= close_by || (self->handshakes == 0 && now >= self->settled_at))
+    if (now >= close_by || (self->handshakes == 0 && now >= self->settled_at))
         return true;
     int linger = monitor_option (&self->zmq, self->socket, ZMQ_LINGER);
     return self->role == CLIENT? linger >= 0 || self->zmq.set_linger_handler: linger == 0;

@@ -4,8 +4,9 @@
 //      watchEvents (pair: bigint, socket: bigint, context: bigint, role: number, delay: number)
 //                                           the same, and reports failed handshakes. `socket` is 0n if it is closed. `context`
 //                                           is not terminated while the closed socket lingers; it may be 0n. JavaScript has
-//                                           `delay` milliseconds to take a warning before it is written to stderr
-//      closeWatched (socket: bigint, mayTake: number)
+//                                           `delay` milliseconds to take a warning before it is written to stderr. With a `pair`
+//                                           of 0n, it only delays the socket's close
+//      closeWatched (socket: bigint, mayTake: number, hasOnePeer: number)
 //                                           before a watched socket is closed; returns whether the thread will close it
 //      awaitWatched (context: bigint, milliseconds: number)
 //                                           waits for a context's closed sockets, or with 0n for all closed servers; returns
@@ -70,10 +71,10 @@ s_close_watched (napi_env env, napi_callback_info info)
 {
     instance_t *instance;
     void *socket;
-    int32_t may_take;
+    int32_t flags [2];
     napi_value result;
-    CHECK (s_arguments (env, info, &instance, 1, &socket, 1, &may_take));
-    bool is_taken = monitors_close (socket, may_take);
+    CHECK (s_arguments (env, info, &instance, 1, &socket, 2, flags));
+    bool is_taken = monitors_close (socket, flags [0], flags [1]);
     if (is_taken)
         worker_cleanup_forget (instance, socket);
     CHECK (napi_get_boolean (env, is_taken, &result));

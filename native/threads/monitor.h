@@ -11,9 +11,11 @@
 #include "../addon.h"
 #include <uv.h>
 
-enum { ZMQ_EVENTS = 15 };
+enum { ZMQ_EVENTS = 15, ZMQ_LINGER = 17 };
 //  Milliseconds that libzmq may need to act on an event, and the longest delay of a close.
 enum { SETTLING_TIME = 100, MAX_CLOSE_DELAY = 400 };
+//  The delay of a close if JavaScript has the events, and has not seen the end of a handshake.
+enum { UNSEEN_HANDSHAKE_TIME = 250 };
 
 typedef enum { NO_ROLE, CLIENT, CONNECTING_SERVER } role_t;
 typedef enum { NO_OUTCOME, HAS_SUCCEEDED, HAS_FAILED } outcome_t;
@@ -42,6 +44,7 @@ struct monitor_s {
     int handshakes;                     //  In progress
     int64_t settled_at;
     int64_t close_by;                   //  Not 0 if the thread has to close the socket
+    bool has_one_peer;
     outcome_t outcome;                  //  Of the last handshake of a closed server
     int connects;                       //  In progress
     int64_t retry_due;                  //  When a peer that is still absent will have caused another event

@@ -19,12 +19,23 @@ static const char s_server_lost [] =
     "czmq: queued messages were lost, because a closed server socket could not authenticate its peer. "
     "Keep the socket and its authenticator open until the peer is connected.\n";
 
+//  Keeps a socket from lingering for a connection that libzmq has given up. Processing its commands is usually enough, but
+//  libzmq misses a rejection that happens before zmq_connect has returned.
+static void
+s_prepare_close (monitor_t *self)
+{
+    int none = 0;
+    monitor_option (&self->zmq, self->socket, ZMQ_EVENTS);
+    if (self->has_one_peer && self->rejected_by)
+        self->zmq.setsockopt (self->socket, ZMQ_LINGER, &none, sizeof (none));
+}
+
 static void
 s_serve (monitor_t *self, int64_t now)
 {
     monitor_read (self);
     if (self->close_by && monitor_may_close (self, self->close_by)) {
-        monitor_option (&self->zmq, self->socket, ZMQ_EVENTS);
+        s_prepare_close (self);
         self->zmq.close (self->socket);
         self->socket = NULL;
         self->close_by = 0;
@@ -56,7 +67,7 @@ s_serve_all (int64_t due)
         monitor_t *each = *link;
         if (each->read_at <= due)
             s_serve (each, now);
-        if (each->pair && each->read_at < next)
+        if ((each->pair || each->close_by) && each->read_at < next)
             next = each->read_at;
         if (each->pair || each->socket)
             link = &each->next;
@@ -126,8 +137,7 @@ monitors_take (const functions_t *zmq, void *pair, void *socket)
     self->zmq = *zmq;
     self->pair = pair;
     self->socket = socket;
-    self->handshakes = self->connects = 0;
-    self->settled_at = addon_now () + SETTLING_TIME;
+    self->settled_at = addon_now () + (pair? SETTLING_TIME: UNSEEN_HANDSHAKE_TIME);
     s_wake (self);
     return self;
 }
@@ -151,13 +161,15 @@ monitors_is_watched (void *socket)
 }
 
 bool
-monitors_close (void *socket, bool may_take)
+monitors_close (void *socket, bool may_take, bool has_one_peer)
 {
     int64_t close_by = addon_now () + MAX_CLOSE_DELAY;
     bool is_taken = false;
     uv_mutex_lock (&monitors_mutex);
     monitor_t *self = s_find (socket);
     if (self) {
+        self->has_one_peer = has_one_peer;
+        s_wake (self);
         for (monitor_read (self); !monitor_may_close (self, close_by); monitor_read (self)) {
             if ((is_taken = may_take && s_is_running))
                 break;
@@ -166,7 +178,7 @@ monitors_close (void *socket, bool may_take)
         if (is_taken)
             self->close_by = close_by;
         else {
-            monitor_option (&self->zmq, socket, ZMQ_EVENTS);
+            s_prepare_close (self);
             self->socket = NULL;
         }
         s_wake (self);

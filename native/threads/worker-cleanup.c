@@ -77,7 +77,7 @@ s_end_socket (functions_t *zmq, tracked_t *self)
     //  Its socket may have been closed earlier, and still send events
     if (self->kind == MONITOR)
         monitors_discard (zmq, self->address);
-    else if (!monitors_close (s_socket_of (zmq, self), self->kind == PLAIN))
+    else if (!monitors_close (s_socket_of (zmq, self), self->kind == PLAIN, false))
         s_close_kept (zmq, self);
 }
 

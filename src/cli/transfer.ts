@@ -46,6 +46,7 @@ export async function sendAll(
   const turn = pace(rate)
   for await (const message of messages) {
     if (turn) await turn()
+    opened.peers.check()
     if (!socket.trySend(message))
       await inTime(opened, socket.send(message, { timeout, signal: interruption }))
     tally.add(message)

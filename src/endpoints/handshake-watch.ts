@@ -3,10 +3,10 @@ import { type AnyHandle, liveHandles } from '../handles/handle.ts'
 import { globalContext } from '../handles/socket-kinds.ts'
 import { LINGER, MAX_SOCKETS, MECHANISM } from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
-import { readInteger } from '../raw/io/socket-option-access.ts'
+import { readInteger, writeInteger } from '../raw/io/socket-option-access.ts'
 import { addon } from '../raw/library/addon.ts'
 import { type Addon, WATCH_ROLE, type WatchRole } from '../raw/library/addon-interface.ts'
-import { type Attachment, attachmentOf } from '../raw/threads/attachments.ts'
+import { type Attachment, attachmentOf, hasOnePeer } from '../raw/threads/attachments.ts'
 import { isExiting, noteConnectingServer, noteWatch } from '../raw/threads/exit-wait.ts'
 import { isServer } from '../raw/threads/zap-servers.ts'
 import type { Pointer } from '../raw/types.ts'
@@ -28,6 +28,8 @@ import { emitRejection, RejectionReader, Rejections } from './rejections.ts'
  * connect. Only a monitor reports such a failure. A socket is watched whenever the program has no monitor of its own for it.
  */
 
+export type HandshakeState = 'pending' | 'settled' | 'rejected'
+
 /** A socket that needs a watch. */
 interface Subject {
   readonly source: Source
@@ -38,6 +40,8 @@ interface Subject {
   role: WatchRole
   /** Whether the program reads this socket's rejections from its events. */
   isHandled: boolean
+  /** What the program's own monitor has shown last. */
+  handshake: HandshakeState
   /** Its linger when it was closed. */
   lastLinger: number
   reader: RejectionReader | null
@@ -84,16 +88,35 @@ function newSubject(source: Source, role: WatchRole, warningDelay: number): Subj
     warningDelay,
     role,
     isHandled: false,
+    handshake: 'pending',
     lastLinger: 0,
     reader: null,
   }
   subjects.set(source, subject)
   source.beforeClose = () => {
+    if (subject.role === WATCH_ROLE.client && subject.handshake === 'rejected') {
+      if (hasOnePeer(subject.attachment)) writeInteger(source.socket, LINGER, 0)
+      else subject.handshake = 'pending'
+    }
     subject.lastLinger = readInteger(source.socket, LINGER) ?? 0
     if (subject.lastLinger !== 0) subject.reader?.awaitHandshakes()
     endWatch(subject)
+    if (source.pair !== null && subject.handshake === 'pending' && subject.lastLinger !== 0)
+      delayClose(subject)
   }
   return subject
+}
+
+/** Has the addon leave time for a handshake whose events go to the program. */
+function delayClose({ source, attachment, role }: Subject): void {
+  attachment.isWatched = true
+  addon()?.watchEvents(0n, source.socket, source.context, role, 0)
+}
+
+/** Records what the program's own monitor shows. */
+export function markHandshake(source: Source, state: HandshakeState): void {
+  const subject = subjects.get(source)
+  if (subject) subject.handshake = state
 }
 
 /** A closed socket with `inproc://` peers may end only with its context, which therefore must not wait for the watch. */

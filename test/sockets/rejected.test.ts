@@ -98,6 +98,19 @@ describe('a rejected client', () => {
     assert.equal(warnings.length, 1)
   })
 
+  it('does not linger if it is closed by its listener', async () => {
+    const ends = Array.from({ length: 20 }, async () => {
+      const socket = client()
+      socket.linger = -1
+      socket.events.on('handshake:error:auth', () => socket.close())
+      const ended = new Promise((resolve) => socket.events.on('end', resolve))
+      socket.connect(address)
+      socket.trySend('lost')
+      return (await ended) !== undefined
+    })
+    assert.deepEqual(await Promise.all(ends), Array(20).fill(true))
+  })
+
   it('warns for PLAIN', async () => {
     using other = new Context()
     using _ = new Authenticator({ context: other, plain: new Map([['ada', 'secret']]) })

@@ -97,10 +97,11 @@ export interface Addon {
   /**
    * Like {@link discardEvents}, and reports failed handshakes. `socket` is 0n if it is closed. `context`, unless it is 0n, is
    * not terminated while the closed socket lingers. A warning that is not taken within `delay` ms is written to stderr.
+   * With a `pair` of 0n, it only delays the socket's close.
    */
   watchEvents: (pair: bigint, socket: bigint, context: bigint, role: WatchRole, delay: number) => void
   /** Waits briefly for the handshakes of a socket that is to be closed; with `mayTake` 1, may take the socket and return true. */
-  closeWatched: (socket: bigint, mayTake: number) => boolean
+  closeWatched: (socket: bigint, mayTake: number, hasOnePeer: number) => boolean
   /** Waits for the closed, watched sockets of a context, or with 0n for all such servers; returns whether they have ended. */
   awaitWatched: (context: bigint, milliseconds: number) => boolean
   /** Sets the function that is called when there are warnings. With null, they are written to stderr. */

@@ -12,6 +12,8 @@ import type { Pointer } from '../types.ts'
 export interface Attachment {
   /** Its ports and IPC paths, as `native/threads/delivery.c` writes them. */
   readonly endpoints: Set<string>
+  /** The number of endpoints that it was ever bound or connected to. */
+  count: number
   hasConnected: boolean
   usesInproc: boolean
   /** Whether the addon has watched its handshakes. */
@@ -31,6 +33,7 @@ export function attachmentOf(socket: Pointer): Attachment {
   if (!found) {
     found = {
       endpoints: new Set(),
+      count: 0,
       hasConnected: false,
       usesInproc: false,
       isWatched: false,
@@ -44,6 +47,7 @@ export function attachmentOf(socket: Pointer): Attachment {
 /** Records an endpoint that a socket was bound or connected to. */
 export function noteEndpoint(socket: Pointer, action: 'bind' | 'connect', endpoint: string): void {
   const attachment = attachmentOf(socket)
+  attachment.count++
   if (endpoint.startsWith('inproc:')) {
     attachment.usesInproc = true
     return
@@ -71,7 +75,13 @@ export function prepareClose(socket: Pointer, handshake: 'defer' | 'wait'): bool
   attachments.delete(socket)
   attachment.beforeClose?.()
   if (attachment.hasConnected || attachment.endpoints.size > 0) prepareDelivery(socket, attachment)
-  return !attachment.isWatched || !addon()?.closeWatched(socket, Number(handshake === 'defer'))
+  if (!attachment.isWatched) return true
+  return !addon()?.closeWatched(socket, Number(handshake === 'defer'), Number(hasOnePeer(attachment)))
+}
+
+/** Whether a socket has only ever connected to one endpoint. If that has rejected it, it has nothing to deliver. */
+export function hasOnePeer({ count, hasConnected }: Attachment): boolean {
+  return count === 1 && hasConnected
 }
 
 function prepareDelivery(socket: Pointer, { endpoints, hasConnected }: Attachment): void {

@@ -15,7 +15,7 @@ import { checkWaitOptions, type WaitOptions } from '../io/waiting.ts'
 import { decodeEvent, eventTypes } from '../monitor/decode.ts'
 import { takeEarlyMonitor } from '../monitor/early.ts'
 import type { Event, EventOfType, EventType } from '../monitor/events.ts'
-import { monitor, warnIfRejected } from '../monitor/index.ts'
+import { monitor, trackHandshake, warnIfRejected } from '../monitor/index.ts'
 import { publishPeerEvent } from '../monitor/peer-traces.ts'
 
 export type {
@@ -193,6 +193,7 @@ export class Observer implements EventSubscriber {
     const event = decodeEvent(await this.#receiver.receive(options))
     if (this.#isStale(event)) return this.#next(options)
     publishPeerEvent(this.#observedCore, event)
+    trackHandshake(this.#source, event)
     if (event.type === 'end') {
       if (this.#isCurrent) this.#source.pair = null
       this.close()

@@ -1,5 +1,10 @@
 import { CzmqError } from '../../common/errors.ts'
-import { endOwnMonitor, rejectionsOf, startOwnMonitor } from '../../endpoints/handshake-watch.ts'
+import {
+  endOwnMonitor,
+  markHandshake,
+  rejectionsOf,
+  startOwnMonitor,
+} from '../../endpoints/handshake-watch.ts'
 import { ALL_EVENTS, openPair, type Source, sourceOf } from '../../endpoints/monitors.ts'
 import { adopt, type Kind } from '../../handles/handle.ts'
 import { type Zsocket, zsocketKind } from '../../handles/socket-kinds.ts'
@@ -22,6 +27,13 @@ export function monitor(socket: Zsocket): Zsocket {
 
 function pairKind(source: Source): Kind<'zsocket'> {
   return { ...zsocketKind, release: (pair) => endOwnMonitor(source, pair, ALL_EVENTS) }
+}
+
+/** Call it for each event that an observer takes. */
+export function trackHandshake(source: Source, { type }: Event): void {
+  if (type === 'handshake' || type === 'connect:retry' || type === 'bind') markHandshake(source, 'settled')
+  else if (type === 'connect' || type === 'connect:delay') markHandshake(source, 'pending')
+  else if (type === 'handshake:error:auth') markHandshake(source, 'rejected')
 }
 
 /** Call it for each event that is taken from a monitor and that the program does not get. Warns of a rejection. */

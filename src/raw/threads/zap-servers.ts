@@ -82,3 +82,8 @@ export function watchRoles(next: RoleListener): ReadonlyMap<string, ServerRole> 
   listener = next
   return roles
 }
+
+/** Whether an agent follows the roles, which it does only with an unpatched libzmq. */
+export function areRolesWatched(): boolean {
+  return listener !== undefined
+}

@@ -12,7 +12,7 @@ import { pinned } from '../context/shared.ts'
 import { Core } from '../io/core.ts'
 import { Receiver } from '../io/receiver.ts'
 import { checkWaitOptions, type WaitOptions } from '../io/waiting.ts'
-import { decodeEvent, eventTypes } from '../monitor/decode.ts'
+import { eventTypes, interpretEvent } from '../monitor/decode.ts'
 import { takeEarlyMonitor } from '../monitor/early.ts'
 import type { Event, EventOfType, EventType } from '../monitor/events.ts'
 import { monitor, trackHandshake, warnIfRejected } from '../monitor/index.ts'
@@ -190,7 +190,7 @@ export class Observer implements EventSubscriber {
     const kept = this.#rest.shift()
     if (kept) return kept
     if (this.#core.closed) throw new CzmqError('EBADF', 'EBADF: the observer is closed', { errno: 9 })
-    const event = decodeEvent(await this.#receiver.receive(options))
+    const event = interpretEvent(await this.#receiver.receive(options))
     if (this.#isStale(event)) return this.#next(options)
     publishPeerEvent(this.#observedCore, event)
     trackHandshake(this.#source, event)
@@ -307,7 +307,7 @@ export class Observer implements EventSubscriber {
   #takeRest(): void {
     try {
       for (let frames = this.#receiver.take(); frames; frames = this.#receiver.take()) {
-        const event = decodeEvent(frames)
+        const event = interpretEvent(frames)
         if (!this.#hasReceived) warnIfRejected(this.#source, event)
         if (!this.#isStale(event)) this.#rest.push(event)
       }

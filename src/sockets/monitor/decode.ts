@@ -1,5 +1,6 @@
 import { failureOf } from '../../guards/failure.ts'
 import * as zmq from '../../raw/generated/constants.ts'
+import { areRolesWatched } from '../../raw/threads/zap-servers.ts'
 import {
   type AuthError,
   type ErrnoError,
@@ -54,6 +55,17 @@ export function decodeEvent(frames: readonly Buffer[]): Event {
   return eventOf(type, view.getUint32(2, LITTLE_ENDIAN), address?.toString() ?? '')
 }
 
+/**
+ * Like {@link decodeEvent}, but restores the status 300 that the authenticator sends to an unpatched libzmq as an invalid
+ * reply. See `CLOSING_DELIMITER` in `src/zap-agent/agent.ts`.
+ */
+export function interpretEvent(frames: readonly Buffer[]): Event {
+  const event = decodeEvent(frames)
+  const isInvalidReply =
+    event.type === 'handshake:error:protocol' && event.error.code === 'ERR_ZAP_UNSPECIFIED'
+  return isInvalidReply && areRolesWatched() ? eventOf('handshake:error:auth', 300, event.address) : event
+}
+
 function eventOf(type: EventType, value: number, address: string): Event {
   switch (type) {
     case 'end':
@@ -62,8 +74,6 @@ function eventOf(type: EventType, value: number, address: string): Event {
     case 'connect:retry':
       return { type, address, interval: value }
     case 'handshake:error:protocol':
-      // That is how the authenticator's status 300 arrives: see CLOSING_DELIMITER in src/zap-agent/agent.ts
-      if (value === zmq.PROTOCOL_ERROR_ZAP_UNSPECIFIED) return eventOf('handshake:error:auth', 300, address)
       return { type, address, error: protocolError(value) }
     case 'handshake:error:auth':
       return { type, address, error: authError(value) }

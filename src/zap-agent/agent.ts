@@ -1,6 +1,6 @@
 import { C } from '../raw/index.ts'
 import type { LentSocket } from '../raw/threads/thread-end.ts'
-import type { AgentCommand, AgentLink, KeySource, PasswordSource } from '../raw/threads/zap-commands.ts'
+import type { AgentCommand, AgentLink, PasswordSource } from '../raw/threads/zap-commands.ts'
 import { type ServerRole, serverName } from '../raw/threads/zap-servers.ts'
 import { isPrivateDomain } from '../zap/domains.ts'
 import { type AllowedKeys, ANY_KEY, KeyDirectory, KeyMap } from '../zap/keys.ts'
@@ -28,6 +28,9 @@ const MAX_QUIET_DOMAINS = 10_000
 const NO_KEYS_WARNING =
   'A server of curveServer temporarily refuses all clients, because the current authenticator has no keys for it. ' +
   'Call authenticator.curve(clients, { domain: socket.zapDomain })'
+const TIMEOUT_WARNING =
+  'An authentication handler did not decide in time, so its client was temporarily refused. ' +
+  'The handler is slow, or its thread was blocked'
 const STALE_REPLY_WARNING =
   'A handler decides for a server that connects. If the peer disconnects meanwhile, this libzmq applies the decision ' +
   "to the next peer at that address. Let the server bind, or use czmq's native package"
@@ -47,7 +50,7 @@ export class Agent {
   #socket: ZapSocket | null = null
   #verbose = false
   #leaving = false
-  #hasWarnedOfStaleReplies = false
+  readonly #givenWarnings = new Set<string>()
   /** Milliseconds to wait for an answer; null when nobody is asked. */
   #timeout: number | null = null
   /** Milliseconds to wait for the handler of a CURVE server, by its domain. */
@@ -96,7 +99,7 @@ export class Agent {
         this.#policy.passwords.set(command.domain, passwordsFrom(command.source, this.#warn))
         break
       case 'curve':
-        this.#policy.keys.set(command.domain, keysFrom(command.source, this.#warn))
+        this.#policy.keys.set(command.domain, keysFrom(command, this.#warn))
         this.#policy.awaitedDomains.delete(command.domain)
         break
       case 'verbose':
@@ -208,15 +211,20 @@ export class Agent {
     verdict: Verdict,
     timeouts: ReadonlyMap<HandlerScope, number>,
   ): void {
-    if (!this.#hasWarnedOfStaleReplies && this.#roleOf(request) === 'connects') {
-      this.#hasWarnedOfStaleReplies = true
-      this.#warn(STALE_REPLY_WARNING)
-    }
+    if (this.#roleOf(request) === 'connects') this.#warnOnce(STALE_REPLY_WARNING)
     const timeout = Math.max(...timeouts.values())
     const question = ++this.#questions
-    const timer = setTimeout(() => this.#answered({ question, verdict: TRY_LATER }), timeout)
+    const timer = setTimeout(() => {
+      this.#warnOnce(TIMEOUT_WARNING)
+      this.#answered({ question, verdict: TRY_LATER })
+    }, timeout)
     this.#pending.set(question, { envelope, request, timer })
     this.#link.ask({ question, request, verdict, handlers: [...timeouts.keys()] })
+  }
+
+  #warnOnce(message: string): void {
+    if (!this.#givenWarnings.has(message)) this.#warn(message)
+    this.#givenWarnings.add(message)
   }
 
   #roleOf({ domain, credentials: { mechanism } }: ZapRequest): ServerRole | undefined {
@@ -248,8 +256,9 @@ function passwordsFrom(source: PasswordSource, warn: Warn): PasswordChecker | nu
   return 'file' in source ? new PasswordFile(source, warn) : new PasswordMap(source.passwords)
 }
 
-function keysFrom(source: KeySource, warn: Warn): AllowedKeys | null {
-  if (source === null) return null
+function keysFrom({ domain, source }: AgentCommand & { do: 'curve' }, warn: Warn): AllowedKeys | null {
+  // A private domain has no fallback, so it is known that no client is allowed
+  if (source === null) return isPrivateDomain(domain) ? new KeyMap(new Map()) : null
   if (source === 'any') return ANY_KEY
   return 'directory' in source ? new KeyDirectory(source.directory, warn) : new KeyMap(source.keys)
 }

@@ -6,6 +6,7 @@ import {
   curveClient,
   curveServer,
   types,
+  zauth,
 } from '../../src/index.ts'
 import { isPatched } from '../helpers/patched.ts'
 import { freePort } from '../helpers/port.ts'
@@ -146,6 +147,20 @@ describe('the settings of a CURVE server', () => {
       await assert.rejects(scene.serve({ allow: '*' }, shop), conflict)
     })
 
+    it('are refused if they would undo a setting of zauth, or the removal of all keys', async () => {
+      const { authenticator } = await scene.serve({ allow: '*' }, shop)
+      zauth.configureCurve(authenticator.handle, 'shop', [ada.publicKey])
+      await assert.rejects(scene.serve({ allow: '*' }, shop), conflict)
+      authenticator.curve(null, { domain: 'shop' })
+      await assert.rejects(scene.serve({ allow: '*' }, shop), conflict)
+    })
+
+    it('warn if they open a server that had no allowed clients', async () => {
+      scene.pull({ ...shop, curveServer: true, curveSecretKey: service.secretKey })
+      await scene.serve({ allow: '*' }, shop)
+      await scene.warning(/also applies to another open socket with the zapDomain "shop"/)
+    })
+
     it('may be the same in another form', async () => {
       const handler = only(ada)
       await scene.serve({ allow: [ada, guest], handler }, shop)
@@ -190,6 +205,12 @@ describe('the settings of a CURVE server', () => {
       authenticator.curve([ada])
       assert.deepEqual(await scene.messages(), [])
     })
+  })
+
+  it('reject all clients once they were removed', async () => {
+    const { server, address, authenticator } = await scene.serve({ allow: '*' })
+    authenticator.curve(null, { domain: server.zapDomain ?? '' })
+    assert.deepEqual(await statuses(address), [400, 400])
   })
 
   it('warn of a changed key only if no bind or connect follows', async () => {

@@ -124,6 +124,15 @@ describe('a server that cannot know whether a client is allowed', () => {
     assert.deepEqual([warning?.cause, others], [error, []])
   })
 
+  it('warns once of a handler that does not decide', async () => {
+    const { address, authenticator } = await scene.serve({ allow: '*' })
+    authenticator.use(() => new Promise(() => {}), { timeout: 1 })
+    scene.connect(address, ada)
+    await eventually(() => authenticator.counters.later > 2)
+    await scene.warning(/did not decide in time/)
+    assert.equal(scene.warnings.length, 1)
+  })
+
   it('lets a client without a mechanism retry', async () => {
     let calls = 0
     new Authenticator({ context: scene.context }).use(() => ({ status: ++calls > 1 ? 200 : 300 }))

@@ -6,7 +6,7 @@ import { lastErrno } from '../library/errno.ts'
 import { hasRoomForWorker } from '../system/headroom.ts'
 import type { Pointer } from '../types.ts'
 import { ProgramThread } from './launch.ts'
-import type { AgentCommand, AgentSetup } from './zap-commands.ts'
+import type { AgentCommand, AgentSetup, KeySource } from './zap-commands.ts'
 import { ZapEndpoint } from './zap-endpoint.ts'
 import { type ServerRole, watchRoles } from './zap-servers.ts'
 
@@ -171,6 +171,8 @@ function newReply(): Int32Array<SharedArrayBuffer> {
 
 /** The agent of one context, until it is closed. */
 export class ZapAgent {
+  /** Is called when {@link execute} has set the CURVE clients of a domain. */
+  onKeys: ((domain: string, source: KeySource) => void) | null = null
   readonly #worker: AgentWorker
   readonly #id: number
   readonly #endpoint: ZapEndpoint
@@ -194,6 +196,7 @@ export class ZapAgent {
    */
   execute(command: AgentCommand): void {
     this.#worker.execute(this.#id, command)
+    if (command.do === 'curve') this.onKeys?.(command.domain, command.source)
   }
 
   /** Like {@link execute}, but does not wait, and may be called after the agent was closed. */

@@ -115,8 +115,7 @@ export class Authenticator {
     this.#port = port
     onDestroy(this.handle, port.close.bind(port))
     byContext.set(this.#context, this)
-    domains.agent = agentOf(this.handle.pointer)
-    for (const each of commands) if (each.do === 'curve') domains.noteSource(each.domain, each.source)
+    domains.attach(agentOf(this.handle.pointer), commands)
   }
 
   /** The context whose clients it authenticates. */
@@ -190,7 +189,6 @@ export class Authenticator {
     const domain = this.#domainOf(options)
     this.#order({ do: 'curve', domain, source })
     const domains = serverDomainsOf(this.#context)
-    domains.noteSource(domain, source)
     // A domain that is named may be meant for a later socket
     const isDefault = domain === ALL_DOMAINS || options.domain === undefined
     if (isDefault && domains.isBypassed(domain, openServers(this.#context))) this.#warnOnce(NO_EFFECT_WARNING)

@@ -32,7 +32,7 @@ const byContext = new WeakMap<Context, ServerDomains>()
  */
 export class ServerDomains {
   /** The agent of the latest authenticator. */
-  agent: ZapAgent | null = null
+  #agent: ZapAgent | null = null
   /** The allowed clients, by domain. */
   readonly #sources = new Map<string, KeySource>()
   /** The domains that `curveServer` has configured, and their handlers. */
@@ -53,16 +53,28 @@ export class ServerDomains {
     return { do: 'server', domain, timeout: this.handlerOf(domain) && DEFAULT_HANDLER_TIMEOUT_MS }
   }
 
-  /** Records the allowed clients that an agent has been given. */
-  noteSource(domain: string, source: KeySource): void {
-    if (source === null) this.#sources.delete(domain)
-    else this.#sources.set(domain, source)
+  /** Takes the agent of a new authenticator, and records its allowed clients, also those that `zauth` sets. */
+  attach(agent: ZapAgent, settings: readonly AgentSetting[]): void {
+    this.#agent = agent
+    agent.onKeys = (domain, source) => this.#noteSource(domain, source)
+    for (const each of settings) if (each.do === 'curve') this.#noteSource(each.domain, each.source)
+  }
+
+  #noteSource(domain: string, source: KeySource): void {
+    if (source === null) this.#sources.delete(domain || ALL_DOMAINS)
+    else this.#sources.set(domain || ALL_DOMAINS, source)
+  }
+
+  /** Whether any allowed clients are set for a domain. */
+  hasSource(domain: string): boolean {
+    return this.#sources.has(domain) || this.#sources.has(ALL_DOMAINS)
   }
 
   /** Returns the option of `curveServer` that would change access to the sockets of a domain, if any. */
   changedOption(domain: string, { source, handler }: ServerSettings): 'allow' | 'handler' | null {
     const current = this.#sources.get(domain) ?? this.#sources.get(ALL_DOMAINS)
-    if (current !== undefined && !isDeepStrictEqual(current, source)) return 'allow'
+    const isConfigured = current !== undefined || this.#handlers.has(domain)
+    if (isConfigured && !isDeepStrictEqual(current, source)) return 'allow'
     return (this.#handlers.get(domain)?.original ?? null) === handler ? null : 'handler'
   }
 
@@ -77,9 +89,8 @@ export class ServerDomains {
   /** Configures a server's domain. The handler is first, so that no client is accepted without it. */
   configure(domain: string, { source, handler }: ServerSettings): void {
     this.#handlers.set(domain, handler && { original: handler, bound: AsyncResource.bind(handler) })
-    this.agent?.execute(this.#serverCommand(domain))
-    this.agent?.execute({ do: 'curve', domain, source })
-    this.noteSource(domain, source)
+    this.#agent?.execute(this.#serverCommand(domain))
+    this.#agent?.execute({ do: 'curve', domain, source })
   }
 
   /**
@@ -96,7 +107,7 @@ export class ServerDomains {
   #retire(domain: string): void {
     this.#sources.delete(domain)
     this.#handlers.delete(domain)
-    this.agent?.post({ do: 'retire', domain })
+    this.#agent?.post({ do: 'retire', domain })
   }
 }
 

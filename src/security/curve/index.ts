@@ -5,6 +5,7 @@ import { onDestroy } from '../../handles/handle.ts'
 import { LINGER, MECHANISM } from '../../raw/generated/constants.ts'
 import { C } from '../../raw/index.ts'
 import { readInteger } from '../../raw/io/socket-option-access.ts'
+import { warnOfAuthentication } from '../../raw/threads/zap-agent.ts'
 import type { KeySource } from '../../raw/threads/zap-commands.ts'
 import type { Socket } from '../../sockets/base/socket.ts'
 import { internals, isSocket } from '../../sockets/base/socket.ts'
@@ -139,12 +140,19 @@ function fresh(socket: unknown): SecureSocket {
 /** Settings belong to a domain, so these would also apply to its other sockets. */
 function refuseSharedDomain({ context, zapDomain }: SecureSocket, settings: ServerSettings): void {
   if (zapDomain === null) return
-  const option = serverDomainsOf(context).changedOption(zapDomain, settings)
-  if (option === null) return
-  if (openServers(context).some(({ mechanism, domain }) => mechanism === 'CURVE' && domain === zapDomain))
+  if (!openServers(context).some(({ mechanism, domain }) => mechanism === 'CURVE' && domain === zapDomain))
+    return
+  const domains = serverDomainsOf(context)
+  const option = domains.changedOption(zapDomain, settings)
+  const other = `another open socket with the zapDomain ${JSON.stringify(zapDomain)}`
+  if (option !== null)
     throw invalidValue(
       `options.${option}`,
-      `differs from that of another open socket with the zapDomain ${JSON.stringify(zapDomain)}, and would apply to both; give this socket another zapDomain, or none`,
+      `differs from that of ${other}, and would apply to both; give this socket another zapDomain, or none`,
+    )
+  if (!domains.hasSource(zapDomain))
+    warnOfAuthentication(
+      `The option allow of curveServer also applies to ${other}, which had no allowed clients`,
     )
 }
 

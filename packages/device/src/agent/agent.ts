@@ -7,8 +7,8 @@ import { emitWarning, type Warning } from '../device/warnings.ts'
 import type { Inventory } from '../inventory/inventory.ts'
 import { checkAccess } from './access.ts'
 import { ClaimedDevices } from './claimed-devices.ts'
-import { failureToSend } from './failures.ts'
-import { type AgentApi, type Answer, changeOptionsFrom, DEVICES, optionsFrom } from './messages.ts'
+import { failureToSend, noticed } from './failures.ts'
+import { type AgentApi, type Answer, changeOptionsFrom, DEVICES, optionsFrom, VERSION } from './messages.ts'
 import { tablesOf } from './tables.ts'
 import { copyFor } from './transfers.ts'
 
@@ -128,6 +128,7 @@ export class Agent implements AsyncDisposable {
       return null
     }
     return {
+      version: () => VERSION,
       has: (name) => names.has(name),
       tables: () => tablesOf(this.#claimed.held, names.size),
       call: (name, command, options) =>
@@ -145,8 +146,12 @@ export class Agent implements AsyncDisposable {
           (await device.confirm(changeOptionsFrom(sent, signal))).map(Reply.partsOf),
         ),
       diff: (name, wanted) => drive(name, (device) => device.diff(wanted)),
-      save: (name, options) =>
-        drive(name, (device, signal) => done(device.save(changeOptionsFrom(options, signal)))),
+      save: async (name, options, readsWarnings) =>
+        noticed(
+          name,
+          await drive(name, (device, signal) => done(device.save(changeOptionsFrom(options, signal)))),
+          readsWarnings,
+        ),
       backup: (name, sent) =>
         drive(name, (device, signal) =>
           device.backup({ ...optionsFrom(sent, signal), secrets: sent?.secrets ?? 'keep' }),
@@ -155,7 +160,8 @@ export class Agent implements AsyncDisposable {
       transfer: (name, sent) => drive(name, (device, signal) => copyFor(device, sent, signal)),
       enter: (name, mode) => drive(name, (device) => done(device.enter(mode))),
       open: (name) => drive(name, (device) => done(device.open())),
-      close: (name) => drive(name, (device) => done(device.close())),
+      close: async (name, readsWarnings) =>
+        noticed(name, await drive(name, (device) => done(device.close())), readsWarnings),
     }
   }
 

@@ -34,6 +34,7 @@ import {
   Unreachable,
   UnsupportedProtocol,
 } from '../target/errors.ts'
+import type { Answer } from './messages.ts'
 
 /** Those that a device can fail with and that have no fields of their own. */
 const CLASSES: readonly (new (message: string, about: Circumstances) => DeviceError)[] = [
@@ -78,6 +79,13 @@ export function failureToSend(error: unknown): unknown {
     }),
   }
   return new RemoteError(error.message, { type: error.name, data })
+}
+
+/** An older client reads no warnings. It would take a call without a result for a success, so it gets the warning as an error. */
+export function noticed(device: string, answer: Answer<null>, readsWarnings = false): Answer<null> {
+  const [warning] = answer.warnings ?? []
+  if (readsWarnings || warning === undefined) return answer
+  throw failureToSend(new DeviceError(warning.message, { device, delivered: 'unknown' }))
 }
 
 /** The error for a call that has failed, at the agent or on the way there. */

@@ -9,6 +9,9 @@ import type { Sent, SentTransfer } from './transfers.ts'
 /** The interface that agents provide. */
 export const DEVICES = 'org.czmq.device'
 
+/** The version of {@link AgentApi}. Agents of version 1 have neither `version` nor `confirm`, and ignore `onUnclear`. */
+export const VERSION = 2
+
 /** What an agent has returned, and what the device is in now. */
 export interface Answer<T> {
   readonly value: T
@@ -20,6 +23,7 @@ export interface Answer<T> {
 
 /** What can be done with a device; its name comes first. */
 export interface AgentApi {
+  version(): number
   /** Whether the device is in the agent's inventory. */
   has(device: string): boolean
   call(device: string, command: string, options?: SentOptions): Promise<Answer<string>>
@@ -31,13 +35,13 @@ export interface AgentApi {
   ): Promise<Answer<ReplyParts[]>>
   confirm(device: string, options?: SentConfigureOptions): Promise<Answer<ReplyParts[]>>
   diff(device: string, wanted: string | readonly string[]): Promise<Answer<string[]>>
-  save(device: string, options?: SentConfigureOptions): Promise<Answer<null>>
+  save(device: string, options?: SentConfigureOptions, readsWarnings?: boolean): Promise<Answer<null>>
   backup(device: string, options?: SentOptions & Pick<BackupOptions, 'secrets'>): Promise<Answer<string>>
   detect(device: string): Promise<Answer<string>>
   transfer(device: string, sent: SentTransfer): Promise<Answer<Sent>>
   enter(device: string, mode: string): Promise<Answer<null>>
   open(device: string): Promise<Answer<null>>
-  close(device: string): Promise<Answer<null>>
+  close(device: string, readsWarnings?: boolean): Promise<Answer<null>>
 }
 
 /** Options of a command without its signal, which is the signal of the call. */

@@ -1,4 +1,4 @@
-import type { Context } from '@czmq/remote'
+import { type Context, MethodNotFound } from '@czmq/remote'
 import type { BackupOptions } from '../device/backup.ts'
 import type { Device } from '../device/device.ts'
 import { asDifference, linesFrom } from '../device/difference.ts'
@@ -14,9 +14,25 @@ import {
 import type { Reply } from '../device/reply.ts'
 import { emitWarning } from '../device/warnings.ts'
 import { replyFrom } from './failures.ts'
-import { type Answer, optionsToSend } from './messages.ts'
+import { type Answer, optionsToSend, VERSION } from './messages.ts'
 import { Route } from './route.ts'
 import { askToCopy } from './transfers.ts'
+
+function tooOld(device: string, feature: string): TypeError {
+  return new TypeError(
+    `The agent that drives ${device} is too old for ${feature}, so nothing was sent. Update it`,
+  )
+}
+
+/** Does the agent know unclear replies and `confirm()`? */
+async function isCurrent(agent: AgentCalls): Promise<boolean> {
+  try {
+    return (await agent.version()) >= VERSION
+  } catch (error) {
+    if (error instanceof MethodNotFound) return false
+    throw error
+  }
+}
 
 /** A device that an agent drives. */
 export function remoteDevice(context: Context, name: string): Device {
@@ -50,23 +66,28 @@ export function remoteDevice(context: Context, name: string): Device {
     checkOptions('configure()', options)
     const text = linesFrom(lines)
     const sent = await optionsToSend(options)
-    const replies = await ask((agent) => agent.configure(name, text, sent), options.signal)
-    if (options.onUnclear === 'stop' && replies.some(({ unclear }) => unclear === undefined))
-      emitWarning(name, {
-        code: 'CZMQ_DEVICE_OLD_AGENT',
-        message: 'The agent does not know onUnclear, and has taken unclear replies for success. Update it',
-      })
+    const replies = await ask(async (agent) => {
+      const needsVerdicts = text === '' || options.onUnclear === 'stop'
+      if (!needsVerdicts || (await isCurrent(agent))) return agent.configure(name, text, sent)
+      if (text !== '') throw tooOld(name, "onUnclear: 'stop'")
+      // An older agent would confirm a trial commit
+      return { ...(options.save ? await agent.save(name, sent) : await agent.open(name)), value: [] }
+    }, options.signal)
     return replies.map(replyFrom)
   }
   const confirm = async (options: ConfirmOptions = {}): Promise<Reply[]> => {
     checkOptions('confirm()', options)
     const sent = await optionsToSend(options)
-    return (await ask((agent) => agent.confirm(name, sent), options.signal)).map(replyFrom)
+    const replies = await ask(async (agent) => {
+      if (!(await isCurrent(agent))) throw tooOld(name, 'confirm()')
+      return agent.confirm(name, sent)
+    }, options.signal)
+    return replies.map(replyFrom)
   }
   const done = async (question: (agent: AgentCalls) => PromiseLike<Answer<null>>): Promise<void> => {
     await ask(question)
   }
-  const close = () => done((agent) => agent.close(name))
+  const close = () => done((agent) => agent.close(name, true))
   const copier: Copier = (end, remote, options) =>
     askToCopy((sent, signal) => ask((agent) => agent.transfer(name, sent), signal), end, {
       ...options,
@@ -82,7 +103,7 @@ export function remoteDevice(context: Context, name: string): Device {
     save: async (options: ChangeOptions = {}) => {
       checkOptions('save()', options)
       const sent = await optionsToSend(options)
-      await ask((agent) => agent.save(name, sent), options.signal)
+      await ask((agent) => agent.save(name, sent, true), options.signal)
     },
     backup: async (options: BackupOptions = {}) => {
       checkOptions('backup()', options)

@@ -43,6 +43,8 @@ export interface Configuration {
   changes?: RegExp
   /** Lines by which the device refuses a line of a configuration, besides those by which it refuses any command. */
   refusals?: readonly RegExp[]
+  /** Lines that are usually refusals, but not always. A reply with one is unclear, and prevents the commit or the save that follows. */
+  likelyRefusals?: readonly RegExp[]
   /** What comments start with; `!` by default. */
   comment?: string
   /** The prefix that removes a line; `no` by default. */

@@ -16,7 +16,7 @@ export class ChangeLog {
 
   /** Sends a line of the caller. */
   async line(line: string): Promise<void> {
-    const reply = this.#judge(await this.#connection.exchange(line, this.#options))
+    const reply = this.#judgeLine(await this.#connection.exchange(line, this.#options))
     if (this.#options.onError === 'continue' && this.#isRefusal(reply)) this.replies.push(reply)
     else this.#keep(reply)
   }
@@ -29,14 +29,56 @@ export class ChangeLog {
   async command(command: string, remarks: readonly RegExp[] = []): Promise<void> {
     const connection = this.#connection
     const answers = [...(this.#options.answers ?? []), ...(connection.profile.configuration?.answers ?? [])]
-    this.#keep(this.#judge(await connection.exchange(command, { ...this.#options, answers }), remarks))
+    const said = await connection.exchange(command, { ...this.#options, answers })
+    const reply = this.#judge(said, remarks)
+    const { onUnclear, remarks: own = [] } = this.#options
+    if (
+      reply.unclear &&
+      onUnclear === undefined &&
+      connection.replies.isLikelyRefused(said, [...own, ...remarks])
+    )
+      throw connection.replies.refusal(reply, this.replies)
+    this.#keep(reply)
   }
 
-  /** Leads to a mode. A device may apply a block only when it is left, so the replies to the steps out of the mode `config` count. */
+  /** Leads to a mode. A device may apply a block only when it is left, so a step out of the mode `config` is judged like a line. */
   readonly enter = async (mode: string): Promise<void> => {
-    const steps: Said[] = []
-    await this.#connection.enter(mode, (command, output) => steps.push({ command, output, duration: 0 }))
-    for (const reply of steps.map((each) => this.#judge(each))) if (!reply.ok) this.#keep(reply)
+    const { replies } = this.#connection
+    const steps: (readonly [said: Said, from: string])[] = []
+    await this.#connection.enter(mode, (command, output, from) =>
+      steps.push([{ command, output, duration: 0 }, from]),
+    )
+    for (const [said, from] of steps) {
+      const reply =
+        from === 'config' ? this.#judgeLine(said) : replies.ofStep(said, this.#options.remarks ?? [])
+      if (!reply.ok) this.#keep(reply)
+    }
+  }
+
+  /**
+   * A change with a line that was likely refused is neither committed nor saved, unless the caller has asked for that.
+   *
+   * @throws CommandFailed once for such a line
+   */
+  checkBefore(action: 'committed' | 'saved'): void {
+    const connection = this.#connection
+    const reply = connection.likelyRefusal
+    connection.likelyRefusal = null
+    if (reply === null || this.#options.onUnclear === 'warn') return
+    const at = this.replies.indexOf(reply)
+    const error = connection.replies.refusal(reply, at < 0 ? [] : this.replies.slice(0, at))
+    error.message = `${connection.replies.warning(reply)}. Nothing was ${action}, because such a reply is usually a refusal`
+    throw error
+  }
+
+  #judgeLine(said: Said): Reply {
+    const connection = this.#connection
+    const { onError, onUnclear, remarks = [] } = this.#options
+    const reply = this.#judge(said)
+    const isDefault = onUnclear === undefined && onError !== 'continue'
+    if (reply.unclear && isDefault && connection.replies.isLikelyRefused(said, remarks))
+      connection.likelyRefusal ??= reply
+    return reply
   }
 
   #judge(said: Said, remarks: readonly RegExp[] = []): Reply {

@@ -72,7 +72,11 @@ export class Change {
     const connection = this.#connection
     if (save === undefined) return
     const mode = saveIn ?? connection.profile.behaviour.start
-    await inMode(connection, mode, () => this.#log.command(this.#filled(save)), this.#log.enter)
+    const work = () => {
+      this.#log.checkBefore('saved')
+      return this.#log.command(this.#filled(save))
+    }
+    await inMode(connection, mode, work, this.#log.enter)
   }
 
   /** Calls `work` with the mode to return to, which is the present one by default. After a failure, it returns there. */
@@ -151,7 +155,7 @@ export class Change {
       if (connection.mode !== 'config' && !reply.ok && !UNKNOWN_COMMAND.test(reply.text))
         throw connection.replies.refusal(reply, this.replies)
     }
-    await connection.enter('config')
+    await this.#log.enter('config')
   }
 
   /** A commit that waits to be confirmed may need the session to stay where it is. */
@@ -192,6 +196,7 @@ export class Change {
     const { commit = '', confirm = '', accept, commitIn, confirmsInMode = false } = this.#configuration
     const minutes = this.#options.confirm
     await (commitIn === undefined ? this.#enter() : this.#log.enter(commitIn))
+    this.#log.checkBefore('committed')
     await this.#log.command(this.#filled(minutes === undefined ? commit : confirm), remarks)
     if (minutes !== undefined)
       return trial.set({
@@ -217,6 +222,7 @@ export class Change {
     else if (connection.mode !== 'config' && connection.profile.behaviour.modes.leadsTo('config')) return
     if (top !== undefined && !TOP.test(connection.prompt)) await connection.run(top, {})
     await connection.run(discard, { answers })
+    connection.likelyRefusal = null
   }
 
   #filled(command: string): string {

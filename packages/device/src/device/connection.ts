@@ -27,6 +27,8 @@ export class Connection {
   readonly name: string
   readonly rules: Map<string, Rule> = new OwnRules()
   readonly trial: Trial
+  /** The first unclear reply that was likely a refusal, until it has prevented a commit or a save. */
+  likelyRefusal: Reply | null = null
   /** See {@link collectWarnings}. */
   warnings: Warning[] | null = null
   /** See {@link guardDevice}. */
@@ -237,11 +239,11 @@ export class Connection {
   }
 
   /** Leads to a mode by the driver's shortest path. */
-  async enter(mode: string, onLeaving?: StepLimits['onLeaving']): Promise<void> {
+  async enter(mode: string, onStep?: StepLimits['onStep']): Promise<void> {
     const session = await this.open()
     let refused: RefusedStep | null
     try {
-      refused = await session.enter(mode, this.#rules(), { timeout: this.#options.timeout, onLeaving })
+      refused = await session.enter(mode, this.#rules(), { timeout: this.#options.timeout, onStep })
     } catch (error) {
       // Nothing was sent
       if (error instanceof ModeUnreachable) throw Object.assign(error, this.endpoint.about(session, false))

@@ -29,8 +29,9 @@ export interface CommandOptions {
 /** Options of calls that change a device. */
 export interface ChangeOptions extends CommandOptions {
   /**
-   * What to do if a reply is unclear: neither empty, nor a known remark, nor a known refusal. `'warn'`, the default, emits a warning
-   * and goes on. `'stop'` handles it as a refusal.
+   * What to do if a reply is unclear: neither empty, nor a known remark, nor a known refusal. `'warn'` emits a warning
+   * and goes on. `'stop'` handles it as a refusal. The default is like `'warn'`, but a reply that is likely a refusal prevents the commit
+   * or the save.
    */
   onUnclear?: 'warn' | 'stop'
   /** Replies that mean success, besides the driver's. The lines that a pattern matches are accepted; it may span several. */

@@ -46,7 +46,19 @@ export class Replies {
    */
   ofChange(said: Said, remarks?: readonly RegExp[]): Reply {
     const verdict = verdictOf(said, this.#source.profile(), remarks)
-    return this.#made({ ...this.of(said), ok: verdict === 'accepted', unclear: verdict === 'unclear' })
+    const unclear = verdict === 'unclear' || verdict === 'likely refused'
+    return this.#made({ ...this.of(said), ok: verdict === 'accepted', unclear })
+  }
+
+  isLikelyRefused(said: Said, remarks: readonly RegExp[]): boolean {
+    return verdictOf(said, this.#source.profile(), remarks) === 'likely refused'
+  }
+
+  /** The reply to a step that has reached its mode. The prompt proves the step, so only text that looks like an error is unclear. */
+  ofStep(said: Said, remarks: readonly RegExp[]): Reply {
+    const reply = this.ofChange(said, remarks)
+    const unclear = !reply.ok && (!reply.unclear || /^ *%/m.test(reply.text))
+    return this.#made({ ...reply, ok: !unclear, unclear })
   }
 
   /** The reply to a command that the caller sends in the mode `config`. It may be any command, so only text that begins like an error is unclear. */

@@ -5,7 +5,7 @@ import { checksFor, failsCheck, hasLine, hasRefusal } from '../session/refusal.t
 import type { Output } from '../session/session.ts'
 import type { Profile } from './driver-choice.ts'
 
-export type Verdict = 'accepted' | 'refused' | 'unclear'
+export type Verdict = 'accepted' | 'refused' | 'likely refused' | 'unclear'
 
 /** Commands that only display something, also in the mode `config`. Their output is not about a change. */
 const DISPLAYING = /^\s*((do|run)\s+)?((sho?|dis(p\w*)?|more)\s|(show|get|info|compare|pwd|where)(\s|$))/
@@ -41,7 +41,9 @@ export function verdictOf(
   // In a shell, the exit status is the verdict
   if (output.status === 0) return 'accepted'
   if (hasRefusal(rest, behaviour.refusals)) return 'refused'
-  return rest.every((line) => hasLine([line], successes)) ? 'accepted' : 'unclear'
+  const unknown = rest.filter((line) => !hasLine([line], successes))
+  if (unknown.length === 0) return 'accepted'
+  return hasLine(unknown, configuration?.likelyRefusals ?? []) ? 'likely refused' : 'unclear'
 }
 
 /** The lines that no remark matches. A remark may span several lines. */

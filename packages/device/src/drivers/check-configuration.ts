@@ -51,10 +51,11 @@ export function* mistakesOfConfiguration(configuration: Configuration): Iterable
     ...PATTERNS,
     ...OTHERS,
     'refusals',
+    'likelyRefusals',
     'grammar',
     'diff',
   ])
-  const { show, commit, confirm, discard, refusals = [], grammar = {} } = configuration
+  const { show, commit, confirm, discard, grammar = {} } = configuration
   if (show === undefined) yield ['configuration.show', 'is missing: the command that shows the configuration']
   for (const field of COMMANDS)
     if (configuration[field] !== undefined)
@@ -74,8 +75,9 @@ export function* mistakesOfConfiguration(configuration: Configuration): Iterable
     yield ['configuration.confirm', 'has no %m for the minutes']
   if (commit === undefined && (confirm ?? discard) !== undefined)
     yield ['configuration.commit', 'is missing, without which there is nothing to confirm or to discard']
-  for (const [index, each] of refusals.entries())
-    yield* mistakesOfPattern(`configuration.refusals[${index}]`, each)
+  for (const field of ['refusals', 'likelyRefusals'] as const)
+    for (const [index, each] of (configuration[field] ?? []).entries())
+      yield* mistakesOfPattern(`configuration.${field}[${index}]`, each)
   if (grammar === 'set') return
   yield* mistakesOfFields('configuration.grammar', grammar, Object.keys(LISTS))
   for (const [name, patterns] of Object.entries(grammar))

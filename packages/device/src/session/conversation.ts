@@ -7,13 +7,15 @@ import { learnPrompt } from './learn.ts'
 import { DELIVERIES, type Delivery, longestLineOf, probeOf, SHORT_LINE_BYTES } from './long-lines.ts'
 import type { Rules } from './machine.ts'
 import { leadOf, outputOf } from './output.ts'
-import { Prompts, RENEWED, UNSURE } from './prompts.ts'
+import { Prompts, RENEWED } from './prompts.ts'
 import { type Dialect, dialectOfPrompt, dialectOfReply, shellPrompt } from './shell-prompt.ts'
 import { Ended, type Limits, type Terminal } from './terminal.ts'
 
 const [INTERRUPT, ERASE_LINE] = ['\x03', '\x15']
 /** A prompt has at most this many lines. */
 const PROMPT_LINES = 5
+/** An exit status that no part of a probe has. */
+const LAST_STATUS = 77
 
 export interface Answer {
   readonly text: string
@@ -106,8 +108,11 @@ export class Conversation {
     for (const delivery of deliveries) {
       this.longLines = { delivery, bytes }
       if ((await this.exchange(probeOf(bytes), rules, limits)).status === 0) return
-      // The rest of a line that was cut may get a prompt of its own
-      await terminal.until(() => ({ value: null, quiet: UNSURE }), limits)
+      if (delivery === 'read') continue
+      // The rest of a line that was cut may get prompts of its own, so only the status tells which one is the last
+      await this.exchange(` (exit ${LAST_STATUS})`, rules, limits)
+      const isLast = () => this.#shell.read(terminal.screen.waiting)?.status === LAST_STATUS
+      await terminal.until(() => (isLast() ? { value: null, quiet: 0 } : null), limits)
     }
     this.longLines = null
   }

@@ -60,7 +60,7 @@ export class Echo {
 
   readonly watch: Watcher = (shown, written, index) => {
     const letters = this.#typed[this.#next]
-    if (letters === undefined || shown.length > LONGEST) return
+    if (letters === undefined || (shown.length > LONGEST && !this.#isLong)) return
     const before = this.#found
     const isFirst = this.#echoing === 'first line' && index === 0
     const isEnd = isFirst || this.#ends(letters, shown, written)

@@ -1,6 +1,7 @@
 import type { Secret } from '../target/secret.ts'
 import type { Conversation } from './conversation.ts'
 import {
+  isWholeCommand,
   LineTooLong,
   longestLineOf,
   MAX_LINE_BYTES,
@@ -31,7 +32,10 @@ export async function checkLines(
   if (bytes > (conversation.longLines?.bytes ?? 0))
     await conversation.tryLongLines(bytes, rules, { ...limits, maxOutput: undefined })
   if (conversation.longLines === null) throw new LineTooLong(bytes, 'and this shell would cut it')
-  if (conversation.longLines.delivery === 'read' && /[\r\n]/.test(command))
+  const lines = command.split(/[\r\n]/)
+  if (conversation.longLines.delivery === 'prompt' || lines.length === 1) return
+  const lastLong = lines.findLastIndex((line) => Buffer.byteLength(line) > SHORT_LINE_BYTES)
+  if (command.includes('\r') || !lines.slice(0, lastLong + 1).every(isWholeCommand))
     throw new LineTooLong(bytes, 'and this shell takes such a line only as a command of its own')
 }
 

@@ -43,6 +43,15 @@ export function longestLineOf(text: string): number {
   return text.split(/[\r\n]/).reduce((most, line) => Math.max(most, Buffer.byteLength(line)), 0)
 }
 
+/** What may continue a command in the next line, once plain quotes are removed. */
+const CONTINUING =
+  /['"(){}#]|<<|[|&] *$|(^|[;&|!])\s{0,200}(if|for|while|until|case|select|switch|begin|function|and|or|not|time)(?![^\s;])/
+
+/** Is this line surely a whole command? Only such a line can be read and run by itself. */
+export function isWholeCommand(line: string): boolean {
+  return !/[\\`]|\$[({]/.test(line) && !CONTINUING.test(line.replace(/'[^']*'|"[^"]*"/g, 'x'))
+}
+
 /** The text with Ctrl-D between the pieces of its lines. */
 export function inPieces(text: string): string {
   return text.replace(PIECE, '$&\x04')

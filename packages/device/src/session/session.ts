@@ -67,8 +67,8 @@ export interface Position {
 }
 
 export interface StepLimits extends Limits {
-  /** Is called with each line that is sent in the mode `config`, and with its output. */
-  onLeaving?: ((line: string, output: Output) => void) | undefined
+  /** Is called with each line that is sent on the way, its output, and the mode in which it was sent. */
+  onStep?: ((line: string, output: Output, from: string) => void) | undefined
 }
 
 /** A step to another mode that the device has refused, and what it said. */
@@ -220,9 +220,9 @@ export class Session {
   /** A step is repeated as long as it only leads to another level of the same mode. */
   async #step({ first, send }: Way, own: readonly Rule[], limits: StepLimits): Promise<Output> {
     const type = async (line: string) => {
-      const isLeaving = this.#conversation.mode === 'config'
+      const from = this.#conversation.mode
       const output = await this.#line(line, own, limits)
-      if (isLeaving) limits.onLeaving?.(line, output)
+      limits.onStep?.(line, output, from)
       return output
     }
     if (first !== undefined) await type(first)

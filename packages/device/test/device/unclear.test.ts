@@ -61,6 +61,14 @@ describe('the verdict about a reply:', () => {
     'a save of Garderos': ['garderos', 'write startup-configuration', 'Try later', 'refused'],
     'a refusal after a remark': ['ios', 'line', `${PORTFAST}\n% Invalid input`, 'refused'],
     'a refusal above many lines': ['ios', 'line', '% Invalid input\na\nb\nc\nd', 'refused'],
+    'a broken rule': ['ios', 'line', '% This feature is not available on a trunk', 'refused'],
+    'a warning with the words of a fault': [
+      'ios',
+      'line',
+      '%Warning: the peer must have this key, too',
+      'unclear',
+    ],
+    'an error on the way to the mode config': ['ios', 'configure', '% Failed to lock', 'unclear'],
     'other words': ['ios', 'line', '% The moon is full', 'unclear'],
     'other words after a remark': ['ios', 'line', `${PORTFAST}\nThe moon is full`, 'unclear'],
     'a warning that a line is ignored': ['ios', 'line', 'Warning: the line is ignored', 'unclear'],
@@ -87,8 +95,58 @@ describe('the verdict about a reply:', () => {
   }
   together(cases, async ([name, command, reply, verdict]) => {
     const { outcome } = await configured(name, { [command]: reply }, { save: true, onUnclear: 'stop' })
-    deepEqual(outcome, verdict === undefined ? [] : `CommandFailed: ${command} ${verdict}`)
+    deepEqual(
+      outcome,
+      verdict === undefined
+        ? []
+        : `CommandFailed: ${command === 'configure' ? 'configure terminal' : command} ${verdict}`,
+    )
   })
+})
+
+describe('an unclear reply that begins like an error', () => {
+  const outputs = { line: '% The moon is full' }
+  const failure = 'CommandFailed: line unclear'
+  const cases: Record<string, [driver: string, options: ConfigureOptions, outcome: unknown, last: string]> = {
+    'does not stop the lines': ['ios', {}, ['line unclear'], 'end'],
+    'prevents the save of IOS': ['ios', { save: true }, failure, 'end'],
+    'prevents the save of FRRouting': ['frr', { save: true }, failure, 'end'],
+    "is saved with onUnclear: 'warn'": [
+      'ios',
+      { save: true, onUnclear: 'warn' },
+      ['line unclear'],
+      'write memory',
+    ],
+    "is saved with onError: 'continue'": [
+      'ios',
+      { save: true, onError: 'continue' },
+      ['line unclear'],
+      'write memory',
+    ],
+  }
+  for (const [title, [name, options, expected, last]] of Object.entries(cases))
+    it(title, () =>
+      warningsOf(async () => {
+        const { outcome, typed } = await configured(name, outputs, options)
+        deepEqual([outcome, typed[1], typed.at(-1)], [expected, 'next', last])
+      }),
+    )
+
+  it('prevents the commit of IOS XR, and is a failure in reply to it', () =>
+    warningsOf(async () => {
+      const { outcome, typed } = await configured('cisco-xr', outputs)
+      deepEqual([outcome, typed.slice(0, 3)], [failure, ['line', 'next', 'abort']])
+      equal((await configured('cisco-xr', { commit: outputs.line })).outcome, 'CommandFailed: commit unclear')
+    }))
+
+  it('prevents the next save(), once', () =>
+    withScript(fixed(LADDER[0], outputs, LADDER[1]), { driver: 'ios' }, async ({ host, typed }) => {
+      await warningsOf(() => host.configure('line'))
+      await rejects(host.save(), /"line" is unclear.* Nothing was saved/)
+      equal(typed.includes('write memory'), false)
+      await host.save()
+      equal(typed.at(-1), 'write memory')
+    }))
 })
 
 describe('an unclear reply', () => {

@@ -52,6 +52,9 @@ for (const shell of ['bash', 'dash', 'zsh', 'tcsh', 'fish', 'busybox sh'])
       equal(await host('pwd'), '/usr')
     })
 
+    it('arrives whole between other commands', async () =>
+      equal(await host(`echo "one"\necho '${'x'.repeat(4999)}' | wc -c\necho three`), 'one\n5000\nthree'))
+
     it('is rejected above the limit, before the lines before it are sent', async () => {
       await rejects(host(`touch ${path}/early\necho ${'x'.repeat(LIMIT)}`), {
         name: 'InvalidTemplate',

@@ -98,15 +98,20 @@ describe('parse', () => {
 
   it('takes time in proportion to the output', () => {
     const rules = ['  ^$PORT\\s+$STATE\\s*$$ -> Record', '  ^. -> Error']
-    const time = (lines: number) => {
-      const output = 'GigabitEthernet0/1          up   \n'.repeat(lines)
+    // Both runs keep the same number of rows, so the garbage collector has the same work
+    const time = (parts: number) => {
+      const output = 'GigabitEthernet0/1          up   \n'.repeat(100_000 / parts)
       const start = process.cpuUsage()
-      equal(rows(['PORT (\\S+)', 'STATE (up|down)'], rules, output).length, lines)
-      return process.cpuUsage(start).user
+      const tables = Array.from({ length: parts }, () =>
+        rows(['PORT (\\S+)', 'STATE (up|down)'], rules, output),
+      )
+      const { user, system } = process.cpuUsage(start)
+      equal(tables.flat().length, 100_000)
+      return user + system
     }
-    time(30_000)
-    const [small, large] = [Math.min(time(30_000), time(30_000)), time(300_000)]
-    ok(large < 30 * small, `1 MB takes ${small} µs, 10 MB ${large} µs`)
+    const [inParts, whole] = [time(50), time(1)]
+    // Quadratic time would be 50 times as long
+    ok(whole < 10 * inParts, `50 parts take ${inParts} µs, the whole ${whole} µs`)
   })
 
   it('finds any table that was printed', () => {

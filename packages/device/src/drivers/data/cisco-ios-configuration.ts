@@ -1,6 +1,6 @@
 import type { Configuration } from '../../config/configuration.ts'
 import { ciscoIosGrammar } from './cisco-ios-grammar.ts'
-import { ciscoLikeRemarks, percentRefusal, plainRefusal } from './replies.ts'
+import { ciscoLikeRemarks, percentLine, percentRefusal, plainRefusal } from './replies.ts'
 
 /** Cisco IOS and IOS XE. */
 export const ciscoIosConfiguration: Configuration = {
@@ -16,6 +16,7 @@ export const ciscoIosConfiguration: Configuration = {
     /^(BGP is already running|Extended VLAN\(s\) not allowed|VTP VLAN configuration not allowed|Default VLAN \d+ may not)/,
     /' +returned error code: ?\d/,
   ],
+  likelyRefusals: [percentLine],
   grammar: ciscoIosGrammar,
 }
 

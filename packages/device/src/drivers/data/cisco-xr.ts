@@ -1,6 +1,6 @@
 import type { DriverData } from '../types.ts'
 import { ciscoLikeRefusals, fileCommands } from './failures.ts'
-import { ciscoLikeRemarks, percentRefusal } from './replies.ts'
+import { ciscoLikeRemarks, percentLine, percentRefusal } from './replies.ts'
 
 /** The time, which IOS XR prints before the reply to many commands. */
 const TIME = /^[A-Z][a-z]{2} [A-Z][a-z]{2} +\d+ [\d:.]+ \S+$/
@@ -41,6 +41,7 @@ export const ciscoXr: DriverData = {
     confirmsInMode: true,
     discard: 'abort',
     refusals: [percentRefusal, /show configuration failed/],
+    likelyRefusals: [percentLine],
     grammar: { text: [/^banner [\w-]+ (\S)/] },
     diff: false,
   },

@@ -1,6 +1,7 @@
 import type { Configuration } from '../../config/configuration.ts'
 import type { Grammar } from '../../config/grammar.ts'
 import { misplaced } from './ios-family-grammar.ts'
+import { percentLine } from './replies.ts'
 
 /** Lines with one value, whose `no` forms do not accept it. */
 const values: readonly RegExp[] = [
@@ -76,6 +77,7 @@ export const frrConfiguration: Configuration = {
     /^(Please remove all|There is already same|Can't find specified (network|interface) area|\S+ (instance )?is (already|not) running)/,
     /^can't (open logfile|compile regexp)|^Can't \w+ .*configuration file/,
   ],
+  likelyRefusals: [percentLine],
   grammar,
 }
 

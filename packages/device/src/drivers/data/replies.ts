@@ -7,9 +7,22 @@ const FAULTS = [
   "not (allowed|permitted|supported|valid|possible|enough|found|present|configured|enabled|running)|does(n't| not) (exist|match)",
 ].join('|')
 
-/** A line that begins with "%", and names a fault or something that has to be done first. */
+/** A rule that the line has broken. */
+const RULES = [
+  "(is|are|was|were|do|does|did|may)( not|n't)|not (available|defined|created|applied|accepted|compatible|authori[sz]ed)",
+  'can only|only (allowed|permitted|supported|valid)|(needs?|has|have) to be|(limit|maximum).{0,80} reached',
+  'missing|mismatch|incompatible|incorrect|prohibited|disallowed|exhausted|already',
+].join('|')
+
+/** How a line begins that only informs, or that is a message of the log. */
+const NOTICE = String.raw` ?(warning|note|info(rmational)?|[a-z][\w-]*-\d-\w+)\b`
+
+/** A line that begins with "%", as most errors do, and is not marked as a notice. */
+export const percentLine: RegExp = new RegExp(`^ *%(?!${NOTICE})`, 'i')
+
+/** Such a line that names a fault or something that has to be done first. */
 export const percentRefusal: RegExp = new RegExp(
-  String.raw`^ *%.*\b(${FAULTS}|already|first\W*$)(?![\w-])`,
+  String.raw`${percentLine.source}.*\b(${FAULTS}|${RULES}|first\W*$)(?![\w-])`,
   'i',
 )
 

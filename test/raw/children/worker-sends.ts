@@ -20,12 +20,12 @@ let endpointCount = 0
 function breakMessage(sendFirst: Send, sendLast: Send): string | null {
   const endpoint = `inproc://broken-${endpointCount++}`
   using sender = zsock.newPush(`@${endpoint}`)
-  const leaving = zsock.newPull(`@${endpoint}-leaving`)
-  zsock.connect(sender, `${endpoint}-leaving`)
+  // Until this socket is used, it does not confirm the disconnection
+  using leaving = zsock.newPull(`@${endpoint}-leaving`)
+  zsock.connect(sender, zsock.endpoint(leaving) as string)
   sendFirst(sender, 'first', true)
   using remaining = zsock.newPull(`>${endpoint}`)
   zsock.disconnect(sender, `${endpoint}-leaving`)
-  zsock.destroy(leaving)
   // Lets the socket process its commands
   zsock.events(sender)
   sendLast(sender, 'last', false)

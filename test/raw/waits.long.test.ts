@@ -101,6 +101,32 @@ for (const eventLoop of EVENT_LOOPS) {
   })
 }
 
+describe('the callbacks of containers that a worker uses', () => {
+  it("run in the main thread's event loop", async () => {
+    const outcome = await runCode(`
+      import { C, readString, zthread } from '$src/index.ts'
+      const seen = []
+      const alive = setInterval(() => undefined, 1000)
+      const lists = ['first', 'second'].map((name) => {
+        const list = C.zlistx_new()
+        C.zlistx_set_destructor(list, () => seen.push(name))
+        C.zlistx_add_end(list, list)
+        return list
+      })
+      const table = C.zhash_new()
+      C.zhash_insert(table, 'key', 'item')
+      C.zhash_freefn(table, 'key', (item) => {
+        console.log(JSON.stringify([...seen, readString(item)]))
+        clearInterval(alive)
+      })
+      zthread.new(({ lists, table }) => {
+        for (const each of lists) C.zlistx_purge(each)
+        C.zhash_delete(table, 'key')
+      }, { lists, table })`)
+    assertPrinted(outcome, ['first', 'second', 'item'])
+  })
+})
+
 describeOnLinux('a wait in a terminal', () => {
   describeWith('script', spawnSync('script', ['--version']).status === 0, 'that is resized', () => {
     it('ends only if the program has a listener for SIGWINCH', async () => {

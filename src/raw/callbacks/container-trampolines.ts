@@ -6,7 +6,7 @@ import type { Pointer } from '../types.ts'
 import type { Container, Role } from './container-state.ts'
 import { callDestructor } from './references.ts'
 import { invalidResult, toHash, toOrder, toPointer, toStatus } from './results.ts'
-import { defineTrampoline, hasFailed, rethrowing } from './trampolines.ts'
+import { type AddressOf, defineTrampoline, hasFailed, ownCallback, rethrowing } from './trampolines.ts'
 
 /**
  * The trampolines of lists and tables. A comparator or a destructor has no argument that identifies it, but C
@@ -48,7 +48,7 @@ function required(callback: unknown): Callable {
 }
 
 function functionFor(role: Role): Callable {
-  return required(operation?.container?.functions[role])
+  return required(operation?.container?.functions[role] ?? ownCallback())
 }
 
 const destructor = (role: Role) =>
@@ -68,7 +68,7 @@ const comparator = (find: () => Callable) =>
 /** The functions in which a table copies its items. A table can store NULL; a list aborts the process. */
 const TABLE_INSERTIONS = /^zhashx_(insert|update|rename|dup|load|refresh)$/
 
-function duplicator(role: Role): () => Pointer {
+function duplicator(role: Role): AddressOf {
   const allowsNull = () => role === 'duplicator' && TABLE_INSERTIONS.test(operation?.name ?? '')
   const duplicate = (item: Pointer | null) => {
     if (hasFailed()) return substitute(item)
@@ -92,7 +92,7 @@ function duplicator(role: Role): () => Pointer {
 }
 
 /** The trampolines of the functions that a container keeps. */
-export const TRAMPOLINES_BY_ROLE: Readonly<Record<Role, () => Pointer>> = {
+export const TRAMPOLINES_BY_ROLE: Readonly<Record<Role, AddressOf>> = {
   destructor: destructor('destructor'),
   keyDestructor: destructor('keyDestructor'),
   duplicator: duplicator('duplicator'),
@@ -107,8 +107,8 @@ export const TRAMPOLINES_BY_ROLE: Readonly<Record<Role, () => Pointer>> = {
 }
 
 /** The trampoline of the functions that free single items. */
-export const freeTrampoline: () => Pointer = defineTrampoline(['void', 'void *'], (item: Pointer | null) => {
-  const callback = required(operation?.container?.freeFunctions.take(item, operation.key))
+export const freeTrampoline: AddressOf = defineTrampoline(['void', 'void *'], (item: Pointer | null) => {
+  const callback = required(operation?.container?.freeFunctions.take(item, operation.key) ?? ownCallback())
   if (operation) operation.freedBy = callback
   callback(item)
 })

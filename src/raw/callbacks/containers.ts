@@ -48,7 +48,7 @@ export function withContainerCallbacks(name: string, call: Callable): Callable {
 }
 
 function toAddress(role: Role, callback: unknown): unknown {
-  return needsTrampoline(callback) ? TRAMPOLINES_BY_ROLE[role]() : callback
+  return needsTrampoline(callback) ? TRAMPOLINES_BY_ROLE[role](callback) : callback
 }
 
 function setting(role: Role, call: Callable): Callable {
@@ -79,7 +79,7 @@ function duplicatingFirst(call: Callable): Callable {
     try {
       return call(self, copy, ...rest)
     } finally {
-      native.zlistx_set_duplicator(self, TRAMPOLINES_BY_ROLE.duplicator())
+      native.zlistx_set_duplicator(self, TRAMPOLINES_BY_ROLE.duplicator(duplicator))
     }
   }
 }
@@ -88,7 +88,7 @@ function settingFreeFunction(name: string, call: Callable): Callable {
   return (self, key, callback, ...rest) => {
     const isScript = needsTrampoline(callback)
     if (name === 'zlist_freefn') forgetPoppedItems(self)
-    const item = call(self, key, isScript ? freeTrampoline() : callback, ...rest) as Pointer | null
+    const item = call(self, key, isScript ? freeTrampoline(callback) : callback, ...rest) as Pointer | null
     if (isScript) containerAt(self).freeFunctions.set(item, name === 'zlist_freefn' ? null : key, callback)
     else if (callback && item && isLiteral(item)) {
       call(self, key, null, ...rest)

@@ -8,7 +8,8 @@ import type { Pointer } from '../types.ts'
 /**
  * The addresses through which C calls JavaScript. koffi has 8192 for the whole process, and one that is
  * registered during a callback stops working when that callback returns. So each thread has one trampoline for
- * each purpose, and registers all of them before its first callback.
+ * each purpose, and registers all of them before its first callback. Such a trampoline cannot tell which container
+ * has called it from another thread. So the first callbacks of the main thread's containers get their own.
  *
  * After an exception in a callback, koffi would stop calling JavaScript. So a trampoline stores the exception
  * and returns a failure to C, and the enclosing call throws it.
@@ -31,6 +32,19 @@ let currentCall: Call | null = null
 /** The number of C objects that have the address of a trampoline. */
 let userCount = 0
 
+/** The number of further callbacks that can get a trampoline of their own. These are never released. */
+let spareCount = isMainThread ? 256 : 0
+/** The callback of the innermost running trampoline: null if that is shared, and undefined if none is running. */
+let runningCallback: Callable | null | undefined
+
+/** Returns the address of a trampoline; if possible, of one that calls only `callback`. */
+export type AddressOf = (callback?: Callable) => Pointer
+
+/** Returns the callback that the running trampoline belongs to, if any. */
+export function ownCallback(): Callable | null {
+  return runningCallback ?? null
+}
+
 /**
  * Declares a trampoline, and returns a function that returns its address.
  *
@@ -41,28 +55,40 @@ export function defineTrampoline(
   [returns, ...parameters]: [string, ...string[]],
   target: Callable,
   onFailure: Callable = () => undefined,
-): () => Pointer {
-  const relay = (first: unknown, second: unknown, third: unknown): unknown => {
-    try {
-      return target(first, second, third)
-    } catch (error) {
-      recordFailure(error)
-      return onFailure(first)
+): AddressOf {
+  const relayFor =
+    (own: WeakRef<Callable> | null) =>
+    (first: unknown, second: unknown, third: unknown): unknown => {
+      const outer = runningCallback
+      runningCallback = own?.deref() ?? null
+      try {
+        return target(first, second, third)
+      } catch (error) {
+        recordFailure(error)
+        return onFailure(first)
+      } finally {
+        runningCallback = outer
+      }
     }
-  }
-  const trampoline: Trampoline = { returns, parameters, relay, address: null }
+  const trampoline: Trampoline = { returns, parameters, relay: relayFor(null), address: null }
   trampolines.push(trampoline)
-  return () => {
+  const ownAddresses = new WeakMap<Callable, Pointer>()
+  return (callback) => {
     if (trampoline.address === null) registerAll()
-    return trampoline.address as Pointer
+    if (callback && !ownAddresses.has(callback) && spareCount > 0 && runningCallback === undefined) {
+      spareCount--
+      ownAddresses.set(callback, register(trampoline, relayFor(new WeakRef(callback))))
+    }
+    return (callback && ownAddresses.get(callback)) ?? (trampoline.address as Pointer)
   }
 }
 
+function register({ returns, parameters }: Trampoline, relay: Callable): Pointer {
+  return koffi.register(relay, koffi.pointer(koffi.proto(returns, parameters))) as unknown as Pointer
+}
+
 function registerAll(): void {
-  for (const each of trampolines) {
-    const type = koffi.pointer(koffi.proto(each.returns, each.parameters))
-    each.address ??= koffi.register(each.relay, type) as unknown as Pointer
-  }
+  for (const each of trampolines) each.address ??= register(each, each.relay)
   if (!isMainThread) process.once('exit', unregisterUnused)
 }
 

@@ -111,10 +111,15 @@ export class Context {
    * @throws {@link ConfigurationError} for an invalid name or address, and when the context is closed.
    */
   connect<T extends object>(address: string, name: string, given: ConnectOptions = {}): Remote<T> {
+    return this.connectVerbatim(this.#withKey(address), name, given)
+  }
+
+  /** {@link connect} for an address that may be from a peer: what follows `#` is never read as a path. @internal */
+  connectVerbatim<T extends object>(address: string, name: string, given: ConnectOptions = {}): Remote<T> {
     this.#checkOpen()
     const options = checkKnownOptions('connect()', given, CONNECT_OPTIONS)
     interfaceName(name)
-    const { endpoint, key } = splitKey(this.#withKey(address))
+    const { endpoint, key } = splitKey(address)
     if (!ADDRESS.test(endpoint))
       throw new ConfigurationError(
         `'${address}' is not an address: use tcp://host:port, ipc://path or inproc://name, followed by #key for CURVE`,
@@ -259,9 +264,7 @@ export class Context {
 
   /** Which of the addresses of a service is used. @internal */
   async addressOf(record: NameRecord): Promise<string> {
-    const { endpoint = '' } = (await this.#channels.ofRecord(record)) ?? {}
-    // It is from a peer, and `connect` would take the rest for the path of a certificate
-    return endpoint.replace(/^(tcp:[^#]*)#.*/s, '$1')
+    return (await this.#channels.ofRecord(record))?.endpoint ?? ''
   }
 
   /** The records of all services that provide an interface. */
@@ -284,7 +287,7 @@ export class Context {
    * leave the loop, abort the signal or close the context.
    */
   watch(filter?: NameFilter, options: { signal?: AbortSignal } = {}): AsyncIterableIterator<NameChange> {
-    const connect = (address: string): Remote<NameserverApi> => this.connect(address, NAMESERVER)
+    const connect = (address: string): Remote<NameserverApi> => this.connectVerbatim(address, NAMESERVER)
     const watch: NameWatch = new NameWatch({
       nameservers: this.#locators.own.nameservers,
       connect,
@@ -318,7 +321,7 @@ export class Context {
 
   /** The nameserver that is asked first. A discovered nameserver is available only after the first lookup. */
   nameserver(): Remote<NameserverApi> {
-    return this.connect<NameserverApi>(this.#locators.own.nameservers.first, NAMESERVER)
+    return this.connectVerbatim<NameserverApi>(this.#locators.own.nameservers.first, NAMESERVER)
   }
 
   /**

@@ -10,7 +10,7 @@ import type { Remote } from './remote-types.ts'
 const MOST_OTHERS = 1000
 
 interface Client {
-  connect<T extends object>(address: string, name: string, options?: ConnectOptions): Remote<T>
+  connectVerbatim<T extends object>(address: string, name: string, options?: ConnectOptions): Remote<T>
   close(): Promise<void>
 }
 
@@ -72,7 +72,8 @@ export class LocatorTable {
     checkNameservers(addresses, certificate)
     const nameservers = new Nameservers({
       addresses,
-      connect: (address, elsewhere) => client.connect<NameserverApi>(address, NAMESERVER, { elsewhere }),
+      connect: (address, elsewhere) =>
+        client.connectVerbatim<NameserverApi>(address, NAMESERVER, { elsewhere }),
       timeout,
       isLost: (address) => channels.isFailing(address),
       discovery,
@@ -96,7 +97,7 @@ export class LocatorTable {
     const stop = (): void => void client.close()
     signal.addEventListener('abort', stop, { once: true })
     try {
-      await answers(() => client.connect<NameserverApi>(address, NAMESERVER))
+      await answers(() => client.connectVerbatim<NameserverApi>(address, NAMESERVER))
     } finally {
       signal.removeEventListener('abort', stop)
       await client.close()

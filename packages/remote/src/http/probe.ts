@@ -34,7 +34,7 @@ export async function proxyAt<T extends object>(
 ): Promise<Remote<T>> {
   const { key } = record
   const options = { elsewhere: true, ...(key !== null && { key }) }
-  const proxy = context.connect<T>(await context.addressOf(record), name, options)
+  const proxy = context.connectVerbatim<T>(await context.addressOf(record), name, options)
   return call(proxy, { timeout: PROBE_TIMEOUT, retries: 0 }) as Remote<T>
 }
 

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Certificate } from 'czmq'
-import { Context, Daemon, Nameserver, uriOf } from '../../src/index.ts'
+import { proxyAt } from '../../src/http/probe.ts'
+import { Context, Daemon, type NameRecord, Nameserver, uriOf } from '../../src/index.ts'
 import { freshFolder } from '../helpers/folder.ts'
 import { opened } from '../helpers/opened.ts'
 
@@ -71,5 +72,8 @@ describe('the key in an address', () => {
     assert.notEqual(uriOf(context().proxy(uri)), uri)
     // The context that makes the proxies which peers send
     assert.equal(uriOf(context({ reach: 'process' }).proxy(uri)), uri)
+    // A record of a nameserver, as the gateway connects to it
+    const record = { service: '/x', address: [`inproc://a#${path}`], key: null } as unknown as NameRecord
+    assert.equal(uriOf(await proxyAt(context(), record, 'com.foo.x')), uri)
   })
 })

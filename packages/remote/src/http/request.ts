@@ -54,8 +54,8 @@ export function valuesOf(
   const own = body instanceof URLSearchParams ? namedValues(body, parameters) : body
   const args = Buffer.isBuffer(own) ? uploadOf(own, method, named) : own
   if (used.size === 0) return { args: checked(args), ignored }
-  const all = Array.isArray(args) ? nameArguments(signature, args, named) : merge(name, args as Named, named)
-  return { args: checked(all), ignored }
+  const inBody = Array.isArray(args) ? nameArguments(signature, args, {}) : (args as Named)
+  return { args: checked(merge(name, inBody, named)), ignored }
 }
 
 /** Fields that are not arguments are not decoded strictly, so they cannot make the request fail. */

@@ -1,5 +1,6 @@
 import { BadRequest, RemoteError } from '../common/errors.ts'
 import { warnOfOption } from '../common/option-warning.ts'
+import { limited } from '../common/waiting.ts'
 import { type Mark, withMarks, withoutMarks } from '../protocol/python-types.ts'
 import { revive } from './revival.ts'
 import type { Argument } from './signature.ts'
@@ -101,9 +102,12 @@ function warnOfRest({ name, args }: Signature): void {
 
 const omittable = new WeakMap<Schema, boolean | Promise<void>>()
 
+/** After this time, a schema that has not validated `undefined` counts as refusing it. */
+const PROBE_TIMEOUT_MS = 1000
+
 /**
- * Whether a schema accepts a missing argument. Only its `validate` knows: JSON Schema has no word for it. If that is
- * asynchronous, this returns a promise until the answer is known.
+ * Whether a schema accepts a missing argument. JSON Schema cannot express that, so `validate` is asked. If that is
+ * asynchronous, this returns a promise until the result is known.
  */
 export function acceptsMissing(schema: Schema): boolean | Promise<void> {
   if (!omittable.has(schema)) omittable.set(schema, probe(schema))
@@ -112,16 +116,25 @@ export function acceptsMissing(schema: Schema): boolean | Promise<void> {
 
 function probe(schema: Schema): boolean | Promise<void> {
   try {
-    const result = schema['~standard'].validate(undefined)
-    if (!('then' in result)) return !result.issues
-    const accepts = Promise.resolve(result).then(
-      ({ issues }) => !issues,
-      () => false,
-    )
-    return accepts.then((answer) => void omittable.set(schema, answer))
+    const accepts = validateMissing(schema)
+    if (typeof accepts === 'boolean') return accepts
+    const inTime = limited(accepts, PROBE_TIMEOUT_MS, undefined).catch(() => false)
+    return inTime.then((answer) => void omittable.set(schema, answer))
   } catch {
     return false
   }
+}
+
+function validateMissing(schema: Schema & Partial<ZodSchema>): boolean | Promise<boolean> {
+  // zod's `validate` first runs asynchronous checks without awaiting them, so their rejection would end the process
+  if (schema['~standard'].vendor === 'zod' && schema.safeParseAsync)
+    return schema.safeParseAsync(undefined).then(({ success }) => success)
+  const result = schema['~standard'].validate(undefined)
+  return 'then' in result ? Promise.resolve(result).then(({ issues }) => !issues) : !result.issues
+}
+
+interface ZodSchema {
+  safeParseAsync(value: unknown): Promise<{ success: boolean }>
 }
 
 /**

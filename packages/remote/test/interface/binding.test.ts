@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { HttpGateway } from '../../src/http.ts'
-import { introspect, invoke, type JsonSchema, type Schema, type SchemaResult } from '../../src/index.ts'
+import { call, introspect, invoke, type JsonSchema, type Schema, type SchemaResult } from '../../src/index.ts'
 import { TestBed } from '../../src/testing.ts'
 
 function schemaOf(json: JsonSchema, validate: Schema['~standard']['validate']): Schema {
@@ -123,7 +123,13 @@ describe('the arguments of a call', () => {
       assert.equal(await post(`${method}?name=logo.png`, bytes), '5 bytes as logo.png')
       assert.equal(await post(method, bytes), '5 bytes as unnamed')
     }
-    for (const body of [['a'], { query: 'a' }, { query: 'a', page: 3 }, new URLSearchParams('query=a')])
+    for (const body of [
+      ['a'],
+      { query: 'a' },
+      { query: 'a', page: 3 },
+      ['a', 10, 3],
+      new URLSearchParams('query=a'),
+    ])
       assert.deepEqual(await post('search?page=3', body), ['a', 10, 3])
     for (const body of [['a'], { query: 'a' }])
       assert.match(JSON.stringify(await post('search?query=b', body)), /got the argument 'query' twice/)
@@ -144,6 +150,19 @@ describe('the arguments of a call', () => {
       await assert.rejects(invoke(proxy, 'book', [at, 1]), /0: not a date/)
     for (const seats of [1.5, 2 ** 53, '', '0x1'])
       await assert.rejects(invoke(proxy, 'book', [new Date(), seats]), /1: not a bigint/)
+  })
+
+  it('count as required if their schema fails or never replies for undefined', async () => {
+    const silent = schemaOf({}, () => new Promise(() => undefined))
+    const failing = schemaOf({}, () => Promise.reject(new Error('no value')))
+    const args = [silent, failing]
+    bed.daemon.provide(
+      'com.foo.y',
+      { run: (a: 1, b: 2) => a + b },
+      { methods: { run: { schema: { args } } } },
+    )
+    const { run } = (await introspect(call(bed.connect('com.foo.y'), { timeout: 50_000 }))).methods
+    assert.deepEqual(run?.required_arguments, ['a', 'b'])
   })
 
   it('are described as they are bound', async () => {

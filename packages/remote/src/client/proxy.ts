@@ -11,6 +11,7 @@ import {
   TEXT_OR_NULL,
   TIME,
 } from '../common/options.ts'
+import { LIFECYCLE_HOOKS } from '../interface/expose.ts'
 import type { Introspection } from '../interface/introspection.ts'
 import type { Arguments } from '../interface/invoke.ts'
 import { belongsElsewhere } from '../session/by-reference.ts'
@@ -52,17 +53,7 @@ function conversion(proxy: object, route: Route, name: string | symbol): (() => 
 }
 
 /** Names that every value may be asked for; a proxy is no promise and has no JSON. */
-const NEVER = new Set([
-  'then',
-  'toJSON',
-  'constructor',
-  // NestJS calls these lifecycle hooks of every provider that has them
-  'onModuleInit',
-  'onApplicationBootstrap',
-  'onModuleDestroy',
-  'beforeApplicationShutdown',
-  'onApplicationShutdown',
-])
+const NEVER = new Set(['then', 'toJSON', 'constructor', ...LIFECYCLE_HOOKS])
 
 /** A proxy that makes calls by a route. `own` is one that goes back to its owner as what it stands for. */
 export function makeProxy(route: Route, options: CallOptions, own: boolean = false): object {

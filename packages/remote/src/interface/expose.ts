@@ -29,6 +29,15 @@ const exposedOptions = new WeakMap<object, NamedOptions>()
 /** Names that would make a proxy something else, or are the layer's own. */
 const RESERVED = new Set(['then', 'constructor', 'introspect', '__proto__', 'prototype', 'toJSON'])
 
+/** NestJS calls these methods of every provider that has them, so a proxy must not seem to have them. */
+export const LIFECYCLE_HOOKS: ReadonlySet<string> = new Set([
+  'onModuleInit',
+  'onApplicationBootstrap',
+  'onModuleDestroy',
+  'beforeApplicationShutdown',
+  'onApplicationShutdown',
+])
+
 /** Python's special methods, except those that Pyro's protocol or JavaScript itself uses. */
 const SPECIAL = /^__(?!(?:proto|getattr|setattr|class)__$)[a-z][a-z\d_]*__$/
 /** The special methods that Python's syntax calls on a Pyro proxy. A plain object exposes them without being asked. */
@@ -37,6 +46,10 @@ const CONTAINER_METHODS = new Set(['__len__', '__getitem__', '__setitem__', '__d
 function checkName(name: string | symbol): string {
   if (typeof name !== 'string' || (/^[_#]/.test(name) && !SPECIAL.test(name)) || RESERVED.has(name))
     throw new ConfigurationError(`The member ${String(name)} cannot be exposed`)
+  if (LIFECYCLE_HOOKS.has(name))
+    warnOfOption(
+      `The exposed method '${name}' has the name of a lifecycle hook of NestJS, so proxies do not have it. Call it with invoke(proxy, '${name}')`,
+    )
   return name
 }
 
@@ -171,10 +184,9 @@ function namesIn(object: object): string[] {
 export type ObjectOptions<T extends object = object> = { [Name in keyof T]?: MethodOptions }
 
 /**
- * Exposes the functions of an object, except those whose names begin with `_` (but `__len__` and Python's other methods of
- * containers are exposed). The object is then passed by reference. For an
- * instance of a class, it exposes the methods that have decorators or are named in `methods`. If `methods` names any, other
- * functions stay hidden.
+ * Exposes the functions of an object, which is then passed by reference. Names that begin with `_` stay hidden, except
+ * `__len__` and Python's other methods of containers. For an instance of a class, it exposes the methods that have decorators
+ * or are named in `methods`. If `methods` names any, other functions stay hidden.
  *
  * @returns The same object.
  * @throws {@link ConfigurationError} when it has no functions, and for a name in `methods` that it does not have.

@@ -1,6 +1,16 @@
 // test/package/remote-tools has TypeScript itself apply these decorators, in NestJS.
 import assert from 'node:assert/strict'
-import { behavior, idempotent, introspect, invoke, method, oneway, provides } from '../../src/index.ts'
+import { once } from 'node:events'
+import {
+  behavior,
+  expose,
+  idempotent,
+  introspect,
+  invoke,
+  method,
+  oneway,
+  provides,
+} from '../../src/index.ts'
 import { opened } from '../helpers/opened.ts'
 
 type Decorator = (prototype: object, name: string, descriptor: PropertyDescriptor) => unknown
@@ -77,6 +87,12 @@ describe('with experimentalDecorators', () => {
     }
     assert.throws(() => Reflect.apply(method, null, [Stock.prototype, 'count', undefined]), /The field count/)
     assert.throws(() => decorate(Stock, 'make', method), /make cannot be exposed/)
+  })
+
+  it('a service warns of a method with the name of a lifecycle hook', async () => {
+    const warned = once(process, 'warning')
+    expose({ onModuleInit: () => 1 })
+    assert.match(String((await warned)[0]), /invoke\(proxy, 'onModuleInit'\)/)
   })
 
   it('a proxy has none of the lifecycle hooks of NestJS', () => {

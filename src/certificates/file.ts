@@ -154,7 +154,7 @@ export function requireHidden(path: string, mode: number, secret: string): void 
   if (!isExposed(mode)) return
   throw new CzmqError(
     'ERR_CZMQ_EXPOSED',
-    `Every user of this system can read or change ${secret} in '${path}': chmod 600 it, or make a new one. On a read-only mount, give the mount the mode 0440, or accept the file: --allow-exposed in commands, and in programs { allowExposed: true } of Certificate.load or of an Authenticator's plain`,
+    `Every user of this system can read or change ${secret} in '${path}': chmod 600 it, or make a new one. On a read-only mount, give the mount the mode 0440, or accept the file. Commands have --allow-exposed for that. In programs, pass { allowExposed: true } to Certificate.load, or in the option plain of an Authenticator`,
   )
 }
 

@@ -10,8 +10,8 @@ const ESCAPES: Record<string, string> = { t: '\t', n: '\n', r: '\r', '0': '\0', 
 /** `'500ms'`, `'2s'`, `'1.5m'`; a number alone is milliseconds. */
 export function duration(text: string): number {
   const milliseconds = parseDuration(text)
-  if (milliseconds === null || milliseconds > LONGEST)
-    throw new InvalidArgumentError('Use a time such as 500ms, 2s or 1m.')
+  if (milliseconds === null) throw new InvalidArgumentError('Use a time such as 500ms, 2s or 1m.')
+  if (milliseconds > LONGEST) throw new InvalidArgumentError('Use a time of at most 596h.')
   return milliseconds
 }
 

@@ -1,5 +1,7 @@
 import { deepEqual, equal, match } from 'node:assert/strict'
+import { chmodSync } from 'node:fs'
 import { Nameserver } from '@czmq/remote'
+import { Certificate } from 'czmq'
 import { czmqDevice } from '../bed/command.ts'
 import { testFolder } from '../bed/folder.ts'
 
@@ -21,6 +23,16 @@ describe('czmq-device agent', () => {
       typed: [['is at', 'Ctrl-C']],
     })
     deepEqual([out, err, code], [`/agent/rome is at ${address}\n`, '', 0])
+  })
+
+  it('accepts a secret key that all users can read only with --allow-exposed', async () => {
+    const certificate = `${path}/mounted`
+    await Certificate.generate().save(certificate)
+    chmodSync(`${certificate}_secret`, 0o444)
+    const secured = [...args, '--address', `${address}2`, '--certificate', certificate]
+    match((await czmqDevice(secured)).err, /--allow-exposed/)
+    const { err, code } = await czmqDevice([...secured, '--allow-exposed'], { typed: [['is at', 'Ctrl-C']] })
+    deepEqual([err, code], ['', 0])
   })
 
   it('does not let everybody use its devices', async () => {

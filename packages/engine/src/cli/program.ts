@@ -23,6 +23,7 @@ export function program(): Command {
     )
     .version(ownVersion(), '-V, --version', 'print the version')
     .enablePositionalOptions()
+    .helpCommand(true)
     .showHelpAfterError('(--help lists all options)')
     .addHelpText('after', AFTERWORD)
   withHostFlags(all)

@@ -1,10 +1,11 @@
 import { deepEqual, equal, match } from 'node:assert/strict'
-import { chmodSync } from 'node:fs'
+import { chmodSync, writeFileSync } from 'node:fs'
+import { pathToFileURL } from 'node:url'
 import { Certificate } from 'czmq'
-import { machines, until } from './machines.ts'
+import { COMMAND, machines, until } from './machines.ts'
 
 describe('The command czmq-engine', () => {
-  const { nameserver, host, command, find, folder } = machines()
+  const { nameserver, host, command, program, find, folder } = machines()
 
   const run = async (...args: string[]) => {
     const made = command(...args)
@@ -40,6 +41,19 @@ describe('The command czmq-engine', () => {
     ])
     match(status.out, /^\/lab\/1 \[gpu\]: 1 engines for each program, node \d/)
     match(status.out, /\n {2}node \d+\.\S+ +pid \d+ +1 tasks done {2}idle +\d+ MiB {2}session lab\n$/)
+    const script = `${folder()}/terminal.mjs`
+    writeFileSync(
+      script,
+      `process.stdout.isTTY = true; await import(${JSON.stringify(pathToFileURL(COMMAND))})`,
+    )
+    const terminal = program(script, 'status', '--nameserver', names.address)
+    equal(await terminal.ended, 0)
+    const [, headings = '', row = ''] = terminal.out.split('\n')
+    match(headings, /^ {2}ENGINE +PID +TASKS DONE +FAILED +STATE +MEMORY +SESSION$/)
+    deepEqual(
+      [row.indexOf('idle'), row.indexOf('lab')],
+      [headings.indexOf('STATE'), headings.indexOf('SESSION')],
+    )
     equal(nobody.code, 1)
     match(nobody.err, /^czmq-engine: No service responds/)
     deepEqual(await run('end', 'lab', '-n', names.address), { code: 0, out: '', err: '' })

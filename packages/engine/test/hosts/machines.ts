@@ -16,7 +16,7 @@ export const TYPESCRIPT: readonly string[] = [
   join(import.meta.dirname, '../../../../scripts/test/loader.mjs'),
 ]
 /** As it is built: these tests start it often, and loading TypeScript would take most of their time. */
-const COMMAND = join(import.meta.dirname, '../../dist/cli/main.js')
+export const COMMAND = join(import.meta.dirname, '../../dist/cli/main.js')
 const DEADLINE = 90_000
 
 /** A program in a process of its own. */

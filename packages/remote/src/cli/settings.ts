@@ -186,6 +186,8 @@ function fromEnvironment(env: Readonly<Record<string, string | undefined>>): Set
   const entries = Object.entries(env)
     .filter(([name, value]) => name.startsWith(PREFIX) && name !== `${PREFIX}CONFIG` && value !== undefined)
     .filter(([name, value]) => !isOfService(name, value ?? ''))
+    // As in the other commands, an empty variable means no nameserver
+    .filter(([name, value]) => name !== environmentName('nameserver') || value !== '')
     .map(([name, value]): [string, unknown] => {
       const known = byName.get(name)
       if (known === undefined) throw new UsageError(`${name} is not a setting${hint(name, byName.keys())}`)

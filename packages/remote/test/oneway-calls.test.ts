@@ -34,6 +34,24 @@ describe('one-way calls', () => {
     assert.deepEqual([written, warnings], [entries, []])
   })
 
+  it('can make calls of their own after their sender has left', async () => {
+    const [daemon, com, sender] = [await start(), context(), context()]
+    const outcomes: Promise<unknown>[] = []
+    const log = com.connect<Log>(daemon.address, 'com.foo.log')
+    const run = (): Promise<unknown> => {
+      const outcome = once(current().signal, 'abort').then(() => log.write({}))
+      outcomes.push(outcome)
+      return outcome
+    }
+    daemon.provide('com.foo.log', { write: () => 'written' })
+    daemon.provide('com.foo.job', { run, declared: run }, { methods: { declared: { oneway: true } } })
+    const job = sender.connect<{ run(): void; declared(): void }>(daemon.address, 'com.foo.job')
+    await job.declared()
+    oneway(job).run()
+    await sender.close()
+    assert.deepEqual(await Promise.all(outcomes), ['written', 'written'])
+  })
+
   it('that wait for a connection outlive the call in which they were made', async () => {
     const [front, address] = [await start(), await freeAddress()]
     const com = context()

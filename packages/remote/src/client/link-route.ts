@@ -39,7 +39,7 @@ export function callOf(target: Target, method: string, args: Arguments, options:
     isCast,
     outer,
   }
-  if (!outer || outer.isOver || isCast) return call
+  if (!outer || outer.isOver || outer.isOneway || isCast) return call
   // A callback takes as long as who has given it waits, unless somebody says otherwise
   const own = timeout ?? (outer.isAwaited ? Number.POSITIVE_INFINITY : TIMEOUT)
   call.timeout = Math.min(own, outer.remaining)

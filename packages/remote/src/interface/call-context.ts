@@ -31,7 +31,7 @@ export interface User {
 
 /** What a call sends back besides its result. */
 export interface CallReply {
-  /** Named values, which are passed to the caller's `annotated` function. */
+  /** Named values, which are passed to the caller's `annotated` function. A generator's are sent with its next item. */
   readonly annotations: Record<string, unknown>
 }
 
@@ -51,6 +51,8 @@ export class CallContext {
   readonly trace: TraceContext | undefined
   /** The stores that hooks had set around the method. What the method returns by reference runs with them. @internal */
   declare scope?: Scope
+  /** Whether it is a one-way call. Its nested calls do not inherit {@link signal}, because its caller may leave. @internal */
+  declare isOneway?: true
   readonly #id: number | undefined
   readonly #store: Store
   readonly #draining: Draining | undefined
@@ -147,6 +149,15 @@ export class CallContext {
   get replyAnnotations(): Readonly<Record<string, unknown>> | undefined {
     const annotations = this.#reply?.annotations
     return annotations && Object.keys(annotations).length > 0 ? annotations : undefined
+  }
+
+  /** Returns {@link replyAnnotations} and removes them, so that the next item of a stream has its own. @internal */
+  takeReplyAnnotations(): Readonly<Record<string, unknown>> | undefined {
+    const annotations = this.replyAnnotations
+    if (!annotations) return undefined
+    const taken = { ...annotations }
+    for (const name of Object.keys(taken)) Reflect.deleteProperty(annotations, name)
+    return taken
   }
 
   /** Named values that are kept until the caller's session ends. */

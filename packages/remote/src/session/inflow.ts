@@ -2,10 +2,20 @@ import { abortedBy, onAbort } from '../common/abort-signals.ts'
 import { BadRequest, ConnectionLost, type RemoteError } from '../common/errors.ts'
 import { asCalled, thrownFromJson } from '../protocol/error-codec.ts'
 import type { Header } from '../protocol/messages.ts'
+import { type Annotations, annotationsIn } from './reply-annotations.ts'
 import { type StreamPort, WIDEST, WINDOW, WINDOW_BYTES } from './stream-port.ts'
 
 /** Whoever gets so many at once, and has waited for them, reads faster than items come. */
 const MANY = 64
+
+/** The items of one message. */
+interface Received {
+  readonly values: unknown[]
+  next: number
+  readonly bytes: number
+  /** Those of the first item. */
+  readonly annotations: Annotations | undefined
+}
 
 interface Waiting {
   resolve: (result: IteratorResult<unknown> | Promise<never>) => void
@@ -22,11 +32,13 @@ export interface ReaderState {
  * none is lost unnoticed. If an item cannot be read, the reader that waits for it gets the items before it, then the error.
  */
 export class Inflow implements AsyncIterableIterator<unknown> {
+  /** Receives the annotations of an item just before the reader gets it. It must be set before the first read. */
+  annotated: ((annotations: Annotations) => void) | undefined
   readonly #id: number
   readonly #port: StreamPort
   readonly #state: ReaderState
   readonly #waiting: Waiting[] = []
-  #batches: { values: unknown[]; next: number; bytes: number }[] = []
+  #batches: Received[] = []
   /** So many items may be made before they are asked for. */
   #ahead = WINDOW
   #isLimited = false
@@ -37,6 +49,7 @@ export class Inflow implements AsyncIterableIterator<unknown> {
   #end: Error | 'done' | null = null
   /** What the iterator has returned: the first who learns of the end gets it. */
   #result: unknown
+  #lastAnnotations: Annotations | undefined
   #signal: AbortSignal | undefined
   /** Stops listening to it. */
   #unheed: (() => void) | undefined
@@ -72,8 +85,8 @@ export class Inflow implements AsyncIterableIterator<unknown> {
 
   next(): Promise<IteratorResult<unknown>> {
     const batch = this.#batches[0]
-    if (batch) return Promise.resolve({ value: this.#take(batch), done: false })
-    if (this.#end === 'done') return Promise.resolve({ value: this.#takeResult(), done: true })
+    if (batch) return Promise.resolve(this.#takeItem(batch))
+    if (this.#end === 'done') return Promise.resolve(this.#takeEnd())
     if (this.#end) {
       const error = this.#end
       this.#end = 'done'
@@ -85,10 +98,31 @@ export class Inflow implements AsyncIterableIterator<unknown> {
     return result
   }
 
-  #takeResult(): unknown {
-    const result = this.#result
+  #takeItem(batch: Received): IteratorResult<unknown> | Promise<never> {
+    const annotations = batch.next === 0 ? batch.annotations : undefined
+    const result = { value: this.#take(batch), done: false }
+    return annotations ? this.#annotate(result, annotations) : result
+  }
+
+  #takeEnd(): IteratorResult<unknown> | Promise<never> {
+    const [result, annotations] = [{ value: this.#result, done: true }, this.#lastAnnotations]
     this.#result = undefined
-    return result
+    this.#lastAnnotations = undefined
+    return annotations ? this.#annotate(result, annotations) : result
+  }
+
+  /** If `annotated` throws, the read fails with that error and the stream ends. */
+  #annotate(
+    result: IteratorResult<unknown>,
+    annotations: Annotations,
+  ): IteratorResult<unknown> | Promise<never> {
+    try {
+      this.annotated?.(annotations)
+      return result
+    } catch (error) {
+      void this.return()
+      return Promise.reject(error as Error)
+    }
   }
 
   #begin(): void {
@@ -103,7 +137,7 @@ export class Inflow implements AsyncIterableIterator<unknown> {
     else this.#unheed = onAbort(signal, abort)
   }
 
-  #take(batch: { values: unknown[]; next: number; bytes: number }): unknown {
+  #take(batch: Received): unknown {
     const value = batch.values[batch.next++]
     this.#consumed++
     if (batch.next === batch.values.length) {
@@ -121,7 +155,8 @@ export class Inflow implements AsyncIterableIterator<unknown> {
     this.#bytes = 0
     const credit = this.#granted - this.#received
     const header = { id: this.#id, from: this.#received, credit }
-    this.#port.emit('NEXT', { ...header, ...(resume && { resume }), ...(isFirst && { result: true }) })
+    const wishes = { ...(isFirst && { result: true }), ...(this.annotated && { annotations: true }) }
+    this.#port.emit('NEXT', { ...header, ...(resume && { resume }), ...wishes })
   }
 
   /**
@@ -129,14 +164,16 @@ export class Inflow implements AsyncIterableIterator<unknown> {
    *
    * @throws What `decode` throws; the items before that one are there.
    */
-  items({ seq, bytes }: Header, values: unknown[], decode: (json: unknown) => unknown): void {
+  items(header: Header, values: unknown[], decode: (json: unknown) => unknown): void {
+    const { seq, bytes } = header
     if (this.#end || this.#isEarly(seq)) return
     const fresh = values.slice(this.#received - Number(seq))
     this.#received += fresh.length
     if (this.#received > this.#granted) throw new BadRequest('More items arrived than were requested')
+    const annotations = fresh.length === values.length ? annotationsIn(header, decode) : undefined
     const undecoded = decodeAll(fresh, decode)
     // Both ends count the same, or else each would wait for the other
-    if (fresh.length > 0) this.#deliver({ values: fresh, next: 0, bytes: Number(bytes) || 0 })
+    if (fresh.length > 0) this.#deliver({ values: fresh, next: 0, bytes: Number(bytes) || 0, annotations })
     if (undecoded) throw undecoded.error
   }
 
@@ -147,13 +184,13 @@ export class Inflow implements AsyncIterableIterator<unknown> {
     return this.#isRepeated
   }
 
-  #deliver(batch: { values: unknown[]; next: number; bytes: number }): void {
+  #deliver(batch: Received): void {
     const { length } = batch.values
     if (this.#waiting.length > 0 && length >= MANY && !this.#isLimited)
       this.#ahead = Math.min(2 * this.#ahead, WIDEST)
     this.#batches.push(batch)
     while (this.#waiting.length > 0 && batch.next < length)
-      this.#waiting.shift()?.resolve({ value: this.#take(batch), done: false })
+      this.#waiting.shift()?.resolve(this.#takeItem(batch))
   }
 
   /**
@@ -166,6 +203,7 @@ export class Inflow implements AsyncIterableIterator<unknown> {
     if (header.seq !== undefined && this.#isEarly(header.seq)) return
     const isFailure = typeof header.code === 'number'
     if (!isFailure && header.result !== undefined) this.#result = decode(header.result)
+    if (!isFailure) this.#lastAnnotations = annotationsIn(header, decode)
     this.leave(isFailure ? thrownFromJson(header, decode) : null)
   }
 
@@ -194,7 +232,7 @@ export class Inflow implements AsyncIterableIterator<unknown> {
     const [first, ...others] = this.#waiting.splice(0)
     this.#end = error !== null && !first ? error : 'done'
     if (error) first?.resolve(asCalled(error))
-    else first?.resolve({ value: this.#takeResult(), done: true })
+    else first?.resolve(this.#takeEnd())
     for (const each of others) each.resolve({ value: undefined, done: true })
     this.#state.over(this)
   }
@@ -202,6 +240,7 @@ export class Inflow implements AsyncIterableIterator<unknown> {
   return(): Promise<IteratorResult<unknown>> {
     this.#batches = []
     this.#result = undefined
+    this.#lastAnnotations = undefined
     this.leave(null)
     return Promise.resolve({ value: undefined, done: true })
   }

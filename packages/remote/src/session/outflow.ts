@@ -15,6 +15,8 @@ export interface OutflowEvents {
   readonly correlationId: string
   /** Runs a function as a part of that call, with the stores of the code that has sent the stream. */
   run<Result>(body: () => Result): Result
+  /** Returns the annotations that the iterator has set since this was last called. */
+  takeAnnotations(): object | undefined
   /** It has ended with an error, which its reader gets. */
   failed(error: unknown): void
   /** Its reader has left. */
@@ -54,6 +56,7 @@ export class Outflow {
   #end: Frame[] | null = null
   /** Whether the reader takes what the iterator returns; others do not know that, and would keep what it has by reference. */
   #isResultWanted = false
+  #areAnnotationsWanted = false
   #cancelled = false
   readonly #leaving: (() => void)[] = []
 
@@ -75,10 +78,11 @@ export class Outflow {
   }
 
   /** The reader has all items before `from` and wants `credit` more. */
-  next({ from, credit, resume, result }: Header): void {
+  next({ from, credit, resume, result, annotations }: Header): void {
     const first = Number(from)
     if (!Number.isSafeInteger(first) || first > this.#seq || !(Number(credit) >= 0)) return
     this.#isResultWanted ||= result === true
+    this.#areAnnotationsWanted ||= annotations === true
     this.#forget(first)
     this.#limit = Math.max(this.#limit, first + Math.min(Number(credit), WIDEST))
     if (resume === true) this.#repeat()
@@ -118,20 +122,22 @@ export class Outflow {
   #take({ value, done }: IteratorResult<unknown>): void {
     if (done) this.#exhausted = true
     if (this.#cancelled) return
-    if (done) this.#finish(this.#endWith(value))
-    else this.#push(value)
+    const annotations = this.#areAnnotationsWanted ? this.#events.takeAnnotations() : undefined
+    if (done) this.#finish(this.#endWith(this.#isResultWanted ? value : undefined, annotations))
+    else this.#push(value, annotations)
   }
 
   /** Readers that use only the items must not fail because of what the iterator returns: what cannot travel is reported here, and left out. */
-  #endWith(value: unknown): Frame[] {
+  #endWith(value: unknown, annotations: object | undefined): Frame[] {
     const header = { id: this.id, seq: this.#seq }
-    if (value === undefined || !this.#isResultWanted) return pack('END', header)
+    if (value === undefined && !annotations) return pack('END', header)
     try {
       const encoder = this.#port.encoder()
-      const result = encoder.encode(value)
+      const result = value === undefined ? undefined : encoder.encode(value)
+      const extensions = annotations && { annotations: encoder.encode(annotations) }
       return pack(
         'END',
-        { ...header, result },
+        { ...header, result, extensions },
         encoder.frames.map((each) => Buffer.from(each)),
       )
     } catch (error) {
@@ -140,9 +146,12 @@ export class Outflow {
     }
   }
 
-  #push(value: unknown): void {
+  #push(value: unknown, annotations: object | undefined): void {
+    // The annotations of a message are those of its first item
+    if (annotations) this.#flush()
     this.#items ??= new Items(this.id, this.#seq, this.#port.encoder())
     try {
+      if (annotations) this.#items.annotate(annotations)
       this.#items.add(value)
     } catch (error) {
       this.#fail(error)

@@ -204,6 +204,7 @@ export class ReferenceTable implements References {
     const all: OutflowEvents = {
       correlationId: context.correlationId,
       run: (body) => scope.runInAsyncScope(() => runAs(context, body)),
+      takeAnnotations: () => context.takeReplyAnnotations(),
       failed: (error) => context.streamFailed(error),
       over: () => {
         this.outflows.delete(id)

@@ -21,7 +21,7 @@ export interface CallOptions extends Along {
    * that for jobs, which would otherwise queue at one worker while others are idle. Default: 256.
    */
   ahead?: number | undefined
-  /** Receives what the method has put into `current().reply.annotations`, before the call is settled. */
+  /** Receives what the method has put into `current().reply.annotations`, before the call is settled, and before each item of its stream. */
   annotated?: Annotated | undefined
   /** Receives the peer's address for each attempt, if the call is traced. @internal */
   sentTo?: ((address: string) => void) | undefined

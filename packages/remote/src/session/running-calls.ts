@@ -215,7 +215,7 @@ export class RunningCalls {
       return
     }
     const context = this.#context({ id: header.id, extensions: header.extensions }, attachments)
-    context.answered()
+    markOneway(context)
     const task: Task = { header, attachments, context, isRead: false }
     try {
       const result = runAs(context, () => this.#invoker.make(task))
@@ -254,7 +254,7 @@ export class RunningCalls {
       this.#invoker.notMade(task)
       return
     }
-    if (traits.oneway) task.context.answered()
+    if (traits.oneway) markOneway(task.context)
     runAs(task.context, () => this.#carryOut(id, task, isBatch, traits))
   }
 
@@ -349,6 +349,11 @@ const RETRY = 100
 const BATCH: Traits = { oneway: false, idempotent: false }
 const ONEWAY_BATCH: Traits = { oneway: true, idempotent: false }
 const nothing = (): void => undefined
+
+function markOneway(context: CallContext): void {
+  context.isOneway = true
+  context.answered()
+}
 
 function isId(id: unknown): id is number {
   return typeof id === 'number' && Number.isSafeInteger(id) && id > 0

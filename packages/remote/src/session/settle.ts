@@ -1,9 +1,10 @@
 import { Decoder } from '../protocol/decoder.ts'
 import { thrownFromJson } from '../protocol/error-codec.ts'
-import type { Header, Packet } from '../protocol/messages.ts'
+import type { Packet } from '../protocol/messages.ts'
 import type { References } from '../protocol/type-codecs.ts'
 import { Inflow } from './inflow.ts'
 import type { Pending } from './pending-calls.ts'
+import { annotationsIn } from './reply-annotations.ts'
 
 /** Settles a call with its response. */
 export function settle(pending: Pending, { header, attachments }: Packet, references: References): void {
@@ -15,7 +16,8 @@ export function settle(pending: Pending, { header, attachments }: Packet, refere
   try {
     const decoder = new Decoder(attachments, references)
     const decode = (data: unknown): unknown => decoder.decode(data)
-    if (header.extensions !== undefined) annotate(pending, header.extensions, decode)
+    const annotations = pending.annotated && annotationsIn(header, decode)
+    if (annotations) pending.annotated?.(annotations)
     if (header.code === 0) pending.resolve(asWanted(decode(result), pending))
     else pending.reject(thrownFromJson(header, decode))
   } catch (error) {
@@ -23,17 +25,11 @@ export function settle(pending: Pending, { header, attachments }: Packet, refere
   }
 }
 
-/** The caller is told what goes along with the answer, if it wants to know. */
-function annotate({ annotated }: Pending, extensions: unknown, decode: (data: unknown) => unknown): void {
-  const { annotations } = (extensions ?? {}) as Header
-  if (!annotated || typeof annotations !== 'object' || annotations === null) return
-  annotated(decode(annotations) as Readonly<Record<string, unknown>>)
-}
-
 /** What was said of the call holds for the stream that it answers. */
-function asWanted(value: unknown, { ahead, signal }: Pending): unknown {
+function asWanted(value: unknown, { ahead, signal, annotated }: Pending): unknown {
   if (!(value instanceof Inflow)) return value
   if (ahead !== undefined) value.limit(ahead)
   if (signal) value.heed(signal)
+  value.annotated = annotated
   return value
 }

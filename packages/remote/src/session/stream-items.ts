@@ -15,6 +15,7 @@ export class Items {
   readonly #id: number
   readonly #encoder: Encoder
   #json = ''
+  #extensions = ''
   #count = 0
   #bytes = 0
 
@@ -41,13 +42,24 @@ export class Items {
 
   /** @throws TypeError for what cannot travel, {@link TooLarge}; the others are not touched by that. */
   add(value: unknown): void {
+    const json = this.#include(value)
+    this.#json += this.#count === 0 ? json : `,${json}`
+    this.#count++
+  }
+
+  /** Sets the annotations of the first item. It throws as {@link add} does. */
+  annotate(annotations: object): void {
+    this.#extensions = `,"extensions":{"annotations":${this.#include(annotations)}}`
+  }
+
+  /** Returns the JSON of a value, and adds its attachments to the message. */
+  #include(value: unknown): string {
     const { frames } = this.#encoder
     const known = frames.length
     const json = this.#encoded(value)
     if (frames.length > known) for (const each of frames.splice(known)) this.#own(each)
-    this.#json += this.#count === 0 ? json : `,${json}`
     this.#bytes += json.length
-    this.#count++
+    return json
   }
 
   /** Nothing of what cannot travel stays. */
@@ -69,7 +81,7 @@ export class Items {
 
   /** Their message, which can be sent again. */
   pack(): Frame[] {
-    const header = `{"id":${this.#id},"seq":${this.seq},"bytes":${this.#bytes},"values":[${this.#json}]}`
+    const header = `{"id":${this.#id},"seq":${this.seq},"bytes":${this.#bytes},"values":[${this.#json}]${this.#extensions}}`
     return packText('ITEM', header, this.#encoder.frames)
   }
 }

@@ -17,6 +17,7 @@ export function sendCall(route: Route, method: string, args: Arguments, options:
 
 /** Makes the calls of a batch. */
 export function sendBatch(route: Route, { calls, stop }: Batch, options: BatchOptions): Promise<unknown> {
+  if (!isCallingTraced()) return route.batch(calls, options, stop)
   const about = { kind: 'batch', method: '', args: calls } as const
   return traced(route, about, options, (all) => route.batch(calls, all, stop))
 }

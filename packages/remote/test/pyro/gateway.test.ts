@@ -162,6 +162,25 @@ describeWithPyro('a PyroGateway that Pyro5 calls', () => {
       })
   })
 
+  it('sends the annotations of each item of a stream', async () => {
+    const gateway = await start()
+    function* download() {
+      const { annotations, reply } = current()
+      for (const part of ['a', '', 'c']) {
+        if (part) reply.annotations.FDAT = `${String(annotations.USER)} ${part}`
+        yield part.length
+      }
+    }
+    service.provide('com.foo.files', { download })
+    await service.registered
+    await python().run(`files = proxy('${gateway.uri('com.foo.files')}')`)
+    await python().run("c = api.current_context; c.annotations = {'USER': b'ada'}")
+    await expect(
+      "[(n, bytes(c.response_annotations.get('FDAT', b''))) for n in files.download()]",
+      "[(1, b'ada a'), (0, b''), (1, b'ada c')]",
+    )
+  })
+
   afterEach(() => python().run('api.config.reset(); api.current_context.annotations = {}; notes.clear()'))
 
   for (const serializer of SERIALIZERS)

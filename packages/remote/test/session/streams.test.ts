@@ -118,6 +118,7 @@ describe('streams', () => {
       failed: () => assert.fail(),
       over: () => undefined,
       closed: () => undefined,
+      takeAnnotations: () => undefined,
     }
     const port: StreamPort = {
       emit: () => assert.fail(),

@@ -35,6 +35,8 @@ interface Reply extends Header {
   flags: number
   annotations: Header['annotations']
   readonly converter: Converter
+  /** If the call has opened a stream: the reply to its latest read, which gets the annotations of the item. */
+  read?: Reply
 }
 
 const MOST_STREAMS = 100
@@ -43,7 +45,7 @@ const MOST_STREAMS = 100
 export class Dispatcher {
   readonly #options: DispatcherOptions
   readonly #ended = new AbortController()
-  readonly #streams = new Map<string, AnyIterator>()
+  readonly #streams = new Map<string, { iterator: AnyIterator; opening: Reply }>()
 
   constructor(options: DispatcherOptions) {
     this.#options = options
@@ -76,7 +78,8 @@ export class Dispatcher {
     const oneway = (message.flags & FLAG.ONEWAY) !== 0
     const signal = oneway ? undefined : this.#ended.signal
     const annotated = (given: Header['annotations']): void => {
-      reply.annotations = given
+      const current = reply.read ?? reply
+      current.annotations = given
     }
     const options = {
       timeout,
@@ -153,7 +156,7 @@ export class Dispatcher {
       throw new Busy(`A connection can have at most ${MOST_STREAMS} open streams. Close some of them`)
     }
     const id = randomId('stream_')
-    this.#streams.set(id, iterator)
+    this.#streams.set(id, { iterator, opening: reply })
     this.#options.streams.set(id, () => this.#closeStream(id))
     reply.flags = FLAG.EXCEPTION | FLAG.STREAM
     reply.annotations = { ...reply.annotations, STRM: id }
@@ -161,10 +164,11 @@ export class Dispatcher {
   }
 
   async #nextItem(id: string, reply: Reply): Promise<Converted> {
-    const iterator = this.#streams.get(id)
-    if (!iterator) throw new Gone('The stream has ended, or belongs to another connection')
+    const stream = this.#streams.get(id)
+    if (!stream) throw new Gone('The stream has ended, or belongs to another connection')
+    stream.opening.read = reply
     try {
-      const { value, done } = await iterator.next()
+      const { value, done } = await stream.iterator.next()
       const item = reply.converter.convert(value)
       if (!done) return new Converted(item)
       this.#closeStream(id)
@@ -177,7 +181,7 @@ export class Dispatcher {
   }
 
   #closeStream(id: string): void {
-    const iterator = this.#streams.get(id)
+    const iterator = this.#streams.get(id)?.iterator
     this.#streams.delete(id)
     this.#options.streams.delete(id)
     if (iterator) close(iterator)

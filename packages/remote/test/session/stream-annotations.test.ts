@@ -1,0 +1,40 @@
+import assert from 'node:assert/strict'
+import { call, current } from '../../src/index.ts'
+import { opened } from '../helpers/opened.ts'
+
+const files = {
+  async *read() {
+    const { annotations } = current().reply
+    for (const index of [0, 1, 2, 3]) {
+      if (index % 2 === 1) annotations.part = Buffer.from([index])
+      yield index
+    }
+    annotations.sum = 6
+  },
+}
+
+describe('the annotations of a stream', () => {
+  const { daemon, context } = opened()
+
+  async function connect() {
+    const service = await daemon()
+    service.provide('com.foo.files', files)
+    return context().connect<typeof files>(service.address, 'com.foo.files')
+  }
+
+  it('arrive just before their item, and before the end', async () => {
+    const seen: unknown[] = []
+    const proxy = call(await connect(), { annotated: (each) => void seen.push({ ...each }) })
+    for await (const each of proxy.read()) seen.push(each)
+    assert.deepEqual(seen, [0, { part: Buffer.from([1]) }, 1, 2, { part: Buffer.from([3]) }, 3, { sum: 6 }])
+  })
+
+  it('fail the read for which `annotated` throws', async () => {
+    const seen: unknown[] = []
+    const proxy = call(await connect(), { annotated: () => assert.fail('no room') })
+    await assert.rejects(async () => {
+      for await (const each of proxy.read()) seen.push(each)
+    }, /no room/)
+    assert.deepEqual(seen, [0])
+  })
+})

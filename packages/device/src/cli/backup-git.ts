@@ -31,11 +31,19 @@ export class History {
    */
   static async open(folder: string): Promise<History> {
     const history = new History(folder)
-    const tracked = await history.#git(['ls-files']).catch((error: unknown) => {
-      if (error instanceof UsageError || existsSync(join(folder, '.git'))) throw error
-      return ''
-    })
-    if (tracked === '' && !existsSync(join(folder, '.git'))) await history.#git(['init', '--quiet'])
+    const ask = (...args: string[]) =>
+      history.#git(args).catch((error: unknown) => {
+        if (error instanceof UsageError) throw error
+        return null
+      })
+    // git passes over a .git that an interrupted run has left incomplete, and would use the repository above it
+    const isUsable = existsSync(join(folder, '.git'))
+      ? (await ask('rev-parse', '--show-prefix'))?.trim() === ''
+      : Boolean(await ask('ls-files'))
+    if (isUsable) return history
+    await history.#git(['init', '--quiet'])
+    if ((await history.#git(['rev-parse', '--show-prefix'])).trim() !== '')
+      throw new DeviceError(`${join(folder, '.git')} is damaged. Repair or remove it`)
     return history
   }
 

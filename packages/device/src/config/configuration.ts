@@ -45,6 +45,8 @@ export interface Configuration {
   refusals?: readonly RegExp[]
   /** Lines that are usually refusals, but not always. A reply with one is unclear, and prevents the commit or the save that follows. */
   likelyRefusals?: readonly RegExp[]
+  /** The longest line that the device takes whole. */
+  maxLineBytes?: number
   /** What comments start with; `!` by default. */
   comment?: string
   /** The prefix that removes a line; `no` by default. */

@@ -77,6 +77,11 @@ export class Change {
       return this.#log.command(this.#filled(save))
     }
     await inMode(connection, mode, work, this.#log.enter)
+    if (connection.trial.isRunning)
+      connection.warn(
+        'CZMQ_DEVICE_UNCONFIRMED',
+        'A trial commit was saved, so it would return at the next start even after its rollback. Call confirm(), or save again after the rollback',
+      )
   }
 
   /** Calls `work` with the mode to return to, which is the present one by default. After a failure, it returns there. */
@@ -102,7 +107,7 @@ export class Change {
     try {
       await this.#connection.checkLengths(lines, this.#options.signal)
       for (const line of lines) await this.#line(line)
-      if (this.#hasCandidate) await this.#commit(before, lines.length === 0 ? NOTHING_TO_DO : [])
+      if (this.#hasCandidate) await this.#commit(before, lines.length > 0)
     } catch (error) {
       await this.#discard().catch(() => {})
       throw error
@@ -190,14 +195,17 @@ export class Change {
     await this.#log.line(line)
   }
 
-  async #commit(before: string | null, remarks: readonly RegExp[]): Promise<void> {
+  async #commit(before: string | null, hasLines: boolean): Promise<void> {
     const connection = this.#connection
     const { trial } = connection
     const { commit = '', confirm = '', accept, commitIn, confirmsInMode = false } = this.#configuration
     const minutes = this.#options.confirm
     await (commitIn === undefined ? this.#enter() : this.#log.enter(commitIn))
     this.#log.checkBefore('committed')
-    await this.#log.command(this.#filled(minutes === undefined ? commit : confirm), remarks)
+    await this.#log.command(
+      this.#filled(minutes === undefined ? commit : confirm),
+      hasLines ? [] : NOTHING_TO_DO,
+    )
     if (minutes !== undefined)
       return trial.set({
         name: this.#name,
@@ -206,8 +214,15 @@ export class Change {
         needsSession: confirmsInMode,
         hasCountdown: connection.hasCountdown,
       })
-    const isWaiting = trial.waiting !== null && Date.now() < trial.waiting.deadline
-    if (!isWaiting || accept === undefined || confirmsInMode) return trial.set(null)
+    if (!trial.isRunning) return trial.set(null)
+    if (accept === undefined || confirmsInMode) {
+      if (hasLines)
+        connection.warn(
+          'CZMQ_DEVICE_CONFIRMED',
+          'The commit of these lines has also confirmed the earlier trial commit',
+        )
+      return trial.set(null)
+    }
     connection.warn(
       'CZMQ_DEVICE_UNCONFIRMED',
       'An earlier trial commit still waits, and its rollback would undo these lines, too. Call confirm()',

@@ -1,11 +1,14 @@
 import type { Configuration } from '../config/configuration.ts'
-import { InvalidDriver } from '../target/errors.ts'
+import { longestLineOf } from '../session/long-lines.ts'
+import { InvalidDriver, InvalidTemplate } from '../target/errors.ts'
 import { Change, END } from './change.ts'
 import { configurationOf, linesToSend } from './configuration-lines.ts'
 import type { Connection } from './connection.ts'
 import { type ChangeOptions, type ConfigureOptions, type ConfirmOptions, checkNumber } from './options.ts'
 import type { Reply } from './reply.ts'
 
+/** A line that commits for good. */
+const COMMIT = /^\s*commit(\s*$|\s+(and-quit|comment|label|synchronize|force|full|replace)\b)/
 const ON_ERROR: readonly unknown[] = ['stop', 'continue', 'discard', undefined]
 
 /**
@@ -22,6 +25,7 @@ export async function configure(
   checkOptions(connection.name, configuration, options)
   const lines = linesToSend(text, configuration)
   for (const line of lines) connection.endpoint.checkEncoding(line)
+  checkLines(lines, configuration, options)
   const change = new Change(connection, configuration, options)
   const isEmptyList = typeof text !== 'string' && text.length === 0
   if (isEmptyList && options.confirm === undefined) await change.confirm('commit')
@@ -29,6 +33,22 @@ export async function configure(
   else await connection.open(options.signal)
   if (options.save) await change.save()
   return change.replies
+}
+
+function checkLines(
+  lines: readonly string[],
+  { maxLineBytes = Infinity }: Configuration,
+  { confirm }: ConfigureOptions,
+): void {
+  const bytes = lines.reduce((most, line) => Math.max(most, longestLineOf(line)), 0)
+  if (bytes > maxLineBytes)
+    throw new InvalidTemplate(
+      `A line has ${bytes} bytes, but the device cuts it after ${maxLineBytes}. Nothing was sent`,
+    )
+  if (confirm !== undefined && lines.some((line) => COMMIT.test(line)))
+    throw new InvalidTemplate(
+      'A commit among the lines would be permanent in spite of confirm. Remove it. Nothing was sent',
+    )
 }
 
 /** A text without settings is not committed, because that could confirm a trial commit. */

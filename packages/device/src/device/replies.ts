@@ -6,6 +6,7 @@ import { CommandFailed, Reply } from './reply.ts'
 import { verdictOf } from './verdict.ts'
 
 const INCOMPLETE = 'The command is not complete: a quote, a bracket or a block in it is not closed'
+const DROPPED = 'The echo of the line lacks its characters outside ASCII'
 /** A line that says why a device has refused a command. */
 const REASON = /^ *%|error|fail|invalid|MINOR|MAJOR/i
 
@@ -46,6 +47,9 @@ export class Replies {
    */
   ofChange(said: Said, remarks?: readonly RegExp[]): Reply {
     const verdict = verdictOf(said, this.#source.profile(), remarks)
+    const { lacksCharacters, status, text } = said.output
+    if (verdict === 'accepted' && lacksCharacters && status === null)
+      return this.#made({ ...this.of(said), text: `${text}\n${DROPPED}`.trim(), ok: false, unclear: true })
     const unclear = verdict === 'unclear' || verdict === 'likely refused'
     return this.#made({ ...this.of(said), ok: verdict === 'accepted', unclear })
   }

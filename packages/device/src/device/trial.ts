@@ -31,6 +31,11 @@ export class Trial {
     return this.#waiting
   }
 
+  /** Does a commit wait whose time is not over? */
+  get isRunning(): boolean {
+    return this.#waiting !== null && Date.now() < this.#waiting.deadline
+  }
+
   /** Would leaving the mode `config` roll a commit back? */
   get isHeld(): boolean {
     return this.#waiting?.needsSession === true

@@ -18,7 +18,7 @@ const COMMANDS = [
   'top',
 ] as const
 const PATTERNS = ['candidate', 'changes', 'countdown'] as const
-const OTHERS = ['autosave', 'confirmsInMode', 'unconfirmed', 'answers']
+const OTHERS = ['autosave', 'confirmsInMode', 'unconfirmed', 'answers', 'maxLineBytes']
 const LISTS = {
   ignored: true,
   generated: true,

@@ -23,6 +23,8 @@ export interface Answer {
   readonly status: number | '+' | null
   /** A rule says that the command has failed, or the device shows it again to be corrected. */
   readonly hasFailed?: boolean
+  /** The echo shows that the device has dropped the characters outside ASCII. */
+  readonly lacksCharacters?: boolean
   /** The questions that were answered. They are part of `text`. */
   readonly questions?: readonly string[]
   /** It has failed with a question that has no answer, so nothing else can be sent. */
@@ -95,7 +97,14 @@ export class Conversation {
       if (end === 'new') await this.learn(rules, limits, this.prompts.isShell ? 'shell' : 'other')
       // A rule may have led to another state
       dialogue.enter(this.mode)
-      return { text, status: isShellEnd(end) ? end.shell.status : null, hasFailed, questions }
+      const { lacksCharacters } = exchange.echo
+      return {
+        text,
+        status: isShellEnd(end) ? end.shell.status : null,
+        hasFailed,
+        questions,
+        lacksCharacters,
+      }
     } catch (error) {
       return this.#lastOf(line, exchange, error)
     }

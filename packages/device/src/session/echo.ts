@@ -3,6 +3,7 @@ import type { Watcher } from './screen.ts'
 
 /** What is not compared: terminals add blanks where they break a line, and show other characters in their own ways. */
 const UNSURE = /[^!-~]/g
+const NOT_ASCII = /\P{ASCII}/gu
 /** How a prompt ends that is shown again before the echo. */
 const PROMPT_END = /[>#$%\]:)]$/
 /** What is left of a line that has scrolled: a mark stands for the part that is not shown. */
@@ -29,7 +30,10 @@ export class Echo {
   start: number | null = null
   /** Numbers of lines that are the echo of further typed lines. */
   readonly further: Set<number> = new Set()
+  /** The echo is the typed line without its characters outside ASCII. */
+  lacksCharacters = false
   readonly #typed: readonly string[]
+  readonly #lines: readonly string[]
   readonly #logs: readonly RegExp[]
   readonly #echoing: Echoing
   readonly #isLong: boolean
@@ -42,7 +46,8 @@ export class Echo {
     typed: string,
     options: { logs?: readonly RegExp[]; echoing?: Echoing; isLong?: boolean } = {},
   ) {
-    this.#typed = typed.split('\r').map(lettersOf)
+    this.#lines = typed.split('\r')
+    this.#typed = this.#lines.map(lettersOf)
     this.#logs = options.logs ?? []
     this.#echoing = options.echoing ?? 'unknown'
     this.#isLong = options.isLong ?? false
@@ -66,6 +71,7 @@ export class Echo {
     const isEnd = isFirst || this.#ends(letters, shown, written)
     if (this.start !== null && (isEnd || this.#found > before)) this.further.add(index)
     if (!isEnd) return
+    this.lacksCharacters ||= lacksCharacters(shown, this.#lines[this.#next] ?? '')
     const isDoubtful = !isFirst && before === 0 && written !== null && isGarbled(shown, written, letters)
     this.start ??= isDoubtful ? index : index + 1
     this.#found = 0
@@ -102,6 +108,11 @@ export class Echo {
 
 function lettersOf(text: string): string {
   return text.replace(UNSURE, '').toLowerCase()
+}
+
+function lacksCharacters(shown: string, typed: string): boolean {
+  const ascii = typed.replace(NOT_ASCII, '')
+  return ascii !== typed && shown.search(NOT_ASCII) < 0 && shown.trimEnd().endsWith(ascii.trim())
 }
 
 function commonLength(one: string, other: string): number {

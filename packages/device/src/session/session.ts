@@ -55,6 +55,8 @@ export interface Output {
   readonly isRefused: boolean
   /** It is refused whatever its text is: by a rule, or because the device shows the line again. */
   readonly hasFailed?: boolean
+  /** The echo shows that the device has dropped the characters outside ASCII. */
+  readonly lacksCharacters?: boolean
   /** The questions that were answered. They are part of `text`. */
   readonly questions?: readonly string[]
 }
@@ -273,7 +275,7 @@ export class Session {
     const step: Rule[] = secret === null ? [] : [{ when: SECRET_QUESTION, send: { secret } }]
     const rules = [answers, own, step, ...behaviour.rules]
     const answer = await this.#conversation.exchange(line, rules, request)
-    const { text, status, hasFailed = false, questions = [], isStuck } = answer
+    const { text, status, hasFailed = false, questions = [], lacksCharacters = false, isStuck } = answer
     if (isStuck) await this.abandon()
     const isFailure = () => isRefusal(text, behaviour.refusals) || failsCheck(line, text, behaviour.checks)
     return {
@@ -283,6 +285,7 @@ export class Session {
       isRefused: hasFailed || (status === null && isFailure()),
       hasFailed,
       questions,
+      lacksCharacters,
     }
   }
 }

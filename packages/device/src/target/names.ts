@@ -10,6 +10,8 @@ const MAX_REPORTED = 1000
  * @throws TypeError for a name that differs from a known one only in letter case, `_` or `-`
  */
 export function checkNames(what: string, given: object, known: readonly string[]): void {
+  if (typeof given === 'string')
+    throw new TypeError(`Each ${what} needs a name. Pass an object instead of a string`)
   for (const name of unknownNames(what, given, known)) {
     const message = `${JSON.stringify(name)} is not a known ${what}, and is ignored. Valid names: ${known.join(', ')}`
     if (reported.has(message) || reported.size >= MAX_REPORTED) continue

@@ -46,6 +46,7 @@ describe('devices that an agent drives', () => {
         },
         show: ({ say }, what) =>
           say(what === 'version' ? 'Cisco IOS Software\r\n' : 'enable secret word\r\nend\r\n'),
+        odd: ({ say }) => say('% The moon is full\r\n'),
         write: ({ say }) => say('The flash is busy\r\n'),
         login: async ({ ask, say }) => say(`${(await ask('Password for the licence: ')).length} letters\r\n`),
       },
@@ -94,6 +95,11 @@ describe('devices that an agent drives', () => {
       match(error.screen, /Continue\?$/)
       return true
     })
+  })
+
+  it('are not saved after a line that was likely refused', async () => {
+    await warningsOf(() => sw7.configure('odd'))
+    await rejects(sw7.save(), /Nothing was saved/)
   })
 
   it('are configured from afar', async () => {

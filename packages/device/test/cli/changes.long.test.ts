@@ -1,6 +1,6 @@
 import { deepEqual, doesNotMatch, equal, match } from 'node:assert/strict'
 import { execFile, execFileSync } from 'node:child_process'
-import { writeFileSync } from 'node:fs'
+import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { type Box, startBox, type Talk } from '../bed/box.ts'
@@ -110,6 +110,16 @@ describe('czmq-device', () => {
     const history = execFileSync('git', ['-C', folder, 'log', '--patch'], { encoding: 'utf8' })
     match(history, /<hidden>/)
     doesNotMatch(history, /Tulip/)
+  })
+
+  itNeeding(['git'], 'completes an interrupted git init, and leaves the repository above alone', async () => {
+    const [outer, folder] = [join(path, 'outer'), join(path, 'outer/configs')]
+    mkdirSync(join(folder, '.git'), { recursive: true })
+    execFileSync('git', ['-C', outer, 'init', '--quiet'])
+    equal((await czmqDevice(['backup', folder, '-i', hosts('ios'), '--git'])).code, 0)
+    const filesOf = (cwd: string) => execFileSync('git', ['ls-files'], { cwd, encoding: 'utf8' })
+    equal(filesOf(outer), '')
+    match(filesOf(folder), /^r0/)
   })
 
   itNeeding(['git'], 'does not fail if another backup has just committed the same files', async () => {

@@ -44,6 +44,14 @@ describe('a trial commit of Junos', () => {
         })
       })
 
+  it('is refused with a commit among its lines, and a later change says that it confirms it', () =>
+    withScript(junos(), { driver: 'junos' }, async ({ host, typed }) => {
+      await rejects(host.configure(['set a', 'commit'], { confirm: 5 }), /would be permanent/)
+      equal(typed.includes('set a'), false)
+      await host.configure('set a', { confirm: 5 })
+      match((await warningsOf(() => host.configure('set b'))).join(), /has also confirmed/)
+    }))
+
   it('is not confirmed by a text without settings, or by a diff that finds nothing', () => {
     const state = { isWaiting: true }
     return withScript(junos(state), { driver: 'junos' }, async ({ host }) => {
@@ -115,6 +123,18 @@ describe('a trial commit that needs its session', () => {
     await box.stop()
     match(errors.join(), /rolls the trial commit back/)
   })
+})
+
+describe('a trial commit of VyOS', () => {
+  it('causes a warning if it is saved', () =>
+    withScript(
+      fixed('ops@gw:~$ ', {}, { configure: 'ops@gw# ', exit: 'ops@gw:~$ ' }),
+      { driver: 'vyos' },
+      async ({ host }) => {
+        await host.configure('set a', { confirm: 5 })
+        match((await warningsOf(() => host.save())).join(), /A trial commit was saved/)
+      },
+    ))
 })
 
 describe('confirm()', () => {

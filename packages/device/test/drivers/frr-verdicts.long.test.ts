@@ -1,9 +1,9 @@
-import { deepEqual, ok } from 'node:assert/strict'
+import { deepEqual, ok, rejects } from 'node:assert/strict'
 import { execFile } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
-import { device } from '../../src/index.ts'
+import { device, secret } from '../../src/index.ts'
 import { testFolder } from '../bed/folder.ts'
 import { HAS_FRR, type Router, startRouter } from '../bed/frr.ts'
 import { FRR_LINES } from '../bed/frr-lines.ts'
@@ -37,6 +37,22 @@ describeWith('frr and script', HAS_FRR && hasProgram('script'), 'the verdict abo
       const options = { env: { ...process.env, VTYSH_HISTFILE: '/dev/null' } }
       execFile(VTYSH, [...argumentsFor(oracle), ...commands], options, (error) => resolve(error === null))
     })
+
+  it('is not ok if a daemon would drop a part of the line', async () => {
+    const router = await startRouter('bgpd')
+    routers.push(router)
+    await using host = device({
+      url: `telnet://:zebra@127.0.0.1:${router.port}/frr`,
+      secrets: { enable: secret('zebrapw') },
+    })
+    await rejects(host.configure(`route-map ${'x'.repeat(5000)}`), /cuts it after 4095\. Nothing was sent/)
+    await warningsOf(async () =>
+      deepEqual(
+        (await host.configure(['route-map M permit 1', 'description Büro'])).map(({ unclear }) => unclear),
+        [false, true],
+      ),
+    )
+  })
 
   it('is not ok if vtysh fails, and not a refusal if it succeeds', async () => {
     await using host = device({

@@ -39,6 +39,9 @@ describe('an unknown name', () => {
         message: new RegExp(`^"${written}" .* Write ${meant}$`),
       }))
 
+  it('is a TypeError if a string stands for the options', () =>
+    rejects(host.backup('hide' as never), /Pass an object/))
+
   it('causes one warning otherwise, and the call works', async () => {
     const place = { rack: 'tulip', options: { colour: 'red' } } as never
     const warnings = await warningsOf(async () => {

@@ -77,6 +77,7 @@ export const frrConfiguration: Configuration = {
     /^(Please remove all|There is already same|Can't find specified (network|interface) area|\S+ (instance )?is (already|not) running)/,
     /^can't (open logfile|compile regexp)|^Can't \w+ .*configuration file/,
   ],
+  maxLineBytes: 4095,
   likelyRefusals: [percentLine],
   grammar,
 }
@@ -86,6 +87,7 @@ export const frrRemarks: readonly RegExp[] = [
   /^% (Warning: ownership|Echo mode works|Changes will be|New range will|Refusing to remove a non-existent|.* deprecated)/,
   /^% OSPF: Reference bandwidth is changed|^ *Please ensure reference bandwidth is consistent/,
   /^(For this router-id change to take effect|Graceful restart configuration changed|Static Route to \S+ not installed currently)/,
+  /^This command is deprecated|^Please, use "(no )?ip ospf passive"/,
   /^The route-map '.*' does not exist\.$/,
   /^(Building Configuration|Note: this version of vtysh never writes)/,
 ]

@@ -52,28 +52,48 @@ s_write (const struct dl_phdr_info *file, uintptr_t place, uintptr_t value)
     pthread_mutex_unlock (&mutex);
 }
 
+//  Whether a relocation outside the procedure linkage table is for a call, as in a file that was compiled with -fno-plt.
+static bool
+s_is_direct_call (const ElfW (Rela) *relocation)
+{
+#if defined (__x86_64__)
+    return ELF64_R_TYPE (relocation->r_info) == R_X86_64_GLOB_DAT;
+#elif defined (__aarch64__)
+    return ELF64_R_TYPE (relocation->r_info) == R_AARCH64_GLOB_DAT;
+#else
+    (void) relocation;
+    return false;
+#endif
+}
+
 static void
 s_replace (const struct dl_phdr_info *file, const ElfW (Dyn) *entry, const replacement_t *replacements)
 {
-    const ElfW (Rela) *calls = NULL;
+    const ElfW (Rela) *calls = NULL, *others = NULL;
     const ElfW (Sym) *symbols = NULL;
     const char *names = NULL;
-    size_t size = 0;
+    size_t call_count = 0, other_count = 0;
+    bool has_addends = true;
     for (; entry->d_tag != DT_NULL; entry++)
         switch (entry->d_tag) {
             case DT_JMPREL:   calls = (const ElfW (Rela) *) s_address (file, entry->d_un.d_ptr); break;
+            case DT_RELA:     others = (const ElfW (Rela) *) s_address (file, entry->d_un.d_ptr); break;
             case DT_SYMTAB:   symbols = (const ElfW (Sym) *) s_address (file, entry->d_un.d_ptr); break;
             case DT_STRTAB:   names = (const char *) s_address (file, entry->d_un.d_ptr); break;
-            case DT_PLTRELSZ: size = entry->d_un.d_val; break;
+            case DT_PLTRELSZ: call_count = entry->d_un.d_val / sizeof (*calls); break;
+            case DT_RELASZ:   other_count = entry->d_un.d_val / sizeof (*others); break;
+            case DT_PLTREL:   has_addends = entry->d_un.d_val == DT_RELA; break;
         }
-    if (!calls || !symbols || !names)
+    if (!symbols || !names || !has_addends)
         return;
-    for (size_t index = 0; index < size / sizeof (*calls); index++) {
-        uintptr_t place = file->dlpi_addr + calls [index].r_offset;
-        const char *name = names + symbols [ELF64_R_SYM (calls [index].r_info)].st_name;
+    for (size_t index = 0; index < call_count + other_count; index++) {
+        const ElfW (Rela) *relocation = index < call_count? &calls [index]: &others [index - call_count];
+        if (index >= call_count && !s_is_direct_call (relocation))
+            continue;
+        const char *name = names + symbols [ELF64_R_SYM (relocation->r_info)].st_name;
         for (const replacement_t *each = replacements; each->name; each++)
             if (strcmp (name, each->name) == 0)
-                s_write (file, place, each->function);
+                s_write (file, file->dlpi_addr + relocation->r_offset, each->function);
     }
 }
 

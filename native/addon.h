@@ -10,6 +10,7 @@
 //      io/signals.c                detects whether a signal for the program interrupted a call
 //      io/timeouts.c               shortens a socket's timeout for one call in a worker
 //      threads/worker-cleanup.c    closes the sockets and contexts of a worker when it ends
+//      threads/worker-exports.c    opens and tracks them
 //      threads/context-end.c       terminates contexts in the background; process exit waits for them
 //      threads/monitor.h           reads the last events of closed sockets, and watches handshakes
 //      threads/delivery.c          keeps connections open until their messages are delivered

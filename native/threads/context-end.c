@@ -5,7 +5,7 @@
 //      endAtExit (context: bigint, linger)              terminates a context after all JavaScript has ended; from any thread
 //      hasEnded (id: number, milliseconds: number)      waits up to `milliseconds` for a context to terminate; returns whether it did
 //
-//  `id` is the result of endContext in worker-cleanup.c.
+//  `id` is the result of endContext in worker-exports.c.
 
 #include "../addon.h"
 #include "../system/system.h"

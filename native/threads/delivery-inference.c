@@ -96,13 +96,15 @@ s_infer (uint64_t peer, uint64_t own)
     return terms;
 }
 
+//  Like close, it leaves errno unchanged if it succeeds.
 static int
 s_close (int descriptor)
 {
+    int previous_error = errno;
     uint64_t peer = s_hash_of (descriptor, s_peer_name, '>');
-    if (peer && delivery_take (descriptor, s_infer (peer, s_hash_of (descriptor, s_own_name, '<'))))
-        return 0;
-    return close (descriptor);
+    bool is_taken = peer && delivery_take (descriptor, s_infer (peer, s_hash_of (descriptor, s_own_name, '<')));
+    errno = previous_error;
+    return is_taken? 0: close (descriptor);
 }
 
 static void

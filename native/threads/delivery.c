@@ -48,6 +48,7 @@ struct connection_s {
     int unsent;                         //  Bytes that the peer's system has not acknowledged
     int64_t progress_at;                //  When `unsent` last changed
     int64_t input_at;
+    int error;                          //  The errno that ended the connection, or 0
     connection_t *next;
 };
 
@@ -55,7 +56,7 @@ static uv_mutex_t s_mutex;              //  For the variables below
 static uv_cond_t s_changed;
 static connection_t *s_added;           //  Connections that the thread has not taken yet
 static size_t s_open;
-static bool s_is_running, s_is_exiting, s_is_limited, s_is_at_risk, s_has_lost;
+static bool s_is_running, s_is_exiting, s_is_limited, s_has_announced_wait, s_has_lost;
 
 terms_t
 delivery_terms (int linger, int type, bool is_inferred)
@@ -71,7 +72,9 @@ s_poll (connection_t *self, int64_t now)
     char input [16384];
     for (int reads = 0; reads < MAX_READS; reads++) {
         ssize_t size = recv (self->descriptor, input, sizeof (input), MSG_DONTWAIT);
-        if (size == 0 || (size < 0 && errno != EAGAIN && errno != EINTR))
+        if (size < 0 && errno != EAGAIN && errno != EINTR)
+            self->error = errno;
+        if (size == 0 || self->error)
             return false;
         if (size < 0)
             break;
@@ -93,6 +96,14 @@ s_could_lose (const connection_t *self)
     return self->unsent > 0 || self->terms.has_replies || self->input_at > 0;
 }
 
+//  Whether a connection's failure is reported. A reset means that the peer has closed it without reading everything. That is
+//  the peer's choice, so it is reported only after exit has said that it waits for a peer.
+static bool
+s_is_reported (const connection_t *self, bool has_announced_wait)
+{
+    return self->error == ECONNRESET || self->error == EPIPE? has_announced_wait: self->error != 0 && self->unsent > 0;
+}
+
 static bool
 s_is_given_up (const connection_t *self, int64_t now, bool is_exiting, bool is_limited)
 {
@@ -108,7 +119,7 @@ s_is_given_up (const connection_t *self, int64_t now, bool is_exiting, bool is_l
 static void
 s_serve (connection_t **link)
 {
-    bool is_exiting = s_is_exiting, is_limited = s_is_limited, is_at_risk = false, has_lost = false;
+    bool is_exiting = s_is_exiting, is_limited = s_is_limited, has_announced_wait = s_has_announced_wait, has_lost = false;
     size_t closed = 0;
     uv_mutex_unlock (&s_mutex);
     int64_t now = addon_now ();
@@ -116,12 +127,12 @@ s_serve (connection_t **link)
         connection_t *each = *link;
         if (s_poll (each, now) && now < each->terms.deadline) {
             if (!s_is_given_up (each, now, is_exiting, is_limited)) {
-                is_at_risk |= s_could_lose (each);
                 link = &each->next;
                 continue;
             }
             has_lost |= s_could_lose (each);
         }
+        has_lost |= s_is_reported (each, has_announced_wait);
         *link = each->next;
         close (each->descriptor);
         free (each);
@@ -131,7 +142,6 @@ s_serve (connection_t **link)
     if (has_lost && !s_has_lost)
         system_write_stderr (s_maybe_lost, sizeof (s_maybe_lost) - 1);
     s_has_lost |= has_lost;
-    s_is_at_risk = is_at_risk;
     s_open -= closed;
     if (s_open == 0)
         uv_cond_broadcast (&s_changed);
@@ -166,7 +176,7 @@ bool
 delivery_take (int descriptor, terms_t terms)
 {
     int64_t now = addon_now ();
-    connection_t connection = { descriptor, terms, 0, now, 0, NULL };
+    connection_t connection = { descriptor, terms, 0, now, 0, 0, NULL };
     if (now >= terms.deadline || shutdown (descriptor, SHUT_WR) != 0 || !s_poll (&connection, now))
         return false;
     connection_t *self = (connection_t *) malloc (sizeof (connection_t));
@@ -199,7 +209,7 @@ s_at_exit (void)
 {
     if (s_process != getpid ())
         return;
-    bool is_limited = context_end_is_limited (), has_warned = is_limited;
+    bool is_limited = context_end_is_limited ();
     int64_t start = addon_now ();
     uv_mutex_lock (&s_mutex);
     s_is_exiting = true;
@@ -209,8 +219,8 @@ s_at_exit (void)
         uv_cond_timedwait (&s_changed, &s_mutex, (uint64_t) MAX_PAUSE * 1000000);
         if (addon_now () - start >= SIGNALS_AFTER)
             system_reset_signals ();
-        if (!has_warned && s_is_at_risk && addon_now () - start >= WARNING_AFTER) {
-            has_warned = true;
+        if (s_open > 0 && !is_limited && !s_has_announced_wait && addon_now () - start >= WARNING_AFTER) {
+            s_has_announced_wait = true;
             system_write_stderr (s_waiting, sizeof (s_waiting) - 1);
         }
     }

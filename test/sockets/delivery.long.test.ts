@@ -87,6 +87,19 @@ describeIf('the addon on Linux or macOS', hasAddon && process.platform !== 'win3
         assert.equal(code, 3)
         assert.match(stderr, /messages may be lost|messages were discarded/)
       },
+      'says that a Push waits, and that messages may be lost if the peer then closes': async () => {
+        using sink = new Pull({ receiveHighWaterMark: 10 })
+        const program = `
+          const socket = new Push()
+          socket.connect('${await sink.bind(ANY)}')
+          for (let count = 0; count < 150; count++) await socket.send(Buffer.alloc(200))`
+        const { code, stderr } = await run(program, {
+          onStart: (child) =>
+            child.stderr?.on('data', (text) => String(text).includes('to read the last') && sink.close()),
+        })
+        assert.equal(code, 0)
+        assert.match(stderr, /waiting for a peer to read the last messages.*\n.*messages may be lost/)
+      },
       'ends with a finite linger': async () => {
         const { code, stderr } = await runWithStalledReceiver('{ linger: 300 }', '')
         assert.equal(code, 0)

@@ -10,7 +10,7 @@ import type { Pointer } from '../types.ts'
 
 /** What is known about an open socket of this thread. */
 export interface Attachment {
-  /** Its ports and IPC paths, as `native/threads/delivery.c` writes them. */
+  /** Its ports and IPC paths, as `native/threads/delivery-inference.c` writes them. */
   readonly endpoints: Set<string>
   /** The number of endpoints that it was ever bound or connected to. */
   count: number

@@ -44,6 +44,13 @@ describe('the exit hook', () => {
     assert.equal(code, 9)
   })
 
+  it("does not call the program's Error.prepareStackTrace", async () => {
+    const { stdout, code } = await run(
+      "addExitHook(ending('a')); Error.prepareStackTrace = () => console.log('called')",
+    )
+    assert.deepEqual([stdout, code], ['a\n', 0])
+  })
+
   it('runs after an uncaught exception', async () => {
     const { stdout, code } = await run("addExitHook(ending('a')); throw new Error('boom')")
     assert.equal(stdout, 'a\n')

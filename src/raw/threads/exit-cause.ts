@@ -55,11 +55,14 @@ const STACK_FRAMES = 50
  * `--test-force-exit`. Only the stack shows that.
  */
 function isForcedByNode(): boolean {
-  const { stackTraceLimit } = Error
+  const { stackTraceLimit, prepareStackTrace } = Error
   Reflect.set(Error, 'stackTraceLimit', STACK_FRAMES)
-  const error = new Error()
+  // The program's own function may use another format, or throw
+  Reflect.set(Error, 'prepareStackTrace', undefined)
+  const { stack } = new Error()
+  Reflect.set(Error, 'prepareStackTrace', prepareStackTrace)
   Reflect.set(Error, 'stackTraceLimit', stackTraceLimit)
-  return FORCED_EXIT.test(String(error.stack))
+  return FORCED_EXIT.test(String(stack))
 }
 
 /** Whether the process is exiting after a failure or a terminating signal, or because Node forces it. */

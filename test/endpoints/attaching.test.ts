@@ -187,7 +187,8 @@ describe('binding and connecting', () => {
     for (const address of Object.keys(reasons)) {
       using plain = new Pull()
       using observed = new Pull()
-      observed.events.on('bind', () => undefined)
+      using events = observed.events
+      events.on('bind', () => undefined)
       using monitored = zsock.new(zmq.PULL)
       using monitor = zmonitor.new(monitored)
       zmonitor.listen(monitor, 'ALL')

@@ -11,7 +11,7 @@ static text_t *s_warnings;
 static const char s_rejected [] = ": the server rejected this client (";
 static const char s_advice [] =
     "). Messages that were queued for it are lost, and the socket does not connect to it again. "
-    "Check that the server allows this client's key or password.";
+    "Without another peer, sending may wait indefinitely. Check that the server allows this client's key or password.";
 
 //  Returns the concatenation of a list that ends with NULL; NULL if there is no memory.
 static text_t *

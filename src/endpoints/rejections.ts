@@ -43,7 +43,7 @@ export class Rejections {
     this.#addresses.add(address)
     const reason = status === null ? 'another security mechanism' : `status ${status}`
     emitRejection(
-      `${address}: the server rejected this client (${reason}). Messages that were queued for it are lost, and the socket does not connect to it again. Check that the server allows this client's key or password.`,
+      `${address}: the server rejected this client (${reason}). Messages that were queued for it are lost, and the socket does not connect to it again. Without another peer, sending may wait indefinitely. Check that the server allows this client's key or password.`,
     )
   }
 

@@ -9,6 +9,8 @@
  * const chunk = zarmour.decode(armour, text)
  * zchunk.data(chunk) // <Buffer 66 6f 6f 62>
  * ```
+ *
+ * @module
  */
 import { adopt, destroyHandle } from '../handles/handle.ts'
 import { C } from '../raw/index.ts'

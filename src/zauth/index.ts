@@ -12,6 +12,8 @@
  * zauth.deny(auth, '192.0.2.0/24')
  * zctx.destroy(context)
  * ```
+ *
+ * @module
  */
 import { boundedText, flag } from '../common/arguments.ts'
 import { checkFormat } from '../common/c-arguments.ts'

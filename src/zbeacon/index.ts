@@ -13,6 +13,8 @@
  * const found = zbeacon.recv(beacon) // { address: '192.168.1.7', data: Buffer }
  * zbeacon.destroy(beacon)
  * ```
+ *
+ * @module
  */
 
 import { integer } from '../common/arguments.ts'

@@ -8,6 +8,8 @@
  * zcert.save(certificate, 'server.txt') // and server.txt_secret
  * zcert.destroy(certificate)
  * ```
+ *
+ * @module
  */
 import { destroyHandle } from '../handles/handle.ts'
 import { type Zcert, zcertKind } from './kind.ts'

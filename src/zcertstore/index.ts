@@ -10,6 +10,8 @@
  * zcertstore.insert(store, certificate)
  * const found = zcertstore.lookup(store, key)
  * ```
+ *
+ * @module
  */
 
 import { text } from '../common/arguments.ts'

@@ -8,6 +8,8 @@
  * zchunk.data(chunk) // <Buffer 68 65 6c 6c 6f>
  * zchunk.destroy(chunk)
  * ```
+ *
+ * @module
  */
 import { createHash } from 'node:crypto'
 import { bytesOrText, integer, plainView, sizeOf, utf8 } from '../common/arguments.ts'

@@ -11,6 +11,8 @@
  * zconfig.strSave(config) // 'server\n    port = "5555"\n …'
  * zconfig.destroy(config)
  * ```
+ *
+ * @module
  */
 
 import { integer, text } from '../common/arguments.ts'

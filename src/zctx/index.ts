@@ -8,6 +8,8 @@
  * const sender = zsocket.new(context, zmq.PUSH)
  * zctx.destroy(context) // closes the socket, too
  * ```
+ *
+ * @module
  */
 import { address, integer } from '../common/arguments.ts'
 import { failure } from '../guards/failure.ts'

@@ -12,6 +12,8 @@
  *   zframe.destroy(received)
  * }
  * ```
+ *
+ * @module
  */
 
 import { boundedText, bytes, flag, integer, sizeOf, text, utf8 } from '../common/arguments.ts'

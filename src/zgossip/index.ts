@@ -14,6 +14,8 @@
  * zgossip.publish(node, 'service', 'tcp://127.0.0.1:9000')
  * zgossip.recv(base) // { key: 'service', value: 'tcp://127.0.0.1:9000' }
  * ```
+ *
+ * @module
  */
 
 import { boundedText, text } from '../common/arguments.ts'

@@ -6,6 +6,8 @@
  * ```ts
  * for (const { name, address, broadcast } of ziflist.interfaces()) console.log(name, address, broadcast)
  * ```
+ *
+ * @module
  */
 import { adopt, destroyHandle, pointerOf } from '../handles/handle.ts'
 import { C } from '../raw/index.ts'

@@ -16,6 +16,8 @@
  * zloop.start(loop) // for one second
  * zloop.destroy(loop)
  * ```
+ *
+ * @module
  */
 import { flag } from '../common/arguments.ts'
 import { adopt, destroyHandle } from '../handles/handle.ts'

@@ -13,6 +13,8 @@
  * zmonitor.recv(monitor)?.event // 'LISTENING'
  * zmonitor.destroy(monitor)
  * ```
+ *
+ * @module
  */
 import { checkAbsent, isIteration } from '../common/c-arguments.ts'
 import { CzmqError } from '../common/errors.ts'

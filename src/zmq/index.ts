@@ -12,6 +12,8 @@
  * zmq.curvePublic(secretKey) === publicKey // true
  * zmq.z85Decode(publicKey).length          // 32
  * ```
+ *
+ * @module
  */
 export {
   AFFINITY,

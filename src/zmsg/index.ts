@@ -20,6 +20,8 @@
  *   zmsg.destroy(received)
  * }
  * ```
+ *
+ * @module
  */
 export type { Zmsg } from '../handles/message-kinds.ts'
 export { addmsg, decode, encode, popmsg } from './codec.ts'

@@ -9,6 +9,8 @@
  * if (reader === orders) console.log(zstr.recv(orders))
  * zpoller.destroy(poller)
  * ```
+ *
+ * @module
  */
 
 import { constants } from 'node:os'

@@ -12,6 +12,8 @@
  * zproxy.backend(proxy, zmq.PUSH, 'inproc://workers')
  * zproxy.destroy(proxy)
  * ```
+ *
+ * @module
  */
 
 import { text } from '../common/arguments.ts'

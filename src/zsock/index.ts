@@ -12,6 +12,8 @@
  * zsock.destroy(sender)
  * zsock.destroy(receiver)
  * ```
+ *
+ * @module
  */
 export type { AnySocket, Zsock } from '../handles/socket-kinds.ts'
 export {

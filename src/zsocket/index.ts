@@ -9,6 +9,8 @@
  * const receiver = zsocket.new(context, zmq.PULL)
  * zsocket.connect(receiver, `tcp://127.0.0.1:${port}`)
  * ```
+ *
+ * @module
  */
 
 import { address, bytes, endpoint, integer, milliseconds, sizeOf } from '../common/arguments.ts'

@@ -6,6 +6,8 @@
  * zstr.sendx(sender, 'topic', 'hello')
  * zstr.recvx(receiver) // ['topic', 'hello']
  * ```
+ *
+ * @module
  */
 
 import { text } from '../common/arguments.ts'

@@ -17,6 +17,8 @@
  * zsys.info('ready on ' + zsys.hostname())
  * release()
  * ```
+ *
+ * @module
  */
 export { maxMsgsz, setIoThreads, setMaxMsgsz, setMaxSockets, socketLimit } from './context.ts'
 export {

@@ -8,6 +8,8 @@
  * zuuid.data(uuid)         // the same as a Buffer of 16 bytes
  * zuuid.destroy(uuid)
  * ```
+ *
+ * @module
  */
 import { bytes, sizeOf, text } from '../common/arguments.ts'
 import { invalidValue } from '../common/errors.ts'

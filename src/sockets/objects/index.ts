@@ -6,6 +6,8 @@
  * using message = new types.Message(['topic', Buffer.from([1, 2, 3])])
  * await message.send(push)
  * ```
+ *
+ * @module
  */
 export { Frame } from './frame.ts'
 export { type Handler, Loop, type LoopEntry } from './loop.ts'

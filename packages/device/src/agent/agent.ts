@@ -86,6 +86,7 @@ export class Agent implements AsyncDisposable {
     return this.#daemon.service
   }
 
+  /** The addresses at which clients reach the agent. */
   get addresses(): readonly string[] {
     return this.#daemon.addresses
   }

@@ -7,6 +7,7 @@ import { inMode } from './in-mode.ts'
 import type { CommandOptions } from './options.ts'
 import { Reply } from './reply.ts'
 
+/** Options of {@link Device.backup}. */
 export interface BackupOptions extends Pick<CommandOptions, 'timeout' | 'signal'> {
   /** `'hide'` replaces passwords, keys and communities with `<hidden>`. The default, `'keep'`, leaves them as the device shows them. */
   secrets?: 'keep' | 'hide'

@@ -14,6 +14,7 @@ export interface DeviceOptions {
   maxOutput?: number
 }
 
+/** Options of one command. */
 export interface CommandOptions {
   /** Answers to the command's questions. The first question that matches the last line applies. */
   answers?: readonly (readonly [question: RegExp, answer: string | Secret])[]

@@ -58,6 +58,7 @@ export class Reply {
     return rowsOf(this.text, { ...this.#device, command: this.command }, template) as Row[]
   }
 
+  /** Returns {@link text}. */
   toString(): string {
     return this.text
   }

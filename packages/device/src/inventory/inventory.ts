@@ -139,6 +139,7 @@ export class Inventory implements Iterable<Entry> {
     return pollsOf({ entries: this, deviceOf, command, every, limit, ...(signal && { signal }) })
   }
 
+  /** Yields the entry of each device. */
   [Symbol.iterator](): Iterator<Entry> {
     return this.#entries.values()
   }

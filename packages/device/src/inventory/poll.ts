@@ -4,6 +4,7 @@ import { Cancelled } from '../target/errors.ts'
 import type { Entry } from './entry.ts'
 import { eitherOf, failureOf, type Outcome, type RunOptions } from './run.ts'
 
+/** Options of {@link Inventory.poll}. */
 export interface PollOptions extends RunOptions {
   /** The time from one turn of a device to its next one, in ms. */
   every: number

@@ -7,6 +7,7 @@ import { Cancelled, DeviceError } from '../target/errors.ts'
 import { holdJumpHosts } from '../transport/jump-host.ts'
 import type { Entry } from './entry.ts'
 
+/** Options for work on all devices of an {@link Inventory}. */
 export interface RunOptions {
   /** How many devices may have a session at once; 100 by default. Of these, 20 at a time log in by ssh. */
   limit?: number

@@ -15,10 +15,15 @@ export interface Circumstances {
 
 /** The class of all errors of this package. */
 export class DeviceError extends Error {
+  /** The device's name: its host, and the port if the URL has one. Empty if it is not known. */
   readonly device: string
+  /** The host at which it happened, as `user@host:port`. */
   readonly hop: string | null
+  /** What the session was doing: `connecting`, `login`, `learning`, `closed`, or a mode of the driver. */
   readonly state: string
+  /** At most the last 20 lines on the screen, without secrets. */
   readonly screen: string
+  /** `false`: the command was not sent. `'unknown'`: it was sent, and nobody knows how far it got. */
   readonly delivered: boolean | 'unknown'
 
   constructor(message: string, about: Circumstances = {}) {

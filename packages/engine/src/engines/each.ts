@@ -12,24 +12,39 @@ type Values = Readonly<Record<string, unknown>>
 
 /** The methods of an engine, applied to several. Each returns a list of outcomes, in the order of the engines. */
 export interface Each {
+  /** {@link Engine.set} on each engine. */
   set(values: Values): All<void>
+  /** {@link Engine.get} on each engine. */
   get<T = unknown>(name: string): All<T>
+  /** {@link Engine.get} on each engine. */
   get<T extends Variables = Record<string, unknown>>(names: readonly NoInfer<keyof T & string>[]): All<T>
+  /** {@link Engine.names} on each engine. */
   names(): All<string[]>
+  /** {@link Engine.clear} on each engine. */
   clear(): All<void>
+  /** {@link Engine.evaluate} on each engine. */
   evaluate<T = unknown>(code: string, values?: Values): All<T>
+  /** {@link Engine.execute} on each engine. */
   execute(code: string, values?: Values): All<void>
+  /** {@link Engine.volatile} on each engine. */
   volatile<T extends Variables = Record<string, unknown>>(
     code: string,
     names: readonly NoInfer<keyof T & string>[],
     values?: Values,
   ): All<T>
+  /** {@link Engine.import} on each engine. */
   import(module: string, name?: string): All<void>
+  /** {@link Engine.install} on each engine. */
   install(...files: (string | URL)[]): All<void>
+  /** {@link Engine.run} on each engine. */
   run<F extends AnyFunction>(task: F, ...args: Parameters<F>): All<Result<F>>
+  /** {@link Engine.ping} on each engine. */
   ping(): All<number>
+  /** {@link Engine.benchmark} on each engine. */
   benchmark(): All<Speed>
+  /** {@link Engine.interrupt} on each engine. */
   interrupt(): All<void>
+  /** {@link Engine.restart} on each engine. */
   restart(): All<void>
 }
 

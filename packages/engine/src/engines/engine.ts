@@ -106,6 +106,7 @@ export class Engine implements Calls, AsyncDisposable {
     return this.#own.group
   }
 
+  /** What the engine reported when it started. */
   get info(): Readonly<EngineInfo> {
     return this.#own.engineQueue.info
   }
@@ -115,6 +116,7 @@ export class Engine implements Calls, AsyncDisposable {
     return this.#own.engineQueue.pending > 0 || this.#own.queue.length > 0
   }
 
+  /** A copy of its counters and state. */
   get statistics(): EngineStatistics {
     const { engineQueue, queue } = this.#own
     return { ...engineQueue.statistics, waiting: engineQueue.pending + queue.length }
@@ -241,6 +243,7 @@ export class Engine implements Calls, AsyncDisposable {
     await this.#own.engineQueue.close()
   }
 
+  /** Calls {@link close}, for `await using`. */
   async [Symbol.asyncDispose](): Promise<void> {
     await this.close()
   }

@@ -135,6 +135,7 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
     return this.#own.engines.filter((engine) => !Engine.queueOf(engine).isGone)
   }
 
+  /** The number of engines. */
   get length(): number {
     return this.#present.length
   }
@@ -196,6 +197,7 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
     }
   }
 
+  /** Yields the engines. */
   [Symbol.iterator](): IterableIterator<Engine> {
     return this.#present[Symbol.iterator]()
   }
@@ -322,6 +324,7 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
     this.remove(started)
   }
 
+  /** Calls {@link close}, for `await using`. */
   async [Symbol.asyncDispose](): Promise<void> {
     await this.close()
   }

@@ -38,6 +38,7 @@ export class Results<T, S = Settled<T>> implements AsyncIterable<T> {
     this.#settledOf = toSettled as (outcome: never) => S
   }
 
+  /** Begins the map, and yields its results. */
   [Symbol.asyncIterator](): AsyncIterableIterator<T> {
     this.#begin(false)
     return new Reader(this.#run, resultOf<T>)

@@ -207,6 +207,7 @@ export class JetStreamQueue implements AsyncDisposable {
     await this.#store.connection.close()
   }
 
+  /** Calls {@link close}, for `await using`. */
   async [Symbol.asyncDispose](): Promise<void> {
     await this.close()
   }

@@ -113,7 +113,7 @@ export class HttpGateway {
   /**
    * Starts a gateway.
    *
-   * @throws {@link ConfigurationError} (rejects with) when other machines would reach it and there is no key; the errors of
+   * @throws `ConfigurationError` (rejects with) when other machines would reach it and there is no key; the errors of
    *   `listen` in Node.
    */
   static async start(given: HttpGatewayOptions): Promise<HttpGateway> {

@@ -10,6 +10,7 @@ export interface Schema<Value = unknown> {
   readonly '~standard': {
     readonly version: 1
     readonly vendor: string
+    /** Returns the validated value, or its issues. */
     validate(value: unknown): SchemaResult<Value> | Promise<SchemaResult<Value>>
     /** The description for {@link introspect}, if the library implements Standard JSON Schema. */
     readonly jsonSchema?: {

@@ -48,11 +48,17 @@ export type PyroTags = Set<string> | string[]
 
 /** The methods of Pyro's nameserver. URIs are strings. */
 export interface PyroNameserver {
+  /** Does nothing; shows that the nameserver answers. */
   ping(): null
+  /** The number of names. */
   count(): number
+  /** The URI of a name. */
   lookup(name: string): string
+  /** The URI of a name, and its tags. */
   lookup(name: string, returnMetadata: true): [uri: string, tags: PyroTags]
+  /** The URIs by name: all, or those whose names have the prefix or match the regular expression. */
   list(prefix?: string | null, regex?: string | null): Record<string, string>
+  /** The same, with the tags of each name. */
   list(
     prefix: string | null,
     regex: string | null,
@@ -67,6 +73,7 @@ export interface PyroNameserver {
   register(name: string, uri: string, safe?: boolean, metadata?: readonly string[] | null): null
   /** Returns how many names were removed. */
   remove(name: string | null, prefix?: string | null, regex?: string | null): number
+  /** Replaces the tags of a name. */
   set_metadata(name: string, metadata: readonly string[]): null
 }
 
@@ -96,7 +103,7 @@ export class PyroClient {
   readonly #callbacks: Callbacks
   #closed: Promise<void> | undefined
 
-  /** @throws {@link ConfigurationError} for an option that is wrong or does not exist. */
+  /** @throws `ConfigurationError` for an option that is wrong or does not exist. */
   constructor(given: PyroClientOptions = {}) {
     const options = checkOptions('A Pyro client', given, OPTIONS)
     const { serializer = 'serpent', maxMessageSize = 256 * 2 ** 20, callbacks = {} } = options
@@ -124,7 +131,7 @@ export class PyroClient {
    * `@host:port` of a nameserver. As in Pyro, a proxy is one connection and one session, and makes one call at a time.
    * It connects at its first call, and looks its name up for each connection.
    *
-   * @throws {@link ConfigurationError} for an invalid URI, and when the client is closed.
+   * @throws `ConfigurationError` for an invalid URI, and when the client is closed.
    */
   proxy<T extends object>(uri: string): Remote<T> {
     return this.#proxies.proxy(uri) as Remote<T>

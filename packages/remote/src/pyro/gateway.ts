@@ -92,7 +92,7 @@ export class PyroGateway {
   /**
    * Starts a gateway.
    *
-   * @throws {@link ConfigurationError} (rejects with) if other machines would reach it without a key or client certificates;
+   * @throws `ConfigurationError` (rejects with) if other machines would reach it without a key or client certificates;
    *   the errors of `listen` in Node.
    */
   static async start(given: PyroGatewayOptions): Promise<PyroGateway> {

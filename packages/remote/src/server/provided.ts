@@ -41,7 +41,7 @@ export interface Provided {
   readonly authentication: InterfaceOptions['authentication']
 }
 
-/** Options of {@link Provider.provide}. They take precedence over decorators. */
+/** Options of {@link Daemon.provide}. They take precedence over decorators. */
 export interface ProvideOptions<T extends object = object> extends BehaviorOptions, InterfaceOptions {
   /**
    * Options for each method. The methods named here are exposed even without decorators, and getters and fields named here can

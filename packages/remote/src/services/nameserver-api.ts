@@ -78,12 +78,16 @@ export interface NameFilter {
 export interface NameserverApi {
   /** `peers` are other nameservers, `heard` those of them with which there is a connection. */
   stat(): { services: number; interfaces: number; uptime: number; peers: number; heard: number }
+  /** Stores the addresses and interfaces of a service under its name. */
   register(address: string | string[], interfaces: string[], service: string, options?: Registering): object
+  /** One service that provides an interface, chosen at random. Fails with {@link ServiceNotFound} if there is none. */
   locate(interfaceName: string, service?: string): { address: string; service: string; interfaces: string[] }
+  /** The services whose interfaces and names match the two patterns. */
   list_services(
     interfaceName?: string,
     service?: string,
   ): { service: string; address: string; interfaces: string[] }[]
+  /** Removes a service, and returns whether it did. With `boot`, only if the record is from that daemon. */
   unregister(service: string, boot?: string): boolean
   /** Removes all matching services, except those of other owners, and returns their names. */
   remove(filter: NameFilter): string[]
@@ -91,7 +95,9 @@ export interface NameserverApi {
   lookup(name: string): NameRecord[]
   /** The interface or service whose name is most similar; null if none is close. */
   nearest(name: string): string | null
+  /** The records that match the filter, or all records. */
   list(filter?: NameFilter): NameRecord[]
+  /** The records that have all tags of `all`, and at least one of `any`. */
   yplookup(tags: { all?: readonly string[]; any?: readonly string[] }): NameRecord[]
   /** Sets the tags of a service, and its data if they are given. */
   set_metadata(service: string, metadata: string[], data?: NameData): NameRecord
@@ -99,6 +105,7 @@ export interface NameserverApi {
   watch(filter?: NameFilter): AsyncIterable<NameChange>
   /** Yields the changes since `after`, the `at` of an earlier item. If they are no longer available, it starts with a snapshot. */
   follow(filter?: NameFilter | null, after?: string): AsyncIterable<NameNews>
+  /** The number of services that the caller may see. */
   count(): number
 }
 

@@ -6,6 +6,7 @@ import { Records } from './records.ts'
  * ({@link MemoryStore}), in a file ({@link JournalStore}), or on several machines ({@link EtcdStore}).
  */
 export interface Store {
+  /** The record of a service, if there is one. */
   get(service: string): NameRecord | undefined
   /** All records that have not expired. */
   list(): NameRecord[]

@@ -1,9 +1,9 @@
 // `npm run test:docs`: looks at the reference that `npm run docs` has made. All links lead somewhere, and in a headless
-// Chromium pages render and the search finds functions by their name here and by their name in C. Without a Chromium only
-// the links are looked at, which with CI=true is a failure. With --screenshots PNGs are left in build/screenshots.
+// Chromium pages render and the search finds members by their name here and by their name in C. Without a Chromium only
+// the files are looked at, which with CI=true is a failure. With --screenshots PNGs are left in build/screenshots.
 
 import assert from 'node:assert/strict'
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { join, normalize } from 'node:path'
 import { hasBrowser, launchBrowser, openPage } from '../../test/helpers/browser.ts'
@@ -14,21 +14,36 @@ const TYPES = { html: 'text/html', css: 'text/css', js: 'text/javascript', svg: 
 /** A page of each kind, and what must be seen on it. */
 const SAMPLES = [
   ['index.html', 'CZMQ'],
-  ['documents/On_the_command_line.html', 'czmq keygen'],
-  ['modules/index.zsocket.html', 'zsocket'],
-  ['functions/index.zsocket.bind.html', 'zsocket_bind'],
-  ['classes/index.Push.html', 'Push'],
-  ['classes/index.Certificate.html', 'generate'],
-  ['interfaces/index.LoadedLibrary.html', 'capabilities'],
-  ['types/index.Event.html', 'handshake'],
-  ['variables/index.library.html', 'ERR_CZMQ_LIBRARY'],
+  ['documents/Guide_to_czmq.On_the_command_line.html', 'czmq keygen'],
+  ['modules/czmq.zsocket.html', 'zsocket'],
+  ['functions/czmq.zsocket.bind.html', 'zsocket_bind'],
+  ['classes/czmq.Push.html', 'Push'],
+  ['classes/czmq.Certificate.html', 'generate'],
+  ['interfaces/czmq.LoadedLibrary.html', 'capabilities'],
+  ['types/czmq.Event.html', 'handshake'],
+  ['variables/czmq.library.html', 'ERR_CZMQ_LIBRARY'],
+  ['documents/Guide_to__czmq_remote.Dashboard.html', 'dashboard'],
+  ['documents/Guide_to__czmq_engine.html', 'Engines.start'],
+  ['modules/_czmq_device.html', 'Inventory'],
+  ['classes/_czmq_remote.Daemon.html', 'provide'],
 ]
-/** What somebody types, and the function that has to be among what is found. */
+/**
+ * What somebody types, the page that has to be found, and how many results may come before it.
+ *
+ * @type {[words: string, target: string, before?: number][]}
+ */
 const SEARCHES = [
-  ['zsocket.bind', 'functions/index.zsocket.bind.html'],
-  ['zsocket_bind', 'functions/index.zsocket.bind.html'],
-  ['zcert_set_meta', 'functions/index.zcert.setMeta.html'],
-  ['curveServer', 'functions/index.curveServer.html'],
+  ['zsocket.bind', 'functions/czmq.zsocket.bind.html'],
+  ['curveServer', 'functions/czmq.curveServer.html'],
+  ['Push', 'classes/czmq.Push.html'],
+  ['Push.send', 'classes/czmq.Push.html#send'],
+  ['zcert.save', 'functions/czmq.zcert.save.html'],
+  ['Daemon.start', 'classes/_czmq_remote.Daemon.html#start'],
+  ['Engines.map', 'classes/_czmq_engine.Engines.html#map'],
+  ['Inventory.read', 'classes/_czmq_device.Inventory.html#read'],
+  // The functions of `C` have these very names, and come first
+  ['zsocket_bind', 'functions/czmq.zsocket.bind.html', 4],
+  ['zcert_set_meta', 'functions/czmq.zcert.setMeta.html', 4],
 ]
 
 /** @typedef {import('puppeteer-core').Page} Page */
@@ -104,7 +119,7 @@ async function look({ page, errors }, url) {
  * @param {string} url
  */
 async function search(page, url) {
-  for (const [words = '', target = ''] of SEARCHES)
+  for (const [words, target, before = 0] of SEARCHES)
     await test(`the search finds ${target} by ${words}`, async () => {
       await page.goto(`${url}index.html?${words}`)
       // The page's script may not have come yet when the page is there
@@ -120,7 +135,7 @@ async function search(page, url) {
       await page.keyboard.type(words)
       const found = `[...document.querySelectorAll('#tsd-search-results a')].map((each) => each.href)`
       await page
-        .waitForFunction(`${found}.some((each) => each.endsWith(${JSON.stringify(target)}))`)
+        .waitForFunction(`${found}.slice(0, ${before + 1}).includes(${JSON.stringify(url + target)})`)
         .catch(async () => {
           assert.fail(`found: ${await page.evaluate(`${found}.join(' ')`)}`)
         })
@@ -152,6 +167,17 @@ if (existsSync(join(FOLDER, 'index.html'))) {
     const { pages, links, problems } = checkLinks(FOLDER)
     console.log(`  ${links} links on ${pages} pages`)
     assert.deepEqual(problems, [])
+  })
+  await test('no name begins with index.', () => {
+    const names = readdirSync(FOLDER, { recursive: true, encoding: 'utf8' })
+    assert.deepEqual(
+      names.filter((name) => /[\\/]index\./.test(name)),
+      [],
+    )
+  })
+  await test('methods come before options', () => {
+    const html = readFileSync(join(FOLDER, 'classes/czmq.Push.html'), 'utf8')
+    assert.deepEqual(html.match(/(?<= id=")(send|linger)(?=")/g), ['send', 'linger'])
   })
   await inBrowser()
 } else await test('there is a reference; npm run docs makes it', () => assert.fail(`no ${FOLDER}`))

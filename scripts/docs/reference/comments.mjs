@@ -1,0 +1,17 @@
+// For typedoc: in all packages, each export and each method needs a comment. typedoc's own check also asks for one on every
+// field, and is applied to czmq alone.
+
+import { Application, ReflectionKind } from 'typedoc'
+
+/** @param {import('typedoc').Application} app */
+export function load(app) {
+  app.on(Application.EVENT_VALIDATE_PROJECT, (project) => {
+    for (const reflection of Object.values(project.reflections)) {
+      if (!reflection.isDeclaration() || reflection.isReference() || reflection.flags.isExternal) continue
+      if (!reflection.parent?.kindOf(ReflectionKind.Module) && !reflection.kindOf(ReflectionKind.Method))
+        continue
+      if ([reflection, ...reflection.getAllSignatures()].some((each) => each.hasComment())) continue
+      app.logger.validationWarning(`${reflection.getFriendlyFullName()} has no comment`)
+    }
+  })
+}

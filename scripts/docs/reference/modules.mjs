@@ -1,0 +1,14 @@
+// For typedoc: a module has the name by which it is imported, `@czmq/remote/http`, instead of its path.
+
+import { Converter, ReflectionKind } from 'typedoc'
+
+/** @param {import('typedoc').Application} app */
+export function load(app) {
+  app.converter.on(Converter.EVENT_CREATE_DECLARATION, (_context, reflection) => {
+    if (!reflection.kindOf(ReflectionKind.Module)) return
+    reflection.name = reflection.name
+      .replace(/^src\b/, 'czmq')
+      .replace(/^packages\/(\w+)\/src\b/, '@czmq/$1')
+      .replace(/\/index$/, '')
+  })
+}

@@ -534,7 +534,7 @@ describe('the command czmq-remote', () => {
   it('helps, and tells wrong usage', async () => {
     assert.match(await says(['--help']), /Usage: czmq-remote .*Exit codes: 0, 1 after a failure/s)
     assert.match(await says(['nsc', 'register', '--help']), /Usage: czmq-remote nsc register .*Example:/s)
-    assert.equal(await says(['--version']), '0.1.0\n')
+    assert.equal(await says(['--version']), '0.2.0\n')
     await fails(2, /unknown command 'nosuch'/, 'nosuch')
     await fails(2, /unknown option '--nosuch'/, 'ns', '--nosuch')
     await fails(2, /call needs an interface, or --at/, 'call')

@@ -36,6 +36,6 @@ describe("heartbeats of a receiver with a system's libzmq", () => {
       zsock.connect(socket, process.env.CZMQ_TEST_ABSENT)
       process.exit(0)
     `)
-    assert.equal(stderr.includes('[CZMQ_HEARTBEAT]'), !isPatched)
+    assert.equal(stderr.includes('[CZMQ_HEARTBEAT]'), !isPatched, stderr)
   })
 })

@@ -36,7 +36,6 @@ describe('the addon, in wrong hands', () => {
     // To these any number is an address, once the addon was configured
     for (const name of [
       'closeSocket',
-      'keepContext',
       'setLinger',
       'endContext',
       'endAtExit',
@@ -50,8 +49,8 @@ describe('the addon, in wrong hands', () => {
       'checkHeadroom',
       'openSocket',
       'keepSocket',
+      'keepLent',
       'hasEnded',
-      'keepActor',
       'keepShared',
       'setExitMessage',
     ])

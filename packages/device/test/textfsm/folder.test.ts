@@ -11,7 +11,7 @@ const OUTPUT = 'p1 up\np2 down\np3 up\n20: p2\n10: p1\n'
 
 describe('rowsOf', () => {
   const origin = { platforms: ['acme-os', 'acme_os'], command: 'sh ports' }
-  const before = { ...process.env }
+  const { NTC_TEMPLATES_DIR, NET_TEXTFSM } = process.env
   let folder: string
 
   beforeEach(() => {
@@ -23,7 +23,10 @@ describe('rowsOf', () => {
     delete process.env.NET_TEXTFSM
   })
   afterEach(() => {
-    process.env = { ...before }
+    for (const [name, value] of Object.entries({ NTC_TEMPLATES_DIR, NET_TEXTFSM })) {
+      if (value === undefined) delete process.env[name]
+      else process.env[name] = value
+    }
     rmSync(folder, { recursive: true })
   })
 

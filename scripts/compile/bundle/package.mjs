@@ -38,7 +38,8 @@ const { outputFiles, metafile } = await build({
 })
 
 for (const input of Object.keys(metafile.inputs)) checkDepth(input)
-for (const { path, text } of outputFiles) write(path, path.endsWith('.js') ? restoreClassNames(text) : text)
+for (const { path, text } of outputFiles)
+  write(path, path.endsWith('.js') ? restoreClassNames(dropBareImports(text)) : text)
 for (const path of libraries) writeEntry(path, (file) => `export * from '${file}'\n`)
 for (const path of commands) writeEntry(path, (file) => `#!/usr/bin/env node\nimport '${file}'\n`)
 
@@ -47,6 +48,16 @@ function checkDepth(input) {
   if (!input.startsWith(source) || posix.relative(source, input).split('/').length === 3) return
   if (/new URL\('\.[^']*', import\.meta\.url\)/.test(readFileSync(input, 'utf8').replace(/^\s*\*.*/gm, '')))
     throw new Error(`${input} finds a file by import.meta.url, so it must be exactly one folder below src`)
+}
+
+/**
+ * The packages have no side effects, so a chunk from which nothing is imported need not be loaded. A program's
+ * bundler would warn about such an import.
+ *
+ * @param {string} text
+ */
+function dropBareImports(text) {
+  return text.replace(/^import "\.\/chunk-\w+\.js";$/gm, '')
 }
 
 /**

@@ -13,11 +13,11 @@ import { basename, join } from 'node:path'
 const LONG = '.long.test.ts'
 
 /** The maximum number of files in a process, which needs seconds of CPU time to start. */
-const GROUP_SIZES = { quick: 60, long: 4 }
+const GROUP_SIZES = { quick: 80, long: 4 }
 
 /** A group has at most this share of the remaining files, so that all processes end at about the same time. */
 const MAX_GROUP_SHARE = 0.25
-const MIN_GROUP_LIMIT = 12
+const MIN_GROUP_LIMIT = 24
 
 /** Tests of how processes end start hundreds of them, many at once. They must pass however little of the CPU they get. */
 const EXITS = 'exit.long.test.ts'

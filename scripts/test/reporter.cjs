@@ -1,7 +1,7 @@
 // Mocha's "spec" reporter, which also writes its progress to a file. The runner reads that file, even if
 // this process crashes or hangs.
 
-const { appendFileSync } = require('node:fs')
+const { appendFileSync, openSync } = require('node:fs')
 const Mocha = require('mocha')
 
 /** @typedef {import('./report.mjs').Change} Change */
@@ -12,6 +12,8 @@ const { constants } = Mocha.Runner
 const EXIT_TIMEOUT_MS = 15_000
 
 const MAX_ERROR_CHARACTERS = 4000
+
+const descriptor = process.env.CZMQ_TEST_REPORT ? openSync(process.env.CZMQ_TEST_REPORT, 'a') : null
 
 class Reporter extends Mocha.reporters.Spec {
   /**
@@ -111,8 +113,7 @@ function reportTimes(runner) {
  * @param {Change} change
  */
 function save(change) {
-  const file = process.env.CZMQ_TEST_REPORT
-  if (file) appendFileSync(file, `${JSON.stringify(change)}\n`)
+  if (descriptor !== null) appendFileSync(descriptor, `${JSON.stringify(change)}\n`)
 }
 
 /** Reports what keeps the process alive. The exit code cannot: mocha sets it to the number of failures. */

@@ -11,7 +11,10 @@ const EXAMPLES = join(ROOT, 'examples')
 /** Commands, perhaps what is typed then, and lines that are printed, among others. */
 const SHOWN = /^```sh\n(.*?)^```\n+(?:Type `(.*?)`:\n+)?```text\n(.*?)^```$/ms
 
-const folders = readdirSync(EXAMPLES, { withFileTypes: true }).filter((each) => each.isDirectory())
+/** The commands of `deploy` are in the guide, and have their own test. */
+const folders = readdirSync(EXAMPLES, { withFileTypes: true }).filter(
+  (each) => each.isDirectory() && each.name !== 'deploy',
+)
 const shown = folders
   .map(({ name }) => `${name}/README.md`)
   .flatMap((page) => {

@@ -187,7 +187,7 @@ describe('groups of test files', () => {
     assert.deepEqual(groups.flat(), files)
     assert.deepEqual(
       groups.map((each) => each.length),
-      [60, 60, 45, 34, 26, 19, 14, 12, 12, 12, 6],
+      [75, 57, 42, 32, 24, 24, 24, 22],
     )
   })
 })

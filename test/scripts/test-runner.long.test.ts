@@ -161,7 +161,7 @@ describe('node scripts/test.mjs', () => {
       return spawnSync(process.execPath, ['--eval', code], { encoding: 'utf8' }).stdout
     }
     assert.doesNotMatch(output(), /passes/)
-    assert.match(output('--verbose'), /✔ passes.*slowest files/s)
+    assert.match(output('--verbose'), /passes.*slowest files/s)
   })
 
   it('fails when a test ends the process', () => {

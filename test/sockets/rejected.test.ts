@@ -47,8 +47,8 @@ describe('a rejected client', () => {
     address = await server.bind('tcp://127.0.0.1:*')
   })
 
-  afterEach(async () => {
-    await closeAll()
+  afterEach(() => {
+    closeAll()
     context.close()
     process.removeAllListeners('warning')
     for (const each of listeners) process.on('warning', each)

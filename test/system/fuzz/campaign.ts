@@ -29,7 +29,9 @@ export async function runTask(
   const folder = mkdtempSync(join(tmpdir(), 'czmq-fuzz-'))
   const trace = `${folder}.trace`
   try {
-    const args = ['--no-warnings', '--expose-gc', compiledPath(program), JSON.stringify({ ...task, trace })]
+    // With the sources: the built package hides the members and parameter names of what it loads on first use
+    const file = compiledPath(program, [program, 'src/raw/index.ts'])
+    const args = ['--no-warnings', '--expose-gc', file, JSON.stringify({ ...task, trace })]
     const ending = await runToEnd(args, folder, task.milliseconds + grace)
     return reportOf(ending, readFileSync(trace, 'utf8'))
   } finally {

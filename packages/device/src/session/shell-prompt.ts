@@ -62,7 +62,7 @@ export function markIn(text: string): string | null {
 
 /** Is this last line such a prompt? */
 export function isMarked(line: string): boolean {
-  return /_[\da-f]{8}:\d+> $/.test(line)
+  return PROMPT_AT_END.test(line)
 }
 
 /** Editing of long lines would tear their echo, hooks would set another prompt, mail is no output, and nobody reads pages. */

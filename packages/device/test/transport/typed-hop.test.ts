@@ -1,6 +1,8 @@
 import { deepEqual, equal, match, rejects } from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
+import crypto from 'node:crypto'
 import { readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { syncBuiltinESMExports } from 'node:module'
 import { join } from 'node:path'
 import { freePort } from '../../../../test/helpers/port.ts'
 import { type Device, device, type Place, type Target } from '../../src/index.ts'
@@ -109,6 +111,32 @@ describeNeeding(
       const wrong = through(ssh(hop.port, { onward: 'shell' }), next.replace('byron', 'wrong'))
       await rejects(wrong('id'), { name: 'AuthenticationFailed', hop: `ada@127.0.0.1:${target.port}` })
       deepEqual(target.attempts, ['byron', 'wrong'])
+    })
+
+    it('keeps its session if its prompt differs from that of the hop only in digits', async () => {
+      const [hop, target] = [await run(startPasswordServer({ programs })), await run(startPasswordServer())]
+      const host = through(ssh(hop.port, { onward: 'shell' }), `ssh://ada:lovelace@127.0.0.1:${target.port}`)
+      // The prompt that a shell is given has the first 8 characters of a UUID
+      const { randomUUID } = crypto
+      let mark = 10_000_000
+      crypto.randomUUID = () => `${mark++}${randomUUID().slice(8)}` as crypto.UUID
+      syncBuiltinESMExports()
+      try {
+        equal(await host('echo a'), 'a')
+      } finally {
+        crypto.randomUUID = randomUUID
+        syncBuiltinESMExports()
+      }
+      deepEqual([hop.attempts, target.attempts], [['lovelace'], ['lovelace']])
+    })
+
+    it('is reported with what the client said, if the shell of the hop has ended with it', async () => {
+      const [hop, port] = [await run(startPasswordServer({ programs })), await freePort('tcp')]
+      for (const protocol of ['telnet', 'ssh'])
+        await rejects(through(ssh(hop.port, { onward: 'shell' }), `${protocol}://127.0.0.1:${port}`)('id'), {
+          name: 'ConnectionRefused',
+          message: /cannot be reached from ada@127\.0\.0\.1:\d+: .*Connection refused$/,
+        })
     })
 
     it('has to have the host key that was given for it', async () => {

@@ -82,7 +82,8 @@ export class Scene {
 export function greet(client: Push, address: string): Push {
   client.events
   client.connect(address)
-  assert.ok(client.trySend('hello'))
+  // This fails if the client has been rejected already. Otherwise, assertGreeted notices a loss
+  client.trySend('hello')
   return client
 }
 

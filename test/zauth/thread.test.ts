@@ -161,6 +161,7 @@ describe('zauth while descriptors are missing', () => {
       askAll()
       for (const each of open) closeSync(each)
       askAll()
+      process.removeAllListeners('warning')
       rmSync(folder, { recursive: true })`)
     assert.deepEqual(
       { stdout, stderr, code },

@@ -11,6 +11,8 @@ describe('zctx, zsocket and the options of zsock', () => {
     const seed = Date.now() % 2 ** 31
     const outcome = await runChild('test/zsocket/children/option-fuzz.ts', { args: [String(seed), '60'] })
     const expected = { code: 0, signal: null, stdout: 'survived\n', stderr: '' }
-    assert.deepEqual(outcome, expected, `seed ${seed}: ${JSON.stringify(outcome)}`)
+    // Random options can give two sockets different security mechanisms
+    const stderr = outcome.stderr.replace(/^.*(?:\[CZMQ_(?:REJECTED|HEARTBEAT)\]|--trace-warnings).*\n/gm, '')
+    assert.deepEqual({ ...outcome, stderr }, expected, `seed ${seed}: ${JSON.stringify(outcome)}`)
   })
 })

@@ -13,7 +13,7 @@ const expected = {
     /^dist\/[\w-]+\.d\.c?ts$|^dist\/types\/(package\.json|.+\.d\.ts)$/,
     /^docs\/guide\/[\w.-]+\.(md|svg)$/,
     /^native\/(binding\.gyp|.+\.[ch])$/,
-    /^examples\/.+\.(ts|md)$/,
+    /^examples\/.+\.(ts|md)$|^examples\/deploy\/(?!.*node_modules)/,
   ],
   remote: [
     /^README\.md$|^LICENSE$|^package\.json$/,

@@ -54,6 +54,10 @@ function stageOther(machine, other, parent) {
     // Python writes __pycache__ beside the runtime whenever an engine has run.
     filter: (path) => !path.endsWith('.map') && basename(path) !== '__pycache__',
   })
+  for (const name of readdirSync(join(folder, 'dist/bundle'))) {
+    const file = join(folder, 'dist/bundle', name)
+    writeFileSync(file, readFileSync(file, 'utf8').replace(mapComment, '\n'))
+  }
   cpSync(join(machine.project, 'LICENSE'), join(folder, 'LICENSE'))
   cpSync(join(source, 'README.md'), join(folder, 'README.md'))
   if (existsSync(join(source, 'docs')))

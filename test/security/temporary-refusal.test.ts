@@ -169,6 +169,9 @@ describe('a server that cannot know whether a client is allowed', () => {
   for (const options of [{}, { zapDomain: 'replaced' }])
     it(`waits for the keys of the next authenticator, with ${JSON.stringify(options)}`, async () => {
       const { server, address, authenticator } = await scene.serve({ allow: [ada] }, options)
+      // `bind` monitors the socket for one iteration. A monitor can make libzmq stall a handshake that finds no
+      // authenticator, because sending its event sets errno to EAGAIN
+      for (const _ of [1, 2]) await new Promise(setImmediate)
       authenticator.close()
       scene.connect(address, ada)
       const next = new Authenticator({ context: scene.context })

@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { setTimeout as pause } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
+import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { TYPESCRIPT } from '../hosts/machines.ts'
 import { HAS_PYTHON } from '../started.ts'
 
@@ -21,7 +22,7 @@ interface Leaving {
   lines: AsyncIterator<string>
 }
 
-describe('a program with engines', () => {
+describeWith('ps', spawnSync('ps').status === 0, 'a program with engines', () => {
   let folder: string
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'engine-leaving-'))

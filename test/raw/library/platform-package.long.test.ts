@@ -2,7 +2,8 @@ import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
+import { join } from 'node:path'
+import { nodeIncludeOptions, thisMachine } from '../../../scripts/setup/machine.mjs'
 import { libraryFile } from '../../../src/raw/library/library-file.ts'
 import { type RunOptions, runCode } from '../../helpers/child.ts'
 import { describeWithC } from '../../helpers/tools.ts'
@@ -10,7 +11,6 @@ import { describeWithC } from '../../helpers/tools.ts'
 const PROJECT = join(import.meta.dirname, '../../..')
 const PACKAGE = `@czmq/native-${process.platform}-${process.arch}`
 const MUSL = process.arch === 'arm64' ? 'aarch64' : 'x86_64'
-const HEADERS = join(dirname(dirname(process.execPath)), 'include/node')
 const REPORT = `import { library, Pair } from '$src/index.ts'
   const [one, other] = [new Pair(), new Pair()]
   await one.bind('inproc://a')
@@ -33,7 +33,7 @@ function install(modules: string, change: (source: string) => string = (source) 
   )
   const paths = sources.map((name) => join(place, name))
   const link = ['-shared', '-fPIC', '-Wl,--no-as-needed', '-o', file, ...paths, libraryFile()]
-  execFileSync('cc', ['-std=gnu11', '-fvisibility=hidden', `-I${HEADERS}`, ...link])
+  execFileSync('cc', ['-std=gnu11', '-fvisibility=hidden', ...nodeIncludeOptions(thisMachine()), ...link])
   writeFileSync(join(place, 'package.json'), JSON.stringify({ name: PACKAGE, main: './czmq.node' }))
   return file
 }

@@ -14,7 +14,9 @@ const PROTOTYPE = 'int zmq_poll(void * items, int nitems, long timeout)'
 let zmqPoll: Callable | undefined
 
 /** The items as C reads them. One buffer is enough, because `zmq_poll` calls no JavaScript. */
-let memory = new DataView(new ArrayBuffer(0))
+let bytes = new Uint8Array(0)
+/** For JavaScript only: Deno cannot pass a DataView to C. */
+let memory = new DataView(bytes.buffer)
 
 /**
  * Calls `zmq_poll` with a copy of the items, and then writes their `revents`. koffi would replace the items
@@ -23,9 +25,12 @@ let memory = new DataView(new ArrayBuffer(0))
 export function poll(items: readonly PollItem[], timeout: number): number {
   zmqPoll ??= withEintrRetry('zmq_poll', library().handle.func(PROTOTYPE) as Callable)
   const size = Math.max(items.length, 1) * ITEM_SIZE
-  if (memory.byteLength < size) memory = new DataView(new ArrayBuffer(2 * size))
+  if (bytes.length < size) {
+    bytes = new Uint8Array(2 * size)
+    memory = new DataView(bytes.buffer)
+  }
   items.forEach(writePollItem)
-  const ready = zmqPoll(memory, items.length, timeout) as number
+  const ready = zmqPoll(bytes, items.length, timeout) as number
   items.forEach(readEvents)
   return ready
 }

@@ -135,6 +135,10 @@ function ofDrafts(sample: Sample): Sample {
   return capability.draft ? sample : { ...sample, lacking: true }
 }
 
+function ofGssapi(sample: Sample): Sample {
+  return { ...sample, lacking: !capability.gssapi }
+}
+
 function lacking(sample: Sample): Sample {
   return { ...sample, initial: undefined, lacking: true }
 }
@@ -201,12 +205,12 @@ export const samples: Record<string, Sample> = {
   curvePublicKey: key,
   curveSecretKey: key,
   curveServerKey: key,
-  gssapiServer: flag(false),
-  gssapiPrincipal: text(['principal']),
-  gssapiServicePrincipal: text(['principal']),
-  gssapiPlainText: flag(false),
-  gssapiPrincipalNameType: principals,
-  gssapiServicePrincipalNameType: principals,
+  gssapiServer: ofGssapi(flag(false)),
+  gssapiPrincipal: ofGssapi(text(['principal'])),
+  gssapiServicePrincipal: ofGssapi(text(['principal'])),
+  gssapiPlainText: ofGssapi(flag(false)),
+  gssapiPrincipalNameType: ofGssapi(principals),
+  gssapiServicePrincipalNameType: ofGssapi(principals),
   zapDomain: text(['global']),
   zapEnforceDomain: flag(false),
   wssKeyPem: pem(),

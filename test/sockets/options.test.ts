@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
+import { capability } from '../../src/info/capability.ts'
 import { C } from '../../src/raw/index.ts'
 import { internals, Socket } from '../../src/sockets/base/socket.ts'
 import * as classes from '../../src/sockets/classes/index.ts'
@@ -255,7 +256,8 @@ describe('securityMechanism', () => {
     [{ gssapiServer: true }, 'gssapi'],
     [{}, null],
   ] as const) {
-    it(`is ${mechanism} by ${JSON.stringify(options)}`, () => {
+    it(`is ${mechanism} by ${JSON.stringify(options)}`, function () {
+      if (mechanism === 'gssapi' && !capability.gssapi) skipWithout(this, 'GSSAPI in libzmq')
       using socket = new Reply(options)
       assert.equal(socket.securityMechanism, mechanism)
     })

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { C, liveHandles, zsock } from '../../src/index.ts'
 import * as zmq from '../../src/raw/generated/constants.ts'
 import { runCode } from '../helpers/child.ts'
+import { skipWithout } from '../helpers/skip.ts'
 import { setTimeouts } from './sockets.ts'
 
 const CONSTRUCTORS = [
@@ -68,7 +69,8 @@ describe('zsock constructors', () => {
     }
   })
 
-  it('refuse a draft type where the library has no drafts: a peer would make it abort', () => {
+  it('refuse a draft type where the library has no drafts: a peer would make it abort', function () {
+    if (zmq.has('draft')) skipWithout(this, 'a libzmq that lacks draft sockets')
     for (const type of [zmq.SERVER, zmq.DGRAM, zmq.PEER, 20]) {
       try {
         zsock.destroy(zsock.new(type))

@@ -8,8 +8,6 @@ export const nativeSuite =
 const exceptions = {
   'to go on without CURVE in libzmq': "links with the system's libczmq",
   'by an addon that is not there': 'the native package always has the addon',
-  'where the library has no drafts': 'the native package has drafts',
-  gssapi: 'the native package has no GSSAPI',
 }
 
 /** Tests that need /proc, /dev/full or Linux's loader. */

@@ -63,13 +63,22 @@ export function settleNative(machine) {
 }
 
 /**
- * Says why the addon was not built, if it was not.
+ * Returns the path of the project's own libczmq, which contains the addon.
+ *
+ * @param {Machine} machine
+ */
+export function ownLibraryFile({ project, platform, arch }) {
+  return join(project, `native/prebuilds/${platform}-${arch}/czmq.node`)
+}
+
+/**
+ * Says why the addon is missing, if it is.
  *
  * @param {Machine} machine
  */
 export function reportNativeProblem(machine) {
   const problem = read(machine, problemFile)
-  if (problem !== '') machine.say(problem)
+  if (problem !== '' && !existsSync(ownLibraryFile(machine))) machine.say(problem)
 }
 
 /** @param {Machine} machine */

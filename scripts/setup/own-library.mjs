@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { nativeFiles } from '../compile/native.mjs'
+import { nativeFiles, ownLibraryFile } from '../compile/native.mjs'
 import { excerpt, findProgram, run, SetupError } from './machine.mjs'
 import { installAdvice } from './package-managers.mjs'
 
@@ -20,7 +20,7 @@ const PATCHES = 'packages/native/patches'
  */
 export function hasOwnLibrary(machine) {
   const stamp = join(machine.project, STAMP)
-  const file = join(machine.project, `native/prebuilds/${machine.platform}-${machine.arch}/czmq.node`)
+  const file = ownLibraryFile(machine)
   return existsSync(file) && existsSync(stamp) && readFileSync(stamp, 'utf8') === digestSources(machine)
 }
 

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { C, liveHandles, zsock } from '../../src/index.ts'
+import { capability } from '../../src/info/capability.ts'
 import * as zmq from '../../src/raw/generated/constants.ts'
 import { runCode } from '../helpers/child.ts'
 import { skipWithout } from '../helpers/skip.ts'
@@ -70,7 +71,7 @@ describe('zsock constructors', () => {
   })
 
   it('refuse a draft type where the library has no drafts: a peer would make it abort', function () {
-    if (zmq.has('draft')) skipWithout(this, 'a libzmq that lacks draft sockets')
+    if (capability.draft) skipWithout(this, 'a libzmq that lacks draft sockets')
     for (const type of [zmq.SERVER, zmq.DGRAM, zmq.PEER, 20]) {
       try {
         zsock.destroy(zsock.new(type))

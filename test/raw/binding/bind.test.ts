@@ -6,6 +6,7 @@ import { CzmqError } from '../../../src/common/errors.ts'
 import { C } from '../../../src/raw/checked.ts'
 import { MSG_T_SIZE, type Pointer } from '../../../src/raw/types.ts'
 import { runCode } from '../../helpers/child.ts'
+import { skipWithout } from '../../helpers/skip.ts'
 
 const PAIR = 0
 const PUSH = 8
@@ -86,12 +87,13 @@ describe('C', () => {
     assert.ok('zframe_new' in C)
     assert.ok('zctx_new' in C)
     assert.ok('fopen' in C)
-    assert.ok(!('zframe_routing_id' in C))
+    assert.equal('zframe_routing_id' in C, C.zmq_has('draft') === 1)
     assert.ok(!('zframe_nonsense' in C))
     assert.ok(!('toString' in C))
   })
 
-  it('throws ERR_CZMQ_SYMBOL for a function that a header declares and the library lacks', () => {
+  it('throws ERR_CZMQ_SYMBOL for a function that a header declares and the library lacks', function () {
+    if (C.zmq_has('draft') === 1) skipWithout(this, 'a libzmq that lacks draft sockets')
     const isSymbolError = (error: unknown) =>
       error instanceof CzmqError &&
       error.code === 'ERR_CZMQ_SYMBOL' &&

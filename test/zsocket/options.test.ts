@@ -7,6 +7,7 @@ import { samples } from '../../src/raw/io/socket-option-samples.ts'
 import { type OptionName, type SocketOption, socketOptions } from '../../src/raw/io/socket-options.ts'
 import * as zsockOptions from '../../src/zsock/options.ts'
 import * as zsocketOptions from '../../src/zsocket/options.ts'
+import { skipWithout } from '../helpers/skip.ts'
 import { camel, find, setterName, spaces } from './option-spaces.ts'
 
 const names = Object.keys(socketOptions) as OptionName[]
@@ -68,7 +69,8 @@ for (const space of spaces) {
     }
 
     for (const name of names.filter((each) => option(each).type === 'flag' && option(each).access === 'rw')) {
-      it(`takes ${name} as true and false, and reads it as 1 and 0`, () => {
+      it(`takes ${name} as true and false, and reads it as 1 and 0`, function () {
+        if (name.startsWith('gssapi') && C.zmq_has('gssapi') !== 1) skipWithout(this, 'GSSAPI in libzmq')
         withSocket(samples[name][0], (socket) => {
           for (const [value, found] of [
             [true, 1] as const,
@@ -86,7 +88,8 @@ for (const space of spaces) {
     for (const name of names.filter((each) => option(each).type === 'int' && option(each).access !== 'r')) {
       const { special, least, most = INT_MAX, optional, successor } = option(name)
       if (least === undefined || successor) continue
-      it(`takes ${name} ${special === undefined ? '' : `of ${special} or `}from ${least} to ${most} and nothing else`, () => {
+      it(`takes ${name} ${special === undefined ? '' : `of ${special} or `}from ${least} to ${most} and nothing else`, function () {
+        if (name === 'priority' && C.zmq_has('draft') === 1 && process.getuid?.()) skipWithout(this, 'root')
         withSocket(samples[name][0], (socket) => {
           for (const value of [special ?? least, least, most]) {
             try {

@@ -1,9 +1,9 @@
 import { availableParallelism } from 'node:os'
 import { type InspectOptions, inspect } from 'node:util'
+import { checkNames, type OptionNames } from '../common/option-names.ts'
 import { type Origin, originOf, withAwaiters } from '../schedule/errors.ts'
 import { canRun, noEngine } from '../schedule/languages.ts'
 import { MapRun } from '../schedule/map.ts'
-import { checkNames, type OptionNames } from '../schedule/option-names.ts'
 import {
   checkMapOptions,
   checkTaskOptions,

@@ -1,5 +1,5 @@
 import type { Identity } from 'czmq'
-import type { OptionNames } from '../schedule/option-names.ts'
+import type { OptionNames } from '../common/option-names.ts'
 import { checkStart, START_OPTIONS, type StartOptions } from './start.ts'
 
 /** Which engines are found. `command`, `env` and `cwd` are those of the hosts. */

@@ -1,10 +1,10 @@
+import type { OptionNames } from '../common/option-names.ts'
 import { threadsFor } from '../host/environment.ts'
 import { SshLink } from '../links/ssh.ts'
 import { checkHost, type SshSettings } from '../links/ssh-command.ts'
 import { Logins } from '../links/ssh-logins.ts'
 import type { EngineQueue } from '../schedule/engine-queue.ts'
 import { TaskError } from '../schedule/errors.ts'
-import type { OptionNames } from '../schedule/option-names.ts'
 import { checkStart, START_OPTIONS, type Start, type StartOptions, startEngines, startOf } from './start.ts'
 
 /** How engines are started on other machines. `count` is for each of them; `command` and `cwd` are paths there. */

@@ -1,5 +1,5 @@
 import type { NodeConnectionOptions } from '@nats-io/transport-node'
-import { checkNames, type OptionNames } from '../schedule/option-names.ts'
+import { checkNames, type OptionNames } from '../common/option-names.ts'
 import type { MapOptions } from '../schedule/options.ts'
 
 /** Where a queue is kept. All options of the NATS client can be given too, such as `user`, `pass`, `token` and `tls`. */

@@ -1,7 +1,7 @@
+import { anySignal } from '../common/any-signal.ts'
 import type { Result } from '../engines/calls.ts'
 import { Engines } from '../engines/engines.ts'
 import { Results } from '../engines/results.ts'
-import { anySignal } from '../schedule/any-signal.ts'
 import { originOf } from '../schedule/errors.ts'
 import { type AnyFunction, bound } from '../tasks/known.ts'
 import { knownFunction } from '../tasks/source.ts'

@@ -1,10 +1,10 @@
 // Runs the tasks of a queue on engines. Items and results stay encoded: decoding them would lose what JavaScript does not have,
 // such as named arguments, tuples and whole floats.
 
+import { anySignal } from '../common/any-signal.ts'
 import { Engine } from '../engines/engine.ts'
 import type { Engines } from '../engines/engines.ts'
 import { KIND } from '../message/message.ts'
-import { anySignal } from '../schedule/any-signal.ts'
 import { noEngine, speaks } from '../schedule/languages.ts'
 import { combined, type TaskOptions } from '../schedule/options.ts'
 import type { TaskQueue } from '../schedule/queue.ts'

@@ -1,6 +1,7 @@
 // Runs tasks one after the other, each answered before the next begins. So when this process dies, only the first task without an answer
 // can have begun; with `concurrency` n, the first n.
 
+import { type Spinner, spinnerFor } from '../common/spinner.ts'
 import { decodeBody } from '../message/decode.ts'
 import type { DefineBody } from '../message/definition.ts'
 import { encodeText } from '../message/encode.ts'
@@ -11,7 +12,6 @@ import { interruptibly, takeLateInterrupt } from './code.ts'
 import { errorBody, interruption, isInterrupt } from './errors.ts'
 import { type AnyFunction, EngineFunction } from './functions.ts'
 import { tellMemory, tellWatchedMemory } from './memory.ts'
-import { type Spinner, spinnerFor } from './spinner.ts'
 import { Streams } from './streams.ts'
 import { CurrentTask, RunningTask } from './task.ts'
 

@@ -1,5 +1,6 @@
 // What one engine does: which jobs it has, when it gets the next, and what becomes of them.
 
+import { type Spinner, spinnerFor } from '../common/spinner.ts'
 import type { Link } from '../links/link.ts'
 import {
   ANSWERS,
@@ -10,7 +11,6 @@ import {
   type ReadyBody,
   SINCE,
 } from '../message/message.ts'
-import { type Spinner, spinnerFor } from '../runtime/spinner.ts'
 import type { KnownFunction } from '../tasks/known.ts'
 import { EngineDied } from './errors.ts'
 import { IdleWaiters } from './idle-waiters.ts'

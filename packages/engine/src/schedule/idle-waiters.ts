@@ -1,6 +1,6 @@
 // Callers that wait until an engine has nothing to do.
 
-import { onAbort } from './on-abort.ts'
+import { onAbort } from '../common/on-abort.ts'
 import { abortReason } from './stop-reasons.ts'
 
 export class IdleWaiters {

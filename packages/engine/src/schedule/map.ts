@@ -1,5 +1,6 @@
 // A function over many items: which engine gets which, and what the reader of the results gets.
 
+import { onAbort } from '../common/on-abort.ts'
 import type { DeathBody, ErrorBody } from '../message/message.ts'
 import type { KnownFunction } from '../tasks/known.ts'
 import { tell } from './callbacks.ts'
@@ -7,7 +8,6 @@ import type { EngineQueue, Job, Work } from './engine-queue.ts'
 import { calledFrom, EngineDied, type Origin } from './errors.ts'
 import { ItemList, type ItemListener } from './item-list.ts'
 import { canRun, noEngine } from './languages.ts'
-import { onAbort } from './on-abort.ts'
 import type { MapOptions } from './options.ts'
 import type { Pool } from './pool.ts'
 import { Pace } from './progress.ts'

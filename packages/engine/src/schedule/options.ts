@@ -1,5 +1,5 @@
-import { anySignal } from './any-signal.ts'
-import { checkNames, type OptionNames } from './option-names.ts'
+import { anySignal } from '../common/any-signal.ts'
+import { checkNames, type OptionNames } from '../common/option-names.ts'
 
 /** How tasks are run. */
 export interface TaskOptions {

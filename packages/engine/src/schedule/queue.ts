@@ -1,9 +1,9 @@
 // Tasks that wait for an engine, the first one first.
 
+import { onAbort } from '../common/on-abort.ts'
 import type { EngineQueue, Job, Work } from './engine-queue.ts'
 import type { Home } from './job.ts'
 import { canRun, noEngine } from './languages.ts'
-import { onAbort } from './on-abort.ts'
 import type { Pool } from './pool.ts'
 import { abortReason } from './stop-reasons.ts'
 import type { Task } from './task.ts'

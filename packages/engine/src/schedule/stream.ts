@@ -1,9 +1,9 @@
 // The items of a generator in an engine. Each request for more is a short task, so the engine is free while the program reads.
 
 import { randomUUID } from 'node:crypto'
+import { anySignal } from '../common/any-signal.ts'
 import { decodeBody } from '../message/decode.ts'
 import { type Incoming, KIND } from '../message/message.ts'
-import { anySignal } from './any-signal.ts'
 import type { EngineQueue } from './engine-queue.ts'
 import { calledFrom, EngineDied } from './errors.ts'
 import type { Home } from './job.ts'

@@ -3,7 +3,7 @@ import { givenTwice, nameArguments } from '../interface/binding.ts'
 import { type MethodDescription, type Parameter, parametersOf } from '../interface/introspection.ts'
 import type { Arguments } from '../interface/invoke.ts'
 import { textValues } from '../interface/text-value.ts'
-import { canTravel } from '../session/by-reference.ts'
+import { canTravel } from '../session/references/by-reference.ts'
 import { HttpFailure } from './failure.ts'
 import { contentTypeOf, fieldsOf, textOf, unsupported } from './text.ts'
 

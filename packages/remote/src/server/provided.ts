@@ -22,7 +22,7 @@ import {
   type ObjectOptions,
 } from '../interface/expose.ts'
 import type { Members, NamedOptions } from '../interface/members.ts'
-import { isElsewhere } from '../session/forwarding.ts'
+import { isElsewhere } from '../session/references/forwarding.ts'
 
 /** An interface that a daemon provides. */
 export interface Provided {

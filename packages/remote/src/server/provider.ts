@@ -9,8 +9,8 @@ import { describeMembers, type Introspection } from '../interface/introspection.
 import type { Hook, Invocation } from '../interface/invocation.ts'
 import { findMember, invokeMember } from '../interface/invoke.ts'
 import { DAEMON } from '../services/about.ts'
-import { goesByReference } from '../session/by-reference.ts'
-import { passOn } from '../session/forwarding.ts'
+import { goesByReference } from '../session/references/by-reference.ts'
+import { passOn } from '../session/references/forwarding.ts'
 import { ELSEWHERE, type Provided, type ProvideOptions, providedOf } from './provided.ts'
 
 /** What callers are told of an interface beforehand. */

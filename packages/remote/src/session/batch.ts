@@ -2,9 +2,9 @@ import { BadRequest } from '../common/errors.ts'
 import { isThenable } from '../common/thenable.ts'
 import { errorToJson, type Stacks, textOf } from '../protocol/error-codec.ts'
 import type { Header } from '../protocol/messages.ts'
-import { canTravel } from './by-reference.ts'
 import type { Task, Traits } from './incoming-call.ts'
-import { keepScope } from './reference-table.ts'
+import { canTravel } from './references/by-reference.ts'
+import { keepScope } from './references/reference-table.ts'
 
 /** How a call of a batch has ended. */
 type Entry = { value: unknown } | { failure: object }

@@ -7,7 +7,7 @@ import { type Frame, type Header, pack, packText, quoted } from '../protocol/mes
 import { jsonOf } from '../protocol/small-json.ts'
 import type { Batch, Call, Target } from './outgoing-call.ts'
 import type { PendingCalls } from './pending-calls.ts'
-import type { ReferenceTable } from './reference-table.ts'
+import type { ReferenceTable } from './references/reference-table.ts'
 
 /** With each so many calls, the peer is told which responses have arrived. */
 const ACKNOWLEDGE = 64

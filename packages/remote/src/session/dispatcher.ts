@@ -4,7 +4,7 @@ import { type Command, type Delay, type Header, type Packet, pack, type Send } f
 import type { FragmentReceiver } from '../transport/fragment-receiver.ts'
 import type { FragmentSender } from '../transport/fragment-sender.ts'
 import type { PendingCalls } from './pending-calls.ts'
-import type { ReferenceTable } from './reference-table.ts'
+import type { ReferenceTable } from './references/reference-table.ts'
 import type { RunningCalls } from './running-calls.ts'
 import type { SendWindow } from './send-window.ts'
 

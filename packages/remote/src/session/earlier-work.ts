@@ -1,4 +1,4 @@
-import type { ReferenceTable } from './reference-table.ts'
+import type { ReferenceTable } from './references/reference-table.ts'
 
 /** A call that runs. One-way calls count down from -1. */
 interface Running {

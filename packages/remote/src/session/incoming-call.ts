@@ -8,8 +8,8 @@ import { type Arguments, findMember, invokeMember } from '../interface/invoke.ts
 import { Decoder } from '../protocol/decoder.ts'
 import type { Stacks } from '../protocol/error-codec.ts'
 import type { Header } from '../protocol/messages.ts'
-import { passOn } from './forwarding.ts'
-import type { ReferenceTable } from './reference-table.ts'
+import { passOn } from './references/forwarding.ts'
+import type { ReferenceTable } from './references/reference-table.ts'
 
 /** What calls of interfaces are handed to. */
 export interface Host {

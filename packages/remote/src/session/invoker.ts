@@ -5,7 +5,7 @@ import { warnOfDelivery } from '../protocol/delivery-warning.ts'
 import type { Header } from '../protocol/messages.ts'
 import type { Maker } from './batch.ts'
 import { type Host, IncomingCall, invokeObject, type Task } from './incoming-call.ts'
-import type { ReferenceTable } from './reference-table.ts'
+import type { ReferenceTable } from './references/reference-table.ts'
 
 /** What an {@link Invoker} needs of its connection. */
 export interface InvokerOptions {

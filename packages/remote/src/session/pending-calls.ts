@@ -13,8 +13,8 @@ import { asCalled, copyOf } from '../protocol/error-codec.ts'
 import type { Frame, Send } from '../protocol/messages.ts'
 import { withTimeLeft } from './call-header.ts'
 import { markInterrupted } from './interruption.ts'
+import type { SentReferences } from './references/sent-references.ts'
 import { Reply } from './reply.ts'
-import type { SentReferences } from './sent-references.ts'
 
 /** So many calls that wait are named when the other side is told which ones are settled. */
 const MOST_EXCEPT = 64

@@ -14,7 +14,7 @@ import { EarlierWork } from './earlier-work.ts'
 import type { Host, Task, Traits } from './incoming-call.ts'
 import { Invoker, type InvokerOptions } from './invoker.ts'
 import { refusalAfter } from './overload.ts'
-import type { ReferenceTable } from './reference-table.ts'
+import type { ReferenceTable } from './references/reference-table.ts'
 import { hasMethods, Responses } from './responses.ts'
 import type { SendWindow } from './send-window.ts'
 

@@ -1,7 +1,7 @@
 import { openFrames } from '../protocol/decoder.ts'
 import { Encoder } from '../protocol/encoder.ts'
 import { Sealed } from '../protocol/sealed.ts'
-import { isReference } from './by-reference.ts'
+import { isReference } from './references/by-reference.ts'
 
 /**
  * Seals a value, so that services can forward it without decoding it: `broker.submit('resize', seal(job))`. The final receiver

@@ -2,9 +2,9 @@ import { Decoder } from '../protocol/decoder.ts'
 import { thrownFromJson } from '../protocol/error-codec.ts'
 import type { Packet } from '../protocol/messages.ts'
 import type { References } from '../protocol/type-codecs.ts'
-import { Inflow } from './inflow.ts'
 import type { Pending } from './pending-calls.ts'
 import { annotationsIn } from './reply-annotations.ts'
+import { Inflow } from './streams/inflow.ts'
 
 /** Settles a call with its response. */
 export function settle(pending: Pending, { header, attachments }: Packet, references: References): void {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { Releases } from '../../src/session/releases.ts'
+import { Releases } from '../../src/session/references/releases.ts'
 import { deferred } from '../helpers/opened.ts'
 
 describe('what is said to be used no more', () => {

@@ -11,9 +11,9 @@ import {
   unregisterType,
 } from '../../src/index.ts'
 import { Encoder } from '../../src/protocol/encoder.ts'
-import { Inflow } from '../../src/session/inflow.ts'
-import { Outflow } from '../../src/session/outflow.ts'
-import type { StreamPort } from '../../src/session/stream-port.ts'
+import { Inflow } from '../../src/session/streams/inflow.ts'
+import { Outflow } from '../../src/session/streams/outflow.ts'
+import type { StreamPort } from '../../src/session/streams/stream-port.ts'
 import { deferred, opened, until } from '../helpers/opened.ts'
 
 async function collect<T>(stream: AsyncIterable<T>, into: T[] = []): Promise<T[]> {

@@ -1,8 +1,8 @@
 import { types } from 'node:util'
 import { isBytes, isUrl } from '../../common/realms.ts'
 import { codecFor, DEEPEST } from '../../protocol/type-codecs.ts'
-import { isReference } from '../../session/by-reference.ts'
-import { isStream } from '../../session/stream-sources.ts'
+import { isReference } from '../../session/references/by-reference.ts'
+import { isStream } from '../../session/streams/stream-sources.ts'
 import {
   Complex,
   Converted,

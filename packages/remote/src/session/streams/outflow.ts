@@ -1,5 +1,5 @@
-import type { Activity } from '../common/closers.ts'
-import { type Frame, type Header, pack } from '../protocol/messages.ts'
+import type { Activity } from '../../common/closers.ts'
+import { type Frame, type Header, pack } from '../../protocol/messages.ts'
 import { Items } from './stream-items.ts'
 import { type StreamPort, WIDEST, WINDOW_BYTES } from './stream-port.ts'
 

@@ -1,9 +1,9 @@
 // Decides which values are sent by reference. That is the same for all connections; `reference-table.ts` has the references of one.
 
-import { membersOf } from '../interface/expose.ts'
-import { Encoder } from '../protocol/encoder.ts'
-import { DEEPEST, type References } from '../protocol/type-codecs.ts'
-import { isStream } from './stream-sources.ts'
+import { membersOf } from '../../interface/expose.ts'
+import { Encoder } from '../../protocol/encoder.ts'
+import { DEEPEST, type References } from '../../protocol/type-codecs.ts'
+import { isStream } from '../streams/stream-sources.ts'
 
 /** Which table and id a stub stands for. */
 interface Origin {

@@ -1,4 +1,4 @@
-import { Gone } from '../common/errors.ts'
+import { Gone } from '../../common/errors.ts'
 import type { AnyIterator } from './outflow.ts'
 import { iteratorOf } from './stream-sources.ts'
 

@@ -1,6 +1,6 @@
-import type { TooLarge } from '../common/errors.ts'
-import type { Encoder } from '../protocol/encoder.ts'
-import { type Frame, packText } from '../protocol/messages.ts'
+import type { TooLarge } from '../../common/errors.ts'
+import type { Encoder } from '../../protocol/encoder.ts'
+import { type Frame, packText } from '../../protocol/messages.ts'
 
 /** What goes in one message: so many items, and about so many bytes and attachments. */
 const [BATCH, BATCH_BYTES, BATCH_FRAMES] = [64, 128 * 1024, 100]

@@ -1,5 +1,5 @@
-import type { Encoder } from '../protocol/encoder.ts'
-import type { Frame, Header } from '../protocol/messages.ts'
+import type { Encoder } from '../../protocol/encoder.ts'
+import type { Frame, Header } from '../../protocol/messages.ts'
 
 /** So many items may be on their way before the reader has asked for more: at first, and when it has waited for many at once. */
 export const WINDOW = 256

@@ -1,8 +1,8 @@
-import { abortedBy, onAbort } from '../common/abort-signals.ts'
-import { BadRequest, ConnectionLost, type RemoteError } from '../common/errors.ts'
-import { asCalled, thrownFromJson } from '../protocol/error-codec.ts'
-import type { Header } from '../protocol/messages.ts'
-import { type Annotations, annotationsIn } from './reply-annotations.ts'
+import { abortedBy, onAbort } from '../../common/abort-signals.ts'
+import { BadRequest, ConnectionLost, type RemoteError } from '../../common/errors.ts'
+import { asCalled, thrownFromJson } from '../../protocol/error-codec.ts'
+import type { Header } from '../../protocol/messages.ts'
+import { type Annotations, annotationsIn } from '../reply-annotations.ts'
 import { type StreamPort, WIDEST, WINDOW, WINDOW_BYTES } from './stream-port.ts'
 
 /** Whoever gets so many at once, and has waited for them, reads faster than items come. */

@@ -1,10 +1,10 @@
-import { currentOrNone } from '../interface/call-context.ts'
-import type { Arguments } from '../interface/invoke.ts'
-import { splitKey } from '../transport/curve.ts'
-import { type NetworkScope, reaches } from '../transport/network-scope.ts'
-import { addressesOf, isPyroUri } from '../transport/uri.ts'
-import type { CallOptions, Route } from './route.ts'
-import { sendCall, sendIntrospect } from './traced-calls.ts'
+import { currentOrNone } from '../../interface/call-context.ts'
+import type { Arguments } from '../../interface/invoke.ts'
+import { splitKey } from '../../transport/curve.ts'
+import { type NetworkScope, reaches } from '../../transport/network-scope.ts'
+import { addressesOf, isPyroUri } from '../../transport/uri.ts'
+import type { CallOptions, Route } from '../route.ts'
+import { sendCall, sendIntrospect } from '../traced-calls.ts'
 
 /** Whether something is another one's, so that its calls are passed on. */
 export function isElsewhere(value: object): boolean {

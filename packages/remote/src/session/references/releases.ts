@@ -1,4 +1,4 @@
-import type { Frame, Send } from '../protocol/messages.ts'
+import type { Frame, Send } from '../../protocol/messages.ts'
 
 /** So many are kept before the other side is asked whether it has them. */
 const MANY = 64

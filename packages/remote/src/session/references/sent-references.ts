@@ -1,5 +1,5 @@
-import { captureScope, type Scope } from '../common/async-scope.ts'
-import type { Upload } from './upload.ts'
+import { captureScope, type Scope } from '../../common/async-scope.ts'
+import type { Upload } from '../streams/upload.ts'
 
 /** The functions, objects and streams that one call has sent by reference. */
 export class SentReferences {

@@ -30,3 +30,10 @@ export async function freePort(protocol: 'tcp' | 'udp'): Promise<number> {
     return port
   }
 }
+
+/** Returns the port at the end of an address such as `tcp://127.0.0.1:5555`. */
+export function portOf(address: string): number {
+  const port = /:(\d+)$/.exec(address)?.[1]
+  if (port === undefined) throw new Error(`The address ${address} does not end with a port`)
+  return Number(port)
+}

@@ -6,7 +6,7 @@
 import { setTimeout as sleep, setImmediate as turn } from 'node:timers/promises'
 import * as czmq from '../../../src/index.ts'
 import { absentPeer } from '../../helpers/absent.ts'
-import { Random } from '../../system/attacks/random.ts'
+import { Random } from '../../helpers/random.ts'
 
 type Method = (...values: unknown[]) => unknown
 type Target = czmq.Socket & Record<string, Method | undefined>

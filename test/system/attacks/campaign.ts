@@ -1,7 +1,7 @@
+import { Random } from '../../helpers/random.ts'
 import { type BoxKeys, keysFrom } from './box.ts'
 import { boxed, dialogue, hostile, type Input } from './inputs.ts'
 import { Peer } from './peer.ts'
-import { Random } from './random.ts'
 import { SECRET, type Target } from './victims/report.ts'
 
 /** How many attackers are at work at once, and how many only keep their connections. */

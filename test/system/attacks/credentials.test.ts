@@ -12,11 +12,11 @@ import {
   Push,
 } from '../../../src/index.ts'
 import { freshFolder } from '../../helpers/folder.ts'
+import { Random } from '../../helpers/random.ts'
 import { eventually } from '../../security/authentication.ts'
 import { keysFrom } from './box.ts'
 import { CurvePeer } from './curve-peer.ts'
 import { Peer } from './peer.ts'
-import { Random } from './random.ts'
 import { Relay } from './relay.ts'
 import * as zmtp from './zmtp.ts'
 

@@ -1,6 +1,6 @@
+import type { Random } from '../../helpers/random.ts'
 import { type BoxKeys, keysFrom, seal, sharedKey, unseal } from './box.ts'
 import type { Peer } from './peer.ts'
-import type { Random } from './random.ts'
 import { COMMAND, commandBody, frame, greeting } from './zmtp.ts'
 
 /** What an attacker does otherwise than CURVE says (RFC 26). */

@@ -3,9 +3,9 @@ import { createSocket } from 'node:dgram'
 import { capability, Datagram, zctx, zmq, zsock, zsocket } from '../../../src/index.ts'
 import { runCode } from '../../helpers/child.ts'
 import { isPatched } from '../../helpers/patched.ts'
+import { Random } from '../../helpers/random.ts'
 import { skipWithout } from '../../helpers/skip.ts'
 import { closeAll, open } from '../../sockets/ends.ts'
-import { Random } from './random.ts'
 import * as zmtp from './zmtp.ts'
 
 const SEED = 20_260

@@ -1,7 +1,7 @@
+import type { Random } from '../../helpers/random.ts'
 import { type BoxKeys, keysFrom } from './box.ts'
 import { CurvePeer } from './curve-peer.ts'
 import type { Peer } from './peer.ts'
-import type { Random } from './random.ts'
 import { INSIDER, PASSWORDS, type Target } from './victims/report.ts'
 import * as zmtp from './zmtp.ts'
 

@@ -1,5 +1,5 @@
 import { zmq } from '../../../src/index.ts'
-import type { Random } from '../attacks/random.ts'
+import type { Random } from '../../helpers/random.ts'
 import { hostileNames } from './hostile.ts'
 import { handles, KEY, objects, STATES, type State } from './objects.ts'
 import type { Operation } from './surface.ts'

@@ -1,5 +1,5 @@
 import * as czmq from '../../../src/index.ts'
-import { Random } from '../attacks/random.ts'
+import { Random } from '../../helpers/random.ts'
 import { fitting, kindsOf } from './arguments.ts'
 import { endObject } from './endings.ts'
 import { LASTING } from './exceptions.ts'

@@ -1,5 +1,5 @@
 import { Socket } from '../../../src/index.ts'
-import { Random } from '../attacks/random.ts'
+import { Random } from '../../helpers/random.ts'
 import { argumentsFor, fitting, receiverFor, type Step } from './arguments.ts'
 import { LEFT_OUT } from './exceptions.ts'
 import { hostileNames } from './hostile.ts'

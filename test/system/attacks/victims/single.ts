@@ -3,8 +3,8 @@
  * many inputs there are, and the types. The attackers are in the same process; beside them two honest sockets talk.
  */
 import * as czmq from '../../../../src/index.ts'
+import { Random } from '../../../helpers/random.ts'
 import { Campaign, INSIDER_KEYS } from '../campaign.ts'
-import { Random } from '../random.ts'
 import { breach, breaches, INSIDER, insiders, judge, PASSWORDS, type Target } from './report.ts'
 
 const { Authenticator, Context, types, zmq } = czmq

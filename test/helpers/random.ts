@@ -1,4 +1,4 @@
-/** Numbers that look random and are the same for the same seed. */
+/** A seeded pseudo-random generator (mulberry32): the same seed gives the same numbers. */
 export class Random {
   #state: number
 
@@ -6,7 +6,7 @@ export class Random {
     this.#state = seed >>> 0
   }
 
-  /** From 0 up to 2^32 (mulberry32). */
+  /** Returns an integer from 0 to 2^32 - 1. */
   next(): number {
     this.#state = (this.#state + 0x6d2b79f5) >>> 0
     let mixed = Math.imul(this.#state ^ (this.#state >>> 15), this.#state | 1)
@@ -14,6 +14,12 @@ export class Random {
     return (mixed ^ (mixed >>> 14)) >>> 0
   }
 
+  /** Returns a number from 0 to less than 1, like `Math.random`. */
+  fraction(): number {
+    return this.next() / 2 ** 32
+  }
+
+  /** Returns an integer from 0 to `limit` - 1. */
   below(limit: number): number {
     return this.next() % limit
   }
@@ -30,7 +36,7 @@ export class Random {
     return Buffer.from(Array.from({ length: size }, () => this.next() & 255))
   }
 
-  /** A generator of its own, so that what one attack draws does not change the others. */
+  /** Returns an independent generator, so that the draws of one case do not affect other cases. */
   fork(): Random {
     return new Random(this.next())
   }

@@ -1,0 +1,32 @@
+import { setImmediate } from 'node:timers/promises'
+import { setFlagsFromString } from 'node:v8'
+import { runInNewContext } from 'node:vm'
+import { until } from './until.ts'
+
+let gc: (() => void) | undefined = globalThis.gc
+
+/** Runs the garbage collector once, even if Node was started without `--expose-gc`. */
+export function collectGarbage(): void {
+  if (gc === undefined) {
+    setFlagsFromString('--expose-gc')
+    gc = runInNewContext('gc') as () => void
+  }
+  gc()
+}
+
+/** Runs the garbage collector and the finalizers until `condition` is true. Rejects at the limit of {@link until}. */
+export function collectUntil(condition: () => boolean): Promise<void> {
+  const collectAndCheck = (): boolean => {
+    collectGarbage()
+    return condition()
+  }
+  return until(collectAndCheck, { description: String(condition) })
+}
+
+/** Runs the garbage collector and the finalizers `rounds` times, to show that an object survives or to measure memory. */
+export async function collectRepeatedly(rounds: number): Promise<void> {
+  for (let round = 0; round < rounds; round++) {
+    collectGarbage()
+    await setImmediate()
+  }
+}

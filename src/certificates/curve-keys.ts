@@ -1,5 +1,7 @@
 /** Keys of CURVE: 32 bytes, or the 40 characters of Z85 (RFC 32) that stand for them. */
 
+import { Z85_DIGITS } from '../common/z85.ts'
+
 /** The size of a key in bytes. */
 export const KEY_BYTES = 32
 /** The length of a key as text. */
@@ -7,8 +9,6 @@ export const KEY_CHARACTERS = 40
 /** The key of 32 zero bytes, by which CZMQ says that there is none. */
 export const NO_KEY: string = '0'.repeat(KEY_CHARACTERS)
 
-/** The digits of RFC 32, by their value. */
-const DIGITS = '0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ.-:+=^!/*?&<>()[]{}@%$#'
 const GROUP = 5
 const WORD = 2 ** 32
 
@@ -73,12 +73,12 @@ export function keyText(bytes: Uint8Array): string {
 function groupsOf(text: string): number[] {
   const groups = text.match(/.{5}/gs) ?? []
   return groups.map((group) =>
-    [...group].reduce((value, digit) => value * DIGITS.length + digitValue(digit), 0),
+    [...group].reduce((value, digit) => value * Z85_DIGITS.length + digitValue(digit), 0),
   )
 }
 
 function digitValue(digit: string): number {
-  const value = DIGITS.indexOf(digit)
+  const value = Z85_DIGITS.indexOf(digit)
   return value < 0 ? Number.NaN : value
 }
 
@@ -86,8 +86,8 @@ function digitsOf(word: number): string {
   let rest = word
   let digits = ''
   for (let index = 0; index < GROUP; index++) {
-    digits = DIGITS.charAt(rest % DIGITS.length) + digits
-    rest = Math.floor(rest / DIGITS.length)
+    digits = Z85_DIGITS.charAt(rest % Z85_DIGITS.length) + digits
+    rest = Math.floor(rest / Z85_DIGITS.length)
   }
   return digits
 }

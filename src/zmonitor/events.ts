@@ -1,4 +1,5 @@
 import { invalidValue } from '../common/errors.ts'
+import { decodeEventHeader } from '../endpoints/event-header.ts'
 import * as zmq from '../raw/generated/constants.ts'
 
 /** The name of a socket event. */
@@ -51,9 +52,6 @@ export interface ZmonitorEvent {
 const NAMES = new Map<number, ZmonitorEventName>(
   Object.entries(NUMBERS).map(([name, number]) => [number, name as ZmonitorEventName]),
 )
-const LITTLE_ENDIAN = new Uint8Array(Uint16Array.of(1).buffer)[0] === 1
-/** A 16-bit number, which event it is, and a 32-bit number, its value; in the order of bytes of this machine. */
-const HEADER_SIZE = 6
 
 /** The mask of an event, or of all of them. */
 export function maskOf(name: string, event: unknown): number {
@@ -63,12 +61,12 @@ export function maskOf(name: string, event: unknown): number {
 }
 
 /** The event that libzmq's two frames tell of. */
-export function eventIn([header, address]: readonly Buffer[]): ZmonitorEvent {
-  if (header?.length !== HEADER_SIZE) return { event: 'UNKNOWN', value: 0, address: '' }
-  const view = new DataView(header.buffer, header.byteOffset, HEADER_SIZE)
+export function eventIn([first, address]: readonly Buffer[]): ZmonitorEvent {
+  const header = decodeEventHeader(first)
+  if (!header) return { event: 'UNKNOWN', value: 0, address: '' }
   return {
-    event: NAMES.get(view.getUint16(0, LITTLE_ENDIAN)) ?? 'UNKNOWN',
-    value: view.getUint32(2, LITTLE_ENDIAN),
+    event: NAMES.get(header.event) ?? 'UNKNOWN',
+    value: header.value,
     address: address?.toString() ?? '',
   }
 }

@@ -15,6 +15,8 @@
  *
  * @module
  */
+
+export type { Version } from '../common/version.ts'
 export {
   AFFINITY,
   BACKLOG,
@@ -272,7 +274,7 @@ export {
   EPROTONOSUPPORT,
   ETIMEDOUT,
 } from './errno.ts'
-export { errno, has, strerror, type Version, version } from './library.ts'
+export { errno, has, strerror, version } from './library.ts'
 export { getsockopt, setsockopt } from './options.ts'
 export { type Pollable, type PollRequest, poll, pollitem } from './poll.ts'
 export { z85Decode, z85Encode } from './z85.ts'

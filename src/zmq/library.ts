@@ -1,18 +1,9 @@
 import { integer, text } from '../common/arguments.ts'
 import { checkOutputs } from '../common/c-arguments.ts'
+import type { Version } from '../common/version.ts'
 import { C } from '../raw/index.ts'
 import { lastErrno } from '../raw/library/errno.ts'
 import type { Ref } from '../raw/types.ts'
-
-/** A version as three numbers: 4.3.4 is `{ major: 4, minor: 3, patch: 4 }`. */
-export interface Version {
-  /** Changes when programs have to be changed. */
-  major: number
-  /** Changes with new functions. */
-  minor: number
-  /** Changes with repairs. */
-  patch: number
-}
 
 /**
  * The version of the libzmq that is loaded; `VERSION_MAJOR` and so on are of the one this package was made with.

@@ -2,11 +2,10 @@ import { constants } from 'node:buffer'
 import { bytes, sizeOf, text } from '../common/arguments.ts'
 import { checkOutputs, checkSize } from '../common/c-arguments.ts'
 import { invalidValue, outOfRange } from '../common/errors.ts'
+import { Z85_DIGITS } from '../common/z85.ts'
 import { failure } from '../guards/failure.ts'
 import { C } from '../raw/index.ts'
 
-/** The digits of RFC 32, by their value. */
-const DIGITS = '0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ.-:+=^!/*?&<>()[]{}@%$#'
 const LONGEST = Math.floor(constants.MAX_STRING_LENGTH / 5) * 4 - 4
 
 /**
@@ -61,7 +60,7 @@ export function z85(name: string, value: unknown): string {
 function groupValue(string: string, at: number): number {
   let value = 0
   for (let index = at; index < at + 5; index++) {
-    const digit = DIGITS.indexOf(string.charAt(index))
+    const digit = Z85_DIGITS.indexOf(string.charAt(index))
     value = value * 85 + (digit < 0 ? Number.NaN : digit)
   }
   return value

@@ -20,6 +20,8 @@
  *
  * @module
  */
+
+export type { Version } from '../common/version.ts'
 export { maxMsgsz, setIoThreads, setMaxMsgsz, setMaxSockets, socketLimit } from './context.ts'
 export {
   autoUseFd,
@@ -53,4 +55,4 @@ export {
   setIpv6Address,
   setIpv6McastAddress,
 } from './network.ts'
-export { hasCurve, hostname, init, sockname, type Version, version } from './system.ts'
+export { hasCurve, hostname, init, sockname, version } from './system.ts'

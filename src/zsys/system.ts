@@ -1,18 +1,9 @@
 import { integer } from '../common/arguments.ts'
 import { checkOutputs } from '../common/c-arguments.ts'
+import type { Version } from '../common/version.ts'
 import { globalContext } from '../handles/socket-kinds.ts'
 import { C } from '../raw/index.ts'
 import type { Pointer, Ref } from '../raw/types.ts'
-
-/** A version as three numbers: 4.2.1 is `{ major: 4, minor: 2, patch: 1 }`. */
-export interface Version {
-  /** Changes when programs have to be changed. */
-  major: number
-  /** Changes with new functions. */
-  minor: number
-  /** Changes with repairs. */
-  patch: number
-}
 
 /**
  * The version of the libczmq that is loaded.

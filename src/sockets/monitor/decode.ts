@@ -1,3 +1,4 @@
+import { decodeEventHeader } from '../../endpoints/event-header.ts'
 import { failureOf } from '../../guards/failure.ts'
 import * as zmq from '../../raw/generated/constants.ts'
 import { areRolesWatched } from '../../raw/threads/zap-servers.ts'
@@ -42,17 +43,12 @@ const AUTH_MESSAGES = {
 /** The names of all events. */
 export const eventTypes: ReadonlySet<unknown> = new Set<EventType>([...TYPES.values(), 'unknown'])
 
-const LITTLE_ENDIAN = new Uint8Array(Uint16Array.of(1).buffer)[0] === 1
-/** The size of an event's first frame: a 16-bit event number and a 32-bit value, in native byte order. */
-const HEADER_SIZE = 6
-
 /** Decodes the two frames of a monitor event. */
 export function decodeEvent(frames: readonly Buffer[]): Event {
-  const [header, address] = frames
-  if (header?.length !== HEADER_SIZE) return { type: 'unknown' }
-  const view = new DataView(header.buffer, header.byteOffset, HEADER_SIZE)
-  const type = TYPES.get(view.getUint16(0, LITTLE_ENDIAN)) ?? 'unknown'
-  return eventOf(type, view.getUint32(2, LITTLE_ENDIAN), address?.toString() ?? '')
+  const [first, address] = frames
+  const header = decodeEventHeader(first)
+  if (!header) return { type: 'unknown' }
+  return eventOf(TYPES.get(header.event) ?? 'unknown', header.value, address?.toString() ?? '')
 }
 
 /**

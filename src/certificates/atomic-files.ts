@@ -18,27 +18,27 @@ import { replaceFileSync } from './replace-file.ts'
 export interface NewFile {
   readonly path: string
   readonly text: string
-  /** Its permissions, from the first moment; the process's umask may take some away. */
+  /** The permissions that the file is created with, before the umask is applied. */
   readonly mode: number
 }
 
-/** For everybody to read, as far as the umask says. */
+/** Readable by everyone, subject to the umask. */
 export const PUBLIC_MODE = 0o666
-/** For its owner alone. */
+/** Accessible only to the owner. */
 export const SECRET_MODE = 0o600
 
 const { O_WRONLY, O_CREAT, O_EXCL } = constants
-/** For making a file that is not there yet. */
+/** The `open` flags for creating a file that must not exist yet. */
 export const NEW: number = O_WRONLY | O_CREAT | O_EXCL
 
-/** A name in the same folder that nobody uses; hidden, so that no store takes it for a certificate. */
+/** Returns an unused path in the same directory. The name is hidden, so certificate stores ignore it. */
 export function temporaryPath(path: string): string {
   return join(dirname(path), `.certificate-${randomBytes(8).toString('hex')}`)
 }
 
 /**
- * Writes files, so that under each path there is either what was there before or the new file, whole. When one cannot be
- * written, all stay as they were.
+ * Writes files atomically: each path has either its old content or the complete new content. If one file
+ * cannot be written, all files stay unchanged.
  *
  * @throws {@link CzmqError} `ENOENT`, `EACCES`, `ENOSPC`, `EISDIR`, …
  */
@@ -59,7 +59,7 @@ export function writeFiles(files: readonly NewFile[]): void {
   }
 }
 
-/** Gives whole files their places. When one cannot have its own, the others are as they were before. */
+/** Moves the temporary files into place. If one move fails, the earlier ones are rolled back. */
 function placeAll(temporary: ReadonlyMap<NewFile, string>): void {
   const files = [...temporary]
   const before = new Map<string, string | null>()
@@ -77,7 +77,10 @@ function placeAll(temporary: ReadonlyMap<NewFile, string>): void {
   }
 }
 
-/** Another name of the same file, or a copy where a file has only one; null when there is no file. */
+/**
+ * Backs up a file as a hard link, or as a copy if linking fails. Returns the path of the backup, or null if
+ * the file does not exist.
+ */
 function keepOld(path: string): string | null {
   const old = temporaryPath(path)
   try {
@@ -90,12 +93,12 @@ function keepOld(path: string): string | null {
   return old
 }
 
-/** Renaming would find out too late: after other files have taken their places. */
+/** Throws if the path is a directory. `rename` would fail too late, after other files have been replaced. */
 function refuseDirectory(path: string): void {
   if (lstatSync(path, { throwIfNoEntry: false })?.isDirectory()) throw isDirectory()
 }
 
-/** What the system says when a file is to take the place of a directory. */
+/** Creates the error that the system reports when a file would replace a directory. */
 export function isDirectory(): Error {
   return Object.assign(new Error('is a directory'), { code: 'EISDIR' })
 }

@@ -1,32 +1,35 @@
-/** Keys of CURVE: 32 bytes, or the 40 characters of Z85 (RFC 32) that stand for them. */
+/** CURVE keys, as 32 bytes or as 40 characters of Z85 (RFC 32). */
 
 import { Z85_DIGITS } from '../common/z85.ts'
 
 /** The size of a key in bytes. */
 export const KEY_BYTES = 32
-/** The length of a key as text. */
+/** The length of a key in Z85. */
 export const KEY_CHARACTERS = 40
-/** The key of 32 zero bytes, by which CZMQ says that there is none. */
+/** The all-zero key, which CZMQ uses to mean "no key". */
 export const NO_KEY: string = '0'.repeat(KEY_CHARACTERS)
 
 const GROUP = 5
 const WORD = 2 ** 32
 
-/** Whether text is a key: 40 characters that libzmq decodes to 32 bytes. */
+/** Whether a string is a key: 40 characters that libzmq decodes to 32 bytes. */
 export function isKey(value: string): boolean {
   return value.length === KEY_CHARACTERS && groupsOf(value).every((each) => each < WORD)
 }
 
-/** Digits of Z85, with some spaces perhaps, and not many more or less than a key has. */
+/** Matches Z85 digits and whitespace of about the length of a key. */
 const LIKE_KEY = /^[0-9A-Za-z.\-:+=^!/*?&<>()[\]{}@%$#\s]{36,44}$/
 const LIKE_HEX = /^\s*[0-9A-Fa-f]{64}\s*$/
-/** As many digits as a key has, by themselves or in quotes, perhaps behind an equals sign. */
+/** Matches exactly 40 Z85 digits that stand alone, are quoted, or follow an equals sign. */
 const ALONE = /(?:^|[\s"'=])[0-9A-Za-z.\-:+=^!/*?&<>()[\]{}@%$#]{40}(?:$|[\s"'])/
 const LONG_RUN = /[0-9A-Za-z.\-:+=^!/*?&<>()[\]{}@%$#]{40,}/g
-/** Of 40 random digits about 9 are among these; paths have few of them. */
+/** Z85 digits that are rare in paths. A random key contains about 9 of them. */
 const RARE_IN_PATHS = /[:+=^!*?&<>()[\]{}@%$#]/g
 
-/** Whether text that should be a path may be a key, or have one in it: in quotes, in hexadecimal, in a whole certificate. */
+/**
+ * Whether a string that should be a path may be or contain a key: quoted, in hexadecimal, or as part of a
+ * whole certificate.
+ */
 export function mayHoldKey(value: string): boolean {
   if ([LIKE_KEY, LIKE_HEX, ALONE].some((each) => each.test(value)) || value.includes('\n')) return true
   return (value.match(LONG_RUN) ?? []).some((run) => (run.match(RARE_IN_PATHS) ?? []).length >= 3)
@@ -36,8 +39,8 @@ const PRIME = 2n ** 255n - 19n
 const A = 486_662n
 
 /**
- * Whether a key can be somebody's public key: whether it is the abscissa of a point of Curve25519 (RFC 7748), which three
- * of four secret keys are not.
+ * Whether a key can be a public key, that is, the x-coordinate of a point on Curve25519 (RFC 7748). Three in
+ * four secret keys fail this test.
  */
 export function mayBePublic(key: string): boolean {
   const x = BigInt(`0x${keyBytes(key).reverse().toString('hex')}`)
@@ -55,21 +58,21 @@ function power(base: bigint, exponent: bigint): bigint {
   return result
 }
 
-/** The 32 bytes of a key; whoever asks knows that it {@link isKey}. */
+/** Decodes a key to 32 bytes. The key must have passed {@link isKey}. */
 export function keyBytes(key: string): Buffer {
   const bytes = Buffer.alloc(KEY_BYTES)
   for (const [index, group] of groupsOf(key).entries()) bytes.writeUInt32BE(group, index * 4)
   return bytes
 }
 
-/** The text of a key of 32 bytes. */
+/** Encodes a 32-byte key as Z85. */
 export function keyText(bytes: Uint8Array): string {
   const view = new DataView(new Uint8Array(bytes).buffer)
   const words = Array.from({ length: KEY_BYTES / 4 }, (_, index) => view.getUint32(index * 4))
   return words.map(digitsOf).join('')
 }
 
-/** The numbers that each five digits stand for; NaN where one is no digit. */
+/** Decodes each group of five digits to a number, which is NaN if the group has an invalid digit. */
 function groupsOf(text: string): number[] {
   const groups = text.match(/.{5}/gs) ?? []
   return groups.map((group) =>

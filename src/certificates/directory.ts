@@ -4,23 +4,23 @@ import { readCertificate } from './file.ts'
 import type { Metadata } from './metadata.ts'
 
 /**
- * Directories of certificates, read as CZMQ's `zcertstore` reads them: the files in it and below, but hidden ones and those
- * whose names end with `_secret`. Without C, so that it can be used in any thread, and because libczmq ends the process
- * when two files have the same key. Unlike CZMQ it does not follow links to directories, which can be loops.
+ * Reads certificate directories like CZMQ's `zcertstore`: recursively, skipping hidden files and names that
+ * end with `_secret`. It does not use C, so that it works in any thread, and because libczmq aborts if two
+ * files have the same key. Unlike CZMQ, it does not follow links to directories, which can form loops.
  */
 
-/** What is told about a file that was skipped. */
+/** Reports a file that was skipped. */
 export type ReportFile = (path: string, error: Error) => void
 
 const SECRET = /_secret$/
 
 /**
- * Reads the public certificates of a directory: metadata by public key (40 characters of Z85). A directory that does not
- * exist is empty. Of two files with the same key the first by name counts.
+ * Reads the public certificates in a directory, and returns their metadata by public key (40 characters of
+ * Z85). A missing directory is treated as empty. If two files have the same key, the first by name is used.
  *
- * @param report - Told about each file that is not a certificate or cannot be read; it is skipped.
- * @param reportMissing - Is called instead for what does not exist: the directory, the target of a link, or a file that
- *   was removed during reading.
+ * @param report - Called for each file that is skipped because it is unreadable or not a certificate.
+ * @param reportMissing - Called instead of `report` if a path does not exist: the directory, the target of a
+ *   link, or a file that was removed during reading.
  */
 export function readCertificates(
   directory: string,
@@ -36,7 +36,7 @@ export function readCertificates(
   return certificates
 }
 
-/** The paths of the files that can be certificates, sorted. */
+/** Returns the sorted paths of the files that may be certificates. */
 export function certificateFiles(directory: string, report: ReportFile = () => {}): string[] {
   return publicFiles(directory, withMissing(report))
 }
@@ -55,21 +55,21 @@ function visibleFiles(directory: string, report: ReportFile): string[] {
   return found.sort()
 }
 
-/** A file that was changed more recently than this many milliseconds can change again without a new time stamp. */
+/** For this many milliseconds after a change, a file can change again without getting a new timestamp. */
 const SETTLED = 100
 let unsettled = 0
 
 /**
- * Text that is another one whenever a certificate of the directory was added, changed or removed: read them again when
- * it differs from before. It looks at the files from outside, so it is cheap.
+ * Returns a string that changes whenever a certificate in the directory is added, changed or removed. This is
+ * cheap, because the files are not opened.
  *
- * @param report - Told about each directory that cannot be read.
+ * @param report - Called for each directory that cannot be read.
  */
 export function directoryState(directory: string, report: ReportFile = () => {}): string {
   return visibleFiles(directory, withMissing(report)).map(fileState).join('\n')
 }
 
-/** What cannot be looked at, such as a link to itself, must not hide the others. */
+/** Ignores `stat` errors, so that one bad entry, such as a link to itself, does not hide the other files. */
 function fileState(path: string): string {
   const found = attempt(
     () => statSync(path, { bigint: true }),
@@ -81,7 +81,7 @@ function fileState(path: string): string {
   return `${path} ${found.ino} ${found.size} ${found.mtimeNs} ${found.ctimeNs}${doubt}`
 }
 
-/** Reports what does not exist separately, because it may have been removed this moment. */
+/** Reports missing paths separately, because they may just have been removed. */
 function withMissing(report: ReportFile, reportMissing: ReportFile = () => {}): ReportFile {
   return (path, error) =>
     ((error as NodeJS.ErrnoException).code === 'ENOENT' ? reportMissing : report)(path, error)

@@ -6,32 +6,32 @@ import { decodeText, normalizeText } from '../common/text.ts'
 import { isKey, mayHoldKey } from './curve-keys.ts'
 import { type CertificateContent, parseCertificate } from './text.ts'
 
-/** Certificates on disk: `name` with the public key, and `name_secret` with both. */
+/** Reads certificate files: `name` has the public key, and `name_secret` has both keys. */
 
-/** What CZMQ puts after a path for the file with the secret key. */
+/** The suffix that CZMQ appends to the path of the file with the secret key. */
 export const SECRET = '_secret'
-/** CZMQ has 256 bytes for the path of the secret file, and cuts longer ones. */
+/** CZMQ has a 256-byte buffer for the path of the secret file, and truncates longer paths. */
 const LONGEST_PATH = 255 - SECRET.length
 
-/** Larger files are not read: a certificate has a few hundred bytes. */
+/** The maximum file size. A typical certificate has a few hundred bytes. */
 const LARGEST = 65_536
 const { O_RDONLY, O_NONBLOCK = 0 } = constants
-/** For opening: a pipe or a device must not block. */
+/** The `open` flags for reading. Opening a pipe or a device must not block. */
 export const READ: number = O_RDONLY | O_NONBLOCK
-/** Permissions of those who are neither the owner nor in the owner's group: to read and to write. */
+/** The read and write permission bits for other users (`o+rw`). */
 const OTHERS = 0o006
 
 /** Options of {@link readCertificate}. */
 export interface ReadOptions {
-  /** Refuse a file that every user of the system can read or write, if there is a secret key in it. */
+  /** Refuse a file with a secret key if every user of the system can read or write it. */
   readonly refuseExposed?: boolean
 }
 
 /**
  * Reads one certificate file.
  *
- * @throws {@link CzmqError} `ENOENT`, `EACCES`, `EISDIR`, …; `EBADMSG` when it is not a certificate, `EINVAL` when it is
- *   not a file, `EFBIG` when it is too large for a certificate, `ERR_CZMQ_EXPOSED`.
+ * @throws {@link CzmqError} `ENOENT`, `EACCES`, `EISDIR`, …; `EBADMSG` if it is not a certificate, `EINVAL`
+ *   if it is not a regular file, `EFBIG` if it is too large, `ERR_CZMQ_EXPOSED`.
  */
 export function readCertificate(path: string, options: ReadOptions = {}): CertificateContent {
   const { content, mode } = readSmallFile(path)
@@ -39,7 +39,7 @@ export function readCertificate(path: string, options: ReadOptions = {}): Certif
 }
 
 /**
- * Reads the public key of somebody else: a certificate, or a file that has nothing but the key.
+ * Reads a peer's public key from a certificate, or from a file that contains only the key.
  *
  * @throws As {@link readCertificate}.
  */
@@ -63,8 +63,9 @@ function keyAlone(content: Uint8Array): string | null {
 const SECTIONS = ['metadata', 'curve']
 
 /**
- * Whether an invalid file could be a certificate that is damaged or half-written: after its comments, it ends
- * or begins a section. Also true if the file cannot be read.
+ * Whether an invalid file could be a damaged or half-written certificate. That is the case if it has only
+ * comments, or if its first other line is a section name or a prefix of one. Also true if the file cannot be
+ * read.
  */
 export function resemblesCertificate(path: string): boolean {
   try {
@@ -76,7 +77,7 @@ export function resemblesCertificate(path: string): boolean {
   }
 }
 
-/** The certificate in a file that was read. */
+/** Parses the content of a certificate file, and checks its mode if `refuseExposed` is set. */
 export function certificateFrom(
   path: string,
   content: Uint8Array,
@@ -88,14 +89,15 @@ export function certificateFrom(
   return certificate
 }
 
-/** What to read of a certificate with two files. */
+/** Options of {@link loadCertificate}. */
 export interface LoadOptions extends ReadOptions {
-  /** `false` reads the public file only, for programs that need no more. Default: true. */
+  /** If `false`, only the public file is read. Default: true. */
   readonly secret?: boolean
 }
 
 /**
- * Reads a certificate: its secret file, which has all there is, or else its public file.
+ * Reads a certificate from its secret file, which has both keys, or from its public file if there is no
+ * secret file.
  *
  * @throws As {@link readCertificate}; also when the secret file exists and cannot be used.
  */
@@ -109,7 +111,7 @@ export function loadCertificate(path: string, options: LoadOptions = {}): Certif
   }
 }
 
-/** Only what everybody may know. */
+/** Returns a copy without the secret key. */
 export function withoutSecret(certificate: CertificateContent): CertificateContent {
   return { ...certificate, secretKey: null }
 }
@@ -117,7 +119,7 @@ export function withoutSecret(certificate: CertificateContent): CertificateConte
 const OPTIONS = ['secret', 'refuseExposed']
 
 /**
- * Checks options: a misspelt one must not mean less security.
+ * Validates load options. Unknown names are rejected, so that a typo cannot weaken security.
  *
  * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE` for an option that does not exist.
  */
@@ -132,21 +134,24 @@ export function loadOptions(value: unknown): LoadOptions {
 }
 
 /**
- * The path of a certificate.
+ * Validates the path of a certificate, and returns it.
  *
- * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`: also for one that is too long for CZMQ.
+ * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`, also if the path is too long for CZMQ.
  */
 export function certificatePath(name: string, value: unknown): string {
   return boundedText(name, value, LONGEST_PATH)
 }
 
-/** Whether every user of the system can read or change a file. On Windows modes say nothing about it. */
+/**
+ * Whether every user of the system can read or change a file. Always false on Windows, where the mode does
+ * not show this.
+ */
 export function isExposed(mode: number): boolean {
   return !platform.isWindows && (mode & OTHERS) !== 0
 }
 
 /**
- * What is secret is for its owner's eyes, and the owner's group's at most.
+ * Throws if users other than the owner and the file's group can read or change a secret.
  *
  * @throws {@link CzmqError} `ERR_CZMQ_EXPOSED`.
  */
@@ -186,14 +191,14 @@ function readOpen(descriptor: number): { content: Uint8Array; mode: number } {
   return { content: readFileSync(descriptor), mode: status.mode }
 }
 
-/** Refuses what is no file, and what is too large. */
+/** Throws unless the file is a regular file within the size limit. */
 export function requireSmallFile(status: Stats): void {
   if (status.isDirectory()) throw withCode('EISDIR')
   if (!status.isFile()) throw withCode('EINVAL')
   if (status.size > LARGEST) throw withCode('EFBIG')
 }
 
-/** Why a file cannot be used, by the code of the error. */
+/** The reasons why a file cannot be used, by error code. */
 const REASONS: { [Code in ErrorCode]?: string } = {
   ENOENT: ': the file or its directory does not exist',
   EACCES: ': permission denied',
@@ -206,12 +211,12 @@ function withCode(code: ErrorCode): Error {
   return Object.assign(new Error(code), { code })
 }
 
-/** The error for one of Node's, which says the same in C's terms. */
+/** Converts a file system error from Node to a `CzmqError` with the same code. */
 export function fileFailure(cause: NodeJS.ErrnoException, path: string): CzmqError {
   const code = (cause.code ?? 'UNKNOWN') as ErrorCode
   const number = errnoOf(cause)
   const syscall = cause.syscall === undefined ? {} : { syscall: cause.syscall }
-  // A key that was given in the place of a path is shown nowhere, not in the cause either
+  // If a key was passed instead of a path, omit both the path and the cause, which contains it
   if (mayHoldKey(path)) {
     const hidden = `${code}: the path of the certificate cannot be used. It looks like a key, so it is not shown`
     return new CzmqError(code, hidden, { ...number, ...syscall })

@@ -2,23 +2,31 @@ import { boundedText, text } from '../common/arguments.ts'
 import { invalidValue, outOfRange } from '../common/errors.ts'
 import { quoted } from '../common/zpl.ts'
 
-/** Names and values that a certificate tells about its owner: what authentication hands to the application. */
+/**
+ * Names and values that describe the owner of a certificate. Authentication passes them to the application.
+ */
 export type Metadata = ReadonlyMap<string, string>
 
-/** What CZMQ's `zauth` has room for: it writes all metadata of a certificate into so many bytes, unchecked. */
+/**
+ * The maximum encoded size of metadata. CZMQ's `zauth` writes it to a buffer of this size without a bounds
+ * check.
+ */
 export const METADATA_BYTES = 512
-/** The length of a name is one byte on the wire. */
+/** The maximum length of a name, which is encoded in one byte. */
 const NAME_BYTES = 255
-/** On the wire a name has its size before it, in one byte, and a value in four. */
+/**
+ * The encoding overhead of an entry: one byte for the length of the name, and four for the length of the
+ * value.
+ */
 const SIZES = 5
-/** What a name may consist of in a certificate file; `/` only inside. */
+/** Matches a valid name in a certificate file. A name cannot start or end with `/`. */
 const NAME = /^(?!\/)[A-Za-z0-9$\-_@.&+/]+(?<!\/)$/
-/** What would not stay in its line, or is invisible in it. */
+/** Matches line breaks and other control characters, except the tab. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for
 const CONTROL = /[\u0000-\u0008\u000a-\u001f\u007f]/
 
 /**
- * A name of metadata.
+ * Validates a metadata name, and returns it.
  *
  * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`.
  */
@@ -30,7 +38,7 @@ export function metadataName(value: unknown): string {
 }
 
 /**
- * A value of metadata: what a certificate file can hold.
+ * Checks that a certificate file can store a metadata value, and returns the value.
  *
  * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`.
  */
@@ -46,7 +54,7 @@ export function metadataValue(value: unknown): string {
 }
 
 /**
- * Checks that so much metadata can be authenticated with.
+ * Checks that the metadata is small enough for authentication.
  *
  * @throws RangeError `ERR_OUT_OF_RANGE`.
  */
@@ -55,7 +63,7 @@ export function checkMetadataSize(metadata: Metadata): void {
   if (size > METADATA_BYTES) throw outOfRange('metadata', `at most ${METADATA_BYTES} bytes on the wire`, size)
 }
 
-/** How many bytes of the wire metadata takes. */
+/** Returns the encoded size of metadata in bytes. */
 export function metadataSize(metadata: Metadata): number {
   const sizes = [...metadata].map(
     ([name, value]) => SIZES + Buffer.byteLength(name) + Buffer.byteLength(value),

@@ -2,9 +2,12 @@ import fs from 'node:fs'
 import { platform } from '../common/platform.ts'
 import { sleep } from '../common/timers.ts'
 
-/** Renaming a file over another one. Windows refuses that while any program reads either of them, so there it is tried again. */
+/**
+ * Renames a file over another file. Windows refuses this while any program has either file open for reading,
+ * so the rename is retried there.
+ */
 
-/** Milliseconds before each further attempt. */
+/** The delay before each retry, in milliseconds. */
 const PAUSES = platform.isWindows ? [1, 2, 5, 10, 20, 50, 100, 200, 300, 500, 800] : []
 
 /** Renames a file. On Windows, blocks for up to two seconds while it is in use. */
@@ -19,7 +22,7 @@ export function replaceFileSync(from: string, to: string): void {
   }
 }
 
-/** {@link replaceFileSync} without blocking. */
+/** The asynchronous version of {@link replaceFileSync}. */
 export async function replaceFile(from: string, to: string): Promise<void> {
   for (let attempt = 0; ; attempt++) {
     try {
@@ -31,7 +34,7 @@ export async function replaceFile(from: string, to: string): Promise<void> {
   }
 }
 
-/** Throws the error if no further attempt follows. */
+/** Returns the delay before the next retry, or rethrows the error if there will be no retry. */
 function pauseAfter(error: unknown, attempt: number): number {
   const { code } = error as NodeJS.ErrnoException
   const pause = PAUSES[attempt]

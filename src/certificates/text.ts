@@ -3,11 +3,11 @@ import { isKey, NO_KEY } from './curve-keys.ts'
 import { checkMetadataSize, type Metadata, metadataName, metadataValue } from './metadata.ts'
 
 /**
- * The text of certificate files, which is CZMQ's: ZPL (RFC 4) with a section `metadata` and a section `curve`. It is read
- * here and not by `zcert_load`, because libczmq ends the process over what it finds in some files.
+ * Parses and formats CZMQ's certificate files: ZPL (RFC 4) with the sections `metadata` and `curve`.
+ * `zcert_load` is not used, because libczmq aborts on some malformed files.
  */
 
-/** What a certificate consists of. */
+/** The keys and metadata of a certificate. */
 export interface CertificateContent {
   /** 40 characters of Z85. */
   readonly publicKey: string
@@ -17,9 +17,9 @@ export interface CertificateContent {
 }
 
 /**
- * Reads the text of a certificate. What CZMQ reads it reads alike, but for keys and metadata that would not work.
+ * Parses a certificate as CZMQ does, except that unusable keys and metadata are rejected.
  *
- * @throws Error That says what is wrong, and never a key.
+ * @throws Error Its message describes the problem, and never contains a key.
  */
 export function parseCertificate(file: Uint8Array): CertificateContent {
   const sections = parseZpl(file)
@@ -29,7 +29,7 @@ export function parseCertificate(file: Uint8Array): CertificateContent {
   return { publicKey, secretKey: key(curve, 'secret-key'), metadata: metadataOf(sections) }
 }
 
-/** What stands in the first section of this name: CZMQ looks no further. */
+/** Returns the items of the first section with this name. CZMQ ignores later sections with the same name. */
 function sectionOf(sections: readonly ZplItem[], name: string): readonly ZplItem[] {
   return sections.find((each) => each.name === name)?.items ?? []
 }
@@ -38,12 +38,12 @@ function key(section: readonly ZplItem[], name: string): string | null {
   const found = section.find((each) => each.name === name)
   if (found === undefined) return null
   const { value, line } = found
-  // Without quotes a # in the key begins a comment
+  // The message mentions quotes, because a # in an unquoted key starts a comment
   if (!isKey(value)) throw new Error(`line ${line} has a ${name} that is not 40 characters of Z85 in quotes`)
   return value === NO_KEY ? null : value
 }
 
-/** Of two entries with the same name the first counts. */
+/** Reads the `metadata` section. If two entries have the same name, the first is used. */
 function metadataOf(sections: readonly ZplItem[]): Metadata {
   const metadata = new Map<string, string>()
   for (const { name, value } of sectionOf(sections, 'metadata')) {
@@ -62,7 +62,7 @@ const SECRET = `#   ZeroMQ CURVE **Secret** Certificate
 #   DO NOT PROVIDE THIS FILE TO OTHER USERS nor change its permissions.
 `
 
-/** The text that `zcert_save_public` would write. */
+/** Returns the text that `zcert_save_public` would write. */
 export function publicText(certificate: CertificateContent): string {
   return `${heading()}${PUBLIC}
 ${metadataText(certificate.metadata)}curve
@@ -70,7 +70,7 @@ ${metadataText(certificate.metadata)}curve
 `
 }
 
-/** The text that `zcert_save_secret` would write. */
+/** Returns the text that `zcert_save_secret` would write. */
 export function secretText(certificate: CertificateContent): string {
   return `${heading()}${SECRET}
 ${metadataText(certificate.metadata)}curve
@@ -79,7 +79,7 @@ ${metadataText(certificate.metadata)}curve
 `
 }
 
-/** The time is local, as CZMQ writes it. */
+/** Returns the first line of a certificate. Like CZMQ, it uses local time. */
 function heading(): string {
   return `#   ****  Generated on ${localTime(new Date())} by CZMQ  ****\n`
 }

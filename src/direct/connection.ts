@@ -1,5 +1,5 @@
 import { AsyncResource } from 'node:async_hooks'
-// Not the global ones: fake timers in a program's tests must not stop its connections
+// The global timers are avoided, so that fake timers in a program's tests cannot stall its connections
 import { clearTimeout, setImmediate, setTimeout } from '../common/timers.ts'
 import { Spinner } from '../event-loop/spinner.ts'
 import type { NativeSocket, Reactor } from './reactor.ts'
@@ -7,9 +7,9 @@ import { type DecoderLimits, ZmtpDecoder } from './zmtp/decoder.ts'
 import { encodeInto, encodeParts, type Frame } from './zmtp/encoder.ts'
 import { command, ProtocolError, type Role, restOfGreeting, type Version } from './zmtp/handshake.ts'
 
-/** The number of messages that are read from one connection before others have their turn. */
+/** The maximum number of messages read from one connection before yielding to the others. */
 const AT_ONCE = 256
-/** The number of bytes that are read from one connection before others have their turn. */
+/** The maximum number of bytes read from one connection before yielding to the others. */
 const MOST_AT_ONCE = 2 ** 20
 const SLAB_SIZE = 65_536
 const LEAST_SPACE = SLAB_SIZE / 4
@@ -17,41 +17,44 @@ const LEAST_SPACE = SLAB_SIZE / 4
 /** All connections read into one slab. Frames are views of it, so it is replaced when it is full. */
 let slab = Buffer.alloc(0)
 let used = 0
-/** Small messages are encoded here. */
+/** The buffer in which small messages are encoded. */
 const scratch = Buffer.allocUnsafeSlow(SLAB_SIZE)
 
 /** The limits of a connection. */
 export interface ConnectionLimits extends DecoderLimits {
-  /** Milliseconds that the peer has for its handshake. The default is libzmq's, 30 000. */
+  /** The time in milliseconds that the peer has to complete its handshake. Default: 30,000, as in libzmq. */
   handshakeTimeout?: number
-  /** Microseconds for which the connection busy-waits for a message after it has sent one. The default is 0. */
+  /** How many microseconds the connection busy-waits for a message after sending one. Default: 0. */
   spin?: number
   /**
-   * Whether a message is one of the protocol. Any bytes pass as ZMTP 1.0, also an HTTP request. So until such a peer has sent a valid message, it is
-   * disconnected when it is silent for `handshakeTimeout`.
+   * Whether a message belongs to the application's protocol. Any bytes parse as ZMTP 1.0, even an HTTP
+   * request. So until a ZMTP 1.0 peer has sent a valid message, it is disconnected if it is silent for
+   * `handshakeTimeout`.
    */
   isValid?: (frames: readonly Buffer[]) => boolean
 }
 
-/** What a peer's handshake has shown. */
+/** The properties of a peer, from its handshake. */
 export interface Peer {
-  /** In Latin-1; '' if it has chosen none. */
+  /** The peer's identity in Latin-1, or '' if it has not set one. */
   identity: string
-  /** The socket type, such as `'REQ'`; undefined if it has named none. */
+  /** The socket type, such as `'REQ'`, or undefined if the peer did not send it. */
   type: string | undefined
   version: Version
 }
 
 /** The listeners of a connection. None is called after `close`. */
 export interface ConnectionEvents {
-  /** The handshake is over. */
+  /** Called when the handshake is complete. */
   ready(peer: Peer): void
   /**
-   * @param waited - The least number of milliseconds that the messages have waited while this thread was busy. If it is above 0, more input may
-   *   wait, and the list may be empty.
+   * Called with each batch of messages.
+   *
+   * @param waited - A lower bound, in milliseconds, on how long the messages waited while this thread was
+   *   busy. If it is above 0, more input may be pending, and the batch may be empty.
    */
   received(messages: Buffer[][], waited: number): void
-  /** It has ended, after all its messages were received. A number is errno. */
+  /** Called when the connection has ended, after its last message. A numeric reason is an errno. */
   ended(reason: ProtocolError | number): void
 }
 
@@ -71,7 +74,7 @@ export class Connection {
   readonly #unwatch: () => void
   readonly #spinner: Spinner | null
   #events = NO_EVENTS
-  /** Runs until the peer has shown that it speaks ZMTP. */
+  /** The handshake timer. It runs until the peer has proved that it speaks ZMTP. */
   #handshake: NodeJS.Timeout | null
   #version: Version | null = null
   #isReady = false
@@ -80,11 +83,11 @@ export class Connection {
   #waited = 0
   #willFlush = false
   #willReceive = false
-  /** Messages that the listeners send are flushed when they have returned, which costs less than a tick. */
+  /** True while `receive` runs. It flushes what the listeners have sent, which is cheaper than `nextTick`. */
   #isReceiving = false
   #closed = false
 
-  /** Takes the socket. Call {@link start} in the same event loop iteration. */
+  /** Takes ownership of the socket. Call {@link start} in the same event loop iteration. */
   constructor(reactor: Reactor, socket: NativeSocket, role: Role, limits: ConnectionLimits) {
     this.#native = reactor.native
     this.#socket = socket
@@ -111,25 +114,25 @@ export class Connection {
     this.#events = events
   }
 
-  /** As libzmq's `Peer-Address`, or ''. The connection must be open. */
+  /** The peer's address in the format of libzmq's `Peer-Address`, or ''. The connection must be open. */
   get peerAddress(): string {
     return this.#native.peer(this.#socket)
   }
 
-  /** Changes the interval of PINGs, and the time to live that they announce, from the next PING on. */
+  /** Changes the PING interval and the time to live that PINGs announce. Takes effect with the next PING. */
   setHeartbeat(interval: number, timeToLive: number): void {
     if (!this.#closed) this.#native.setHeartbeat(this.#socket, interval, timeToLive)
   }
 
   #timeOut(): void {
     const before = this.#bytes
-    // This thread may have been busy
+    // Read first, because the handshake may have arrived while this thread was busy
     this.receive()
     if (this.#handshake && !(this.#isReady && this.#bytes > before))
       this.#fail(new ProtocolError('The handshake has timed out'))
   }
 
-  /** Reads what has arrived, and calls the listeners. */
+  /** Reads the available input, and calls the listeners. */
   receive(): void {
     if (this.#closed || this.#willReceive) return
     const wasReceiving = this.#isReceiving
@@ -180,7 +183,7 @@ export class Connection {
     })
   }
 
-  /** Returns whether more may wait. */
+  /** Reads one batch. Returns whether more input may be pending. */
   #readBatch(): boolean {
     const decoder = this.#decoder
     for (let total = 0; total < MOST_AT_ONCE && decoder.messages.length < AT_ONCE; ) {
@@ -227,7 +230,10 @@ export class Connection {
     this.#events.ready({ identity, type: peerType, version: greeting.version })
   }
 
-  /** Sends the frames from `first` on, and borrows them. False if the connection is closed, or not ready. */
+  /**
+   * Sends the frames from index `first` on; the caller keeps ownership of them. Returns false if the
+   * connection is closed or not ready.
+   */
   send(frames: readonly Frame[], first: number = 0): boolean {
     if (this.#closed || !this.#isReady) return false
     const size = this.#version === 1 ? -1 : encodeInto(scratch, frames, first)
@@ -251,7 +257,10 @@ export class Connection {
     this.#willFlush = false
   }
 
-  /** A marker behind everything that was sent so far; it is passed when the system has taken that. The connection must be open. */
+  /**
+   * Marks the end of the data sent so far. `isPassed` becomes true when the kernel has accepted all of that
+   * data. The connection must be open.
+   */
   mark(): { readonly isPassed: boolean } {
     const end = this.#native.position(this.#socket, true)
     const isPassed = (): boolean => this.#closed || this.#native.position(this.#socket, false) >= end
@@ -268,7 +277,10 @@ export class Connection {
     this.#events.ended(reason)
   }
 
-  /** Closes it. Queued messages are still sent for `linger` milliseconds, even if the process exits. */
+  /**
+   * Closes the connection. Queued messages are still sent for `linger` milliseconds, even if the process
+   * exits.
+   */
   close(linger: number = 0): void {
     if (this.#closed) return
     this.#closed = true

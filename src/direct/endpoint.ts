@@ -1,8 +1,11 @@
-/** The endpoints that direct sockets serve. All other forms, also invalid ones, are left to libzmq. */
+/**
+ * Parses the endpoints that direct sockets support. All other endpoints, including invalid ones, are left to
+ * libzmq.
+ */
 
 import { isIPv4, isIPv6 } from 'node:net'
 
-/** An endpoint in parts. */
+/** A parsed endpoint. */
 export interface Endpoint {
   kind: 'path' | 'ipv4' | 'ipv6' | 'name'
   host: string
@@ -11,7 +14,7 @@ export interface Endpoint {
 }
 
 const TCP = /^tcp:\/\/(?:\[([\da-fA-F:]+)\]|([\w.-]+|\*)):([1-9]\d*|0|\*)$/
-/** Neither abstract names nor wildcards. */
+/** Matches IPC paths, except abstract names and wildcards. */
 const IPC = /^ipc:\/\/([^@*\0][^\0]*)$/
 const LONGEST_PATH = 107
 
@@ -26,14 +29,17 @@ function parse(address: string): Endpoint | null {
   return { kind: isIPv4(host) ? 'ipv4' : 'name', host, port }
 }
 
-/** The endpoint to connect to, or null. */
+/** Parses an endpoint to connect to. Returns null if it is not supported. */
 export function remoteEndpoint(address: string): Endpoint | null {
   const endpoint = parse(address)
   if (endpoint?.kind === 'name' && !/^[a-z\d]/i.test(endpoint.host)) return null
   return endpoint?.port === 0 ? null : endpoint
 }
 
-/** The endpoints to listen at, or null. A name would be a network interface, and libzmq maps IPv4 addresses to IPv6 if a socket has both. */
+/**
+ * Parses the endpoints to listen on. Returns null if any is unsupported. That includes names, which denote
+ * network interfaces, and a mix of IPv4 and IPv6, for which libzmq maps the IPv4 addresses to IPv6.
+ */
 export function localEndpoints(addresses: readonly string[]): Endpoint[] | null {
   const endpoints = addresses.flatMap((each) => parse(each.replace(/^tcp:\/\/\*:/, 'tcp://0.0.0.0:')) ?? [])
   const kinds = new Set(endpoints.map(({ kind }) => kind))
@@ -41,7 +47,7 @@ export function localEndpoints(addresses: readonly string[]): Endpoint[] | null 
   return endpoints.length === addresses.length ? endpoints : null
 }
 
-/** An endpoint as ZeroMQ writes it. */
+/** Formats an endpoint in ZeroMQ's syntax. */
 export function formatEndpoint({ kind, host, port }: Endpoint): string {
   if (kind === 'path') return `ipc://${host}`
   return `tcp://${kind === 'ipv6' ? new URL(`tcp://[${host}]`).host : host}:${port}`

@@ -4,12 +4,18 @@ import { Connection, type ConnectionLimits } from './connection.ts'
 import type { NativeSocket, Reactor } from './reactor.ts'
 import { ROUTER } from './zmtp/handshake.ts'
 
-/** The number of peers that are accepted before connected ones have their turn. */
+/** The maximum number of connections accepted before yielding to the existing ones. */
 const AT_ONCE = 256
-/** Milliseconds to wait after an error, such as a lack of descriptors. The listener stays readable, so watching it would take all CPU time. */
+/**
+ * The delay in milliseconds after an error, such as running out of descriptors. The listener stays readable
+ * after an error, so watching it would cause a busy loop.
+ */
 const PAUSE = 50
 
-/** Whether an error of accept(2) is about one connection, so that the next one can be accepted at once. Linux has these numbers. */
+/**
+ * Whether an accept(2) error affects only one connection, so that the next can be accepted at once. The
+ * numbers are Linux's.
+ */
 export function isOfOnePeer(errno: number): boolean {
   const { ECONNABORTED, EINTR, EPROTO, ENETDOWN, ENOPROTOOPT, EHOSTUNREACH, EOPNOTSUPP, ENETUNREACH } =
     constants.errno
@@ -20,7 +26,7 @@ export function isOfOnePeer(errno: number): boolean {
 
 /** A direct socket that accepts connections. */
 export class Listener {
-  /** Where it listens, with the actual port. */
+  /** The endpoint that it listens on, with the actual port. */
   readonly address: string
   readonly #reactor: Reactor
   readonly #socket: NativeSocket
@@ -30,7 +36,7 @@ export class Listener {
   #timer: NodeJS.Timeout | undefined
   #closed = false
 
-  /** Takes the socket. */
+  /** Takes ownership of the socket. */
   constructor(reactor: Reactor, socket: NativeSocket, address: string, limits: ConnectionLimits) {
     this.address = address
     this.#reactor = reactor
@@ -38,10 +44,10 @@ export class Listener {
     this.#limits = limits
   }
 
-  /** Begins to accept. The function takes each connection. */
+  /** Starts accepting. The callback takes ownership of each connection. */
   serve(accepted: (connection: Connection) => void): void {
     this.#accepted = accepted
-    // The addon's thread may have accepted some already
+    // The addon's thread may already have accepted connections
     this.#pause(0)
     this.#watch()
   }
@@ -80,7 +86,10 @@ export class Listener {
     return 'more'
   }
 
-  /** Accepts the peers that have connected already, because they may have sent messages, and closes. */
+  /**
+   * Accepts all pending connections, because their peers may have sent messages, and then closes the
+   * listener.
+   */
   finish(): void {
     if (this.#accepted) this.#accept(64 * AT_ONCE)
     this.close()

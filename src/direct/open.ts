@@ -6,23 +6,27 @@ import { Listener } from './listener.ts'
 import { findReactor, type NativeSocket, type Reactor, type Settings } from './reactor.ts'
 import { DEALER, ROUTER, VERSION_SIZE } from './zmtp/handshake.ts'
 
-/** Milliseconds between two ticks of the addon's thread, which sends the heartbeats (`native/direct/io-thread.c`). */
+/**
+ * The tick interval, in milliseconds, of the addon's thread, which sends the heartbeats
+ * (`native/direct/io-thread.c`).
+ */
 export const TICK = 50
 
 /** The settings and limits of a connection, or of all connections of a listener. */
 export type DirectOptions = Omit<Settings, 'awaited'> & ConnectionLimits
 
-/** Whether this thread can have direct sockets. */
+/** Whether this thread can use direct sockets. */
 export function isAvailable(): boolean {
   return findReactor() !== null
 }
 
 /**
- * Begins to connect a DEALER to an IP address or a path. Fresh.
+ * Starts connecting a DEALER to an IP address or a path. The caller owns the connection.
  *
- * @param greeting - `'eager'` sends the greeting and READY at once, which saves two round trips. Peers before ZMTP 3.0 need `'stepwise'`, and
- *   libzmq with CURVE would otherwise disconnect before it has named its mechanism.
- * @throws {@link CzmqError} with the error of the system.
+ * @param greeting - `'eager'` sends the greeting and READY at once, which saves two round trips. Peers older
+ *   than ZMTP 3.0 need `'stepwise'`. So does libzmq with CURVE, which would otherwise disconnect before it
+ *   has sent the name of its mechanism.
+ * @throws {@link CzmqError} with the system's error code.
  */
 export function connect(
   endpoint: Endpoint,
@@ -42,9 +46,9 @@ export function connect(
 }
 
 /**
- * Listens as a ROUTER. A path must not exist yet. Fresh.
+ * Listens as a ROUTER. For IPC, the path must not exist yet. The caller owns the listener.
  *
- * @throws {@link CzmqError} with the error of the system.
+ * @throws {@link CzmqError} with the system's error code.
  */
 export function listen(endpoint: Endpoint, options: DirectOptions): Listener {
   const reactor = requireReactor()

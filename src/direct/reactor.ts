@@ -1,4 +1,4 @@
-/** The direct sockets of the addon (`native/direct/direct.h`), and their place in the event loop. */
+/** Integrates the addon's direct sockets (`native/direct/direct.h`) with the event loop. */
 
 import { AsyncResource } from 'node:async_hooks'
 import { library } from '../index.ts'
@@ -12,13 +12,13 @@ export interface Settings {
   heartbeatInterval: number
   heartbeatTimeout: number
   heartbeatTimeToLive: number
-  /** For unsent messages, if the thread or the process ends while the connection is open. */
+  /** How long unsent messages are still sent if the thread or process exits while the connection is open. */
   linger: number
-  /** The number of bytes of the peer's greeting that must arrive before all of ours is sent. */
+  /** How many bytes of the peer's greeting must arrive before the rest of our greeting is sent. */
   awaited: number
 }
 
-/** A host is an IP address, or a path if the port is -1. */
+/** Opens a socket. `host` is an IP address, or a path if `port` is -1. */
 type Open = (
   notifier: NativeSocket,
   host: string,
@@ -27,32 +27,52 @@ type Open = (
   settings: Settings,
 ) => NativeSocket | number
 
-/** A number instead of a socket is -errno. No function blocks, and all of them borrow their buffers. */
+/**
+ * The addon's socket functions. A number returned instead of a socket is -errno. The functions never block,
+ * and do not keep the buffers passed to them.
+ */
 interface Functions {
-  /** Becomes readable when the addon's I/O thread has accepted connections or read ahead. */
+  /**
+   * Creates a notifier, which becomes readable when the addon's I/O thread has accepted connections or read
+   * ahead.
+   */
   notifier(): NativeSocket | number
-  /** Lists the sockets for which it has done so, and returns their number. */
+  /**
+   * Fills `descriptors` with the sockets for which the I/O thread has accepted or read ahead. Returns the
+   * count.
+   */
   news(notifier: NativeSocket, descriptors: Int32Array): number
   listen: Open
   connect: Open
   accept(listener: NativeSocket): NativeSocket | number
   descriptor(socket: NativeSocket): number
   port(listener: NativeSocket): number
-  /** As libzmq's `Peer-Address`, or ''. */
+  /** Returns the peer's address in the format of libzmq's `Peer-Address`, or ''. */
   peer(socket: NativeSocket): string
-  /** Returns the number of bytes, or -errno at the end. If the buffer is full, more may wait although the descriptor is not readable. */
+  /**
+   * Returns the number of bytes read, or -errno if the connection has ended. If the buffer was filled, more
+   * input may be pending even though the descriptor is not readable.
+   */
   read(socket: NativeSocket, target: Buffer, offset: number): number
-  /** The least number of milliseconds that the bytes of the last `read` have waited. If it is above 0, more may wait. */
+  /**
+   * Returns a lower bound, in milliseconds, on how long the bytes of the last `read` had waited. If it is
+   * above 0, more input may be pending.
+   */
   waited(socket: NativeSocket): number
-  /** Sends or queues a whole message. True if it is held back until `flush`, or for 5 ms. */
+  /**
+   * Sends or queues a whole message. Returns true if it is buffered until the next `flush`, for at most 5 ms.
+   */
   write(socket: NativeSocket, bytes: Buffer, size: number): boolean
   writeParts(socket: NativeSocket, parts: Uint8Array[]): boolean
   flush(socket: NativeSocket): void
-  /** The number of bytes that the system has taken so far. */
+  /**
+   * Returns the number of bytes that the kernel has accepted so far, plus the queued bytes if `withQueued` is
+   * set.
+   */
   position(socket: NativeSocket, withQueued: boolean): number
-  /** Reports a PING of the peer. True if a PONG is needed. */
+  /** Records a PING from the peer. Returns true if a PONG must be sent. */
   pinged(socket: NativeSocket, timeToLive: number): boolean
-  /** Changes these settings from the next PING on. */
+  /** Changes the heartbeat settings. Takes effect with the next PING. */
   setHeartbeat(socket: NativeSocket, interval: number, timeToLive: number): void
   close(socket: NativeSocket, linger: number): void
 }
@@ -67,7 +87,7 @@ interface Addon {
   yieldCore: () => boolean
 }
 
-/** The direct sockets of this thread in its event loop. They keep the process alive. */
+/** Watches this thread's direct sockets in its event loop. Watched sockets keep the process alive. */
 export class Reactor {
   readonly native: Functions
   readonly notifier: NativeSocket
@@ -90,10 +110,13 @@ export class Reactor {
     addon.start(this.#watcher)
   }
 
-  /** Calls `onNews` when the I/O thread has something for a socket. Returns a function that stops it. */
+  /**
+   * Calls `onNews` when the I/O thread has input or connections for a socket. Returns a function that
+   * unsubscribes.
+   */
   #subscribe(socket: NativeSocket, onNews: () => void): () => void {
     const descriptor = this.native.descriptor(socket)
-    // Otherwise it would run in the asynchronous context of the thread's first socket
+    // Otherwise the callback would run in the asynchronous context of the thread's first socket
     const scope = new AsyncResource('czmq:socket', { requireManualDestroy: true })
     this.#subscribers.set(descriptor, () => scope.runInAsyncScope(onNews))
     this.#addon.reference(this.#watcher)
@@ -104,10 +127,13 @@ export class Reactor {
     }
   }
 
-  /** Calls `onReadable` when there is something to read or accept. Returns the function that ends this: call it once, before the socket is closed. */
+  /**
+   * Calls `onReadable` when there is something to read or accept. Returns a function that stops watching;
+   * call it once, before closing the socket.
+   */
   watch(socket: NativeSocket, onReadable: () => void): () => void {
     const watcher = this.#addon.watch(this.native.descriptor(socket), (hasStopped) => {
-      // After a reset, the last messages are read first, and the error at the next call
+      // Keep watching after a reset: this call reads the last messages, and the next call reads the error
       if (hasStopped) this.#addon.start(watcher)
       onReadable()
     })
@@ -122,7 +148,10 @@ export class Reactor {
 
 let found: Reactor | null = null
 
-/** Null without the addon, on other systems than Linux, and while the system refuses the thread or its descriptors. */
+/**
+ * Returns this thread's reactor. Returns null without the addon, on systems other than Linux, or if the I/O
+ * thread or its descriptors cannot be created right now.
+ */
 export function findReactor(): Reactor | null {
   found ??= openReactor()
   return found

@@ -8,31 +8,31 @@ import * as zgossip from '../zgossip/index.ts'
 
 /** The CURVE keys of a {@link Gossip}. */
 export interface GossipKeys {
-  /** Known to its peers: 40 characters of Z85. */
+  /** The public key, as 40 characters of Z85. */
   readonly publicKey: string
-  /** Known only to this node: 40 characters of Z85. */
+  /** The secret key, as 40 characters of Z85. */
   readonly secretKey: string
 }
 
-/** How a {@link Gossip} is made. */
+/** Options of a {@link Gossip}. */
 export interface GossipOptions {
   /** The name of the node in the log. */
   name?: string | undefined
-  /** Its CURVE keys. With them `bind` accepts only nodes that know the public key. */
+  /** The node's CURVE keys. If they are set, `bind` accepts only nodes that know the public key. */
   keys?: GossipKeys | undefined
   /** The ZAP domain in which its clients are authenticated. */
   zapDomain?: string | undefined
 }
 
-/** How a {@link Gossip} is connected to another node. */
+/** Options of {@link Gossip.connect}. */
 export interface GossipConnectOptions {
-  /** The public key of the node, if it has one: 40 characters of Z85. */
+  /** The other node's public key, as 40 characters of Z85, if that node uses CURVE. */
   serverKey?: string | undefined
 }
 
 /** A key and its value in a gossip network. */
 export interface GossipTuple {
-  /** Its name. */
+  /** The key. */
   key: string
   /** The current value. */
   value: string
@@ -41,9 +41,9 @@ export interface GossipTuple {
 const registry = new FinalizationRegistry<Core>((core) => core.close())
 
 /**
- * A node of a gossip network. Nodes in any topology exchange keys and values until every node has all of them. The node runs
- * in its own thread, and is compatible with CZMQ's `zgossip`. A pending call keeps the process alive; an idle node does not,
- * and is closed when it is garbage-collected.
+ * A node of a gossip network. Nodes in any topology exchange keys and values until every node has all of
+ * them. The node runs in its own thread, and is compatible with CZMQ's `zgossip`. A pending call keeps the
+ * process alive; an idle node does not, and is closed when it is garbage-collected.
  *
  * @example
  * ```ts
@@ -61,7 +61,7 @@ export class Gossip {
   readonly #receiver: Receiver
 
   /**
-   * A node that is neither bound nor connected. Blocks for about 50 ms, until its thread runs.
+   * Creates a node that is neither bound nor connected. Blocks for about 50 ms, until its thread runs.
    *
    * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`.
    * @throws {@link CzmqError} `EMFILE`, `ENOTSUP` for keys when libzmq was built without CURVE.
@@ -75,12 +75,12 @@ export class Gossip {
     registry.register(this, this.#core, this.#core)
   }
 
-  /** Whether it was closed. */
+  /** Whether the node is closed. */
   get closed(): boolean {
     return this.#core.closed
   }
 
-  /** The port that it was bound to last; 0 before, and for transports without ports. */
+  /** The port of the last `bind`. It is 0 before the first `bind`, and for transports without ports. */
   get port(): number {
     return zgossip.port(this.#open())
   }
@@ -91,10 +91,11 @@ export class Gossip {
   }
 
   /**
-   * Lets other nodes connect.
+   * Binds to an endpoint, so that other nodes can connect.
    *
    * @returns The actual endpoint, for {@link connect}.
-   * @throws {@link CzmqError} (rejects with) `EADDRINUSE`, `EADDRNOTAVAIL`, `EACCES`, `EINVAL`, `EPROTONOSUPPORT`,
+   * @throws {@link CzmqError} (rejects with) `EADDRINUSE`, `EADDRNOTAVAIL`, `EACCES`, `EINVAL`,
+   *   `EPROTONOSUPPORT`,
    *   `EBADF` when the node is closed.
    */
   async bind(endpoint: string): Promise<string> {
@@ -103,7 +104,7 @@ export class Gossip {
   }
 
   /**
-   * Connects to a node; the connection is made in the background, and again when it breaks.
+   * Connects to a node in the background, and reconnects if the connection is lost.
    *
    * @throws TypeError `ERR_INVALID_ARG_VALUE` for a malformed endpoint or key, or when this node has no keys.
    * @throws {@link CzmqError} `EINVAL`, `EPROTONOSUPPORT`, `EBADF` when the node is closed.
@@ -115,7 +116,8 @@ export class Gossip {
   }
 
   /**
-   * Publishes a key and its value to all nodes, including this one. A pair that is already known is not published again.
+   * Publishes a key and its value to all nodes, including this one. A pair that is already known is not
+   * published again.
    *
    * @param key - 1 to 255 bytes.
    * @param value - Up to 1 MiB.
@@ -127,7 +129,7 @@ export class Gossip {
   }
 
   /**
-   * How many keys this node knows.
+   * Returns the number of keys that this node knows.
    *
    * @throws {@link CzmqError} `EBADF` when the node is closed.
    */
@@ -138,8 +140,8 @@ export class Gossip {
   /**
    * Receives the next key and value that the node has learned or published. Any number of calls may wait.
    *
-   * @throws {@link CzmqError} (rejects with) `EBADF` when it is closed, `EAGAIN` on timeout or if it is closed during the
-   *   call; or with the signal's reason.
+   * @throws {@link CzmqError} (rejects with) `EBADF` when it is closed, `EAGAIN` on timeout or if it is
+   *   closed during the call; or with the signal's reason.
    */
   async receive(options?: WaitOptions): Promise<GossipTuple> {
     checkWaitOptions(options, -1)
@@ -169,23 +171,23 @@ export class Gossip {
     this.#node.destroy()
   }
 
-  /** {@link close}, for `using`. */
+  /** Calls {@link close}, for `using`. */
   [Symbol.dispose](): void {
     this.close()
   }
 
-  /** {@link close}, for `await using`. */
+  /** Calls {@link close}, for `await using`. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.close()
   }
 
-  /** What `console.log` shows. */
+  /** Returns the text that `console.log` shows. */
   [Symbol.for('nodejs.util.inspect.custom')](): string {
     return `Gossip { ${this.closed ? 'closed' : 'open'} }`
   }
 }
 
-/** A mistake in the options leaves no node behind. */
+/** Creates and configures a node. If an option is invalid, the node is destroyed again. */
 function nodeOf(options: GossipOptions): Zgossip {
   if (typeof options !== 'object' || options === null) throw invalidType('options', 'an object', options)
   const { name, keys, zapDomain } = options

@@ -16,7 +16,7 @@ export interface Binding {
   close(): void
 }
 
-/** Version 5's queue of messages that libzmq has not taken yet. */
+/** Version 5's queue of messages that have not been passed to libzmq yet. */
 export interface Outgoing {
   /** The number of messages. */
   readonly length: number

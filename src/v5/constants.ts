@@ -41,16 +41,16 @@ export const ZMQ_POLLOUT = 2
 /** A bit of the option `ZMQ_EVENTS`. */
 export const ZMQ_POLLERR = 4
 
-/** The flag of `send` for frames that further frames follow. */
+/** The flag of `send` that means that more frames follow. */
 export const ZMQ_SNDMORE = 2
 
-/** A feature that version 5 could lack. */
+/** A feature flag of version 5, which is always set. */
 export const ZMQ_CAN_MONITOR = 1
-/** A feature that version 5 could lack. */
+/** A feature flag of version 5, which is always set. */
 export const ZMQ_CAN_DISCONNECT = 1
-/** A feature that version 5 could lack. */
+/** A feature flag of version 5, which is always set. */
 export const ZMQ_CAN_UNBIND = 1
-/** A feature that version 5 could lack. */
+/** A feature flag of version 5, which is always set. */
 export const ZMQ_CAN_SET_CTX = 1
 
 /** A state of a socket. */

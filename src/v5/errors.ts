@@ -1,10 +1,13 @@
 import { CzmqError } from '../common/errors.ts'
 import { C } from '../raw/index.ts'
 
-/** What `bind`, `unbind` and `send` call when they have finished; without an error if they succeeded. */
+/** The callback of `bind`, `unbind` and `send`. It receives an error if the call failed. */
 export type Callback = (error?: Error) => void
 
-/** Gives an error of libzmq its bare text, which programs for version 5 compare. The stack keeps the details. */
+/**
+ * Replaces the message of a libzmq error with the bare `zmq_strerror` text, which programs written for
+ * version 5 compare against. The stack keeps the detailed message.
+ */
 export function withBareText(error: unknown): Error {
   if (error instanceof CzmqError && error.syscall !== undefined && error.errno !== undefined) {
     // V8 formats the stack when it is first read

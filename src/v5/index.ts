@@ -1,5 +1,6 @@
 /**
- * The API of zeromq.js 5, on top of the asynchronous sockets. `czmq/v5-compat` exports it under the usual names.
+ * The API of zeromq.js 5, on top of the asynchronous sockets. `czmq/v5-compat` exports it under the usual
+ * names.
  *
  * @module
  */
@@ -22,7 +23,10 @@ export type { OptionProperties } from './properties.ts'
 export { createSocket, type EmitterSocket, Socket } from './socket.ts'
 export { type SocketType, types } from './state.ts'
 
-/** Settings that came too late. Version 5 accepts and returns them all the same. */
+/**
+ * Settings that were made after the first socket was created. They have no effect, but version 5 still
+ * accepts and returns them.
+ */
 const tooLate: { ioThreads?: number; maxSockets?: number } = {}
 
 function setOfContext(name: keyof typeof tooLate, value: number): void {
@@ -36,7 +40,9 @@ function setOfContext(name: keyof typeof tooLate, value: number): void {
   }
 }
 
-/** The settings of the default context. After the first socket, a change has no effect and causes a warning. */
+/**
+ * The settings of the default context. After the first socket, a change has no effect and causes a warning.
+ */
 export class Context {
   private constructor() {
     throw illegalConstructor('The sockets of version 5 always use the default context')
@@ -77,7 +83,10 @@ export function curveKeypair(): Keypair {
   return { public: publicKey, secret: secretKey }
 }
 
-/** The pairs of types that {@link proxy} takes, with the number of envelope frames that are not captured. */
+/**
+ * The pairs of socket types that {@link proxy} accepts, each with the number of envelope frames that are not
+ * captured.
+ */
 const ENVELOPES: ReadonlyMap<string, number> = new Map([
   ['push/pull', 0],
   ['pull/push', 0],
@@ -88,16 +97,17 @@ const ENVELOPES: ReadonlyMap<string, number> = new Map([
 const EINVAL = 22
 
 /**
- * Forwards the messages of two sockets to each other: `push` and `pull`, `xpub` and `xsub`, or `router` and `dealer`.
+ * Forwards messages between two sockets: `push` and `pull`, `xpub` and `xsub`, or `router` and `dealer`.
  *
- * @param capture - Also sends the messages of `back`, without the envelope of a `dealer`.
+ * @param capture - A socket that is sent a copy of each message from `back`, without the envelope of a
+ *   `dealer`.
  * @throws {@link CzmqError} `EINVAL` for other types, or another order.
  */
 export function proxy(front: EmitterSocket, back: EmitterSocket, capture?: EmitterSocket): void {
   for (const [name, each] of Object.entries({ front, back, capture: capture ?? back }))
     if (!(each instanceof EmitterSocket)) throw invalidType(name, 'a socket of version 5', each)
   const envelope = ENVELOPES.get(`${front.type}/${back.type}`)
-  // The text is that of version 5
+  // The message is the same as in version 5
   if (envelope === undefined) throw new CzmqError('EINVAL', 'wrong socket order to proxy', { errno: EINVAL })
   front.on('message', (...frames: Buffer[]) => back.send(frames))
   back.on('message', (...frames: Buffer[]) => {

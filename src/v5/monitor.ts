@@ -29,7 +29,7 @@ const NAMES: readonly (readonly [EventType, string])[] = [
   ['disconnect', 'disconnect'],
 ]
 
-/** Emits the events of a socket under their names of version 5, until the observer is closed. */
+/** Emits a socket's events under their version 5 names, until the observer is closed. */
 export function startMonitor(socket: Socket, emitter: EventEmitter): Observer {
   const observer = new Observer(socket)
   for (const [type, name] of NAMES) observer.on(type, (event) => emitter.emit(name, ...argumentsOf(event)))

@@ -38,7 +38,7 @@ export const options: Readonly<Record<keyof OptionProperties, number>> = {
 /** An option: the number of a `ZMQ_…` constant, or a short name. */
 export type Option = number | keyof OptionProperties
 
-/** What an option can be set to. */
+/** The value of a socket option. */
 export type OptionValue = number | boolean | string | Uint8Array | null
 
 const TEXT: readonly number[] = [
@@ -47,7 +47,7 @@ const TEXT: readonly number[] = [
   ...[zmq.ZMQ_CURVE_PUBLICKEY, zmq.ZMQ_CURVE_SECRETKEY, zmq.ZMQ_CURVE_SERVERKEY],
 ]
 
-/** The protected methods with which subclasses of `Socket` use options by number. */
+/** The protected methods of `Socket` that get and set options by number. */
 interface Numbered {
   getInt32Option: (option: number) => number
   getStringOption: (option: number) => string | null
@@ -57,7 +57,7 @@ interface Numbered {
 
 export function getOption(socket: Socket, option: Option): number | string | null {
   const number = numberOf(option)
-  // Messages that were read ahead count, too
+  // Unlike libzmq's option, `readable` includes messages that were read ahead
   if (number === zmq.ZMQ_EVENTS)
     return (socket.readable ? zmq.ZMQ_POLLIN : 0) | (socket.writable ? zmq.ZMQ_POLLOUT : 0)
   const numbered = socket as unknown as Numbered

@@ -1,6 +1,6 @@
 /** The options that have a short name, as properties of a socket. */
 export interface OptionProperties {
-  /** The descriptor of libzmq; read only. */
+  /** libzmq's file descriptor; read only. */
   _fd: number
   /** `ZMQ_POLLIN` and `ZMQ_POLLOUT`; read only. */
   _ioevents: number
@@ -14,7 +14,7 @@ export interface OptionProperties {
   affinity: number
   /** The maximum number of connections that wait to be accepted. */
   backlog: number
-  /** The timeout of connecting, in milliseconds. */
+  /** The connect timeout, in milliseconds. */
   connect_timeout: number
   /** The socket's public CURVE key. */
   curve_publickey: string | Buffer | null

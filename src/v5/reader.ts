@@ -5,8 +5,8 @@ import type { Readable } from '../sockets/mixins/readable.ts'
 import { hasCode, withBareText } from './errors.ts'
 
 /**
- * Emits the messages of a socket, always in a microtask: `consume` may deliver during any call on the socket, before the
- * program has added its listener.
+ * Emits the messages of a socket. It always emits in a microtask, because `consume` may deliver during any
+ * call on the socket, even before the program has added its listener.
  */
 export class Reader {
   readonly #socket: Socket & Readable
@@ -16,7 +16,7 @@ export class Reader {
   #messages: Buffer[][] = []
   #next = 0
   #isScheduled = false
-  /** Ends the call of `consume`; null while paused. */
+  /** Aborts the `consume` call; null while paused. */
   #consuming: AbortController | null = null
 
   constructor(socket: Socket & Readable, emitter: EventEmitter, onReceive: () => void) {
@@ -37,7 +37,9 @@ export class Reader {
     })
   }
 
-  /** Leaves further messages to libzmq, so that the high-water mark holds up the peer. */
+  /**
+   * Stops reading. Further messages stay in libzmq, whose high-water mark applies backpressure to the peer.
+   */
   pause(): void {
     this.#consuming?.abort()
     this.#consuming = null
@@ -51,7 +53,7 @@ export class Reader {
     return message ?? null
   }
 
-  /** Unlike `tryReceive`, it also works while `consume` waits. */
+  /** Takes the next message. Unlike `tryReceive`, this also works while `consume` is pending. */
   #take(): Buffer[] | undefined {
     const { core, receiver } = internals(this.#socket)
     core.scheduleServe()
@@ -80,7 +82,10 @@ export class Reader {
     return this.#next < this.#messages.length && this.#consuming !== null && !this.#socket.closed
   }
 
-  /** What a listener throws is emitted as `error`, and the other messages follow. */
+  /**
+   * Emits all received messages. If a listener throws, the exception is emitted as `error`, and the remaining
+   * messages are emitted afterwards.
+   */
   readonly #emitAll = (): void => {
     try {
       while (this.#canEmit) {

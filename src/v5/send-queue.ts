@@ -24,8 +24,8 @@ interface Result {
 }
 
 /**
- * Sends at once if libzmq takes the message, and otherwise queues it, without a limit. As in version 5, each `send` also
- * forwards the queue, and reports the results before it returns.
+ * Sends a message at once if libzmq accepts it, and otherwise queues it, without a limit. As in version 5,
+ * each `send` also flushes the queue, and reports the results before it returns.
  */
 export class SendQueue implements Backlog {
   readonly #socket: Socket & Writable
@@ -38,7 +38,7 @@ export class SendQueue implements Backlog {
   #callbacks: Callback[] = []
   #isReporting = false
   #isReportScheduled = false
-  /** A `req` or `rep` socket must receive first. */
+  /** Whether a `req` or `rep` socket must receive a message before it can send again. */
   #mustReceive = false
   #isPaused = false
   #hasWarned = false
@@ -93,7 +93,7 @@ export class SendQueue implements Backlog {
     if (!value) this.#report()
   }
 
-  /** The socket has received a message, so a `req` or `rep` may send again. */
+  /** Called when the socket has received a message, after which a `req` or `rep` socket may send again. */
   received(): void {
     if (!this.#mustReceive) return
     this.#mustReceive = false
@@ -107,7 +107,9 @@ export class SendQueue implements Backlog {
     this.#scheduleReport()
   }
 
-  /** Closes the socket. libzmq gets the messages for which it has room; the others are reported as lost. */
+  /**
+   * Closes the socket. Queued messages are passed to libzmq while it has room; the rest are reported as lost.
+   */
   close(): void {
     this.#hasWarned = this.#socket.linger === 0
     this.#isPaused = false
@@ -125,7 +127,7 @@ export class SendQueue implements Backlog {
     return this.#isPaused || this.#mustReceive
   }
 
-  /** Returns whether the message is finished with: sent, or failed. */
+  /** Returns true if the message was sent or has failed, and false if it must be retried. */
   #trySend(message: Frame | Frame[], callback: Callback | undefined): boolean {
     try {
       if (!this.#socket.trySend(message)) return false
@@ -144,7 +146,7 @@ export class SendQueue implements Backlog {
     this.#entries.push({ message, callback: callback && AsyncResource.bind(callback) })
   }
 
-  /** Forwards queued messages, and waits for room if some are left. It calls none of the program's functions. */
+  /** Passes queued messages to libzmq, and waits for room if any are left. It never calls user code. */
   #flush(mayContinue = (): boolean => true): void {
     if (this.#socket.closed) return
     for (let next = this.#entries.peek(); next && !this.#isBlocked; next = this.#entries.peek()) {
@@ -155,7 +157,10 @@ export class SendQueue implements Backlog {
     else this.#writability.start(this)
   }
 
-  /** Not an `error` event: programs for version 5 send to closed sockets, and have no listener for that. */
+  /**
+   * Reports a discarded message to its callback, or with a warning. It does not emit `error`, because
+   * programs written for version 5 send to closed sockets without listening for it.
+   */
   #discardMessage(callback: Callback | undefined): void {
     if (callback) {
       this.#addResult({ callback, error: closedError() })
@@ -172,7 +177,10 @@ export class SendQueue implements Backlog {
     this.#results.push(callback ? { ...result, callback } : result)
   }
 
-  /** Throws if an error has neither a callback nor a listener. A callback that sends again causes no recursion. */
+  /**
+   * Reports the queued results. Throws if an error has neither a callback nor a listener. A callback that
+   * sends again does not cause recursion.
+   */
   #report(): void {
     if (this.#isReporting) return
     this.#isReporting = true
@@ -222,7 +230,7 @@ function frameOf(value: unknown): Frame {
   }
 }
 
-/** The caller may reuse its memory while the frame is queued. */
+/** Copies a frame, because the caller may reuse its memory while the frame is queued. */
 function copyOf(frame: Frame): Frame {
   return typeof frame === 'string' ? frame : Buffer.from(frame)
 }

@@ -8,12 +8,16 @@ import { getOption, type Option, type OptionValue, options, setOption } from './
 import type { OptionProperties } from './properties.ts'
 import { type SocketType, State } from './state.ts'
 
-/** Not a private field, which an object cannot get by `Socket.call(this, type)`. */
+/**
+ * The key of a socket's state. A private field would not work, because `Socket.call(this, type)` cannot add
+ * one to an object.
+ */
 const STATE = Symbol('state')
 
 /**
- * A socket of zeromq.js 5. It emits `message` with one Buffer for each frame, `error`, `bind` and `unbind`, and further events
- * after {@link monitor}. A socket that can receive keeps the process alive until it is closed.
+ * A socket of zeromq.js 5. It emits `message` with one Buffer for each frame, `error`, `bind` and `unbind`,
+ * and further events after {@link monitor}. A socket that can receive keeps the process alive until it is
+ * closed.
  */
 export class EmitterSocket extends EventEmitter {
   // biome-ignore lint/suspicious/noExplicitAny: programs for version 5 add properties, as the types of zeromq.js allow
@@ -37,7 +41,10 @@ export class EmitterSocket extends EventEmitter {
     return this[STATE].socket.closed
   }
 
-  /** Listens on an address, then emits `bind`. A failure is passed to the callback; without one, it is emitted as `error`. */
+  /**
+   * Listens on an address, then emits `bind`. A failure is passed to the callback; without one, it is emitted
+   * as `error`.
+   */
   bind(address: string, callback?: Callback): this {
     const checked = optionalCallback(callback)
     return settle(this, this[STATE].socket.bind(address), ['bind', address], checked)
@@ -70,13 +77,14 @@ export class EmitterSocket extends EventEmitter {
   }
 
   /**
-   * Sends a frame, or an array of frames; values that are not bytes become strings. It never waits: a message that cannot be
-   * sent yet is copied and queued, without a limit.
+   * Sends a frame, or an array of frames; values that are not bytes become strings. It never waits: a message
+   * that cannot be sent yet is copied and queued, without a limit.
    *
    * @param flags - With `ZMQ_SNDMORE`, the next call continues the message.
-   * @param callback - Called when libzmq has taken the message, which may be during this call. Without it, a failure is
-   *   emitted as `error`.
-   * @throws {@link CzmqError} `ENOTSUP` for a `pull` or `sub` socket; a failure that has neither a callback nor a listener.
+   * @param callback - Called when libzmq has taken the message, which may be during this call. Without it, a
+   *   failure is emitted as `error`.
+   * @throws {@link CzmqError} `ENOTSUP` for a `pull` or `sub` socket; a failure that has neither a callback
+   *   nor a listener.
    */
   send(message: unknown, flags?: number | null, callback?: Callback): this {
     const { queue } = this[STATE]
@@ -127,15 +135,16 @@ export class EmitterSocket extends EventEmitter {
   }
 
   /**
-   * Emits `connect`, `connect_delay`, `connect_retry`, `listen`, `bind_error`, `accept`, `accept_error`, `close`, `close_error`
-   * and `disconnect`, each with `(value, address, error)`. Events are emitted as they happen, so the arguments have no effect.
+   * Emits `connect`, `connect_delay`, `connect_retry`, `listen`, `bind_error`, `accept`, `accept_error`,
+   * `close`, `close_error` and `disconnect`, each with `(value, address, error)`. Events are emitted as they
+   * happen, so the arguments have no effect.
    */
   monitor(_interval?: number, _count?: number): this {
     this[STATE].monitor()
     return this
   }
 
-  /** Ends the events of {@link monitor}. */
+  /** Stops emitting the events of {@link monitor}. */
   unmonitor(): this {
     this[STATE].unmonitor()
     return this
@@ -146,13 +155,18 @@ export class EmitterSocket extends EventEmitter {
     return attempt(this, () => setOption(this[STATE].socket, option, value))
   }
 
-  /** Returns an option: a number, which is 0 or 1 for a flag, or a string, which is `null` if it is not set. */
+  /**
+   * Returns an option: a number, which is 0 or 1 for a flag, or a string, which is `null` if it is not set.
+   */
   // biome-ignore lint/suspicious/noExplicitAny: programs pass the result on without narrowing it
   getsockopt(option: Option): any {
     return getOption(this[STATE].socket, option)
   }
 
-  /** Closes the socket. Messages for which libzmq has no room are discarded, with an error for their callback or a warning. */
+  /**
+   * Closes the socket. Messages for which libzmq has no room are discarded, with an error for their callback
+   * or a warning.
+   */
   close(): this {
     this[STATE].close()
     return this
@@ -172,7 +186,10 @@ for (const [name, option] of Object.entries(options)) {
   })
 }
 
-/** The class of the sockets. It can also be called as `Socket.call(this, type)`, for inheritance without `class`. */
+/**
+ * The class of the sockets. It can also be called as `Socket.call(this, type)`, for inheritance without
+ * `class`.
+ */
 export const Socket: typeof EmitterSocket = new Proxy(EmitterSocket, {
   apply(_, socket: unknown, [type]: [SocketType]): void {
     if (!(socket instanceof EmitterSocket))
@@ -208,7 +225,10 @@ function attempt<S>(socket: S, call: () => void): S {
   return socket
 }
 
-/** Calls back outside the promise, so that what the program throws is an uncaught exception. */
+/**
+ * Reports the outcome of `bind` or `unbind`. The callback runs outside the promise chain, so that an
+ * exception in it is an uncaught exception.
+ */
 function settle<S extends EmitterSocket>(
   socket: S,
   call: Promise<unknown>,

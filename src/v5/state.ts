@@ -51,7 +51,7 @@ export const types: Readonly<Record<SocketType, number>> = NUMBERS
 
 const LONGEST_DELAY = 2 ** 31 - 1
 
-/** What a socket of version 5 consists of, and whether it keeps the process alive. */
+/** The internal state of a version 5 socket. It also controls whether the socket keeps the process alive. */
 export class State {
   readonly socket: Socket
   /** Null if the type cannot receive. */
@@ -65,7 +65,7 @@ export class State {
   #wasUnrefed = false
   #isPaused = false
   #hasRef: boolean
-  /** Keeps the process alive while no call of the socket waits. */
+  /** Keeps the process alive while the socket has no pending call that would do so. */
   #timer: NodeJS.Timeout | undefined
 
   constructor(type: SocketType, emitter: EventEmitter) {

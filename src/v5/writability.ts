@@ -1,7 +1,7 @@
 import { POLLOUT } from '../raw/generated/constants.ts'
 import type { Core, WaitQueue } from '../sockets/io/core.ts'
 
-/** The queue of messages that waits for a socket. */
+/** A queue of messages that are waiting for room in a socket. */
 export interface Backlog {
   /** Passes messages to libzmq while the socket's budget lasts. */
   retry: () => void
@@ -10,8 +10,8 @@ export interface Backlog {
 }
 
 /**
- * Waits until a socket has room, without taking a message out of the backlog. It refers to the backlog only while it waits,
- * so an idle socket can be garbage-collected.
+ * Waits until a socket has room, without taking a message out of the backlog. It refers to the backlog only
+ * while it waits, so an idle socket can be garbage-collected.
  */
 export class Writability implements WaitQueue {
   awaitedEvents = 0
@@ -27,7 +27,10 @@ export class Writability implements WaitQueue {
     return this.#backlog !== null
   }
 
-  /** Whether the socket has no room for any peer. Asking costs less than copying a large message in vain. */
+  /**
+   * Whether the socket has no room for any peer. This check is cheaper than copying a large message that
+   * cannot be sent.
+   */
   get isFull(): boolean {
     this.#core.markUsed(this)
     return (this.#core.events() & POLLOUT) === 0

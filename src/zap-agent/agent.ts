@@ -15,7 +15,7 @@ import { Link } from './link.ts'
 import { ZapSocket } from './socket.ts'
 import { Startup } from './startup.ts'
 
-/** A request about which somebody was asked. */
+/** A request that is waiting for a handler's decision. */
 interface Pending {
   readonly envelope: Buffer[]
   readonly request: ZapRequest
@@ -35,12 +35,13 @@ const STALE_REPLY_WARNING =
   'A handler decides for a server that connects. If the peer disconnects meanwhile, this libzmq applies the decision ' +
   "to the next peer at that address. Let the server bind, or use czmq's native package"
 /**
- * Replaces the empty frame before a reply with status 300. Unpatched, libzmq leaves that connection open until
- * the handshake times out. After an invalid reply it closes the connection at once, and the client retries.
+ * Replaces the empty frame before a reply with status 300. Unpatched, libzmq leaves that connection open
+ * until the handshake times out. After an invalid reply it closes the connection at once, and the client
+ * retries.
  */
 const CLOSING_DELIMITER = Buffer.from('close')
 
-/** Answers libzmq's questions about the clients of one context. */
+/** Replies to libzmq's authentication requests for one context. */
 export class Agent {
   readonly #policy = new Policy()
   readonly #link: Link
@@ -51,11 +52,11 @@ export class Agent {
   #verbose = false
   #leaving = false
   readonly #givenWarnings = new Set<string>()
-  /** Milliseconds to wait for an answer; null when nobody is asked. */
+  /** The timeout of the shared handler in milliseconds; null if there is no such handler. */
   #timeout: number | null = null
   /** Milliseconds to wait for the handler of a CURVE server, by its domain. */
   readonly #serverTimeouts = new Map<string, number>()
-  /** Domains without keys that need no warning: it was given, or their socket is closed. */
+  /** Domains whose missing keys need no warning, because it was already emitted or their socket is closed. */
   readonly #quietDomains = new Set<string>()
   #mostPending = DEFAULT_PENDING
   #rate = new RateLimit(Number.POSITIVE_INFINITY)
@@ -64,8 +65,8 @@ export class Agent {
   #batchId = 0
 
   /**
-   * @param warn - Reports what keeps clients from connecting.
-   * @param roles - Whether servers bind or connect, by their names.
+   * @param warn - Reports problems that prevent clients from connecting.
+   * @param roles - Whether each server binds or connects, by server name.
    */
   constructor(link: AgentLink | null, warn: Warn, roles: ReadonlyMap<string, ServerRole>) {
     this.#warn = warn
@@ -73,7 +74,7 @@ export class Agent {
     this.#link = new Link(link, (answer) => this.#answered(answer))
   }
 
-  /** Begins to answer. */
+  /** Starts serving requests on a socket. */
   open(lent: LentSocket): void {
     this.#socket = new ZapSocket(lent, (requests) => {
       this.#batchId++
@@ -125,7 +126,7 @@ export class Agent {
     }
   }
 
-  /** Whoever waits is to try again. */
+  /** Closes the agent. Waiting clients are temporarily refused, so that they retry. */
   #close(): void {
     this.#timeout = null
     this.#leaving = true
@@ -136,7 +137,9 @@ export class Agent {
     this.#link.close()
   }
 
-  /** Whatever goes wrong with one request, the client is temporarily refused and the next one is served. */
+  /**
+   * Handles one request. If that fails, the client is temporarily refused, and later requests are unaffected.
+   */
   #take(envelope: Buffer[], frames: Buffer[]): void {
     const parsed = parseRequest(frames)
     if (isMalformed(parsed)) {
@@ -170,8 +173,8 @@ export class Agent {
   }
 
   /**
-   * Returns the handlers that decide on a request, and the timeout of each. If the mechanism is not configured,
-   * the shared handler decides instead, except in a private domain.
+   * Returns the handlers that decide on a request, and the timeout of each. If the mechanism is not
+   * configured, the shared handler decides instead, except in a private domain.
    */
   #handlerTimeouts(request: ZapRequest, { status }: Verdict): Map<HandlerScope, number> {
     const { domain, credentials } = request
@@ -240,9 +243,9 @@ export class Agent {
   }
 
   #reply(envelope: Buffer[], request: ZapRequest, verdict: Verdict, question: number | null = null): void {
-    // First, so that nobody can see a client that was not counted
+    // Count before replying, so that the program never sees a client that has not been counted
     this.#link.count(COUNTER[verdict.status])
-    // A server that connects would never reconnect
+    // Close only if the server binds, because a server that connects would never reconnect
     const closes = verdict.status === 300 && this.#roleOf(request) === 'binds'
     const route = closes ? envelope.with(-1, CLOSING_DELIMITER) : envelope
     this.#socket?.send([...route, ...encodeReply(request.requestId, verdict)])
@@ -257,7 +260,7 @@ function passwordsFrom(source: PasswordSource, warn: Warn): PasswordChecker | nu
 }
 
 function keysFrom({ domain, source }: AgentCommand & { do: 'curve' }, warn: Warn): AllowedKeys | null {
-  // A private domain has no fallback, so it is known that no client is allowed
+  // A private domain has no fallback, so removing its keys means that no client is allowed
   if (source === null) return isPrivateDomain(domain) ? new KeyMap(new Map()) : null
   if (source === 'any') return ANY_KEY
   return 'directory' in source ? new KeyDirectory(source.directory, warn) : new KeyMap(source.keys)
@@ -273,7 +276,7 @@ function told(
 
 const WORDS: Record<ZapStatus, string> = { 200: 'let in', 300: 'put off', 400: 'refused', 500: 'failed' }
 
-/** To CZMQ's log. Neither names nor keys. */
+/** Writes a decision to CZMQ's log, without user names or keys. */
 function log({ address, domain, credentials }: ZapRequest, { status }: Verdict): void {
   const line = `ZAP: ${WORDS[status]} ${credentials.mechanism} from ${JSON.stringify(address)}, domain ${JSON.stringify(domain)}`
   C.zsys_info('%s', line)

@@ -1,15 +1,18 @@
 import { clientNetworkOf } from '../zap/ip.ts'
 
-/** More owners of addresses than these are not remembered. */
+/** The maximum number of client networks that are tracked. */
 const MOST_OWNERS = 10_000
 
 interface Bucket {
   tokens: number
-  /** When it was last filled, in milliseconds. */
+  /** The time of the last refill, in milliseconds. */
   filled: number
 }
 
-/** How many requests a second each owner of addresses may make; as many may come at once. */
+/**
+ * A token bucket rate limiter for each client network. The rate is in requests per second, and is also the
+ * burst size.
+ */
 export class RateLimit {
   readonly #rate: number
   readonly #buckets = new Map<string, Bucket>()
@@ -18,7 +21,7 @@ export class RateLimit {
     this.#rate = rate
   }
 
-  /** Whether one more may come now. */
+  /** Takes a token for a request. Returns false if the limit is exceeded. */
   admits(address: string, now: number): boolean {
     if (this.#rate === Number.POSITIVE_INFINITY) return true
     const owner = clientNetworkOf(address)
@@ -31,7 +34,7 @@ export class RateLimit {
     return true
   }
 
-  /** Those that came last stay; who was not seen for longest is forgotten. */
+  /** Stores a bucket, and evicts the least recently used bucket if there are too many. */
   #remember(owner: string, bucket: Bucket): void {
     this.#buckets.delete(owner)
     this.#buckets.set(owner, bucket)

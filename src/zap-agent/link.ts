@@ -5,7 +5,7 @@ import type { AgentMessage, DecisionReply, DecisionReport, DecisionRequest } fro
 
 type Counter = (typeof COUNTERS)[number]
 
-/** The agent's end of its link; without one it counts nothing and tells nobody. */
+/** The agent's end of the link to the program. Without a link, counters and reports have no effect. */
 export class Link {
   readonly #port: MessagePort | null
   readonly #counters: BigInt64Array
@@ -24,7 +24,10 @@ export class Link {
     this.#port?.postMessage(question satisfies AgentMessage)
   }
 
-  /** A reader that is slow misses some, rather than that they pile up. */
+  /**
+   * Reports a decision to the program. If its readers are too slow, the decision is dropped instead of
+   * queued.
+   */
   tell(decision: () => DecisionReport): void {
     const credit = Atomics.load(this.#counters, CREDIT_INDEX)
     if (credit < 0n) return

@@ -1,6 +1,6 @@
 /**
- * The program of the worker thread that authenticates: it carries out the orders of the thread that started it, one
- * after the other. What goes wrong is an error number of the order, and never the end of the thread.
+ * The entry point of the authentication worker. It executes the commands of its parent thread in order. A
+ * command that fails returns an errno, and never ends the thread.
  */
 import { parentPort } from 'node:worker_threads'
 import { bindMessages } from '../raw/io/messages.ts'
@@ -16,7 +16,7 @@ const agents = new Map<number, Agent>()
 /** The role of each server, by its name. It stays empty with a patched libzmq, which needs no workaround. */
 const roles = new Map<string, ServerRole>()
 
-// The thread may be ended while it closes an agent, and must not bind functions then
+// Bind the C functions now, because binding is unsafe if the thread is terminated while it closes an agent
 bindMessages()
 bindClosing()
 
@@ -29,7 +29,7 @@ parentPort?.on('message', ({ agent, command, reply }: CommandMessage) => {
   Atomics.notify(cells, DONE_INDEX)
 })
 
-/** Warnings belong to the thread that gives orders: there `process.on('warning')` has them. */
+/** Sends a warning to the parent thread, where `process.on('warning')` receives it. */
 function warn(warning: string): void {
   parentPort?.postMessage({ warning } satisfies AgentWarning)
 }

@@ -9,27 +9,27 @@ import { closeLent, type LentSocket } from '../raw/threads/thread-end.ts'
 import { ZAP_ENDPOINT } from '../raw/threads/zap-address.ts'
 import type { Pointer } from '../raw/types.ts'
 
-/** Bound at once, because a thread that is being ended while it leaves must not do that. */
+/** Bound at load time, because binding is unsafe if the thread is terminated while it closes the socket. */
 const { zmq_unbind: unbind } = C
 
-/** Requests in one turn of the event loop. */
+/** The maximum number of requests handled in one event loop iteration. */
 const TURN = 256
-/** More frames than any request has; what comes behind them is dropped. */
+/** The maximum number of frames kept from a message, which is more than any valid request has. */
 const MOST_FRAMES = 32
 const { EAGAIN } = constants.errno
 
-/** A request, and what goes before the frames of its answer. */
+/** A request, and the envelope that must precede its reply. */
 export interface Received {
   readonly envelope: Buffer[]
   readonly frames: Buffer[]
 }
 
-/** Gets the requests that have come. */
+/** Handles a batch of requests. */
 export type OnRequests = (requests: readonly Received[]) => void
 
 /**
- * Where libzmq asks. A router, because answers need not come in the order of the questions; whoever has given up
- * meanwhile gets none.
+ * The socket that receives libzmq's ZAP requests. It is a ROUTER, so that replies can be sent in any order. A
+ * reply to a connection that has closed in the meantime is dropped.
  */
 export class ZapSocket {
   readonly #lent: LentSocket
@@ -39,7 +39,7 @@ export class ZapSocket {
   #closed = false
   #continues = false
 
-  /** Of the endpoint that the thread which gives orders has bound. */
+  /** @param lent - The socket, which the parent thread has already bound to the ZAP endpoint. */
   constructor(lent: LentSocket, onRequests: OnRequests) {
     this.#lent = lent
     this.#pointer = lent.socket
@@ -47,7 +47,7 @@ export class ZapSocket {
     this.#watcher = ioBackend().watch(descriptorOf(this.#pointer), () => this.#receive())
     this.#watcher.start()
     this.#watcher.ref()
-    // Somebody may have asked before
+    // Requests may have arrived before the watcher started
     this.#lookAgain()
   }
 
@@ -61,8 +61,8 @@ export class ZapSocket {
   }
 
   /**
-   * Frees the endpoint at once, where closing does so some time later, and hands out what has come: whoever is not
-   * answered would wait for half a minute.
+   * Frees the endpoint at once, which closing does only after a delay. Then delivers the queued requests,
+   * because a client without a reply would wait for 30 seconds.
    */
   leave(): void {
     if (this.#closed) return
@@ -77,7 +77,10 @@ export class ZapSocket {
     closeLent(this.#lent)
   }
 
-  /** Sending takes in what the descriptor would have told of. */
+  /**
+   * Schedules a check for requests. This is needed after a send, which can consume the descriptor's
+   * notification.
+   */
   #lookAgain(): void {
     if (this.#continues) return
     this.#continues = true
@@ -101,7 +104,10 @@ export class ZapSocket {
     if (!this.#closed && eventsOf(this.#pointer) & POLLIN) this.#lookAgain()
   }
 
-  /** Null when there is none, or the context is ending: then nothing will ever come. */
+  /**
+   * Receives one message. Returns null if there is none. Also returns null, and closes the socket, if the
+   * context is terminating.
+   */
   #message(): Buffer[] | null {
     const frames: Buffer[] = []
     do {
@@ -120,7 +126,10 @@ export class ZapSocket {
   }
 }
 
-/** The envelope ends with an empty frame. Without one there is nobody to be answered. */
+/**
+ * Splits a message after the empty frame that ends its envelope. Returns null if there is no such frame,
+ * because no reply could be routed.
+ */
 function opened(frames: Buffer[]): Received | null {
   const end = frames.findIndex((each, index) => index > 0 && each.length === 0) + 1
   return end > 0 ? { envelope: frames.slice(0, end), frames: frames.slice(end) } : null

@@ -1,10 +1,14 @@
-/** The longest startup in milliseconds. A program that blocks never reports the end. */
+/**
+ * The maximum duration of the startup in milliseconds. It is needed because a blocked program never reports
+ * the end.
+ */
 const MAX_STARTUP_MS = 1000
 const MAX_DEFERRED = 10_000
 
 /**
- * The time between the opening of an agent and the end of that event loop iteration in the program, in which
- * it usually configures the agent. Clients that are retrying arrive at once, and a rejection would be final.
+ * The startup phase of an agent. It lasts until the program finishes the event loop iteration in which it
+ * opened the agent, because programs usually configure the agent in that iteration. Requests that need
+ * configuration are deferred until then: retrying clients arrive at once, and a rejection would be final.
  */
 export class Startup {
   readonly #timer = setTimeout(() => this.end(), MAX_STARTUP_MS)

@@ -7,7 +7,9 @@ import type { Warn } from './link.ts'
 
 /** The allowed CURVE clients. */
 export interface AllowedKeys {
-  /** Whether all keys were known in the last {@link lookup}. If not, a key that was not found may be allowed. */
+  /**
+   * Whether all keys were known in the last {@link lookup}. If not, a key that was not found may be allowed.
+   */
   readonly isComplete: boolean
   /**
    * Returns the metadata of a key (40 characters of Z85); null if the key is not allowed.
@@ -36,7 +38,7 @@ export class KeyMap implements AllowedKeys {
   }
 }
 
-/** The codes of errors that say that a file is not a certificate, and not that it could not be read. */
+/** Error codes that mean that a file is not a certificate, as opposed to being unreadable. */
 const OTHER_FILE_CODES = new Set<unknown>(['EISDIR', 'EINVAL', 'EFBIG'])
 /** The codes of errors that persist until the file changes. After any other, the directory is read again. */
 const LASTING_CODES = new Set<unknown>([...OTHER_FILE_CODES, 'EBADMSG', 'EACCES', 'ELOOP'])

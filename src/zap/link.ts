@@ -14,7 +14,7 @@ export interface DecisionRequest {
   readonly handlers: readonly HandlerScope[]
 }
 
-/** The handler of the whole authenticator, or that of the request's server. */
+/** Selects the authenticator's shared handler, or the handler of the request's server. */
 export type HandlerScope = 'shared' | 'server'
 
 /** The program's reply to a {@link DecisionRequest}. */

@@ -33,7 +33,8 @@ export function digest(password: Uint8Array | string): string {
 }
 
 /**
- * The problems of lines that may lock their users out. It stores line numbers, never the content of a line.
+ * Collects problems in lines that may lock their users out. It stores line numbers, never the content of a
+ * line.
  */
 export class LineProblems {
   readonly #lines = new Map<string, number[]>()
@@ -46,7 +47,7 @@ export class LineProblems {
     this.#counts.set(problem, (this.#counts.get(problem) ?? 0) + 1)
   }
 
-  /** `line 3 is …; lines 4, 5 and 8 more are …`; empty if there are none. */
+  /** Formats the problems as `line 3: …; lines 4, 5 and 8 more: …`. Returns '' if there are none. */
   toString(): string {
     const described = [...this.#lines].map(([problem, lines]) => {
       const more = (this.#counts.get(problem) ?? 0) - lines.length

@@ -1,10 +1,13 @@
 import type { Metadata } from '../certificates/metadata.ts'
 import { ZAP_VERSION } from './request.ts'
 
-/** The decision on a request: accepted, temporarily refused, rejected, or an internal error of the authenticator. */
+/**
+ * The decision on a request: accepted, temporarily refused, rejected, or an internal error of the
+ * authenticator.
+ */
 export type ZapStatus = 200 | 300 | 400 | 500
 
-/** What is decided about a client. */
+/** The decision on a client. */
 export interface Verdict {
   readonly status: ZapStatus
   /** The status text, for people to read. */
@@ -62,7 +65,10 @@ export function metadataProblem(metadata: Metadata): string | null {
   return size > MAX_METADATA_BYTES ? `it must have at most ${MAX_METADATA_BYTES} bytes` : null
 }
 
-/** For each entry: the size of the name in one byte, the name, the size of the value in four, the value. */
+/**
+ * Encodes metadata. Each entry consists of a 1-byte name length, the name, a 4-byte value length and the
+ * value.
+ */
 export function encodeMetadata(metadata: Metadata): Buffer {
   return Buffer.concat([...metadata].flatMap(([name, value]) => encodeEntry(name, value)))
 }

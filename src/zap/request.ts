@@ -46,7 +46,7 @@ export function parseRequest(frames: readonly Uint8Array[]): ZapRequest | Malfor
   return { requestId, domain: decodeText(domain), address: decodeText(address), routingId, credentials }
 }
 
-/** Whether {@link parseRequest} could not read it. */
+/** Whether {@link parseRequest} failed to parse the request. */
 export function isMalformed(parsed: ZapRequest | MalformedRequest): parsed is MalformedRequest {
   return 'malformed' in parsed
 }

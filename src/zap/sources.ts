@@ -22,7 +22,10 @@ export interface KnownClient {
   readonly metadata?: Iterable<readonly [string, string]> | undefined
 }
 
-/** The allowed CURVE clients: a directory of certificates, or a list of clients or public keys, which is copied. */
+/**
+ * The allowed CURVE clients: a directory of certificates, or a list of clients or public keys, which is
+ * copied.
+ */
 export type Clients = string | Iterable<string | KnownClient>
 
 /** The longest name or password that PLAIN can send. */
@@ -30,7 +33,10 @@ const MAX_CREDENTIAL_LENGTH = 255
 
 /** Options for a password file. */
 export interface PasswordOptions {
-  /** Refuse a file that every user of the system can read or write, now and whenever it is read. Default: false. */
+  /**
+   * Refuse a file that every user of the system can read or write, now and whenever it is read. Default:
+   * false.
+   */
   readonly refuseExposed?: boolean | undefined
 }
 

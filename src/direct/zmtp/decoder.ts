@@ -16,42 +16,48 @@ import {
 
 const EMPTY: Buffer = Buffer.alloc(0)
 const NO_MEMORY = EMPTY.buffer
-/** The limit for commands, and for any frame before the handshake is over. */
+/** The maximum size of a command, and of any frame before the handshake is complete. */
 const LARGEST_COMMAND = 65_536
-/** Frames from this size on have memory of their own, because programs get them without a copy. */
+/** Frames of at least this size get their own allocation, because programs receive them without a copy. */
 const OWN_MEMORY = 16_384
 /**
- * The memory of a frame that is larger than usual grows by this factor as its bytes arrive. V8 counts memory that was never written,
- * too, so a peer could otherwise cause a full garbage collection with each header.
+ * The factor by which the buffer of an unusually large frame grows as its bytes arrive. V8 counts even
+ * untouched memory, so allocating the announced size would let a peer trigger a full garbage collection with
+ * each header.
  */
 const GROWTH = 8
 
-/** The limits for what a peer sends. */
+/** The limits on a peer's messages. */
 export interface DecoderLimits {
   /** The maximum size of a frame in bytes; -1 means no limit. */
   largestFrame: number
   /** Up to this size, the memory for a frame is allocated at once. */
   usualFrame: number
-  /** Further frames of a message are discarded. */
+  /** The maximum number of frames in a message. Further frames are discarded. */
   mostFrames: number
 }
 
 type BufferClass = new (memory: ArrayBufferLike, offset: number, size: number) => Buffer
-/** The class of Node's Buffers. It makes a view without the checks of `subarray`. */
+/** Node's internal Buffer class, which creates a view without the checks of `subarray`. */
 const FastBuffer = Reflect.get(Buffer, Symbol.species) as BufferClass
 
-/** Parses what a peer sends, in whichever pieces it arrives. The results are in its fields. */
+/**
+ * An incremental ZMTP parser that accepts chunks of any size. The caller reads the results from its fields.
+ */
 export class ZmtpDecoder {
   greeting: Greeting | null = null
-  /** The identity that the peer has chosen, in Latin-1, or ''. Null until the handshake is over. */
+  /** The peer's identity in Latin-1, or '' if it has not set one. Null until the handshake is complete. */
   identity: string | null = null
   /** Complete messages, for the caller to take. */
   messages: Buffer[][] = []
-  /** The socket type that the peer has named. */
+  /** The socket type that the peer sent. */
   peerType: string | undefined
-  /** PINGs, for the caller to take. Whatever follows one ends its time to live. */
+  /** Received PINGs, for the caller to take. Any later input resets a PING's time to live to 0. */
   readonly pings: Ping[] = []
-  /** A frame that has arrived in part. The caller may write to it from {@link filled} on, and then calls {@link advance}. */
+  /**
+   * A partly received frame. The caller may write to it from offset {@link filled}, and must then call
+   * {@link advance}.
+   */
   partial: Buffer | null = null
   filled = 0
   readonly #role: Role
@@ -60,7 +66,7 @@ export class ZmtpDecoder {
   /** An incomplete greeting or header. */
   #rest = EMPTY
   #frames: Buffer[] = []
-  /** The memory of the bytes that are being parsed, and where they begin in it. */
+  /** The ArrayBuffer behind the chunk that is being parsed, and the chunk's offset in it. */
   #memory = NO_MEMORY
   #offset = 0
   #flags = 0
@@ -73,9 +79,9 @@ export class ZmtpDecoder {
   }
 
   /**
-   * Parses the next bytes, and keeps them: small frames are views of them.
+   * Parses the next chunk. The caller must not overwrite it, because small frames are views of it.
    *
-   * @throws {@link ProtocolError}; messages before the fault are valid.
+   * @throws {@link ProtocolError}; the messages parsed before the error are valid.
    */
   push(bytes: Buffer, start: number, end: number): void {
     if (this.#rest.length > 0) {
@@ -102,7 +108,7 @@ export class ZmtpDecoder {
     }
   }
 
-  /** Counts bytes that were written to {@link partial}, which may be another buffer afterwards. */
+  /** Records that bytes were written to {@link partial}. This may replace that buffer. */
   advance(count: number): void {
     this.filled += count
     const frame = this.partial
@@ -117,7 +123,9 @@ export class ZmtpDecoder {
     this.#take(frame)
   }
 
-  /** Returns where to continue, or -1 if more bytes are needed. So do the functions for headers. */
+  /**
+   * Returns the offset at which to continue, or -1 if more bytes are needed. The header parsers do the same.
+   */
   #step(bytes: Buffer, at: number, end: number): number {
     if (this.partial) {
       const count = bytes.copy(this.partial, this.filled, at, end)
@@ -179,7 +187,9 @@ export class ZmtpDecoder {
     return identity
   }
 
-  /** libzmq sends commands between the frames of a message, too. Unknown ones are ignored. */
+  /**
+   * Handles a command, ignoring unknown ones. libzmq may send commands even between the frames of a message.
+   */
   #command(frame: Buffer): void {
     const { name, data } = parseCommand(frame)
     if (name === 'PING') this.pings.push(parsePing(data))

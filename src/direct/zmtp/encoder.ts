@@ -1,6 +1,6 @@
 import { LONG, MORE, type Version } from './handshake.ts'
 
-/** A frame that is sent. */
+/** An outgoing frame. */
 export type Frame = Uint8Array | string
 
 const LONGEST_HEADER = 10
@@ -8,7 +8,7 @@ const LONGEST_HEADER = 10
 const SHORT_TEXT = 16
 const MOST_BYTES_PER_CHARACTER = 3
 
-/** Returns where the body of the frame begins. */
+/** Writes a frame header, and returns the offset of the body. */
 function writeHeader(target: Buffer, at: number, size: number, flags: number): number {
   if (size <= 0xff) {
     target[at] = flags
@@ -19,7 +19,7 @@ function writeHeader(target: Buffer, at: number, size: number, flags: number): n
   return writeLong(target, at + 1, size)
 }
 
-/** In ZMTP 1.0 the flags follow the size, and count as a part of it. */
+/** Writes a ZMTP 1.0 header, in which the flags follow the size and are included in it. */
 function writeHeader1(target: Buffer, at: number, size: number, flags: number): number {
   target[at] = Math.min(size + 1, 0xff)
   return target.writeUInt8(flags, size + 1 < 0xff ? at + 1 : writeLong(target, at + 1, size + 1))
@@ -29,7 +29,7 @@ function writeLong(target: Buffer, at: number, size: number): number {
   return target.writeUIntBE(size, target.writeUInt16BE(0, at), 6)
 }
 
-/** Returns the number of bytes. */
+/** Writes a string as UTF-8, and returns the number of bytes. */
 function writeText(target: Buffer, at: number, text: string): number {
   if (text.length > SHORT_TEXT) return target.write(text, at)
   for (let index = 0; index < text.length; index++) {
@@ -40,7 +40,10 @@ function writeText(target: Buffer, at: number, text: string): number {
   return text.length
 }
 
-/** Writes the frames from `first` on as a message of ZMTP 2.0 or later. Returns its size, or -1 if it might not fit. */
+/**
+ * Encodes the frames from index `first` on as a message of ZMTP 2.0 or later. Returns its size, or -1 if it
+ * might not fit.
+ */
 export function encodeInto(target: Buffer, frames: readonly Frame[], first: number): number {
   let at = 0
   for (let index = first; index < frames.length; index++) {
@@ -57,7 +60,10 @@ export function encodeInto(target: Buffer, frames: readonly Frame[], first: numb
   return at
 }
 
-/** The text is written before its size in bytes is known. Rarely, it has to move for a long header. */
+/**
+ * Writes the text before its size in bytes is known, and moves it in the rare case that it needs a longer
+ * header than expected.
+ */
 function writeTextFrame(target: Buffer, at: number, text: string, flags: number): number {
   const start = at + (text.length > 0xff ? 9 : 2)
   const size = writeText(target, start, text)
@@ -65,7 +71,7 @@ function writeTextFrame(target: Buffer, at: number, text: string, flags: number)
   return writeHeader(target, at, size, flags) + size
 }
 
-/** A message of any size as headers and bodies. Binary frames are not copied. */
+/** Encodes a message of any size as a list of headers and bodies. Binary frames are not copied. */
 export function encodeParts(frames: readonly Frame[], version: Version): Uint8Array[] {
   const write = version === 1 ? writeHeader1 : writeHeader
   const headers = Buffer.allocUnsafe(frames.length * LONGEST_HEADER)

@@ -1,8 +1,14 @@
-/** The greeting and the commands of ZMTP 3.1 (RFC 37 of ZeroMQ) with the NULL mechanism, and the greetings of earlier versions. */
+/**
+ * The greeting and the commands of ZMTP 3.1 (RFC 37 of ZeroMQ) with the NULL mechanism, and the greetings of
+ * earlier versions.
+ */
 
-/** What a peer has sent violates ZMTP or a limit. The connection is closed. */
+/** The error for input that violates ZMTP or a limit. It closes the connection. */
 export class ProtocolError extends Error {
-  /** `'mechanism'` if the peer uses another mechanism, such as CURVE; `'denied'` if it has rejected this end. */
+  /**
+   * `'mechanism'` if the peer uses another mechanism, such as CURVE; `'denied'` if it has rejected the
+   * connection.
+   */
   readonly kind: 'malformed' | 'mechanism' | 'denied'
 
   constructor(message: string, kind: ProtocolError['kind'] = 'malformed') {
@@ -11,7 +17,7 @@ export class ProtocolError extends Error {
   }
 }
 
-/** The major versions of ZMTP: of libzmq 2, of libzmq 3, and since libzmq 4. */
+/** The major version of ZMTP: 1 for libzmq 2, 2 for libzmq 3, and 3 for libzmq 4 and later. */
 export type Version = 1 | 2 | 3
 
 /** The flags of a frame. */
@@ -20,7 +26,7 @@ export const LONG = 2
 export const COMMAND = 4
 
 const SIGNATURE_SIZE = 10
-/** The bytes of a greeting up to its major version. */
+/** The size of a greeting up to and including the major version. */
 export const VERSION_SIZE = 11
 const GREETING_SIZE = 64
 const MECHANISM_AT = 12
@@ -40,13 +46,13 @@ export interface Role {
 const latin1 = (text: string): Buffer => Buffer.from(text, 'latin1')
 const withLength = (text: string): string => String.fromCharCode(text.length) + text
 
-/** The frame of a short command. */
+/** Encodes a short command as a frame. */
 export function command(name: string, data: string): Buffer {
   return latin1(String.fromCharCode(COMMAND) + withLength(withLength(name) + data))
 }
 
 function openingOf(type: string): Buffer {
-  // For a peer of ZMTP 1.0, the signature is a frame with an empty identity
+  // A ZMTP 1.0 peer reads the signature as a frame with an empty identity
   const greeting = `\xff\0\0\0\0\0\0\0\x01\x7f\x03\x01${NULL_MECHANISM}`.padEnd(GREETING_SIZE, '\0')
   const property = (name: string, value: string): string => `${withLength(name)}\0\0\0${withLength(value)}`
   const ready = command('READY', property('Socket-Type', type) + property('Identity', ''))
@@ -59,14 +65,14 @@ export const ROUTER: Role = { type: 6, peers: ['REQ', 'DEALER', 'ROUTER'], openi
 /** A peer's greeting. */
 export interface Greeting {
   version: Version
-  /** In bytes; 0 if the peer begins with a frame. */
+  /** The size in bytes; 0 if the peer starts with a frame instead of a greeting. */
   size: number
 }
 
 /**
- * Reads the first bytes of a connection; null if more are needed.
+ * Parses the first bytes of a connection. Returns null if more bytes are needed.
  *
- * @throws {@link ProtocolError} for another mechanism than NULL.
+ * @throws {@link ProtocolError} if the mechanism is not NULL.
  */
 export function parseGreeting(bytes: Buffer): Greeting | null {
   const [first = 0xff, last = 1, major] = [bytes[0], bytes[SIGNATURE_SIZE - 1], bytes[SIGNATURE_SIZE]]
@@ -79,7 +85,10 @@ export function parseGreeting(bytes: Buffer): Greeting | null {
   return { version: 3, size: GREETING_SIZE }
 }
 
-/** What follows our major version for a peer before ZMTP 3.0: the socket type and an empty identity. Null if nothing does. */
+/**
+ * Returns the bytes that a peer older than ZMTP 3.0 expects after our major version: the socket type and an
+ * empty identity. Returns null if the peer expects no such bytes.
+ */
 export function restOfGreeting({ version, size }: Greeting, { type }: Role): Buffer | null {
   return size === MECHANISM_AT ? Buffer.of(type, version === 1 ? 1 : 0, 0) : null
 }
@@ -94,7 +103,7 @@ export function parseCommand(frame: Buffer): { name: string; data: Buffer } {
 /**
  * Returns the identity and the socket type in a peer's first command.
  *
- * @throws {@link ProtocolError} unless that is the READY of a compatible socket type.
+ * @throws {@link ProtocolError} unless the command is a READY from a compatible socket type.
  */
 export function parseReady(frame: Buffer, { peers }: Role): { identity: string; type: string | undefined } {
   const { name, data } = parseCommand(frame)
@@ -102,12 +111,12 @@ export function parseReady(frame: Buffer, { peers }: Role): { identity: string; 
   if (name !== 'READY') throw new ProtocolError('The first command is not READY')
   const properties = parseProperties(data)
   const type = properties.get('socket-type')
-  // libzmq accepts a peer that names no type
+  // libzmq accepts a peer that sends no socket type
   if (type !== undefined && !peers.includes(type)) throw new ProtocolError('The socket type is incompatible')
   return { identity: checkedIdentity(properties.get('identity') ?? ''), type }
 }
 
-/** @throws {@link ProtocolError} if it is too long. */
+/** @throws {@link ProtocolError} if the identity is too long. */
 export function checkedIdentity(identity: string): string {
   if (identity.length > LONGEST_IDENTITY) throw new ProtocolError('The identity is too long')
   return identity
@@ -129,11 +138,11 @@ function parseProperties(data: Buffer): Map<string, string> {
   return properties
 }
 
-/** A heartbeat of the peer. */
+/** A heartbeat from the peer. */
 export interface Ping {
-  /** Milliseconds within which the peer sends something else; 0 means no limit. */
+  /** The time in milliseconds within which the peer promises to send more; 0 means no limit. */
   timeToLive: number
-  /** What the PONG repeats. */
+  /** The data that the PONG must echo. */
   context: string
 }
 

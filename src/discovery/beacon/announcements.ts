@@ -4,10 +4,13 @@ import type { BeaconCore } from './core.ts'
 type Done = IteratorReturnResult<undefined>
 const END: Done = { value: undefined, done: true }
 
-/** Announcements until the beacon is closed. It can be iterated again, because leaving a loop does not close the beacon. */
+/**
+ * Iterates over announcements until the beacon is closed. It can be iterated again, because leaving a loop
+ * does not close the beacon.
+ */
 export class Announcements implements AsyncIterableIterator<ReceivedBeacon, undefined> {
   readonly #core: BeaconCore
-  /** Not collected as long as somebody iterates. */
+  /** Keeps the beacon from being garbage-collected while the iterator is in use. */
   readonly owner: object
 
   constructor(core: BeaconCore, owner: object) {
@@ -25,7 +28,9 @@ export class Announcements implements AsyncIterableIterator<ReceivedBeacon, unde
     }
   }
 
-  /** One that has ended by itself says why instead. */
+  /**
+   * Whether the beacon was closed normally. If it failed, the iteration throws the error instead of ending.
+   */
   get #hasEnded(): boolean {
     return this.#core.closed && !this.#core.failure
   }

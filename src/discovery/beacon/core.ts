@@ -6,27 +6,32 @@ import { Inbox } from './inbox.ts'
 import { findLinks, type Link } from './links.ts'
 
 /**
- * `Beacon` uses Node's UDP sockets, not the actor that `zbeacon` has. It has its own interface, IPv6 and group for each beacon, where the
- * actor reads those of the process; it works on the loopback interface; it knows its own beacons by the address and port of their sender,
- * where the actor drops equal ones of others, too; and it needs no thread. But it stops while JavaScript computes. Both share the port with
- * each other and with programs in C (`SO_REUSEADDR`), and send to the broadcast address of the interface from an address of it.
+ * `Beacon` uses Node's UDP sockets instead of the `zbeacon` actor, for these reasons:
+ * - Each beacon has its own interface, IP version and group. The actor uses process-wide settings.
+ * - It works on the loopback interface.
+ * - It recognises its own announcements by sender address and port. The actor compares the content, so it
+ *   also drops identical announcements from other beacons.
+ * - It needs no thread. The drawback is that it pauses while the event loop is blocked.
+ *
+ * Both implementations share the port with each other and with C programs (`SO_REUSEADDR`). Both send from an
+ * address of the interface to its broadcast address.
  */
 
-/** Where a beacon sends and listens. */
+/** The port, interface and multicast group on which a beacon sends and listens. */
 export interface Place {
   readonly port: number
   readonly interface: string
   readonly group: string | null
 }
 
-/** How often it is looked whether interfaces have come or gone, in milliseconds. */
+/** The interval, in milliseconds, at which to check for added and removed interfaces. */
 const LOOK = 1000
-/** What a beacon holds (`UDP_FRAME_MAX`). */
+/** The maximum size of an announcement in bytes (`UDP_FRAME_MAX`). */
 const MOST = 255
 
 /**
- * What a beacon is made of. It never refers to the public object, so that this can be collected; while calls wait, and
- * while it announces, it does, so that it is not.
+ * The state and sockets of a beacon. It references the public object strongly only while calls are pending or
+ * the beacon is announcing, so that an idle beacon can be garbage-collected.
  */
 export class BeaconCore {
   readonly inbox: Inbox
@@ -64,13 +69,16 @@ export class BeaconCore {
     this.#use(links)
   }
 
-  /** Without a listener there is no beacon. Node says so at once, other runtimes may later. */
+  /**
+   * Handles an error of the listener, without which the beacon cannot work. Node reports a failed bind
+   * synchronously; other runtimes may report it later.
+   */
   #fail(error: CzmqError): void {
     this.#failure = error
     if (this.#look) this.close(error)
   }
 
-  /** Interfaces have come or gone, or sending on one has failed. */
+  /** Updates the senders after interfaces were added or removed, or a send failed. */
   #renew(): void {
     const links = this.#linksNow()
     for (const each of this.#speakers) if (!links.some((link) => isSame(link, each.link))) each.close()
@@ -78,7 +86,10 @@ export class BeaconCore {
     this.#use(links)
   }
 
-  /** Where nobody could be told of a failure; when there is one, it stays as it is. */
+  /**
+   * Returns the current links. If the lookup fails, returns the previous links, because there is no caller to
+   * report the error to.
+   */
   #linksNow(): Link[] {
     try {
       return findLinks(this.#place.interface, this.#place.group)
@@ -92,7 +103,7 @@ export class BeaconCore {
       if (this.closed) return
       this.#listener.join(link)
       if (this.#speakers.some((each) => isSame(each.link, link))) continue
-      // One that cannot be made is tried again later
+      // Errors are ignored, because the next refresh creates the sender again
       this.#speakers.push(new Speaker(link, this.#place.group, () => undefined))
       this.hostname = link.address
     }
@@ -115,12 +126,12 @@ export class BeaconCore {
     this.#hold()
   }
 
-  /** What has ended it by itself. */
+  /** The error that closed the beacon, if any. */
   get failure(): CzmqError | null {
     return this.#failure
   }
 
-  /** What begins with this is received from now on; null for nothing. */
+  /** Sets the prefix of the announcements to receive. With null, none are received. */
   set filter(filter: Buffer | null) {
     this.#filter = filter
   }

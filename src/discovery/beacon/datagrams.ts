@@ -4,9 +4,12 @@ import { CzmqError, type ErrorCode, errnoOf } from '../../common/errors.ts'
 import { platform } from '../../common/platform.ts'
 import type { Link } from './links.ts'
 
-/** UDP sockets of a beacon. None of them keeps the process alive unless it is told to. */
+/** The UDP sockets of a beacon. By default, they do not keep the process alive. */
 
-/** Nothing is to be looked up, so binding and sending need not wait for it. */
+/**
+ * Opens a UDP socket. All addresses are numeric, so a synchronous `lookup` lets `bind` and `send` run at
+ * once.
+ */
 function open(address: string, reuseAddr: boolean, onError: (error: Error) => void): Socket {
   const family = isIPv4(address) ? 4 : 6
   const socket = createSocket({
@@ -18,17 +21,20 @@ function open(address: string, reuseAddr: boolean, onError: (error: Error) => vo
   return socket.on('error', onError).unref()
 }
 
-/** What a beacon is told by Node. */
+/** Converts an error of a UDP socket to a `CzmqError`. */
 export function asCzmqError(error: NodeJS.ErrnoException): CzmqError {
   const { errno, syscall, message } = error
-  // Windows has no privileged ports: there this means that another program does not share the port
+  // Windows has no privileged ports, so EACCES means that another program uses the port exclusively
   const isTaken = platform.isWindows && syscall === 'bind' && error.code === 'EACCES'
   const code = isTaken ? 'EADDRINUSE' : (error.code ?? 'UNKNOWN')
   const details = { ...errnoOf({ code, errno }), ...(syscall && { syscall }) }
   return new CzmqError(code as ErrorCode, message, { ...details, cause: error })
 }
 
-/** Sends on one link, from a port of its own: so what it has sent can be told from what others have. */
+/**
+ * Sends on one link. It has its own port, so that its datagrams can be distinguished from those of other
+ * beacons.
+ */
 export class Speaker {
   readonly link: Link
   readonly #socket: Socket
@@ -52,14 +58,14 @@ export class Speaker {
     return this.#open
   }
 
-  /** Whether a datagram came from here. */
+  /** Whether a datagram was sent by this socket. */
   sent({ address, port }: RemoteInfo): boolean {
     if (!this.#open) return false
     const own = this.#socket.address()
     return own.port === port && withoutScope(address) === withoutScope(this.link.address)
   }
 
-  /** One that fails is closed; nothing else comes of it. */
+  /** Sends a datagram. On failure, the socket is closed and no error is reported. */
   send(data: Uint8Array, port: number): void {
     if (!this.#open) return
     this.#socket.send(data, port, this.link.target, (error) => {
@@ -74,7 +80,7 @@ export class Speaker {
   }
 }
 
-/** Not all runtimes say at which interface an IPv6 address is. */
+/** Removes the scope from an IPv6 address, because some runtimes do not report it. */
 function withoutScope(address: string): string {
   return address.replace(/%.*/, '')
 }
@@ -101,14 +107,14 @@ export class Listener {
     this.#socket.bind({ address, port, exclusive: true })
   }
 
-  /** Hears what is sent to the group on this link. Where it does already, or cannot, nothing changes. */
+  /** Joins the multicast group on a link. Does nothing if it has already joined, or if joining fails. */
   join({ name, address }: Link): void {
     if (this.#group === null || !this.#open) return
     const at = isIPv4(this.#group) ? address : `::%${name}`
     try {
       this.#socket.addMembership(this.#group, at)
     } catch {
-      // It has joined already, or the interface is not ready: then it is tried again
+      // Either already joined, or the interface is not ready and the next refresh retries
     }
   }
 

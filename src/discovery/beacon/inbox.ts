@@ -9,17 +9,19 @@ import {
 } from '../../sockets/io/waiting.ts'
 import type { ReceivedBeacon } from '../../zbeacon/index.ts'
 
-/** So many announcements wait to be received; more are dropped, because they will come again. */
+/**
+ * The maximum number of queued announcements. Further ones are dropped, because beacons repeat them anyway.
+ */
 const MOST = 1000
 
-/** Announcements that wait for calls, or calls that wait for announcements. */
+/** Queues received announcements and pending `receive` calls. */
 export class Inbox {
   readonly #beacons = new Queue<ReceivedBeacon>()
   readonly #waiters = new Queue<Waiter<ReceivedBeacon>>()
   readonly #onChange: (waiting: boolean) => void
   #failure: Error | null = null
 
-  /** `onChange` is told whether calls wait. */
+  /** @param onChange - Called with whether any `receive` calls are pending. */
   constructor(onChange: (waiting: boolean) => void) {
     this.#onChange = onChange
   }
@@ -38,13 +40,13 @@ export class Inbox {
     this.#onChange(this.waiting)
   }
 
-  /** The next announcement if there is one, else null. */
+  /** Returns the next queued announcement, or null. */
   take(): ReceivedBeacon | null {
     if (this.#failure) throw this.#failure
     return this.#beacons.shift() ?? null
   }
 
-  /** The next announcement. */
+  /** Resolves to the next announcement. */
   async receive(options?: WaitOptions): Promise<ReceivedBeacon> {
     const timeout = checkWaitOptions(options, -1)
     const beacon = this.take()
@@ -60,7 +62,9 @@ export class Inbox {
     return waiter.promise
   }
 
-  /** Nothing comes any more: calls that wait are told why, later ones as well. */
+  /**
+   * Closes the inbox. Pending and later calls fail with `failure`, or with an error that says it is closed.
+   */
   end(failure?: Error): void {
     if (this.#failure) return
     this.#failure = failure ?? closedError()

@@ -10,9 +10,9 @@ export type { BeaconOptions, PublishOptions } from './options.ts'
 const registry = new FinalizationRegistry<BeaconCore>((core) => core.close())
 
 /**
- * Repeatedly announces up to 255 bytes in the local network, and receives the announcements of others on the same port,
- * including CZMQ's `zbeacon`. A pending call keeps the process alive; announcing does not. A beacon that is not announcing is
- * closed when it is garbage-collected.
+ * Repeatedly announces up to 255 bytes in the local network, and receives the announcements of others on the
+ * same port, including CZMQ's `zbeacon`. A pending call keeps the process alive; announcing does not. A
+ * beacon that is not announcing is closed when it is garbage-collected.
  *
  * @example
  * ```ts
@@ -26,10 +26,11 @@ export class Beacon {
   readonly #core: BeaconCore
 
   /**
-   * A beacon that neither announces nor receives yet.
+   * Creates a beacon that neither announces nor receives yet.
    *
    * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`, RangeError `ERR_OUT_OF_RANGE`.
-   * @throws {@link CzmqError} `ENODEV` when there is no such interface, `EADDRINUSE` when another program uses the port
+   * @throws {@link CzmqError} `ENODEV` when there is no such interface, `EADDRINUSE` when another program
+   *   uses the port
    *   exclusively, `EACCES`, `EMFILE`.
    */
   constructor(options: BeaconOptions) {
@@ -37,29 +38,35 @@ export class Beacon {
     registry.register(this, this.#core, this.#core)
   }
 
-  /** The IP address of the interface, at which others can reach this host; with several, that of the newest. */
+  /**
+   * The IP address at which peers can reach this host. With several interfaces, it is the address of the one
+   * that was found last.
+   */
   get hostname(): string {
     return this.#core.hostname
   }
 
-  /** Whether it was closed. */
+  /** Whether the beacon is closed. */
   get closed(): boolean {
     return this.#core.closed
   }
 
-  /** Whether the beacon ignores its own announcements. Identical announcements from others are still received. Default: false. */
+  /**
+   * Whether the beacon ignores its own announcements. Identical announcements from others are still received.
+   * Default: false.
+   */
   get noEcho(): boolean {
     return this.#core.noEcho
   }
 
-  /** Whether not to receive its own announcements. */
+  /** Sets whether the beacon ignores its own announcements. */
   set noEcho(value: boolean) {
     this.#core.noEcho = flag('noEcho', value) === 1
   }
 
   /**
-   * Starts announcing `data` immediately, replacing the previous announcement. If the interface is down, the announcement is
-   * lost; the next one follows after the interval.
+   * Starts announcing `data` immediately, replacing the previous announcement. If the interface is down, the
+   * announcement is lost; the next one follows after the interval.
    *
    * C: `zbeacon_publish`
    * @param data - 1 to 255 bytes; a string is encoded as UTF-8. A copy is made.
@@ -83,11 +90,12 @@ export class Beacon {
   }
 
   /**
-   * Receives announcements that begin with `prefix`, replacing the previous subscription. At most 1000 are queued; further
-   * ones are dropped.
+   * Receives announcements that begin with `prefix`, replacing the previous subscription. At most 1000 are
+   * queued; further ones are dropped.
    *
    * C: `zbeacon_subscribe`
-   * @param prefix - At most 255 bytes; a string is encoded as UTF-8. An empty prefix matches all announcements.
+   * @param prefix - At most 255 bytes; a string is encoded as UTF-8. An empty prefix matches all
+   *   announcements.
    * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`.
    * @throws {@link CzmqError} `EBADF` when it is closed.
    */
@@ -114,8 +122,8 @@ export class Beacon {
   /**
    * Receives an announcement. Concurrent calls are served in order.
    *
-   * @throws {@link CzmqError} (rejects with) `EAGAIN` on timeout or if the beacon is closed during the call, `EBADF` if it was
-   *   already closed; or with the signal's reason.
+   * @throws {@link CzmqError} (rejects with) `EAGAIN` on timeout or if the beacon is closed during the call,
+   *   `EBADF` if it was already closed; or with the signal's reason.
    */
   receive(options?: WaitOptions): Promise<ReceivedBeacon> {
     return this.#core.inbox.receive(options)
@@ -141,17 +149,17 @@ export class Beacon {
     this.#core.close()
   }
 
-  /** {@link close}, for `using`. */
+  /** Calls {@link close}, for `using`. */
   [Symbol.dispose](): void {
     this.close()
   }
 
-  /** {@link close}, for `await using`. */
+  /** Calls {@link close}, for `await using`. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.close()
   }
 
-  /** What `console.log` shows. */
+  /** Returns the text that `console.log` shows. */
   [Symbol.for('nodejs.util.inspect.custom')](): string {
     return `Beacon { ${this.closed ? 'closed' : 'open'} }`
   }

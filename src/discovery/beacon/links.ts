@@ -2,26 +2,27 @@ import { isIPv4 } from 'node:net'
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os'
 import { failureOf } from '../../guards/failure.ts'
 
-/** Where beacons go out: one address of one network interface. */
+/** An address of a network interface, from which announcements are sent. */
 export interface Link {
-  /** The interface, as the system calls it. */
+  /** The system's name for the interface. */
   readonly name: string
   readonly address: string
-  /** Where all others can be reached. */
+  /** The broadcast or multicast address to send to. */
   readonly target: string
-  /** Whether a host may be in its network. */
+  /** Whether an address may belong to this link's network. */
   readonly reaches: (address: string) => boolean
 }
 
-/** All interfaces. */
+/** The wildcard that selects all interfaces. */
 export const ALL = '*'
 
 /**
- * Where to send.
+ * Returns the links to send on.
  *
- * @param wanted - An interface's name or address, {@link ALL}, or `''` for the first that is not the loopback.
+ * @param wanted - An interface's name or address, {@link ALL}, or `''` for the first that is not the
+ *   loopback.
  * @param group - The multicast group; null for broadcast.
- * @throws {@link CzmqError} `EMFILE` when the system cannot be asked.
+ * @throws {@link CzmqError} `EMFILE` if the interfaces cannot be listed.
  */
 export function findLinks(wanted: string, group: string | null): Link[] {
   const family = group === null || isIPv4(group) ? 'IPv4' : 'IPv6'
@@ -45,7 +46,7 @@ function interfaces(): ReturnType<typeof networkInterfaces> {
   }
 }
 
-/** First the addresses at which more than the neighbours can reach this host. */
+/** Sorts link-local addresses last, because only hosts on the same link can reach them. */
 function byReach(addresses: NetworkInterfaceInfo[]): NetworkInterfaceInfo[] {
   const isLocal = ({ address }: NetworkInterfaceInfo) => Number(address.startsWith('fe80:'))
   return [...addresses].sort((one, other) => isLocal(one) - isLocal(other))
@@ -74,7 +75,7 @@ function link(name: string, { address, netmask, family }: NetworkInterfaceInfo, 
   }
 }
 
-/** An IPv4 address as a number. */
+/** Converts an IPv4 address to a number. */
 function bits(address: string): number {
   return address.split('.').reduce((sum, part) => sum * 256 + Number(part), 0)
 }

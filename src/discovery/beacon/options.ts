@@ -4,27 +4,28 @@ import { invalidType, invalidValue } from '../../common/errors.ts'
 import { interface as systemInterface } from '../../zsys/index.ts'
 import type { Place } from './core.ts'
 
-/** Where a `Beacon` sends and listens. */
+/** Options of a `Beacon`, which select where it sends and listens. */
 export interface BeaconOptions {
   /** The UDP port, 1 to 65535. All beacons of this host share it. */
   port: number
   /**
-   * The name or address of the network interface, or `'*'` for all. Default: the one set by `zsys.setInterface` or the
-   * environment variable `ZSYS_INTERFACE`, otherwise the first that is not the loopback.
+   * The name or address of the network interface, or `'*'` for all. Default: the one set by
+   * `zsys.setInterface` or the environment variable `ZSYS_INTERFACE`, otherwise the first that is not the
+   * loopback.
    */
   interface?: string | undefined
   /** An IPv4 or IPv6 multicast group, for example `'ff02::1'`; IPv4 broadcast by default. */
   group?: string | undefined
 }
 
-/** How a `Beacon` announces. */
+/** Options of `Beacon.publish`. */
 export interface PublishOptions {
   /** Milliseconds between two announcements; 1000 by default. */
   interval?: number | undefined
 }
 
 const MOST_PORT = 65_535
-/** What a beacon holds (`UDP_FRAME_MAX`). */
+/** The maximum size of an announcement in bytes (`UDP_FRAME_MAX`). */
 const MOST_DATA = 255
 
 export function placeOf(options: unknown): Place {
@@ -54,14 +55,14 @@ export function intervalOf(options: unknown): number {
   return integer('options.interval', interval, 1)
 }
 
-/** Bytes to announce or to filter by: a copy. */
+/** Validates an announcement or a prefix, and returns a copy of its bytes. */
 export function beaconBytes(name: string, value: unknown, least: number): Buffer {
   const given = bytesOrText(name, value)
   const size = sizeOf(given)
   if (size < least || size > MOST_DATA)
     throw invalidValue(name, `must have ${least} to ${MOST_DATA} bytes; it has ${size}`)
   const copy = Buffer.alloc(size)
-  // One whose memory is gone has size 0
+  // A view of a detached buffer has size 0, and `set` would throw
   if (size > 0) copy.set(given)
   return copy
 }

@@ -12,26 +12,30 @@ import { type Ruling, verdictFrom } from './ruling.ts'
 /** Decides on a request that has passed the address lists and the configuration. */
 export type Handler = (request: AuthenticationRequest) => Ruling | Promise<Ruling>
 
-/** The handlers of single servers. */
+/** Looks up the handler of an individual server. */
 interface ServerHandlers {
   handlerOf(domain: string): Handler | null
 }
 
-/** How many decisions the agent may tell before it may go on, and after how many it may. */
+/**
+ * The agent may report this many decisions before it needs more credit. Credit is returned in steps of
+ * `CREDIT_REFILL`.
+ */
 const MOST_UNHEARD = 4096
 const REFILL = 1024
 
 /**
- * The program's end of the link to its agent: here questions are answered, and decisions are handed to those who want to
- * hear of them. It refers neither to the authenticator nor to its context, because the open port keeps it alive.
+ * The program's end of the link to its agent. It runs the handlers for the agent's requests, and forwards
+ * decisions to their readers. It references neither the authenticator nor its context, because the open port
+ * keeps this object alive.
  */
 export class AgentPort {
-  /** What the agent gets. */
+  /** The agent's end of the link. */
   readonly link: AgentLink
   readonly #port: MessagePort
   readonly #counters: BigInt64Array
   readonly #readers = new Set<Decisions>()
-  /** Errors of handlers, until their decisions are told. */
+  /** The errors that handlers have thrown, by request number. Each is kept until its decision is reported. */
   readonly #errors = new Map<number, unknown>()
   readonly #handlerErrors = new HandlerErrors()
   readonly #serverHandlers: ServerHandlers | null
@@ -50,12 +54,12 @@ export class AgentPort {
       if ('decision' in message) this.#hear(message.decision)
       else void this.#answer(message)
     })
-    // Its other end is in a thread that can end
+    // The port also closes if the agent's thread exits
     port1.on('close', () => this.#end())
     port1.unref()
   }
 
-  /** Who is asked; null for nobody. */
+  /** Sets the handler for all servers; null removes it. */
   set handler(handler: Handler | null) {
     this.#handler = handler
   }
@@ -64,12 +68,12 @@ export class AgentPort {
     return Number(Atomics.load(this.#counters, index))
   }
 
-  /** Decisions from now on. While somebody reads them they keep the process alive. */
+  /** Returns an iterator over future decisions. It keeps the process alive until it ends. */
   read(): Decisions {
     const reader = new Decisions(() => this.#leave(reader))
     if (this.#readers.size === 0) {
       this.#told = 0
-      // No message, because a client that connects from now on could be quicker
+      // Use shared memory, because a client that connects now could reach the agent before a message would
       Atomics.store(this.#counters, CREDIT_INDEX, BigInt(MOST_UNHEARD))
       this.#port.ref()
     }
@@ -99,7 +103,10 @@ export class AgentPort {
     if (this.#told === 0 && this.#readers.size > 0) Atomics.add(this.#counters, CREDIT_INDEX, BigInt(REFILL))
   }
 
-  /** What a handler throws is no secret of the program, but it is the client that must not learn of it. */
+  /**
+   * Runs the handlers, and sends their verdict to the agent. An error is reported to the program, but never
+   * to the client.
+   */
   async #answer(asked: DecisionRequest): Promise<void> {
     const { question } = asked
     try {
@@ -111,12 +118,15 @@ export class AgentPort {
     }
   }
 
-  /** Calls the handlers until one does not accept the client. Each sees the identity that the previous one has set. */
+  /**
+   * Calls the handlers until one does not accept the client. Each sees the identity that the previous one has
+   * set.
+   */
   async #decide({ request, verdict: initial, handlers }: DecisionRequest): Promise<Verdict> {
     let verdict = { ...initial, userId: userIdOf(request.credentials) }
     for (const scope of handlers) {
       const handler = scope === 'shared' ? this.#handler : this.#serverHandlers?.handlerOf(request.domain)
-      // It was removed after the agent had asked
+      // The handler was removed after the agent sent the request
       if (!handler) return TRY_LATER
       verdict = verdictFrom(await handler(requestFrom(request, verdict)), verdict)
       if (verdict.status !== 200) break
@@ -124,7 +134,10 @@ export class AgentPort {
     return verdict
   }
 
-  /** Only the latest: decisions for which the time was over have been told already, and those that are missed never are. */
+  /**
+   * Stores a handler's error for its decision. Old errors are evicted, because some are never collected:
+   * their decision was dropped, or was already reported after a timeout.
+   */
   #keep(question: number, error: unknown): void {
     if (this.#readers.size === 0) return
     this.#errors.set(question, error)

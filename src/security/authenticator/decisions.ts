@@ -5,9 +5,11 @@ import type { Mechanism } from './request.ts'
 
 /** The decision on a client. It contains neither passwords nor secret keys. */
 export interface Decision {
-  /** 200: accepted; 300: temporarily refused; 400: rejected; 500: rejected by a handler, as an internal error. */
+  /**
+   * 200: accepted; 300: temporarily refused; 400: rejected; 500: rejected by a handler, as an internal error.
+   */
   readonly status: ZapStatus
-  /** A word for people. */
+  /** A human-readable status text. */
   readonly text: string
   /** The client's IP address. */
   readonly address: string
@@ -15,11 +17,18 @@ export interface Decision {
   readonly domain: string
   /** The client's security mechanism. */
   readonly mechanism: Mechanism
-  /** With CURVE, the client's public key as 40 characters of Z85, even if it was rejected; otherwise `null`. */
+  /**
+   * With CURVE, the client's public key as 40 characters of Z85, even if it was rejected; otherwise `null`.
+   */
   readonly publicKey: string | null
-  /** The routing id of the socket that the client wants to connect to: libzmq never reports the client's own. May be empty. */
+  /**
+   * The routing id of the socket that the client wants to connect to: libzmq never reports the client's own.
+   * May be empty.
+   */
   readonly routingId: Buffer
-  /** The identity of an accepted client: its user name, its public key, or the id that the handler returned. */
+  /**
+   * The identity of an accepted client: its user name, its public key, or the id that the handler returned.
+   */
   readonly userId: string
   /** The metadata that the application receives about the client. */
   readonly metadata: Readonly<Record<string, string>>
@@ -29,10 +38,13 @@ export interface Decision {
 
 type Result = IteratorResult<Decision, undefined>
 const DONE: Result = { value: undefined, done: true }
-/** A reader that never reads must not fill the memory: it keeps the newest. */
+/**
+ * The maximum number of unread decisions. The oldest are dropped, so that an idle reader cannot exhaust
+ * memory.
+ */
 const MOST = 10_000
 
-/** Decisions that one reader has not read yet. */
+/** The queue of one reader's unread decisions. */
 export class Decisions implements AsyncIterableIterator<Decision, undefined> {
   readonly #waiting = new Queue<Decision>()
   readonly #calls = new Queue<Waiter<Result>>()
@@ -68,7 +80,7 @@ export class Decisions implements AsyncIterableIterator<Decision, undefined> {
     return DONE
   }
 
-  /** No more will come. */
+  /** Ends the iteration once the queued decisions have been read. */
   end(): void {
     if (this.#ended) return
     this.#ended = true

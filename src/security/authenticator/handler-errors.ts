@@ -8,8 +8,8 @@ const MAX_WARNINGS = 10
 const MAX_DESCRIPTION_LENGTH = 1000
 
 /**
- * Warns of the errors of handlers. Refused clients retry several times a second, so each error is reported
- * once a minute, and at most ten different ones.
+ * Emits warnings for errors that handlers throw. Refused clients retry several times a second, so each error
+ * is reported only once a minute, and at most ten different errors are reported in that time.
  */
 export class HandlerErrors {
   readonly #reported = new Set<string>()

@@ -63,11 +63,11 @@ const NO_EFFECT_WARNING =
   'Call authenticator.curve(clients, { domain: socket.zapDomain })'
 
 /**
- * Decides which clients may connect to the sockets of a context. It authenticates PLAIN, CURVE and GSSAPI clients, and NULL
- * clients of sockets that have a `zapDomain`. It runs in its own thread for as long as its context exists, even while this
- * thread is blocked, and does not keep the process alive. After it is closed, PLAIN clients are rejected, as are all clients
- * of sockets with `zapEnforceDomain`. Other clients are then accepted, including any CURVE client that has the server's public
- * key.
+ * Decides which clients may connect to the sockets of a context. It authenticates PLAIN, CURVE and GSSAPI
+ * clients, and NULL clients of sockets that have a `zapDomain`. It runs in its own thread for as long as its
+ * context exists, even while this thread is blocked, and does not keep the process alive. After it is closed,
+ * PLAIN clients are rejected, as are all clients of sockets with `zapEnforceDomain`. Other clients are then
+ * accepted, including any CURVE client that has the server's public key.
  *
  * It checks the address first, then the configuration of the mechanism, then calls the handler ({@link use}).
  *
@@ -90,11 +90,12 @@ export class Authenticator {
   readonly handle: Zauth
 
   /**
-   * Starts an authenticator, and blocks until its thread runs: about 50 ms for the first one. The options apply from the first
-   * client on.
+   * Starts an authenticator, and blocks until its thread runs: about 50 ms for the first one. The options
+   * apply from the first client on.
    *
    * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`.
-   * @throws {@link CzmqError} `EADDRINUSE` when the context has one already, here or in another thread; `EMFILE`, `ETERM`.
+   * @throws {@link CzmqError} `EADDRINUSE` when the context has one already, here or in another thread;
+   *   `EMFILE`, `ETERM`.
    */
   constructor(options: AuthenticatorOptions = {}) {
     checkNames('options', options, OPTIONS)
@@ -104,7 +105,7 @@ export class Authenticator {
     const domains = serverDomainsOf(this.#context)
     const port = new AgentPort(domains)
     try {
-      // Its thread needs it, too, and could not say what is wrong
+      // The agent's thread needs the I/O backend too, but could not report why it fails to load
       ioBackend()
       const settings = [...domains.serverCommands(), ...commands]
       this.handle = open(this.#context.handle, { link: port.link, settings })
@@ -128,27 +129,30 @@ export class Authenticator {
     return this.handle.destroyed
   }
 
-  /** How many requests were decided. */
+  /** The number of requests so far, by outcome. */
   get counters(): AuthenticationCounters {
     const counts = COUNTERS.map((name, index) => [name, this.#port.count(index)] as const)
     return Object.fromEntries(counts) as unknown as AuthenticationCounters
   }
 
   /**
-   * Allows an address. Once any address is allowed, all others are denied, including IPC clients, which have no address. An
-   * allowed address cannot be denied.
+   * Allows an address. Once any address is allowed, all others are denied, including IPC clients, which have
+   * no address. An allowed address cannot be denied.
    *
    * C: `zauth_allow`
-   * @param address - IPv4 or IPv6, or a range: `'127.0.0.1'`, `'10.0.0.0/8'`, `'2001:db8::/32'`. IPv6 ranges never include
-   *   IPv4 addresses: `'::/0'` is all of IPv6, and `'0.0.0.0/0'` all of IPv4, whether the socket has both or not.
-   * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`; {@link CzmqError} `ERR_CZMQ_DESTROYED`.
+   * @param address - IPv4 or IPv6, or a range: `'127.0.0.1'`, `'10.0.0.0/8'`, `'2001:db8::/32'`. IPv6 ranges
+   *   never include IPv4 addresses: `'::/0'` is all of IPv6, and `'0.0.0.0/0'` all of IPv4, whether the
+   *   socket has both or not.
+   * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`; {@link CzmqError}
+   *   `ERR_CZMQ_DESTROYED`.
    */
   allow(address: string): void {
     allow(this.handle, address)
   }
 
   /**
-   * Denies an address. This applies only while no address is allowed. IPC clients have no address, so they are never denied.
+   * Denies an address. This applies only while no address is allowed. IPC clients have no address, so they
+   * are never denied.
    *
    * C: `zauth_deny`
    * @throws As {@link allow}.
@@ -158,52 +162,58 @@ export class Authenticator {
   }
 
   /**
-   * Sets the users who may connect with PLAIN, replacing the previous setting for the domain. By default, all are rejected.
+   * Sets the users who may connect with PLAIN, replacing the previous setting for the domain. By default, all
+   * are rejected.
    *
    * C: `zauth_configure_plain`
-   * @param passwords - Passwords by user name, or the path of a file with `user=password` lines, which is reloaded when it
-   *   changes. `null` removes the setting, so that the one for all domains applies. If that is `null` too, only a handler can
-   *   accept clients.
-   * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`; {@link CzmqError} `ERR_CZMQ_DESTROYED`,
-   *   `ERR_CZMQ_EXPOSED` when every user of the system can read or change the file, `ENOENT`, `EACCES`, `EISDIR`, `EINVAL` for
-   *   a pipe or a device, `EFBIG` for more than 1 GiB. If that happens later, all users are temporarily refused, and a warning
-   *   (`process.on('warning')`) says why. Another warning lists lines whose users may be unable to log in.
+   * @param passwords - Passwords by user name, or the path of a file with `user=password` lines, which is
+   *   reloaded when it changes. `null` removes the setting, so that the one for all domains applies. If that
+   *   is `null` too, only a handler can accept clients.
+   * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`; {@link CzmqError}
+   *   `ERR_CZMQ_DESTROYED`, `ERR_CZMQ_EXPOSED` when every user of the system can read or change the file,
+   *   `ENOENT`, `EACCES`, `EISDIR`, `EINVAL` for a pipe or a device, `EFBIG` for more than 1 GiB. If that
+   *   happens later, all users are temporarily refused, and a warning (`process.on('warning')`) says why.
+   *   Another warning lists lines whose users may be unable to log in.
    */
   plain(passwords: Passwords | null, options: PlainOptions = {}): void {
     this.#order(plainCommand(passwords, options, this.#domain))
   }
 
   /**
-   * Sets the clients that may connect with CURVE, replacing the previous setting for the domain. By default, all are rejected.
-   * The application receives the client's public key as `'User-Id'`, and the metadata of its certificate. For a socket of
-   * `curveServer`, pass `{ domain: socket.zapDomain }`; a call that misses all open servers causes a warning.
+   * Sets the clients that may connect with CURVE, replacing the previous setting for the domain. By default,
+   * all are rejected. The application receives the client's public key as `'User-Id'`, and the metadata of
+   * its certificate. For a socket of `curveServer`, pass `{ domain: socket.zapDomain }`; a call that misses
+   * all open servers causes a warning.
    *
    * C: `zauth_configure_curve`
-   * @param clients - `'*'` for any client that knows the server's public key; a directory of certificates (a path or a store),
-   *   which is reloaded when it changes; or a list of certificates or public keys, which is copied. `null` removes the
-   *   setting, as for {@link plain}.
-   * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`; {@link CzmqError} `ERR_CZMQ_DESTROYED`.
+   * @param clients - `'*'` for any client that knows the server's public key; a directory of certificates (a
+   *   path or a store), which is reloaded when it changes; or a list of certificates or public keys, which is
+   *   copied. `null` removes the setting, as for {@link plain}.
+   * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`; {@link CzmqError}
+   *   `ERR_CZMQ_DESTROYED`.
    */
   curve(clients: CurveClients | null, options: DomainOptions = {}): void {
     const source = clients === null ? null : curveSource('clients', clients)
     const domain = this.#domainOf(options)
     this.#order({ do: 'curve', domain, source })
     const domains = serverDomainsOf(this.#context)
-    // A domain that is named may be meant for a later socket
+    // An explicit domain may be meant for a socket that does not exist yet
     const isDefault = domain === ALL_DOMAINS || options.domain === undefined
     if (isDefault && domains.isBypassed(domain, openServers(this.#context))) this.#warnOnce(NO_EFFECT_WARNING)
   }
 
   /**
-   * Sets a handler that decides on clients that have passed the address lists and the configuration. It also decides on PLAIN
-   * and CURVE clients whose domain has no configuration. If it throws or returns an invalid decision, the client is
-   * temporarily refused (300), with a warning. It runs on this thread: while the thread is blocked, clients wait, up to the
-   * timeout. `null` removes the handler.
+   * Sets a handler that decides on clients that have passed the address lists and the configuration. It also
+   * decides on PLAIN and CURVE clients whose domain has no configuration. If it throws or returns an invalid
+   * decision, the client is temporarily refused (300), with a warning. It runs on this thread: while the
+   * thread is blocked, clients wait, up to the timeout. `null` removes the handler.
    *
-   * There is one such handler for **all** sockets of the context, so replacing it causes a warning if several servers are
-   * open. The option `handler` of `curveServer` decides for one server, and is called if this handler accepts the client.
+   * There is one such handler for **all** sockets of the context, so replacing it causes a warning if several
+   * servers are open. The option `handler` of `curveServer` decides for one server, and is called if this
+   * handler accepts the client.
    *
-   * @throws TypeError `ERR_INVALID_ARG_TYPE`, RangeError `ERR_OUT_OF_RANGE`; {@link CzmqError} `ERR_CZMQ_DESTROYED`.
+   * @throws TypeError `ERR_INVALID_ARG_TYPE`, RangeError `ERR_OUT_OF_RANGE`; {@link CzmqError}
+   *   `ERR_CZMQ_DESTROYED`.
    */
   use(handler: Handler | null, options: UseOptions = {}): this {
     if (handler !== null && typeof handler !== 'function') throw invalidType('handler', 'a function', handler)
@@ -225,7 +235,8 @@ export class Authenticator {
   /**
    * Limits authentication requests, replacing the previous limits.
    *
-   * @throws TypeError `ERR_INVALID_ARG_TYPE`, RangeError `ERR_OUT_OF_RANGE`; {@link CzmqError} `ERR_CZMQ_DESTROYED`.
+   * @throws TypeError `ERR_INVALID_ARG_TYPE`, RangeError `ERR_OUT_OF_RANGE`; {@link CzmqError}
+   *   `ERR_CZMQ_DESTROYED`.
    */
   limit(limits: AuthenticationLimits): void {
     this.#order(limitCommand(limits))
@@ -253,30 +264,30 @@ export class Authenticator {
   }
 
   /**
-   * Closes the authenticator. Further calls do nothing. Existing connections stay open. New PLAIN clients are rejected, as are
-   * all new clients of sockets with `zapEnforceDomain`; others are accepted.
+   * Closes the authenticator. Further calls do nothing. Existing connections stay open. New PLAIN clients are
+   * rejected, as are all new clients of sockets with `zapEnforceDomain`; others are accepted.
    */
   close(): void {
     this.handle.destroy()
   }
 
-  /** {@link close}, for `using`. */
+  /** Calls {@link close}, for `using`. */
   [Symbol.dispose](): void {
     this.close()
   }
 
-  /** {@link close}, for `await using`. */
+  /** Calls {@link close}, for `await using`. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.close()
   }
 
-  /** What `console.log` shows. */
+  /** Returns the text that `console.log` shows. */
   [Symbol.for('nodejs.util.inspect.custom')](): string {
     return `Authenticator { ${this.closed ? 'closed' : 'open'} }`
   }
 }
 
-/** The open authenticator of a context. */
+/** Returns the open authenticator of a context, or null. */
 export function authenticatorOf(context: Context): Authenticator | null {
   const found = byContext.get(context)
   return found && !found.closed ? found : null

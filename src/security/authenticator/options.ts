@@ -8,13 +8,16 @@ import type { CurveClients } from './clients.ts'
 /** The default time in milliseconds to wait for a handler. */
 export const DEFAULT_HANDLER_TIMEOUT_MS = 5000
 
-/** Limits on authentication requests. Clients beyond a limit are temporarily refused (300), and their sockets retry. */
+/**
+ * Limits on authentication requests. Clients beyond a limit are temporarily refused (300), and their sockets
+ * retry.
+ */
 export interface AuthenticationLimits {
   /** The maximum number of concurrent handler calls. Default: 1000. */
   pending?: number | undefined
   /**
-   * The maximum number of requests per second from each address, which is also the burst size. All IPv6 addresses of a `/64`
-   * count as one, as do all IPC clients of one user. Default: no limit.
+   * The maximum number of requests per second from each address, which is also the burst size. All IPv6
+   * addresses of a `/64` count as one, as do all IPC clients of one user. Default: no limit.
    */
   rate?: number | undefined
 }
@@ -40,8 +43,8 @@ export interface AuthenticatorOptions {
 /** Selects the sockets that a setting applies to. */
 export interface DomainOptions {
   /**
-   * The ZAP domain of the sockets. Default: all domains without a setting of their own, which excludes every socket of
-   * `curveServer`: pass its `zapDomain`.
+   * The ZAP domain of the sockets. Default: all domains without a setting of their own, which excludes every
+   * socket of `curveServer`: pass its `zapDomain`.
    */
   domain?: string | undefined
 }
@@ -55,17 +58,20 @@ export interface PlainOptions extends DomainOptions {
 /** Options of {@link Authenticator.use}. */
 export interface UseOptions {
   /**
-   * The maximum time to wait for the handler, in milliseconds. After that, the client is temporarily refused (300). Default:
-   * 5000.
+   * The maximum time to wait for the handler, in milliseconds. After that, the client is temporarily refused
+   * (300). Default: 5000.
    */
   timeout?: number | undefined
 }
 
-/** How many requests were decided since the authenticator was made. */
+/** The number of requests since the authenticator was created, by outcome. */
 export interface AuthenticationCounters {
   /** Accepted (200). */
   readonly accepted: number
-  /** Temporarily refused (300): by a limit or a handler, or because a handler failed or the allowed clients were unknown. */
+  /**
+   * Temporarily refused (300): by a limit or a handler, or because a handler failed or the allowed clients
+   * were unknown.
+   */
   readonly later: number
   /** Rejected (400). */
   readonly refused: number
@@ -81,7 +87,7 @@ export interface AuthenticationCounters {
 
 const LONGEST_DOMAIN = 255
 
-/** A misspelt option must not mean less security. */
+/** Throws for unknown option names, so that a typo cannot weaken security. */
 export function checkNames(name: string, value: unknown, names: readonly string[]): void {
   if (typeof value !== 'object' || value === null) throw invalidType(name, 'an object', value)
   const other = Object.keys(value).find((each) => !names.includes(each))
@@ -89,13 +95,13 @@ export function checkNames(name: string, value: unknown, names: readonly string[
     throw invalidValue(`${name}.${other}`, `is not an option; valid options: ${names.join(', ')}`)
 }
 
-/** A ZAP domain. */
+/** Validates a ZAP domain, and returns it. An empty string means all domains. */
 export function domainFrom(name: string, value: unknown, standard = ALL_DOMAINS): string {
   if (value === undefined) return standard
   return value === '' ? ALL_DOMAINS : boundedText(name, value, LONGEST_DOMAIN)
 }
 
-/** One address or several. */
+/** Converts an option with one or more addresses to an iterable. */
 export function several(name: string, value: unknown): Iterable<string> {
   if (value === undefined) return []
   if (typeof value === 'string') return [value]
@@ -104,7 +110,9 @@ export function several(name: string, value: unknown): Iterable<string> {
   throw invalidType(name, 'an address, or an iterable of them', value)
 }
 
-/** {@link several}, but not none: an empty list of who may come in would let everybody in. */
+/**
+ * Like {@link toAddresses}, but rejects an empty list, because an empty allow list would allow every address.
+ */
 export function someOf(name: string, value: unknown): string[] {
   const found = [...several(name, value)]
   if (value !== undefined && found.length === 0)

@@ -10,7 +10,10 @@ interface CommonRequest {
   readonly domain: string
   /** The client's IP address. */
   readonly address: string
-  /** The routing id of the socket that the client wants to connect to: libzmq never reports the client's own. May be empty. */
+  /**
+   * The routing id of the socket that the client wants to connect to: libzmq never reports the client's own.
+   * May be empty.
+   */
   readonly routingId: Buffer
   /** Whether the configuration accepts the client; `false` if nothing is configured for its mechanism. */
   readonly accepted: boolean
@@ -20,31 +23,31 @@ interface CommonRequest {
   readonly metadata: Readonly<Record<string, string>>
 }
 
-/** A client without a mechanism. */
+/** The request of a client that uses no security mechanism. */
 export interface NullRequest extends CommonRequest {
   /** `'NULL'`. */
   readonly mechanism: 'NULL'
 }
 
-/** A client with a name and a password. */
+/** The request of a client that has sent a user name and a password. */
 export interface PlainRequest extends CommonRequest {
   /** `'PLAIN'`. */
   readonly mechanism: 'PLAIN'
   /** The user name that the client sent. */
   readonly username: string
-  /** Shown neither by `console.log` nor in JSON. */
+  /** The password that the client sent. It is hidden from `console.log` and JSON. */
   readonly password: string
 }
 
-/** A client that has proved that it has the secret key for its public key. */
+/** The request of a client that has proved that it has the secret key for its public key. */
 export interface CurveRequest extends CommonRequest {
   /** `'CURVE'`. */
   readonly mechanism: 'CURVE'
-  /** 40 characters of Z85. */
+  /** The client's public key, as 40 characters of Z85. */
   readonly publicKey: string
 }
 
-/** A client that Kerberos has authenticated. */
+/** The request of a client that Kerberos has authenticated. */
 export interface GssapiRequest extends CommonRequest {
   /** `'GSSAPI'`. */
   readonly mechanism: 'GSSAPI'
@@ -55,7 +58,7 @@ export interface GssapiRequest extends CommonRequest {
 /** The request that a handler decides on. */
 export type AuthenticationRequest = NullRequest | PlainRequest | CurveRequest | GssapiRequest
 
-/** The request for a handler. */
+/** Creates the request object that a handler receives. */
 export function requestFrom(request: ZapRequest, verdict: Verdict): AuthenticationRequest {
   const { domain, address, routingId, credentials } = request
   const shown = credentialsOf(credentials)
@@ -73,7 +76,7 @@ export function requestFrom(request: ZapRequest, verdict: Verdict): Authenticati
   ) as AuthenticationRequest
 }
 
-/** Who a client is by what it has shown. */
+/** Returns the user id that a client's credentials imply. */
 export function userIdOf(credentials: Credentials): string {
   switch (credentials.mechanism) {
     case 'NULL':

@@ -5,15 +5,19 @@ import { invalidType, invalidValue } from '../../common/errors.ts'
 import { FAILED, metadataProblem, REFUSED, TRY_LATER, type Verdict, type ZapStatus } from '../../zap/reply.ts'
 import { checkNames } from './options.ts'
 
-/** What a handler decides. */
+/** The decision that a handler returns. */
 export interface Ruling {
-  /** 200 accepts the client, 300 refuses it temporarily, 400 rejects it, and 500 rejects it as an internal error. A rejected client does not retry. */
+  /**
+   * 200 accepts the client, 300 refuses it temporarily, 400 rejects it, and 500 rejects it as an internal
+   * error. A rejected client does not retry.
+   */
   readonly status: ZapStatus
   /** The `'User-Id'` of the client's messages. Default: the `userId` of the request. */
   readonly userId?: string | undefined
   /**
-   * Metadata for the client's messages, which adds to or overrides that of its certificate. For any other name, messages carry
-   * what the client claims about itself. So set every name that the application trusts, to `''` if necessary.
+   * Metadata for the client's messages, which adds to or overrides that of its certificate. For any other
+   * name, messages carry what the client claims about itself. So set every name that the application trusts,
+   * to `''` if necessary.
    */
   readonly metadata?: Readonly<Record<string, string>> | undefined
   /** A human-readable status text, at most 255 bytes. */
@@ -25,9 +29,9 @@ const LONGEST_TEXT = 255
 const LONGEST_USER_ID = 65_535
 
 /**
- * The reply that a ruling means.
+ * Validates a handler's ruling, and converts it to a verdict.
  *
- * @throws TypeError For what cannot be sent: then the client is temporarily refused.
+ * @throws TypeError If the ruling is invalid. The client is then temporarily refused.
  */
 export function verdictFrom(ruling: unknown, before: Verdict): Verdict {
   if (typeof ruling !== 'object' || ruling === null)
@@ -50,7 +54,10 @@ function bounded(name: string, value: unknown, most: number): string {
   return checked
 }
 
-/** A name that a certificate vouches for must not become one that the client can claim. */
+/**
+ * Merges a handler's metadata into the known metadata. Known names are never removed, because the client
+ * could then supply its own values for them.
+ */
 function metadataOf(value: unknown, known: Metadata): Metadata {
   if (typeof value !== 'object' || value === null) throw invalidType('decision.metadata', 'an object', value)
   const entries = types.isMap(value) ? [...value] : Object.entries(value)

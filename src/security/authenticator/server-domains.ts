@@ -15,7 +15,9 @@ export interface ServerSettings {
   readonly handler: Handler | null
 }
 
-/** A server's handler as it was passed, and bound to the asynchronous context of that call. */
+/**
+ * A server's handler: the original function, and a copy bound to the asynchronous context of `curveServer`.
+ */
 interface ServerHandler {
   readonly original: Handler
   readonly bound: Handler
@@ -27,8 +29,9 @@ const MAX_LINGERING = 1000
 const byContext = new WeakMap<Context, ServerDomains>()
 
 /**
- * The CURVE settings of a context's ZAP domains. They outlive its authenticator, so that the next one cannot
- * bypass a server's handler. It does not refer to the context, because open ports keep it alive.
+ * The CURVE settings of a context's ZAP domains. They outlive the authenticator, so that the next
+ * authenticator cannot bypass a server's handler. This object does not reference the context, because open
+ * ports keep this object alive.
  */
 export class ServerDomains {
   /** The agent of the latest authenticator. */
@@ -53,7 +56,10 @@ export class ServerDomains {
     return { do: 'server', domain, timeout: this.handlerOf(domain) && DEFAULT_HANDLER_TIMEOUT_MS }
   }
 
-  /** Takes the agent of a new authenticator, and records its allowed clients, also those that `zauth` sets. */
+  /**
+   * Attaches the agent of a new authenticator, and tracks its allowed clients, including those set through
+   * `zauth`.
+   */
   attach(agent: ZapAgent, settings: readonly AgentSetting[]): void {
     this.#agent = agent
     agent.onKeys = (domain, source) => this.#noteSource(domain, source)
@@ -78,7 +84,10 @@ export class ServerDomains {
     return (this.#handlers.get(domain)?.original ?? null) === handler ? null : 'handler'
   }
 
-  /** Whether `curveServer` has configured some of these servers, and a setting for `domain` reaches none of them. */
+  /**
+   * Whether a setting for `domain` would apply to none of these servers, although `curveServer` has
+   * configured at least one of them.
+   */
   isBypassed(domain: string, servers: readonly ZapServer[]): boolean {
     const domains = servers.filter(({ mechanism }) => mechanism === 'CURVE').map((each) => each.domain)
     const fallsBack = (each: string) => each === '' || !(this.#sources.has(each) || isPrivateDomain(each))
@@ -86,7 +95,10 @@ export class ServerDomains {
     return domains.some((each) => this.#handlers.has(each)) && !domains.some(isReached)
   }
 
-  /** Configures a server's domain. The handler is first, so that no client is accepted without it. */
+  /**
+   * Configures a server's domain. The handler is set before the keys, so that no client is accepted without
+   * it.
+   */
   configure(domain: string, { source, handler }: ServerSettings): void {
     this.#handlers.set(domain, handler && { original: handler, bound: AsyncResource.bind(handler) })
     this.#agent?.execute(this.#serverCommand(domain))

@@ -3,7 +3,7 @@ import type { Certificate } from '../certificate/index.ts'
 
 /** A change in a store. */
 export interface CertificateChange {
-  /** `changed` when a certificate has other metadata than before. */
+  /** The kind of change. `changed` means that the certificate's metadata has changed. */
   readonly type: 'added' | 'changed' | 'removed'
   /** The current certificate, or the last version of a removed one. */
   readonly certificate: Certificate
@@ -11,7 +11,7 @@ export interface CertificateChange {
 
 type Certificates = ReadonlyMap<string, Certificate>
 
-/** All certificates as added ones, then what happens, as it is found. */
+/** Yields `added` for each existing certificate, then polls for changes and yields them. */
 export async function* changesOf(
   read: () => Promise<Certificates>,
   interval: number,

@@ -5,29 +5,31 @@ import { readCertificate, writeNewFiles } from '../certificate/files.ts'
 import { type Certificate, publicCertificate, publicFileOf } from '../certificate/index.ts'
 import type { CertificateProblem, CertificateStorage } from './storage.ts'
 
-/** What was read from a file, and what the file was like then. */
+/** The result of reading a file, and the file's fingerprint at that time. */
 interface Known {
   readonly state: string
   readonly found: Certificate | Error
 }
 
-/** A file that was changed more recently than this many milliseconds can change again without a new time stamp. */
+/**
+ * A file that was changed more recently than this many milliseconds can change again without a new time
+ * stamp.
+ */
 const SETTLED = 100
 
-/** How many files are read at once: enough to keep Node's threads busy. */
+/** The number of files that are read concurrently, enough to keep Node's thread pool busy. */
 const AT_ONCE = 16
 
-/** The certificates in a directory and the directories below; a file is read again when it has changed. */
+/** Stores certificates in a directory and its subdirectories. A file is read again only if it has changed. */
 export class DirectoryStorage implements CertificateStorage {
   readonly #directory: string
-  /** By path, in the order of paths. */
+  /** The cached files, sorted by path. */
   #files: ReadonlyMap<string, Known> = new Map()
-  /** The latest reading that was asked for. */
+  /** The most recently requested scan. */
   #last: Promise<void> = Promise.resolve()
-  /** The one that has not started yet. */
+  /** The scan that is queued but has not started yet. */
   #next: Promise<void> | null = null
 
-  /** The certificates of this directory. */
   constructor(directory: string) {
     this.#directory = directory
   }
@@ -67,7 +69,10 @@ export class DirectoryStorage implements CertificateStorage {
     return paths.length > 0
   }
 
-  /** One reading after the other; all calls until it starts share the next one, so each sees what was there before it. */
+  /**
+   * Scans the directory. Scans run one at a time, and callers share a scan only if it has not started yet, so
+   * each caller sees all changes made before its call.
+   */
   #refresh(): Promise<void> {
     this.#next ??= this.#start()
     return this.#next
@@ -122,8 +127,9 @@ function stateOf({ ino, size, mtimeNs, ctimeNs, ctimeMs }: BigIntStats): string 
 }
 
 /**
- * Nothing hidden, no secret files, no links to directories; a directory that is not there is empty. One below that cannot
- * be read is listed itself, to be found among the problems.
+ * Lists files recursively, without following links to directories. Hidden and secret files are skipped, and a
+ * missing directory is treated as empty. An unreadable subdirectory is itself listed, so that it is reported
+ * as a problem.
  */
 async function filesBelow(root: string): Promise<string[]> {
   try {
@@ -161,7 +167,9 @@ async function removeFile(path: string): Promise<void> {
   }
 }
 
-/** Z85 has characters that file names must not have. */
+/**
+ * Returns a file name with the key in hexadecimal, because Z85 has characters that are invalid in file names.
+ */
 function defaultName(certificate: Certificate): string {
   return `${certificate.publicKeyBytes.toString('hex')}.txt`
 }

@@ -10,13 +10,13 @@ import { type CertificateProblem, type CertificateStorage, MemoryStorage } from 
 export type { CertificateChange } from './changes.ts'
 export type { CertificateProblem } from './storage.ts'
 
-/** How a certificate is added to a {@link CertificateStore}. */
+/** Options of {@link CertificateStore.add}. */
 export interface CertificateAddOptions {
   /** The name of the file in the store's directory. By default, it is derived from the public key. */
   name?: string | undefined
 }
 
-/** How a {@link CertificateStore} is watched. */
+/** Options of {@link CertificateStore.changes}. */
 export interface CertificateChangesOptions {
   /** The polling interval in milliseconds. Default: 1000. */
   interval?: number | undefined
@@ -24,15 +24,18 @@ export interface CertificateChangesOptions {
   signal?: AbortSignal | undefined
 }
 
-/** How often a store is looked at. */
+/** The default polling interval. */
 const INTERVAL = 1000
 const LONGEST_INTERVAL = 2 ** 31 - 1
-/** A file name for all systems, without any way to another directory; hidden files and secret ones are not looked at. */
+/**
+ * Matches a portable file name that cannot escape the directory. It excludes hidden and secret files, which
+ * stores ignore.
+ */
 const NAME = /^(?!.*_secret$)[A-Za-z0-9_@+-][A-Za-z0-9_@+.-]{0,199}$/
 
 /**
- * The public certificates of peers, indexed by key. They are kept in memory, or in a directory that CZMQ and other programs
- * may also change. Secret keys are neither read nor kept.
+ * The public certificates of peers, indexed by key. They are kept in memory, or in a directory that CZMQ and
+ * other programs may also change. Secret keys are neither read nor kept.
  *
  * @example
  * ```ts
@@ -46,15 +49,16 @@ const NAME = /^(?!.*_secret$)[A-Za-z0-9_@+-][A-Za-z0-9_@+.-]{0,199}$/
 export class CertificateStore implements AsyncIterable<Certificate> {
   readonly #directory: string | null
   readonly #storage: CertificateStorage
-  /** Calls that change the store wait for each other. */
+  /** Serialises the calls that change the store. */
   #changing: Promise<unknown> = Promise.resolve()
 
   /**
-   * A store.
+   * Creates a store.
    *
-   * @param directory - The directory of the certificates, including subdirectories. It need not exist yet, and may change at
-   *   any time. Hidden files and names that end with `_secret` are ignored. If two files have the same key, the first by name
-   *   is used. Without a directory, the store is in memory and starts empty.
+   * @param directory - The directory of the certificates, including subdirectories. It need not exist yet,
+   *   and may change at any time. Hidden files and names that end with `_secret` are ignored. If two files
+   *   have the same key, the first by name is used. Without a directory, the store is in memory and starts
+   *   empty.
    * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE` for an empty name.
    */
   constructor(directory?: string) {
@@ -64,13 +68,14 @@ export class CertificateStore implements AsyncIterable<Certificate> {
     this.#storage = directory === undefined ? new MemoryStorage() : new DirectoryStorage(directory)
   }
 
-  /** Where the certificates are kept; `null` for a store in memory. */
+  /** The directory of the certificates; `null` for an in-memory store. */
   get directory(): string | null {
     return this.#directory
   }
 
   /**
-   * The certificate with this public key, without a secret key; `null` when there is none.
+   * Resolves to the certificate with this public key, or to `null` if there is none. The certificate has no
+   * secret key.
    *
    * @param publicKey - 40 characters of Z85.
    * @throws TypeError (rejects with) `ERR_INVALID_ARG_VALUE` for anything else.
@@ -92,7 +97,8 @@ export class CertificateStore implements AsyncIterable<Certificate> {
   }
 
   /**
-   * Lists the files that were ignored because they are not valid certificates. Check this if a client is rejected.
+   * Lists the files that were ignored because they are not valid certificates. Check this if a client is
+   * rejected.
    *
    * @throws {@link CzmqError} (rejects with) As {@link lookup}.
    */
@@ -102,12 +108,13 @@ export class CertificateStore implements AsyncIterable<Certificate> {
   }
 
   /**
-   * Adds a certificate without its secret key. A store with a directory writes a file, and creates the directory if necessary.
+   * Adds a certificate without its secret key. A store with a directory writes a file, and creates the
+   * directory if necessary.
    *
-   * @throws TypeError (rejects with) `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE` for a name with anything but ASCII
-   *   letters, digits and `_@+-.`, or that begins with a dot or ends with `_secret`.
-   * @throws {@link CzmqError} (rejects with) `EEXIST` when the key is in the store, or the file exists; `EACCES`,
-   *   `ENOSPC`, …; then nothing was added.
+   * @throws TypeError (rejects with) `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE` for a name with anything
+   *   but ASCII letters, digits and `_@+-.`, or that begins with a dot or ends with `_secret`.
+   * @throws {@link CzmqError} (rejects with) `EEXIST` when the key is in the store, or the file exists;
+   *   `EACCES`, `ENOSPC`, …; then nothing was added.
    */
   async add(certificate: Certificate, options: CertificateAddOptions = {}): Promise<void> {
     if (!isCertificate(certificate)) throw invalidType('certificate', 'a Certificate', certificate)
@@ -123,7 +130,7 @@ export class CertificateStore implements AsyncIterable<Certificate> {
   /**
    * Removes a certificate, and its file if the store has a directory. Its owner can no longer connect.
    *
-   * @returns Whether there was one.
+   * @returns Whether the store had such a certificate.
    * @throws TypeError, {@link CzmqError} (rejects with) As {@link lookup}.
    */
   async remove(publicKey: string): Promise<boolean> {
@@ -132,8 +139,8 @@ export class CertificateStore implements AsyncIterable<Certificate> {
   }
 
   /**
-   * Yields an `added` for each existing certificate, then every change, including those by other programs. It keeps the
-   * process alive until you leave the loop or `signal` is aborted.
+   * Yields an `added` for each existing certificate, then every change, including those by other programs. It
+   * keeps the process alive until you leave the loop or `signal` is aborted.
    *
    * @throws TypeError, RangeError `ERR_INVALID_ARG_TYPE`, `ERR_OUT_OF_RANGE` for options.
    * @throws {@link CzmqError} (rejects with) As {@link lookup}.

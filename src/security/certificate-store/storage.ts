@@ -1,26 +1,26 @@
 import type { Certificate } from '../certificate/index.ts'
 
-/** A file that should be a certificate, and is not valid. */
+/** A file in a store that is not a valid certificate. */
 export interface CertificateProblem {
   /** The path of the file. */
   readonly path: string
-  /** What is wrong with it. */
+  /** The reason why the file cannot be used. */
   readonly error: Error
 }
 
-/** Where a store has its certificates. */
+/** The backend of a certificate store. */
 export interface CertificateStorage {
-  /** The current certificates, by public key. */
+  /** Resolves to the current certificates, by public key. */
   read(): Promise<ReadonlyMap<string, Certificate>>
-  /** The files that cannot be used. */
+  /** Returns the files that could not be used in the last `read`. */
   problems(): readonly CertificateProblem[]
   /** Adds a certificate with a new key, under a name if the storage has names. */
   add(certificate: Certificate, name: string | undefined): Promise<void>
-  /** Removes the certificate with this key; false if there is none. */
+  /** Removes the certificate with this key. Resolves to false if there is none. */
   remove(publicKey: string): Promise<boolean>
 }
 
-/** Certificates in memory. */
+/** Stores certificates in memory. */
 export class MemoryStorage implements CertificateStorage {
   readonly #certificates = new Map<string, Certificate>()
 

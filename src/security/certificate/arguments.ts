@@ -4,10 +4,10 @@ import { checkMetadataSize, type Metadata, metadataName, metadataValue } from '.
 import { sizeOf } from '../../common/arguments.ts'
 import { invalidType, invalidValue } from '../../common/errors.ts'
 
-/** Metadata of a certificate as a program gives it: an object, or entries like those of a Map. */
+/** The metadata of a certificate, as an object or as an iterable of entries, such as a Map. */
 export type CertificateMetadata = Readonly<Record<string, string>> | Iterable<readonly [string, string]>
 
-/** A key as text; no error shows it. */
+/** Validates a key, and returns it in Z85. Errors never contain the key. */
 export function keyFrom(name: string, value: unknown): string {
   if (typeof value !== 'string' && !types.isUint8Array(value))
     throw invalidType(name, 'a string or a Uint8Array', value)
@@ -19,7 +19,7 @@ export function keyFrom(name: string, value: unknown): string {
   return key
 }
 
-/** Metadata in any form that a program may give it. */
+/** Validates metadata, and converts it to a Map. */
 export function metadataFrom(value: unknown): Metadata {
   if (value === undefined) return new Map()
   if (typeof value !== 'object' || value === null) throw invalidType('metadata', 'an object or a Map', value)
@@ -34,13 +34,12 @@ export function metadataFrom(value: unknown): Metadata {
   return metadata
 }
 
-/** `true` or `false`. */
 export function boolean(name: string, value: unknown): boolean {
   if (typeof value !== 'boolean') throw invalidType(name, 'a boolean', value)
   return value
 }
 
-/** Options, none of them misspelt: that must not mean less security. */
+/** Validates an options object. Unknown names are rejected, so that a typo cannot weaken security. */
 export function optionsOf<Options extends object>(value: Options, names: readonly string[]): Options {
   if (typeof value !== 'object' || value === null) throw invalidType('options', 'an object', value)
   const unknown = Object.keys(value).find((name) => !names.includes(name))

@@ -14,15 +14,18 @@ import { replaceFile } from '../../certificates/replace-file.ts'
 import type { CertificateContent } from '../../certificates/text.ts'
 import type { CzmqError } from '../../common/errors.ts'
 
-/** The files of certificates, without blocking the event loop. `fs.promises` costs a millisecond when first used, not before. */
+/**
+ * Asynchronous versions of the file functions in `src/certificates`. `fs.promises` is accessed lazily,
+ * because loading it takes a millisecond.
+ */
 
-/** As `readCertificate` of the layer below. */
+/** Reads one certificate file. */
 export async function readCertificate(path: string, options: ReadOptions = {}): Promise<CertificateContent> {
   const { content, mode } = await readSmallFile(path)
   return certificateFrom(path, content, mode, options)
 }
 
-/** As `loadCertificate` of the layer below. */
+/** Reads a certificate from its secret file, or from its public file if there is no secret file. */
 export async function loadCertificate(path: string, options: LoadOptions): Promise<CertificateContent> {
   if (options.secret === false) return withoutSecret(await readCertificate(path))
   try {
@@ -48,15 +51,15 @@ async function readSmallFile(path: string): Promise<{ content: Uint8Array; mode:
   }
 }
 
-/** How a whole file gets to its place. */
+/** Moves a completely written temporary file to its final path. */
 type Place = (temporary: string, path: string) => Promise<void>
 
-/** As `writeFiles` of the layer below. */
+/** Writes files atomically. If one file cannot be written, all files stay unchanged. */
 export async function writeFiles(files: readonly NewFile[]): Promise<void> {
   await writeAndPlace(files, replaceFile)
 }
 
-/** Writes files where there are none, all or none of them; `EEXIST` if there is one. */
+/** Like {@link writeFiles}, but fails with `EEXIST` if any of the files exists. */
 export async function writeNewFiles(files: readonly NewFile[]): Promise<void> {
   await writeAndPlace(files, async (temporary, path) => {
     await fs.promises.link(temporary, path)
@@ -82,7 +85,7 @@ async function writeAndPlace(files: readonly NewFile[], place: Place): Promise<v
   }
 }
 
-/** As `placeAll` of the layer below. */
+/** Moves the temporary files into place. If one move fails, the earlier ones are rolled back. */
 async function placeAll(temporary: ReadonlyMap<NewFile, string>, place: Place): Promise<void> {
   const files = [...temporary]
   const before = new Map<string, string | null>()

@@ -12,27 +12,30 @@ export type { CertificateMetadata } from './arguments.ts'
 
 /** Options for a new {@link Certificate}. */
 export interface CertificateOptions {
-  /** Names and string values, at most 512 bytes in total on the wire. Authentication passes them to the application. */
+  /**
+   * Names and string values, at most 512 bytes in total on the wire. Authentication passes them to the
+   * application.
+   */
   metadata?: CertificateMetadata | undefined
 }
 
 /** The keys of a {@link Certificate}: each is 32 bytes, or 40 characters of Z85. */
 export interface CertificateKeys extends CertificateOptions {
-  /** Known to the peers. It can be left out where there is a secret key. */
+  /** The public key. It can be omitted if `secretKey` is given. */
   publicKey?: string | Uint8Array | undefined
-  /** Known only to the owner. Without it, this is a public certificate. */
+  /** The secret key. Omit it for a public certificate. */
   secretKey?: string | Uint8Array | null | undefined
 }
 
-/** How a {@link Certificate} is written. */
+/** Options of {@link Certificate.save}. */
 export interface CertificateSaveOptions {
   /** With `false`, saving fails if either file exists, so that no keys are lost. Default: true. */
   overwrite?: boolean | undefined
 }
 
-/** How a {@link Certificate} is read. */
+/** Options of {@link Certificate.load}. */
 export interface CertificateLoadOptions {
-  /** `false` reads the public file only, for programs that need no more. Default: true. */
+  /** If `false`, only the public file is read. Default: true. */
   secret?: boolean | undefined
   /** Accept a secret key even if every user of the system can read it. Default: false. */
   allowExposed?: boolean | undefined
@@ -52,8 +55,8 @@ let contentIn: (certificate: Certificate) => CertificateContent
 let hasContent: (value: object) => boolean
 
 /**
- * A CURVE key pair, or a peer's public key, with metadata about the owner. It is immutable. The secret key never appears in
- * errors, `console.log` or JSON. Files use CZMQ's format.
+ * A CURVE key pair, or a peer's public key, with metadata about the owner. It is immutable. The secret key
+ * never appears in errors, `console.log` or JSON. Files use CZMQ's format.
  *
  * @example
  * ```ts
@@ -81,10 +84,10 @@ export class Certificate {
   }
 
   /**
-   * A certificate with a new pair of keys.
+   * Creates a certificate with a new key pair.
    *
    * @throws TypeError `ERR_INVALID_ARG_VALUE` for metadata that a certificate file cannot hold, RangeError
-   *   `ERR_OUT_OF_RANGE` for too much of it.
+   *   `ERR_OUT_OF_RANGE` if the metadata is too large.
    * @throws {@link CzmqError} `ENOTSUP` when libzmq was built without CURVE.
    */
   static generate(options: CertificateOptions = {}): Certificate {
@@ -93,9 +96,10 @@ export class Certificate {
   }
 
   /**
-   * A certificate with these keys. Borrows.
+   * Creates a certificate from existing keys, which are copied.
    *
-   * @throws TypeError `ERR_INVALID_ARG_VALUE` for anything other than keys, for a secret key that does not belong to the
+   * @throws TypeError `ERR_INVALID_ARG_VALUE` for anything other than keys, for a secret key that does not
+   *   belong to the
    *   public key, and as {@link generate}.
    * @throws {@link CzmqError} `ENOTSUP` when there is a secret key and libzmq was built without CURVE.
    */
@@ -110,15 +114,16 @@ export class Certificate {
   }
 
   /**
-   * Reads a certificate that {@link save} or CZMQ wrote: from `path_secret` if that exists, with both keys, else from
-   * `path`.
+   * Reads a certificate that {@link save} or CZMQ wrote. It reads both keys from `path_secret` if that file
+   * exists, and otherwise the public key from `path`.
    *
    * @param path - The path of the public file, at most 248 bytes, because CZMQ would truncate a longer one.
-   * @throws TypeError (rejects with) `ERR_INVALID_ARG_VALUE` for an option that does not exist, and when the keys in the
-   *   file do not belong together.
-   * @throws {@link CzmqError} (rejects with) `ENOENT`, `EACCES`, `EISDIR`, …, also when the secret file exists and cannot
-   *   be read; `EBADMSG` when something else is in the file, `EINVAL` when it is a device or a pipe, `EFBIG` for more than
-   *   64 KiB, `ERR_CZMQ_EXPOSED` when everybody can read or change the secret key.
+   * @throws TypeError (rejects with) `ERR_INVALID_ARG_VALUE` for an unknown option, or if the keys in the
+   *   file are not a pair.
+   * @throws {@link CzmqError} (rejects with) `ENOENT`, `EACCES`, `EISDIR`, …, also if the secret file exists
+   *   and cannot be read; `EBADMSG` if the file is not a certificate, `EINVAL` if it is a device or a pipe,
+   *   `EFBIG` if it exceeds 64 KiB, `ERR_CZMQ_EXPOSED` if every user of the system can read or change the
+   *   secret key.
    */
   static async load(path: string, options: CertificateLoadOptions = {}): Promise<Certificate> {
     const checked = certificatePath('path', path)
@@ -141,12 +146,12 @@ export class Certificate {
     return this.#content.secretKey
   }
 
-  /** The 32 bytes of {@link publicKey}. A copy. */
+  /** A copy of the 32 bytes of {@link publicKey}. */
   get publicKeyBytes(): Buffer {
     return keyBytes(this.#content.publicKey)
   }
 
-  /** The 32 bytes of {@link secretKey}; `null` when there is none. A copy. */
+  /** A copy of the 32 bytes of {@link secretKey}; `null` for a public certificate. */
   get secretKeyBytes(): Buffer | null {
     const { secretKey } = this.#content
     return secretKey === null ? null : keyBytes(secretKey)
@@ -163,7 +168,7 @@ export class Certificate {
   }
 
   /**
-   * The same keys with other metadata.
+   * Returns a certificate with the same keys and new metadata.
    *
    * @throws As {@link generate}.
    */
@@ -172,12 +177,13 @@ export class Certificate {
   }
 
   /**
-   * Writes the public certificate to `path`. If there is a secret key, also writes both keys to `path_secret`, which only the
-   * owner can read (mode 0600). Each file is written atomically. CZMQ's `zcert_load` can read them.
+   * Writes the public certificate to `path`. If there is a secret key, also writes both keys to
+   * `path_secret`, which only the owner can read (mode 0600). Each file is written atomically. CZMQ's
+   * `zcert_load` can read them.
    *
    * @param path - The path of the public file, at most 248 bytes.
-   * @throws {@link CzmqError} (rejects with) `ENOENT`, `EACCES`, `EISDIR`, `ENOSPC`, …, `EEXIST` if `overwrite` is false and a
-   *   file exists. After an error, the files are unchanged.
+   * @throws {@link CzmqError} (rejects with) `ENOENT`, `EACCES`, `EISDIR`, `ENOSPC`, …, `EEXIST` if
+   *   `overwrite` is false and a file exists. After an error, the files are unchanged.
    */
   async save(path: string, options: CertificateSaveOptions = {}): Promise<void> {
     const { overwrite = true } = optionsOf(options, ['overwrite'])
@@ -185,36 +191,36 @@ export class Certificate {
     await write(filesOf(this, certificatePath('path', path)))
   }
 
-  /** What `JSON.stringify` shows: no secret key. */
+  /** Returns the value for `JSON.stringify`, without the secret key. */
   toJSON(): CertificateJson {
     return { publicKey: this.publicKey, metadata: Object.fromEntries(this.#content.metadata) }
   }
 
-  /** What `console.log` shows: no secret key. */
+  /** Returns the text that `console.log` shows, without the secret key. */
   [Symbol.for('nodejs.util.inspect.custom')](_depth: number, options: object, show: typeof inspect): string {
     const { publicKey, metadata } = this.toJSON()
     return `Certificate ${show({ publicKey, secretKey: this.secretKey === null ? null : new Hidden(), metadata }, options)}`
   }
 }
 
-/** Stands for a secret key. */
+/** The placeholder that `console.log` shows instead of a secret key. */
 class Hidden {
   [Symbol.for('nodejs.util.inspect.custom')](): string {
     return '<not shown>'
   }
 }
 
-/** Whether a value is a certificate of this class, and not something like it. */
+/** Whether a value is a genuine `Certificate`, and not just an object of the same shape. */
 export function isCertificate(value: unknown): value is Certificate {
   return typeof value === 'object' && value !== null && hasContent(value)
 }
 
-/** A certificate that was read, without its secret key. */
+/** Creates a certificate from parsed content, dropping the secret key. */
 export function publicCertificate(content: CertificateContent): Certificate {
   return make({ ...content, secretKey: null })
 }
 
-/** The public file of a certificate. */
+/** Returns the path, text and mode of a certificate's public file. */
 export function publicFileOf(certificate: Certificate, path: string): NewFile {
   return { path, text: publicText(contentIn(certificate)), mode: PUBLIC_MODE }
 }

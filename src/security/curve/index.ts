@@ -26,14 +26,16 @@ export interface CurveServerOptions {
   /** The server's certificate, with its secret key; or the path of its files. */
   certificate: Identity
   /**
-   * The allowed clients: `'*'` for any client that knows the server's public key; a directory of certificates (a path or a
-   * store), which is reloaded when it changes; or a list of certificates or public keys, which is copied.
+   * The allowed clients: `'*'` for any client that knows the server's public key; a directory of certificates
+   * (a path or a store), which is reloaded when it changes; or a list of certificates or public keys, which
+   * is copied.
    */
   allow: CurveClients
   /**
-   * Decides on each client that `allow` accepts, for this server only. If it throws, returns an invalid decision or takes more
-   * than 5 s, the client is temporarily refused and retries. If the authenticator has a handler, too
-   * ({@link Authenticator.use}), that one is called first, both must accept the client, and the longer timeout applies.
+   * Decides on each client that `allow` accepts, for this server only. If it throws, returns an invalid
+   * decision or takes more than 5 s, the client is temporarily refused and retries. If the authenticator has
+   * a handler, too ({@link Authenticator.use}), that one is called first, both must accept the client, and
+   * the longer timeout applies.
    */
   handler?: AuthenticationHandler | undefined
 }
@@ -49,12 +51,14 @@ export interface CurveClientOptions {
 type SecureSocket = Socket & SecurityOptions
 
 /**
- * Makes a socket a CURVE server: connections are encrypted, and only allowed clients are accepted. Call it before `bind` and
- * `connect`. Messages carry the client's public key as `'User-Id'`, and the metadata of its certificate. If the authenticator
- * is closed, no new client is accepted until you configure another one with `curve(…, { domain: socket.zapDomain })`.
- * `docs/guide/security.md` explains each step, and why a client may be rejected.
+ * Makes a socket a CURVE server: connections are encrypted, and only allowed clients are accepted. Call it
+ * before `bind` and `connect`. Messages carry the client's public key as `'User-Id'`, and the metadata of its
+ * certificate. If the authenticator is closed, no new client is accepted until you configure another one with
+ * `curve(…, { domain: socket.zapDomain })`. `docs/guide/security.md` explains each step, and why a client may
+ * be rejected.
  *
- * @returns The authenticator of the socket's context, which is made if there is none. All servers of the context share it.
+ * @returns The authenticator of the socket's context, which is made if there is none. All servers of the
+ *   context share it.
  * @example
  * ```ts
  * const certificate = Certificate.generate()
@@ -65,12 +69,13 @@ type SecureSocket = Socket & SecurityOptions
  * curveClient(client, { serverKey: certificate.publicKey })
  * client.connect(address)
  * ```
- * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`: also for a certificate without a secret key, keys that
- *   do not belong together, a socket that uses a mechanism already, and a `zapDomain` in which another open CURVE server has
- *   a different `allow` or `handler`.
- * @throws {@link CzmqError} `ENOTSUP` when libzmq was built without CURVE; `EBUSY` when the socket is bound or connected,
- *   `EBADF` when it is closed; `ERR_CZMQ_EXPOSED` when every user of the system can read the secret key, `ENOENT`, `EACCES`,
- *   `EBADMSG`, … for files; `EADDRINUSE` when something else authenticates in the context.
+ * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`: also for a certificate without a secret
+ *   key, keys that do not belong together, a socket that uses a mechanism already, and a `zapDomain` in which
+ *   another open CURVE server has a different `allow` or `handler`.
+ * @throws {@link CzmqError} `ENOTSUP` when libzmq was built without CURVE; `EBUSY` when the socket is bound
+ *   or connected, `EBADF` when it is closed; `ERR_CZMQ_EXPOSED` when every user of the system can read the
+ *   secret key, `ENOENT`, `EACCES`, `EBADMSG`, … for files; `EADDRINUSE` when something else authenticates in
+ *   the context.
  */
 export function curveServer(socket: Socket, options: CurveServerOptions): Authenticator {
   const { certificate, allow, handler } = optionsOf(options, ['certificate', 'allow', 'handler'])
@@ -93,11 +98,13 @@ export function curveServer(socket: Socket, options: CurveServerOptions): Authen
 }
 
 /**
- * Makes a socket a CURVE client, which connects only to the server with this key. Call it before `bind` and `connect`. See
- * {@link curveServer}. A rejected client emits the warning `CZMQ_REJECTED`; `docs/guide/security.md` lists its `events`.
+ * Makes a socket a CURVE client, which connects only to the server with this key. Call it before `bind` and
+ * `connect`. See {@link curveServer}. A rejected client emits the warning `CZMQ_REJECTED`;
+ * `docs/guide/security.md` lists its `events`.
  *
- * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`: also for a secret key in the place of the server's, a
- *   certificate without one, keys that do not belong together, and a socket that uses a mechanism already.
+ * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`: also for a secret key in the place of
+ *   the server's, a certificate without one, keys that do not belong together, and a socket that uses a
+ *   mechanism already.
  * @throws {@link CzmqError} As {@link curveServer}.
  */
 export function curveClient(socket: Socket, options: CurveClientOptions): void {
@@ -112,7 +119,7 @@ export function curveClient(socket: Socket, options: CurveClientOptions): void {
   secure.curveSecretKey = own.secretKey
 }
 
-/** A misspelt option must not mean less security. */
+/** Validates an options object. Unknown names are rejected, so that a typo cannot weaken security. */
 function optionsOf<Options extends object>(options: Options, names: readonly string[]): Options {
   if (typeof options !== 'object' || options === null) throw invalidType('options', 'an object', options)
   const other = Object.keys(options).find((each) => !names.includes(each))
@@ -121,7 +128,7 @@ function optionsOf<Options extends object>(options: Options, names: readonly str
   return options
 }
 
-/** A socket that nobody has used, so that nothing has gone over it unencrypted. */
+/** Checks that a socket is still unused, so that none of its traffic has been unencrypted. */
 function fresh(socket: unknown): SecureSocket {
   if (!isSocket(socket)) throw invalidType('socket', 'a socket', socket)
   const { core } = internals(socket)
@@ -137,7 +144,10 @@ function fresh(socket: unknown): SecureSocket {
   return socket as SecureSocket
 }
 
-/** Settings belong to a domain, so these would also apply to its other sockets. */
+/**
+ * Throws if the settings conflict with those of another server in the same domain, because they would apply
+ * to both sockets.
+ */
 function refuseSharedDomain({ context, zapDomain }: SecureSocket, settings: ServerSettings): void {
   if (zapDomain === null) return
   if (!openServers(context).some(({ mechanism, domain }) => mechanism === 'CURVE' && domain === zapDomain))
@@ -156,7 +166,7 @@ function refuseSharedDomain({ context, zapDomain }: SecureSocket, settings: Serv
     )
 }
 
-/** A directory that cannot be read is a mistake here, where somebody can be told. */
+/** Validates `allow`. An unreadable directory is reported now, while the caller can still catch the error. */
 function checkAllowed(allow: unknown): KeySource {
   if (allow === undefined || allow === null)
     throw invalidType('options.allow', "'*', the path of a directory, or an iterable of clients", allow)
@@ -167,7 +177,7 @@ function checkAllowed(allow: unknown): KeySource {
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException
     if (code !== 'ENOENT') throw fileFailure(error as NodeJS.ErrnoException, source.directory)
-    // A store makes its directory itself, with the first certificate
+    // A store creates its directory when the first certificate is added
     if (allow instanceof CertificateStore) return source
     const message = `ENOENT: the directory '${source.directory}' of options.allow does not exist`
     throw new CzmqError('ENOENT', message, { errno: 2, cause: error })
@@ -176,8 +186,8 @@ function checkAllowed(allow: unknown): KeySource {
 }
 
 /**
- * A domain for this socket alone, as long as it lives. Once its authenticator is closed nobody comes in: not even whom
- * another one lets in to all domains.
+ * Creates a private domain for the lifetime of a socket. After its authenticator is closed, no client is
+ * accepted, even if another authenticator allows that client in all domains.
  */
 function ownDomain(socket: Socket): string {
   const domain = newPrivateDomain()

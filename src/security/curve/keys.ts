@@ -10,17 +10,17 @@ import { curvePublic } from '../../zmq/curve.ts'
 
 /** A public and a secret key, each as 40 characters of Z85. A `Certificate` has this shape. */
 export interface KeyPair {
-  /** Known to the peers. */
+  /** The public key. */
   readonly publicKey: string
-  /** Known only to its owner. */
+  /** The secret key; `null` in a public certificate. */
   readonly secretKey: string | null
 }
 
 /** A peer's public key, as 40 characters of Z85. A public `Certificate` has this shape. */
 export interface PublicKey {
-  /** Known to everybody. */
+  /** The public key. */
   readonly publicKey: string
-  /** Not to be had. */
+  /** Must not be set. */
   readonly secretKey?: null | undefined
 }
 
@@ -28,12 +28,12 @@ export interface PublicKey {
 export type Identity = string | KeyPair
 
 /**
- * The identity of the server: its public key as 40 characters of Z85 or 32 bytes, its public certificate, or the path of a
- * file with either.
+ * The identity of the server: its public key as 40 characters of Z85 or 32 bytes, its public certificate, or
+ * the path of a file with either.
  */
 export type ServerKey = string | Uint8Array | PublicKey
 
-/** Both keys of one end. No key is in any error. */
+/** Validates a socket's identity, and returns its key pair. Errors never contain a key. */
 export function identityFrom(name: string, value: unknown): { publicKey: string; secretKey: string } {
   refusePromise(name, value)
   const { publicKey, secretKey } = keyPairFrom(name, value)
@@ -59,11 +59,11 @@ function keyPairFrom(name: string, value: unknown): Partial<KeyPair> {
   return value
 }
 
-/** The public key of a server. No key is in any error. */
+/** Validates a server's identity, and returns its public key. Errors never contain a key. */
 export function serverKeyFrom(name: string, value: unknown): string {
   refusePromise(name, value)
   if (types.isUint8Array(value)) return publicOf(name, bytesToKey(name, value))
-  // A path can look like a key: '/tmp/ironhouse-Ab12Cd/server-for-clients' does
+  // A path such as '/tmp/ironhouse-Ab12Cd/server-for-clients' is also a valid key, so an existing file wins
   if (typeof value === 'string')
     return isKey(value) && !existsSync(value) ? publicOf(name, value) : keyInFile(name, value)
   if (typeof value !== 'object' || value === null)
@@ -87,7 +87,10 @@ function keyInFile(name: string, path: string): string {
   return publicOf(name, publicKey)
 }
 
-/** Who misspelt a key must not look for a file. */
+/**
+ * Reads a server's public key from a file. If the file is missing, the error mentions that the value may be a
+ * mistyped key.
+ */
 function readPublic(name: string, path: string): CertificateContent {
   try {
     return readPublicKey(path)

@@ -11,7 +11,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { fileFailure } from './file.ts'
+import { certificateFileError } from './file.ts'
 import { replaceFileSync } from './replace-file.ts'
 
 /** A file to be written. */
@@ -29,7 +29,7 @@ export const SECRET_MODE = 0o600
 
 const { O_WRONLY, O_CREAT, O_EXCL } = constants
 /** The `open` flags for creating a file that must not exist yet. */
-export const NEW: number = O_WRONLY | O_CREAT | O_EXCL
+export const CREATE_FLAGS: number = O_WRONLY | O_CREAT | O_EXCL
 
 /** Returns an unused path in the same directory. The name is hidden, so certificate stores ignore it. */
 export function temporaryPath(path: string): string {
@@ -50,30 +50,30 @@ export function writeFiles(files: readonly NewFile[]): void {
       current = file.path
       refuseDirectory(file.path)
       temporary.set(file, temporaryPath(file.path))
-      writeWhole(temporary.get(file) as string, file)
+      writeAndSync(temporary.get(file) as string, file)
     }
-    placeAll(temporary)
+    moveIntoPlace(temporary)
   } catch (error) {
     for (const path of temporary.values()) rmSync(path, { force: true })
-    throw fileFailure(error as NodeJS.ErrnoException, current)
+    throw certificateFileError(error as NodeJS.ErrnoException, current)
   }
 }
 
 /** Moves the temporary files into place. If one move fails, the earlier ones are rolled back. */
-function placeAll(temporary: ReadonlyMap<NewFile, string>): void {
+function moveIntoPlace(temporary: ReadonlyMap<NewFile, string>): void {
   const files = [...temporary]
-  const before = new Map<string, string | null>()
+  const backups = new Map<string, string | null>()
   try {
-    for (const [{ path }] of files.slice(0, -1)) before.set(path, keepOld(path))
-    for (const [{ path }, whole] of files) replaceFileSync(whole, path)
+    for (const [{ path }] of files.slice(0, -1)) backups.set(path, backUpFile(path))
+    for (const [{ path }, temporaryFile] of files) replaceFileSync(temporaryFile, path)
   } catch (error) {
-    for (const [path, old] of before) {
-      if (old === null) rmSync(path, { force: true })
-      else replaceFileSync(old, path)
+    for (const [path, backup] of backups) {
+      if (backup === null) rmSync(path, { force: true })
+      else replaceFileSync(backup, path)
     }
     throw error
   } finally {
-    for (const old of before.values()) if (old !== null) rmSync(old, { force: true })
+    for (const backup of backups.values()) if (backup !== null) rmSync(backup, { force: true })
   }
 }
 
@@ -81,30 +81,30 @@ function placeAll(temporary: ReadonlyMap<NewFile, string>): void {
  * Backs up a file as a hard link, or as a copy if linking fails. Returns the path of the backup, or null if
  * the file does not exist.
  */
-function keepOld(path: string): string | null {
-  const old = temporaryPath(path)
+function backUpFile(path: string): string | null {
+  const backup = temporaryPath(path)
   try {
-    linkSync(path, old)
-    return old
+    linkSync(path, backup)
+    return backup
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null
   }
-  copyFileSync(path, old, constants.COPYFILE_EXCL)
-  return old
+  copyFileSync(path, backup, constants.COPYFILE_EXCL)
+  return backup
 }
 
 /** Throws if the path is a directory. `rename` would fail too late, after other files have been replaced. */
 function refuseDirectory(path: string): void {
-  if (lstatSync(path, { throwIfNoEntry: false })?.isDirectory()) throw isDirectory()
+  if (lstatSync(path, { throwIfNoEntry: false })?.isDirectory()) throw isDirectoryError()
 }
 
 /** Creates the error that the system reports when a file would replace a directory. */
-export function isDirectory(): Error {
+export function isDirectoryError(): Error {
   return Object.assign(new Error('is a directory'), { code: 'EISDIR' })
 }
 
-function writeWhole(path: string, { text, mode }: NewFile): void {
-  const descriptor = openSync(path, NEW, mode)
+function writeAndSync(path: string, { text, mode }: NewFile): void {
+  const descriptor = openSync(path, CREATE_FLAGS, mode)
   try {
     writeFileSync(descriptor, text)
     fsyncSync(descriptor)

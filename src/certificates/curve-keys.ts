@@ -9,20 +9,20 @@ export const KEY_CHARACTERS = 40
 /** The all-zero key, which CZMQ uses to mean "no key". */
 export const NO_KEY: string = '0'.repeat(KEY_CHARACTERS)
 
-const GROUP = 5
-const WORD = 2 ** 32
+const GROUP_DIGITS = 5
+const WORD_LIMIT = 2 ** 32
 
 /** Whether a string is a key: 40 characters that libzmq decodes to 32 bytes. */
 export function isKey(value: string): boolean {
-  return value.length === KEY_CHARACTERS && groupsOf(value).every((each) => each < WORD)
+  return value.length === KEY_CHARACTERS && decodeGroups(value).every((each) => each < WORD_LIMIT)
 }
 
 /** Matches Z85 digits and whitespace of about the length of a key. */
-const LIKE_KEY = /^[0-9A-Za-z.\-:+=^!/*?&<>()[\]{}@%$#\s]{36,44}$/
-const LIKE_HEX = /^\s*[0-9A-Fa-f]{64}\s*$/
+const KEY_LIKE_PATTERN = /^[0-9A-Za-z.\-:+=^!/*?&<>()[\]{}@%$#\s]{36,44}$/
+const HEX_KEY_PATTERN = /^\s*[0-9A-Fa-f]{64}\s*$/
 /** Matches exactly 40 Z85 digits that stand alone, are quoted, or follow an equals sign. */
-const ALONE = /(?:^|[\s"'=])[0-9A-Za-z.\-:+=^!/*?&<>()[\]{}@%$#]{40}(?:$|[\s"'])/
-const LONG_RUN = /[0-9A-Za-z.\-:+=^!/*?&<>()[\]{}@%$#]{40,}/g
+const EMBEDDED_KEY_PATTERN = /(?:^|[\s"'=])[0-9A-Za-z.\-:+=^!/*?&<>()[\]{}@%$#]{40}(?:$|[\s"'])/
+const LONG_DIGIT_RUN = /[0-9A-Za-z.\-:+=^!/*?&<>()[\]{}@%$#]{40,}/g
 /** Z85 digits that are rare in paths. A random key contains about 9 of them. */
 const RARE_IN_PATHS = /[:+=^!*?&<>()[\]{}@%$#]/g
 
@@ -31,49 +31,53 @@ const RARE_IN_PATHS = /[:+=^!*?&<>()[\]{}@%$#]/g
  * whole certificate.
  */
 export function mayHoldKey(value: string): boolean {
-  if ([LIKE_KEY, LIKE_HEX, ALONE].some((each) => each.test(value)) || value.includes('\n')) return true
-  return (value.match(LONG_RUN) ?? []).some((run) => (run.match(RARE_IN_PATHS) ?? []).length >= 3)
+  if (
+    [KEY_LIKE_PATTERN, HEX_KEY_PATTERN, EMBEDDED_KEY_PATTERN].some((each) => each.test(value)) ||
+    value.includes('\n')
+  )
+    return true
+  return (value.match(LONG_DIGIT_RUN) ?? []).some((run) => (run.match(RARE_IN_PATHS) ?? []).length >= 3)
 }
 
-const PRIME = 2n ** 255n - 19n
-const A = 486_662n
+const CURVE_PRIME = 2n ** 255n - 19n
+const CURVE_A = 486_662n
 
 /**
  * Whether a key can be a public key, that is, the x-coordinate of a point on Curve25519 (RFC 7748). Three in
  * four secret keys fail this test.
  */
 export function mayBePublic(key: string): boolean {
-  const x = BigInt(`0x${keyBytes(key).reverse().toString('hex')}`)
-  if (x >= PRIME) return false
-  const square = (x * x * x + A * x * x + x) % PRIME
-  return power(square, (PRIME - 1n) / 2n) !== PRIME - 1n
+  const x = BigInt(`0x${decodeKey(key).reverse().toString('hex')}`)
+  if (x >= CURVE_PRIME) return false
+  const square = (x * x * x + CURVE_A * x * x + x) % CURVE_PRIME
+  return modPow(square, (CURVE_PRIME - 1n) / 2n) !== CURVE_PRIME - 1n
 }
 
-function power(base: bigint, exponent: bigint): bigint {
+function modPow(base: bigint, exponent: bigint): bigint {
   let result = 1n
   for (let [square, rest] = [base, exponent]; rest > 0n; rest >>= 1n) {
-    if (rest & 1n) result = (result * square) % PRIME
-    square = (square * square) % PRIME
+    if (rest & 1n) result = (result * square) % CURVE_PRIME
+    square = (square * square) % CURVE_PRIME
   }
   return result
 }
 
 /** Decodes a key to 32 bytes. The key must have passed {@link isKey}. */
-export function keyBytes(key: string): Buffer {
+export function decodeKey(key: string): Buffer {
   const bytes = Buffer.alloc(KEY_BYTES)
-  for (const [index, group] of groupsOf(key).entries()) bytes.writeUInt32BE(group, index * 4)
+  for (const [index, group] of decodeGroups(key).entries()) bytes.writeUInt32BE(group, index * 4)
   return bytes
 }
 
 /** Encodes a 32-byte key as Z85. */
-export function keyText(bytes: Uint8Array): string {
+export function encodeKey(bytes: Uint8Array): string {
   const view = new DataView(new Uint8Array(bytes).buffer)
   const words = Array.from({ length: KEY_BYTES / 4 }, (_, index) => view.getUint32(index * 4))
-  return words.map(digitsOf).join('')
+  return words.map(encodeWord).join('')
 }
 
 /** Decodes each group of five digits to a number, which is NaN if the group has an invalid digit. */
-function groupsOf(text: string): number[] {
+function decodeGroups(text: string): number[] {
   const groups = text.match(/.{5}/gs) ?? []
   return groups.map((group) =>
     [...group].reduce((value, digit) => value * Z85_DIGITS.length + digitValue(digit), 0),
@@ -85,10 +89,10 @@ function digitValue(digit: string): number {
   return value < 0 ? Number.NaN : value
 }
 
-function digitsOf(word: number): string {
+function encodeWord(word: number): string {
   let rest = word
   let digits = ''
-  for (let index = 0; index < GROUP; index++) {
+  for (let index = 0; index < GROUP_DIGITS; index++) {
     digits = Z85_DIGITS.charAt(rest % Z85_DIGITS.length) + digits
     rest = Math.floor(rest / Z85_DIGITS.length)
   }

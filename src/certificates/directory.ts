@@ -12,7 +12,7 @@ import type { Metadata } from './metadata.ts'
 /** Reports a file that was skipped. */
 export type ReportFile = (path: string, error: Error) => void
 
-const SECRET = /_secret$/
+const SECRET_FILE_PATTERN = /_secret$/
 
 /**
  * Reads the public certificates in a directory, and returns their metadata by public key (40 characters of
@@ -28,29 +28,29 @@ export function readCertificates(
   reportMissing: ReportFile = () => {},
 ): Map<string, Metadata> {
   const certificates = new Map<string, Metadata>()
-  const reportAny = withMissing(report, reportMissing)
-  for (const path of publicFiles(directory, reportAny)) {
-    const found = attempt(() => readCertificate(path), path, reportAny)
+  const reportAny = splitMissingReports(report, reportMissing)
+  for (const path of listPublicFiles(directory, reportAny)) {
+    const found = tryOrReport(() => readCertificate(path), path, reportAny)
     if (found && !certificates.has(found.publicKey)) certificates.set(found.publicKey, found.metadata)
   }
   return certificates
 }
 
 /** Returns the sorted paths of the files that may be certificates. */
-export function certificateFiles(directory: string, report: ReportFile = () => {}): string[] {
-  return publicFiles(directory, withMissing(report))
+export function listCertificateFiles(directory: string, report: ReportFile = () => {}): string[] {
+  return listPublicFiles(directory, splitMissingReports(report))
 }
 
-function publicFiles(directory: string, report: ReportFile): string[] {
-  return visibleFiles(directory, report).filter((path) => !SECRET.test(path))
+function listPublicFiles(directory: string, report: ReportFile): string[] {
+  return listVisibleFiles(directory, report).filter((path) => !SECRET_FILE_PATTERN.test(path))
 }
 
-function visibleFiles(directory: string, report: ReportFile): string[] {
-  const entries = attempt(() => readdirSync(directory, { withFileTypes: true }), directory, report) ?? []
+function listVisibleFiles(directory: string, report: ReportFile): string[] {
+  const entries = tryOrReport(() => readdirSync(directory, { withFileTypes: true }), directory, report) ?? []
   const visible = entries.filter((each) => !each.name.startsWith('.'))
   const found = visible.flatMap((each) => {
     const path = join(directory, each.name)
-    return each.isDirectory() ? visibleFiles(path, report) : [path]
+    return each.isDirectory() ? listVisibleFiles(path, report) : [path]
   })
   return found.sort()
 }
@@ -65,13 +65,13 @@ let unsettled = 0
  *
  * @param report - Called for each directory that cannot be read.
  */
-export function directoryState(directory: string, report: ReportFile = () => {}): string {
-  return visibleFiles(directory, withMissing(report)).map(fileState).join('\n')
+export function directoryFingerprint(directory: string, report: ReportFile = () => {}): string {
+  return listVisibleFiles(directory, splitMissingReports(report)).map(fileState).join('\n')
 }
 
 /** Ignores `stat` errors, so that one bad entry, such as a link to itself, does not hide the other files. */
 function fileState(path: string): string {
-  const found = attempt(
+  const found = tryOrReport(
     () => statSync(path, { bigint: true }),
     path,
     () => {},
@@ -82,12 +82,12 @@ function fileState(path: string): string {
 }
 
 /** Reports missing paths separately, because they may just have been removed. */
-function withMissing(report: ReportFile, reportMissing: ReportFile = () => {}): ReportFile {
+function splitMissingReports(report: ReportFile, reportMissing: ReportFile = () => {}): ReportFile {
   return (path, error) =>
     ((error as NodeJS.ErrnoException).code === 'ENOENT' ? reportMissing : report)(path, error)
 }
 
-function attempt<Result>(read: () => Result, path: string, report: ReportFile): Result | null {
+function tryOrReport<Result>(read: () => Result, path: string, report: ReportFile): Result | null {
   try {
     return read()
   } catch (error) {

@@ -9,17 +9,17 @@ import { type CertificateContent, parseCertificate } from './text.ts'
 /** Reads certificate files: `name` has the public key, and `name_secret` has both keys. */
 
 /** The suffix that CZMQ appends to the path of the file with the secret key. */
-export const SECRET = '_secret'
+export const SECRET_SUFFIX = '_secret'
 /** CZMQ has a 256-byte buffer for the path of the secret file, and truncates longer paths. */
-const LONGEST_PATH = 255 - SECRET.length
+const MAX_PATH_BYTES = 255 - SECRET_SUFFIX.length
 
 /** The maximum file size. A typical certificate has a few hundred bytes. */
-const LARGEST = 65_536
+const MAX_FILE_BYTES = 65_536
 const { O_RDONLY, O_NONBLOCK = 0 } = constants
 /** The `open` flags for reading. Opening a pipe or a device must not block. */
-export const READ: number = O_RDONLY | O_NONBLOCK
+export const READ_FLAGS: number = O_RDONLY | O_NONBLOCK
 /** The read and write permission bits for other users (`o+rw`). */
-const OTHERS = 0o006
+const OTHERS_READ_WRITE = 0o006
 
 /** Options of {@link readCertificate}. */
 export interface ReadOptions {
@@ -35,7 +35,7 @@ export interface ReadOptions {
  */
 export function readCertificate(path: string, options: ReadOptions = {}): CertificateContent {
   const { content, mode } = readSmallFile(path)
-  return certificateFrom(path, content, mode, options)
+  return parseCertificateFile(path, content, mode, options)
 }
 
 /**
@@ -45,12 +45,12 @@ export function readCertificate(path: string, options: ReadOptions = {}): Certif
  */
 export function readPublicKey(path: string): CertificateContent {
   const { content, mode } = readSmallFile(path)
-  const publicKey = keyAlone(content)
+  const publicKey = parseBareKey(content)
   if (publicKey !== null) return { publicKey, secretKey: null, metadata: new Map() }
-  return certificateFrom(path, content, mode, {})
+  return parseCertificateFile(path, content, mode, {})
 }
 
-function keyAlone(content: Uint8Array): string | null {
+function parseBareKey(content: Uint8Array): string | null {
   try {
     const text = decodeText(content).trim()
     return isKey(text) ? text : null
@@ -78,14 +78,14 @@ export function resemblesCertificate(path: string): boolean {
 }
 
 /** Parses the content of a certificate file, and checks its mode if `refuseExposed` is set. */
-export function certificateFrom(
+export function parseCertificateFile(
   path: string,
   content: Uint8Array,
   mode: number,
   options: ReadOptions,
 ): CertificateContent {
-  const certificate = parsed(path, content)
-  if (options.refuseExposed && certificate.secretKey !== null) requireHidden(path, mode, 'the secret key')
+  const certificate = parseOrThrow(path, content)
+  if (options.refuseExposed && certificate.secretKey !== null) refuseExposedFile(path, mode, 'the secret key')
   return certificate
 }
 
@@ -104,7 +104,7 @@ export interface LoadOptions extends ReadOptions {
 export function loadCertificate(path: string, options: LoadOptions = {}): CertificateContent {
   if (options.secret === false) return withoutSecret(readCertificate(path))
   try {
-    return readCertificate(path + SECRET, options)
+    return readCertificate(path + SECRET_SUFFIX, options)
   } catch (error) {
     if ((error as CzmqError).code !== 'ENOENT') throw error
     return readCertificate(path, options)
@@ -116,18 +116,18 @@ export function withoutSecret(certificate: CertificateContent): CertificateConte
   return { ...certificate, secretKey: null }
 }
 
-const OPTIONS = ['secret', 'refuseExposed']
+const LOAD_OPTION_NAMES = ['secret', 'refuseExposed']
 
 /**
  * Validates load options. Unknown names are rejected, so that a typo cannot weaken security.
  *
  * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE` for an option that does not exist.
  */
-export function loadOptions(value: unknown): LoadOptions {
+export function checkLoadOptions(value: unknown): LoadOptions {
   if (typeof value !== 'object' || value === null) throw invalidType('options', 'an object', value)
   for (const [name, each] of Object.entries(value)) {
-    if (!OPTIONS.includes(name))
-      throw invalidValue('options', `has an unknown option; valid options: ${OPTIONS.join(', ')}`)
+    if (!LOAD_OPTION_NAMES.includes(name))
+      throw invalidValue('options', `has an unknown option; valid options: ${LOAD_OPTION_NAMES.join(', ')}`)
     if (each !== undefined) flag(`options.${name}`, each)
   }
   return value
@@ -138,8 +138,8 @@ export function loadOptions(value: unknown): LoadOptions {
  *
  * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`, also if the path is too long for CZMQ.
  */
-export function certificatePath(name: string, value: unknown): string {
-  return boundedText(name, value, LONGEST_PATH)
+export function checkCertificatePath(name: string, value: unknown): string {
+  return boundedText(name, value, MAX_PATH_BYTES)
 }
 
 /**
@@ -147,7 +147,7 @@ export function certificatePath(name: string, value: unknown): string {
  * not show this.
  */
 export function isExposed(mode: number): boolean {
-  return !platform.isWindows && (mode & OTHERS) !== 0
+  return !platform.isWindows && (mode & OTHERS_READ_WRITE) !== 0
 }
 
 /**
@@ -155,7 +155,7 @@ export function isExposed(mode: number): boolean {
  *
  * @throws {@link CzmqError} `ERR_CZMQ_EXPOSED`.
  */
-export function requireHidden(path: string, mode: number, secret: string): void {
+export function refuseExposedFile(path: string, mode: number, secret: string): void {
   if (!isExposed(mode)) return
   throw new CzmqError(
     'ERR_CZMQ_EXPOSED',
@@ -163,7 +163,7 @@ export function requireHidden(path: string, mode: number, secret: string): void 
   )
 }
 
-function parsed(path: string, content: Uint8Array): CertificateContent {
+function parseOrThrow(path: string, content: Uint8Array): CertificateContent {
   try {
     return parseCertificate(content)
   } catch (cause) {
@@ -174,18 +174,18 @@ function parsed(path: string, content: Uint8Array): CertificateContent {
 
 function readSmallFile(path: string): { content: Uint8Array; mode: number } {
   try {
-    const descriptor = openSync(path, READ)
+    const descriptor = openSync(path, READ_FLAGS)
     try {
-      return readOpen(descriptor)
+      return readDescriptor(descriptor)
     } finally {
       closeSync(descriptor)
     }
   } catch (error) {
-    throw fileFailure(error as NodeJS.ErrnoException, path)
+    throw certificateFileError(error as NodeJS.ErrnoException, path)
   }
 }
 
-function readOpen(descriptor: number): { content: Uint8Array; mode: number } {
+function readDescriptor(descriptor: number): { content: Uint8Array; mode: number } {
   const status = fstatSync(descriptor)
   requireSmallFile(status)
   return { content: readFileSync(descriptor), mode: status.mode }
@@ -193,13 +193,13 @@ function readOpen(descriptor: number): { content: Uint8Array; mode: number } {
 
 /** Throws unless the file is a regular file within the size limit. */
 export function requireSmallFile(status: Stats): void {
-  if (status.isDirectory()) throw withCode('EISDIR')
-  if (!status.isFile()) throw withCode('EINVAL')
-  if (status.size > LARGEST) throw withCode('EFBIG')
+  if (status.isDirectory()) throw errorWithCode('EISDIR')
+  if (!status.isFile()) throw errorWithCode('EINVAL')
+  if (status.size > MAX_FILE_BYTES) throw errorWithCode('EFBIG')
 }
 
 /** The reasons why a file cannot be used, by error code. */
-const REASONS: { [Code in ErrorCode]?: string } = {
+const FAILURE_REASONS: { [Code in ErrorCode]?: string } = {
   ENOENT: ': the file or its directory does not exist',
   EACCES: ': permission denied',
   EISDIR: ': it is a directory',
@@ -207,12 +207,12 @@ const REASONS: { [Code in ErrorCode]?: string } = {
   EFBIG: ': it has more than 64 KiB',
 }
 
-function withCode(code: ErrorCode): Error {
+function errorWithCode(code: ErrorCode): Error {
   return Object.assign(new Error(code), { code })
 }
 
 /** Converts a file system error from Node to a `CzmqError` with the same code. */
-export function fileFailure(cause: NodeJS.ErrnoException, path: string): CzmqError {
+export function certificateFileError(cause: NodeJS.ErrnoException, path: string): CzmqError {
   const code = (cause.code ?? 'UNKNOWN') as ErrorCode
   const number = errnoOf(cause)
   const syscall = cause.syscall === undefined ? {} : { syscall: cause.syscall }
@@ -221,7 +221,7 @@ export function fileFailure(cause: NodeJS.ErrnoException, path: string): CzmqErr
     const hidden = `${code}: the path of the certificate cannot be used. It looks like a key, so it is not shown`
     return new CzmqError(code, hidden, { ...number, ...syscall })
   }
-  const reason = REASONS[code] ?? ''
+  const reason = FAILURE_REASONS[code] ?? ''
   return new CzmqError(code, `${code}: '${path}' cannot be used as a certificate${reason}`, {
     ...number,
     ...syscall,

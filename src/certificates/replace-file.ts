@@ -8,7 +8,7 @@ import { sleep } from '../common/timers.ts'
  */
 
 /** The delay before each retry, in milliseconds. */
-const PAUSES = platform.isWindows ? [1, 2, 5, 10, 20, 50, 100, 200, 300, 500, 800] : []
+const RETRY_DELAYS_MS = platform.isWindows ? [1, 2, 5, 10, 20, 50, 100, 200, 300, 500, 800] : []
 
 /** Renames a file. On Windows, blocks for up to two seconds while it is in use. */
 export function replaceFileSync(from: string, to: string): void {
@@ -17,7 +17,7 @@ export function replaceFileSync(from: string, to: string): void {
       fs.renameSync(from, to)
       return
     } catch (error) {
-      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, pauseAfter(error, attempt))
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, retryDelayOrThrow(error, attempt))
     }
   }
 }
@@ -28,16 +28,16 @@ export async function replaceFile(from: string, to: string): Promise<void> {
     try {
       return await fs.promises.rename(from, to)
     } catch (error) {
-      const pause = pauseAfter(error, attempt)
+      const pause = retryDelayOrThrow(error, attempt)
       await sleep(pause)
     }
   }
 }
 
 /** Returns the delay before the next retry, or rethrows the error if there will be no retry. */
-function pauseAfter(error: unknown, attempt: number): number {
+function retryDelayOrThrow(error: unknown, attempt: number): number {
   const { code } = error as NodeJS.ErrnoException
-  const pause = PAUSES[attempt]
+  const pause = RETRY_DELAYS_MS[attempt]
   if (pause === undefined || (code !== 'EPERM' && code !== 'EBUSY')) throw error
   return pause
 }

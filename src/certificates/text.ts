@@ -1,6 +1,6 @@
 import { parseZpl, quoted, type ZplItem } from '../common/zpl.ts'
 import { isKey, NO_KEY } from './curve-keys.ts'
-import { checkMetadataSize, type Metadata, metadataName, metadataValue } from './metadata.ts'
+import { checkMetadataName, checkMetadataSize, checkMetadataValue, type Metadata } from './metadata.ts'
 
 /**
  * Parses and formats CZMQ's certificate files: ZPL (RFC 4) with the sections `metadata` and `curve`.
@@ -23,18 +23,18 @@ export interface CertificateContent {
  */
 export function parseCertificate(file: Uint8Array): CertificateContent {
   const sections = parseZpl(file)
-  const curve = sectionOf(sections, 'curve')
-  const publicKey = key(curve, 'public-key')
+  const curve = findSection(sections, 'curve')
+  const publicKey = readKey(curve, 'public-key')
   if (publicKey === null) throw new Error('it has no public key')
-  return { publicKey, secretKey: key(curve, 'secret-key'), metadata: metadataOf(sections) }
+  return { publicKey, secretKey: readKey(curve, 'secret-key'), metadata: readMetadata(sections) }
 }
 
 /** Returns the items of the first section with this name. CZMQ ignores later sections with the same name. */
-function sectionOf(sections: readonly ZplItem[], name: string): readonly ZplItem[] {
+function findSection(sections: readonly ZplItem[], name: string): readonly ZplItem[] {
   return sections.find((each) => each.name === name)?.items ?? []
 }
 
-function key(section: readonly ZplItem[], name: string): string | null {
+function readKey(section: readonly ZplItem[], name: string): string | null {
   const found = section.find((each) => each.name === name)
   if (found === undefined) return null
   const { value, line } = found
@@ -44,53 +44,53 @@ function key(section: readonly ZplItem[], name: string): string | null {
 }
 
 /** Reads the `metadata` section. If two entries have the same name, the first is used. */
-function metadataOf(sections: readonly ZplItem[]): Metadata {
+function readMetadata(sections: readonly ZplItem[]): Metadata {
   const metadata = new Map<string, string>()
-  for (const { name, value } of sectionOf(sections, 'metadata')) {
-    if (!metadata.has(name)) metadata.set(metadataName(name), metadataValue(value))
+  for (const { name, value } of findSection(sections, 'metadata')) {
+    if (!metadata.has(name)) metadata.set(checkMetadataName(name), checkMetadataValue(value))
   }
   checkMetadataSize(metadata)
   return metadata
 }
 
-const PUBLIC = `#   ZeroMQ CURVE Public Certificate
+const PUBLIC_HEADER = `#   ZeroMQ CURVE Public Certificate
 #   Exchange securely, or use a secure mechanism to verify the contents
 #   of this file after exchange. Store public certificates in your home
 #   directory, in the .curve subdirectory.
 `
-const SECRET = `#   ZeroMQ CURVE **Secret** Certificate
+const SECRET_HEADER = `#   ZeroMQ CURVE **Secret** Certificate
 #   DO NOT PROVIDE THIS FILE TO OTHER USERS nor change its permissions.
 `
 
 /** Returns the text that `zcert_save_public` would write. */
-export function publicText(certificate: CertificateContent): string {
-  return `${heading()}${PUBLIC}
-${metadataText(certificate.metadata)}curve
+export function formatPublicFile(certificate: CertificateContent): string {
+  return `${formatTimestampLine()}${PUBLIC_HEADER}
+${formatMetadata(certificate.metadata)}curve
     public-key = "${certificate.publicKey}"
 `
 }
 
 /** Returns the text that `zcert_save_secret` would write. */
-export function secretText(certificate: CertificateContent): string {
-  return `${heading()}${SECRET}
-${metadataText(certificate.metadata)}curve
+export function formatSecretFile(certificate: CertificateContent): string {
+  return `${formatTimestampLine()}${SECRET_HEADER}
+${formatMetadata(certificate.metadata)}curve
     public-key = "${certificate.publicKey}"
     secret-key = "${certificate.secretKey ?? NO_KEY}"
 `
 }
 
 /** Returns the first line of a certificate. Like CZMQ, it uses local time. */
-function heading(): string {
-  return `#   ****  Generated on ${localTime(new Date())} by CZMQ  ****\n`
+function formatTimestampLine(): string {
+  return `#   ****  Generated on ${formatLocalTime(new Date())} by CZMQ  ****\n`
 }
 
-function localTime(now: Date): string {
-  const two = (value: number): string => String(value).padStart(2, '0')
-  const date = [now.getFullYear(), two(now.getMonth() + 1), two(now.getDate())].join('-')
-  return `${date} ${[now.getHours(), now.getMinutes(), now.getSeconds()].map(two).join(':')}`
+function formatLocalTime(now: Date): string {
+  const twoDigits = (value: number): string => String(value).padStart(2, '0')
+  const date = [now.getFullYear(), twoDigits(now.getMonth() + 1), twoDigits(now.getDate())].join('-')
+  return `${date} ${[now.getHours(), now.getMinutes(), now.getSeconds()].map(twoDigits).join(':')}`
 }
 
-function metadataText(metadata: Metadata): string {
+function formatMetadata(metadata: Metadata): string {
   const lines = [...metadata].map(([name, value]) => `    ${name} = ${quoted(value)}\n`)
   return `metadata\n${lines.join('')}`
 }

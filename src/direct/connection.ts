@@ -5,18 +5,18 @@ import { Spinner } from '../event-loop/spinner.ts'
 import type { NativeSocket, Reactor } from './reactor.ts'
 import { type DecoderLimits, ZmtpDecoder } from './zmtp/decoder.ts'
 import { encodeInto, encodeParts, type Frame } from './zmtp/encoder.ts'
-import { command, ProtocolError, type Role, restOfGreeting, type Version } from './zmtp/handshake.ts'
+import { encodeCommand, ProtocolError, type Role, restOfGreeting, type Version } from './zmtp/handshake.ts'
 
 /** The maximum number of messages read from one connection before yielding to the others. */
-const AT_ONCE = 256
+const MAX_BATCH_MESSAGES = 256
 /** The maximum number of bytes read from one connection before yielding to the others. */
-const MOST_AT_ONCE = 2 ** 20
+const MAX_BATCH_BYTES = 2 ** 20
 const SLAB_SIZE = 65_536
-const LEAST_SPACE = SLAB_SIZE / 4
+const MIN_READ_BYTES = SLAB_SIZE / 4
 
 /** All connections read into one slab. Frames are views of it, so it is replaced when it is full. */
 let slab = Buffer.alloc(0)
-let used = 0
+let slabOffset = 0
 /** The buffer in which small messages are encoded. */
 const scratch = Buffer.allocUnsafeSlow(SLAB_SIZE)
 
@@ -75,14 +75,14 @@ export class Connection {
   readonly #spinner: Spinner | null
   #events = NO_EVENTS
   /** The handshake timer. It runs until the peer has proved that it speaks ZMTP. */
-  #handshake: NodeJS.Timeout | null
+  #handshakeTimer: NodeJS.Timeout | null
   #version: Version | null = null
   #isReady = false
-  #end: ProtocolError | number | null = null
-  #bytes = 0
-  #waited = 0
-  #willFlush = false
-  #willReceive = false
+  #endReason: ProtocolError | number | null = null
+  #bytesRead = 0
+  #waitedMs = 0
+  #isFlushScheduled = false
+  #isReceiveScheduled = false
   /** True while `receive` runs. It flushes what the listeners have sent, which is cheaper than `nextTick`. */
   #isReceiving = false
   #closed = false
@@ -95,11 +95,11 @@ export class Connection {
     this.#isValid = limits.isValid
     this.#decoder = new ZmtpDecoder(role, limits)
     this.#unwatch = reactor.watch(socket, () => this.receive())
-    this.#handshake = setTimeout(() => this.#timeOut(), limits.handshakeTimeout ?? 30_000)
-    this.#spinner = limits.spin ? this.#newSpinner(limits.spin, reactor) : null
+    this.#handshakeTimer = setTimeout(() => this.#onHandshakeTimeout(), limits.handshakeTimeout ?? 30_000)
+    this.#spinner = limits.spin ? this.#createSpinner(limits.spin, reactor) : null
   }
 
-  #newSpinner(limit: number, { yieldCore }: Reactor): Spinner {
+  #createSpinner(limit: number, { yieldCore }: Reactor): Spinner {
     // Otherwise messages would be handled in the asynchronous context of the last sender
     const scope = new AsyncResource('czmq:socket')
     const poll = (): boolean => {
@@ -124,17 +124,17 @@ export class Connection {
     if (!this.#closed) this.#native.setHeartbeat(this.#socket, interval, timeToLive)
   }
 
-  #timeOut(): void {
-    const before = this.#bytes
+  #onHandshakeTimeout(): void {
+    const before = this.#bytesRead
     // Read first, because the handshake may have arrived while this thread was busy
     this.receive()
-    if (this.#handshake && !(this.#isReady && this.#bytes > before))
+    if (this.#handshakeTimer && !(this.#isReady && this.#bytesRead > before))
       this.#fail(new ProtocolError('The handshake has timed out'))
   }
 
   /** Reads the available input, and calls the listeners. */
   receive(): void {
-    if (this.#closed || this.#willReceive) return
+    if (this.#closed || this.#isReceiveScheduled) return
     const wasReceiving = this.#isReceiving
     this.#isReceiving = true
     try {
@@ -146,39 +146,39 @@ export class Connection {
   }
 
   #receive(): void {
-    const before = this.#bytes
+    const before = this.#bytesRead
     try {
       if (this.#readBatch()) this.#receiveSoon()
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error
-      this.#end = error
+      this.#endReason = error
     }
-    if (this.#decoder.pings.length > 0) this.#pong()
+    if (this.#decoder.pings.length > 0) this.#sendPongs()
     if (!this.#isReady) this.#continueHandshake()
     const { messages } = this.#decoder
     this.#decoder.messages = []
     if (messages.length > 0) this.#spinner?.onMessage()
-    if (this.#handshake && this.#isReady && this.#bytes > before) this.#checkPeer(messages)
-    if (this.#isReady && !this.#closed && (messages.length > 0 || this.#waited > 0))
-      this.#events.received(messages, this.#waited)
-    if (this.#end !== null) this.#fail(this.#end)
+    if (this.#handshakeTimer && this.#isReady && this.#bytesRead > before) this.#checkPeer(messages)
+    if (this.#isReady && !this.#closed && (messages.length > 0 || this.#waitedMs > 0))
+      this.#events.received(messages, this.#waitedMs)
+    if (this.#endReason !== null) this.#fail(this.#endReason)
   }
 
   #checkPeer(messages: readonly Buffer[][]): void {
     if (this.#closed) return
-    if (this.#version === 1 && this.#isValid && !messages.some(this.#isValid)) this.#handshake?.refresh()
+    if (this.#version === 1 && this.#isValid && !messages.some(this.#isValid)) this.#handshakeTimer?.refresh()
     else this.#stopTimer()
   }
 
   #stopTimer(): void {
-    if (this.#handshake) clearTimeout(this.#handshake)
-    this.#handshake = null
+    if (this.#handshakeTimer) clearTimeout(this.#handshakeTimer)
+    this.#handshakeTimer = null
   }
 
   #receiveSoon(): void {
-    this.#willReceive = true
+    this.#isReceiveScheduled = true
     setImmediate(() => {
-      this.#willReceive = false
+      this.#isReceiveScheduled = false
       this.receive()
     })
   }
@@ -186,15 +186,15 @@ export class Connection {
   /** Reads one batch. Returns whether more input may be pending. */
   #readBatch(): boolean {
     const decoder = this.#decoder
-    for (let total = 0; total < MOST_AT_ONCE && decoder.messages.length < AT_ONCE; ) {
+    for (let total = 0; total < MAX_BATCH_BYTES && decoder.messages.length < MAX_BATCH_MESSAGES; ) {
       const { partial, filled } = decoder
-      const isInPlace = partial !== null && partial.length - filled >= LEAST_SPACE
-      const space = isInPlace ? partial.length - filled : spaceInSlab()
+      const isInPlace = partial !== null && partial.length - filled >= MIN_READ_BYTES
+      const space = isInPlace ? partial.length - filled : ensureSlabSpace()
       const count = isInPlace ? this.#readInPlace(partial) : this.#readToSlab()
-      if (count < 0) this.#end = -count
-      this.#waited = this.#native.waited(this.#socket)
-      this.#bytes += Math.max(count, 0)
-      if (count < space) return this.#waited > 0
+      if (count < 0) this.#endReason = -count
+      this.#waitedMs = this.#native.waited(this.#socket)
+      this.#bytesRead += Math.max(count, 0)
+      if (count < space) return this.#waitedMs > 0
       total += count
     }
     return true
@@ -207,16 +207,16 @@ export class Connection {
   }
 
   #readToSlab(): number {
-    const count = this.#native.read(this.#socket, slab, used)
+    const count = this.#native.read(this.#socket, slab, slabOffset)
     if (count <= 0) return count
-    used += count
-    this.#decoder.push(slab, used - count, used)
+    slabOffset += count
+    this.#decoder.push(slab, slabOffset - count, slabOffset)
     return count
   }
 
-  #pong(): void {
+  #sendPongs(): void {
     for (const { timeToLive, context } of this.#decoder.pings.splice(0))
-      if (this.#native.pinged(this.#socket, timeToLive)) this.#write([command('PONG', context)])
+      if (this.#native.pinged(this.#socket, timeToLive)) this.#write([encodeCommand('PONG', context)])
   }
 
   #continueHandshake(): void {
@@ -248,13 +248,13 @@ export class Connection {
   }
 
   #flushSoon(): void {
-    if (!this.#willFlush && !this.#isReceiving) process.nextTick(() => this.#flush())
-    this.#willFlush = true
+    if (!this.#isFlushScheduled && !this.#isReceiving) process.nextTick(() => this.#flush())
+    this.#isFlushScheduled = true
   }
 
   #flush(): void {
-    if (this.#willFlush && !this.#closed) this.#native.flush(this.#socket)
-    this.#willFlush = false
+    if (this.#isFlushScheduled && !this.#closed) this.#native.flush(this.#socket)
+    this.#isFlushScheduled = false
   }
 
   /**
@@ -290,10 +290,10 @@ export class Connection {
   }
 }
 
-function spaceInSlab(): number {
-  if (slab.length - used < LEAST_SPACE) {
+function ensureSlabSpace(): number {
+  if (slab.length - slabOffset < MIN_READ_BYTES) {
     slab = Buffer.allocUnsafeSlow(SLAB_SIZE)
-    used = 0
+    slabOffset = 0
   }
-  return slab.length - used
+  return slab.length - slabOffset
 }

@@ -13,19 +13,19 @@ export interface Endpoint {
   port: number
 }
 
-const TCP = /^tcp:\/\/(?:\[([\da-fA-F:]+)\]|([\w.-]+|\*)):([1-9]\d*|0|\*)$/
+const TCP_PATTERN = /^tcp:\/\/(?:\[([\da-fA-F:]+)\]|([\w.-]+|\*)):([1-9]\d*|0|\*)$/
 /** Matches IPC paths, except abstract names and wildcards. */
-const IPC = /^ipc:\/\/([^@*\0][^\0]*)$/
-const LONGEST_PATH = 107
+const IPC_PATTERN = /^ipc:\/\/([^@*\0][^\0]*)$/
+const MAX_IPC_PATH_BYTES = 107
 
 function parse(address: string): Endpoint | null {
-  const path = IPC.exec(address)?.[1]
+  const path = IPC_PATTERN.exec(address)?.[1]
   if (path !== undefined)
-    return Buffer.byteLength(path) > LONGEST_PATH ? null : { kind: 'path', host: path, port: -1 }
-  const [, six, host = '', digits] = TCP.exec(address) ?? []
+    return Buffer.byteLength(path) > MAX_IPC_PATH_BYTES ? null : { kind: 'path', host: path, port: -1 }
+  const [, ipv6Host, host = '', digits] = TCP_PATTERN.exec(address) ?? []
   const port = digits === '*' ? 0 : Number(digits)
   if (digits === undefined || port > 0xffff) return null
-  if (six !== undefined) return isIPv6(six) ? { kind: 'ipv6', host: six, port } : null
+  if (ipv6Host !== undefined) return isIPv6(ipv6Host) ? { kind: 'ipv6', host: ipv6Host, port } : null
   return { kind: isIPv4(host) ? 'ipv4' : 'name', host, port }
 }
 

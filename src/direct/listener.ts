@@ -5,23 +5,23 @@ import type { NativeSocket, Reactor } from './reactor.ts'
 import { ROUTER } from './zmtp/handshake.ts'
 
 /** The maximum number of connections accepted before yielding to the existing ones. */
-const AT_ONCE = 256
+const MAX_ACCEPT_BATCH = 256
 /**
  * The delay in milliseconds after an error, such as running out of descriptors. The listener stays readable
  * after an error, so watching it would cause a busy loop.
  */
-const PAUSE = 50
+const ERROR_DELAY_MS = 50
 
 /**
  * Whether an accept(2) error affects only one connection, so that the next can be accepted at once. The
  * numbers are Linux's.
  */
-export function isOfOnePeer(errno: number): boolean {
+export function isPerConnectionError(errno: number): boolean {
   const { ECONNABORTED, EINTR, EPROTO, ENETDOWN, ENOPROTOOPT, EHOSTUNREACH, EOPNOTSUPP, ENETUNREACH } =
     constants.errno
   const [ENONET, EHOSTDOWN] = [64, 112]
-  const ofNetwork = [ENETDOWN, ENETUNREACH, ENONET, EHOSTDOWN, EHOSTUNREACH]
-  return [ECONNABORTED, EINTR, EPROTO, ENOPROTOOPT, EOPNOTSUPP, ...ofNetwork].includes(errno)
+  const networkErrors = [ENETDOWN, ENETUNREACH, ENONET, EHOSTDOWN, EHOSTUNREACH]
+  return [ECONNABORTED, EINTR, EPROTO, ENOPROTOOPT, EOPNOTSUPP, ...networkErrors].includes(errno)
 }
 
 /** A direct socket that accepts connections. */
@@ -31,7 +31,7 @@ export class Listener {
   readonly #reactor: Reactor
   readonly #socket: NativeSocket
   readonly #limits: ConnectionLimits
-  #accepted: ((connection: Connection) => void) | null = null
+  #onConnection: ((connection: Connection) => void) | null = null
   #unwatch: (() => void) | null = null
   #timer: NodeJS.Timeout | undefined
   #closed = false
@@ -45,43 +45,43 @@ export class Listener {
   }
 
   /** Starts accepting. The callback takes ownership of each connection. */
-  serve(accepted: (connection: Connection) => void): void {
-    this.#accepted = accepted
+  serve(onConnection: (connection: Connection) => void): void {
+    this.#onConnection = onConnection
     // The addon's thread may already have accepted connections
     this.#pause(0)
     this.#watch()
   }
 
   #watch(): void {
-    this.#unwatch ??= this.#reactor.watch(this.#socket, () => this.#acceptSome())
+    this.#unwatch ??= this.#reactor.watch(this.#socket, () => this.#acceptBatch())
   }
 
-  #stop(): void {
+  #stopWatching(): void {
     clearTimeout(this.#timer)
     this.#unwatch?.()
     this.#unwatch = null
   }
 
   #pause(time: number): void {
-    this.#stop()
+    this.#stopWatching()
     this.#timer = setTimeout(() => {
       this.#watch()
-      this.#acceptSome()
+      this.#acceptBatch()
     }, time)
   }
 
-  #acceptSome(): void {
-    const outcome = this.#accept(AT_ONCE)
-    if (outcome !== 'done' && !this.#closed) this.#pause(outcome === 'more' ? 0 : PAUSE)
+  #acceptBatch(): void {
+    const outcome = this.#accept(MAX_ACCEPT_BATCH)
+    if (outcome !== 'done' && !this.#closed) this.#pause(outcome === 'more' ? 0 : ERROR_DELAY_MS)
   }
 
-  #accept(most: number): 'done' | 'more' | 'failed' {
-    for (let count = 0; count < most && !this.#closed; count++) {
+  #accept(maxCount: number): 'done' | 'more' | 'failed' {
+    for (let count = 0; count < maxCount && !this.#closed; count++) {
       const socket = this.#reactor.native.accept(this.#socket)
       if (socket === -constants.errno.EAGAIN) return 'done'
       if (typeof socket !== 'number')
-        this.#accepted?.(new Connection(this.#reactor, socket, ROUTER, this.#limits))
-      else if (!isOfOnePeer(-socket)) return 'failed'
+        this.#onConnection?.(new Connection(this.#reactor, socket, ROUTER, this.#limits))
+      else if (!isPerConnectionError(-socket)) return 'failed'
     }
     return 'more'
   }
@@ -91,7 +91,7 @@ export class Listener {
    * listener.
    */
   finish(): void {
-    if (this.#accepted) this.#accept(64 * AT_ONCE)
+    if (this.#onConnection) this.#accept(64 * MAX_ACCEPT_BATCH)
     this.close()
   }
 
@@ -99,7 +99,7 @@ export class Listener {
   close(): void {
     if (this.#closed) return
     this.#closed = true
-    this.#stop()
+    this.#stopWatching()
     this.#reactor.native.close(this.#socket, 0)
   }
 }

@@ -34,7 +34,7 @@ export function connect(
   greeting: 'eager' | 'stepwise',
 ): Connection {
   const reactor = requireReactor()
-  const settings = settingsOf(options, greeting === 'eager' ? 0 : VERSION_SIZE + 1)
+  const settings = toNativeSettings(options, greeting === 'eager' ? 0 : VERSION_SIZE + 1)
   const socket = reactor.native.connect(
     reactor.notifier,
     endpoint.host,
@@ -42,7 +42,7 @@ export function connect(
     DEALER.opening,
     settings,
   )
-  return new Connection(reactor, checked(socket, 'connect', endpoint), DEALER, options)
+  return new Connection(reactor, checkOpened(socket, 'connect', endpoint), DEALER, options)
 }
 
 /**
@@ -52,7 +52,7 @@ export function connect(
  */
 export function listen(endpoint: Endpoint, options: DirectOptions): Listener {
   const reactor = requireReactor()
-  const settings = settingsOf(options, VERSION_SIZE)
+  const settings = toNativeSettings(options, VERSION_SIZE)
   const opened = reactor.native.listen(
     reactor.notifier,
     endpoint.host,
@@ -60,12 +60,12 @@ export function listen(endpoint: Endpoint, options: DirectOptions): Listener {
     ROUTER.opening,
     settings,
   )
-  const socket = checked(opened, 'bind', endpoint)
+  const socket = checkOpened(opened, 'bind', endpoint)
   const address = formatEndpoint({ ...endpoint, port: reactor.native.port(socket) })
   return new Listener(reactor, socket, address, options)
 }
 
-function settingsOf(options: DirectOptions, awaited: number): Settings {
+function toNativeSettings(options: DirectOptions, awaited: number): Settings {
   const { heartbeatInterval, heartbeatTimeout, heartbeatTimeToLive, linger } = options
   return { heartbeatInterval, heartbeatTimeout, heartbeatTimeToLive, linger, awaited }
 }
@@ -76,7 +76,7 @@ function requireReactor(): Reactor {
   return reactor
 }
 
-function checked(socket: NativeSocket | number, syscall: string, endpoint: Endpoint): NativeSocket {
+function checkOpened(socket: NativeSocket | number, syscall: string, endpoint: Endpoint): NativeSocket {
   if (typeof socket !== 'number') return socket
   const [code, address] = [getSystemErrorName(socket) as ErrorCode, formatEndpoint(endpoint)]
   throw new CzmqError(code, `${syscall} ${code} ${address}`, { errno: -socket, syscall, address })

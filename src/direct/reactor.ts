@@ -19,7 +19,7 @@ export interface Settings {
 }
 
 /** Opens a socket. `host` is an IP address, or a path if `port` is -1. */
-type Open = (
+type OpenFunction = (
   notifier: NativeSocket,
   host: string,
   port: number,
@@ -31,7 +31,7 @@ type Open = (
  * The addon's socket functions. A number returned instead of a socket is -errno. The functions never block,
  * and do not keep the buffers passed to them.
  */
-interface Functions {
+interface NativeFunctions {
   /**
    * Creates a notifier, which becomes readable when the addon's I/O thread has accepted connections or read
    * ahead.
@@ -42,8 +42,8 @@ interface Functions {
    * count.
    */
   news(notifier: NativeSocket, descriptors: Int32Array): number
-  listen: Open
-  connect: Open
+  listen: OpenFunction
+  connect: OpenFunction
   accept(listener: NativeSocket): NativeSocket | number
   descriptor(socket: NativeSocket): number
   port(listener: NativeSocket): number
@@ -78,7 +78,7 @@ interface Functions {
 }
 
 interface Addon {
-  directSockets?: () => Functions
+  directSockets?: () => NativeFunctions
   watch(descriptor: number, onReady: (hasStopped?: true) => void): object
   start(watcher: object): void
   reference(watcher: object): void
@@ -89,23 +89,23 @@ interface Addon {
 
 /** Watches this thread's direct sockets in its event loop. Watched sockets keep the process alive. */
 export class Reactor {
-  readonly native: Functions
+  readonly native: NativeFunctions
   readonly notifier: NativeSocket
   /** Lets other threads run. Returns false, without doing so, if the event loop has events to handle. */
   readonly yieldCore: () => boolean
   readonly #addon: Addon
   readonly #watcher: object
   readonly #subscribers = new Map<number, () => void>()
-  readonly #news = new Int32Array(256)
+  readonly #readyDescriptors = new Int32Array(256)
 
-  constructor(addon: Addon, native: Functions, notifier: NativeSocket) {
+  constructor(addon: Addon, native: NativeFunctions, notifier: NativeSocket) {
     this.#addon = addon
     this.native = native
     this.notifier = notifier
     this.yieldCore = addon.yieldCore
     this.#watcher = addon.watch(native.descriptor(notifier), () => {
-      const count = native.news(notifier, this.#news)
-      for (const each of this.#news.subarray(0, count)) this.#subscribers.get(each)?.()
+      const count = native.news(notifier, this.#readyDescriptors)
+      for (const each of this.#readyDescriptors.subarray(0, count)) this.#subscribers.get(each)?.()
     })
     addon.start(this.#watcher)
   }
@@ -146,15 +146,15 @@ export class Reactor {
   }
 }
 
-let found: Reactor | null = null
+let cachedReactor: Reactor | null = null
 
 /**
  * Returns this thread's reactor. Returns null without the addon, on systems other than Linux, or if the I/O
  * thread or its descriptors cannot be created right now.
  */
 export function findReactor(): Reactor | null {
-  found ??= openReactor()
-  return found
+  cachedReactor ??= openReactor()
+  return cachedReactor
 }
 
 function openReactor(): Reactor | null {

@@ -67,7 +67,7 @@ export class Gossip {
    * @throws {@link CzmqError} `EMFILE`, `ENOTSUP` for keys when libzmq was built without CURVE.
    */
   constructor(options: GossipOptions = {}) {
-    this.#node = nodeOf(options)
+    this.#node = createNode(options)
     const pipe = borrow(zsocketKind, socketOf(this.#node, 'node'), this.#node)
     this.#core = new Core(pipe, 'borrowed')
     this.#receiver = new Receiver(this.#core)
@@ -82,10 +82,10 @@ export class Gossip {
 
   /** The port of the last `bind`. It is 0 before the first `bind`, and for transports without ports. */
   get port(): number {
-    return zgossip.port(this.#open())
+    return zgossip.port(this.#requireOpen())
   }
 
-  #open(): Zgossip {
+  #requireOpen(): Zgossip {
     if (this.#core.closed) throw closedError()
     return this.#node
   }
@@ -99,7 +99,7 @@ export class Gossip {
    *   `EBADF` when the node is closed.
    */
   async bind(endpoint: string): Promise<string> {
-    const port = zgossip.bind(this.#open(), endpoint)
+    const port = zgossip.bind(this.#requireOpen(), endpoint)
     return port === 0 ? endpoint : endpoint.replace(/:[^:]*$/, `:${port}`)
   }
 
@@ -110,7 +110,7 @@ export class Gossip {
    * @throws {@link CzmqError} `EINVAL`, `EPROTONOSUPPORT`, `EBADF` when the node is closed.
    */
   connect(endpoint: string, options: GossipConnectOptions = {}): void {
-    const node = this.#open()
+    const node = this.#requireOpen()
     if (typeof options !== 'object' || options === null) throw invalidType('options', 'an object', options)
     zgossip.connect(node, endpoint, options.serverKey)
   }
@@ -125,7 +125,7 @@ export class Gossip {
    * @throws {@link CzmqError} `EBADF` when the node is closed.
    */
   publish(key: string, value: string): void {
-    zgossip.publish(this.#open(), key, value)
+    zgossip.publish(this.#requireOpen(), key, value)
   }
 
   /**
@@ -134,7 +134,7 @@ export class Gossip {
    * @throws {@link CzmqError} `EBADF` when the node is closed.
    */
   status(): number {
-    return zgossip.status(this.#open())
+    return zgossip.status(this.#requireOpen())
   }
 
   /**
@@ -145,17 +145,17 @@ export class Gossip {
    */
   async receive(options?: WaitOptions): Promise<GossipTuple> {
     checkWaitOptions(options, -1)
-    this.#open()
+    this.#requireOpen()
     const [, key, value] = await this.#receiver.receive(options)
     return { key: String(key ?? ''), value: String(value ?? '') }
   }
 
   /** Yields updates until the node is closed. Leaving the loop does not close it. */
   [Symbol.asyncIterator](): AsyncIterator<GossipTuple, undefined> {
-    return this.#news()
+    return this.#receiveAll()
   }
 
-  async *#news(): AsyncGenerator<GossipTuple, undefined, undefined> {
+  async *#receiveAll(): AsyncGenerator<GossipTuple, undefined, undefined> {
     try {
       while (!this.closed) yield await this.receive()
     } catch (error) {
@@ -188,7 +188,7 @@ export class Gossip {
 }
 
 /** Creates and configures a node. If an option is invalid, the node is destroyed again. */
-function nodeOf(options: GossipOptions): Zgossip {
+function createNode(options: GossipOptions): Zgossip {
   if (typeof options !== 'object' || options === null) throw invalidType('options', 'an object', options)
   const { name, keys, zapDomain } = options
   if (keys !== undefined && (typeof keys !== 'object' || keys === null))

@@ -27,15 +27,15 @@ export { type SocketType, types } from './state.ts'
  * Settings that were made after the first socket was created. They have no effect, but version 5 still
  * accepts and returns them.
  */
-const tooLate: { ioThreads?: number; maxSockets?: number } = {}
+const ignoredSettings: { ioThreads?: number; maxSockets?: number } = {}
 
-function setOfContext(name: keyof typeof tooLate, value: number): void {
+function setContextOption(name: keyof typeof ignoredSettings, value: number): void {
   try {
     context[name] = value
-    delete tooLate[name]
+    delete ignoredSettings[name]
   } catch (error) {
     if (!hasCode(error, 'EBUSY')) throw error
-    tooLate[name] = value
+    ignoredSettings[name] = value
     process.emitWarning(`Setting ${name} has no effect after the first socket was created`)
   }
 }
@@ -50,22 +50,22 @@ export class Context {
 
   /** Returns the number of I/O threads. */
   static getMaxThreads(): number {
-    return tooLate.ioThreads ?? context.ioThreads
+    return ignoredSettings.ioThreads ?? context.ioThreads
   }
 
   /** Sets the number of I/O threads. */
   static setMaxThreads(value: number): void {
-    setOfContext('ioThreads', value)
+    setContextOption('ioThreads', value)
   }
 
   /** Returns the maximum number of sockets. */
   static getMaxSockets(): number {
-    return tooLate.maxSockets ?? context.maxSockets
+    return ignoredSettings.maxSockets ?? context.maxSockets
   }
 
   /** Sets the maximum number of sockets. */
   static setMaxSockets(value: number): void {
-    setOfContext('maxSockets', value)
+    setContextOption('maxSockets', value)
   }
 }
 
@@ -87,7 +87,7 @@ export function curveKeypair(): Keypair {
  * The pairs of socket types that {@link proxy} accepts, each with the number of envelope frames that are not
  * captured.
  */
-const ENVELOPES: ReadonlyMap<string, number> = new Map([
+const ENVELOPE_FRAME_COUNTS: ReadonlyMap<string, number> = new Map([
   ['push/pull', 0],
   ['pull/push', 0],
   ['xpub/xsub', 0],
@@ -106,7 +106,7 @@ const EINVAL = 22
 export function proxy(front: EmitterSocket, back: EmitterSocket, capture?: EmitterSocket): void {
   for (const [name, each] of Object.entries({ front, back, capture: capture ?? back }))
     if (!(each instanceof EmitterSocket)) throw invalidType(name, 'a socket of version 5', each)
-  const envelope = ENVELOPES.get(`${front.type}/${back.type}`)
+  const envelope = ENVELOPE_FRAME_COUNTS.get(`${front.type}/${back.type}`)
   // The message is the same as in version 5
   if (envelope === undefined) throw new CzmqError('EINVAL', 'wrong socket order to proxy', { errno: EINVAL })
   front.on('message', (...frames: Buffer[]) => back.send(frames))

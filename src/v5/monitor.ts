@@ -16,7 +16,7 @@ export const events: Readonly<Record<number, string>> = {
   512: 'disconnect',
 }
 
-const NAMES: readonly (readonly [EventType, string])[] = [
+const V5_EVENT_NAMES: readonly (readonly [EventType, string])[] = [
   ['connect', 'connect'],
   ['connect:delay', 'connect_delay'],
   ['connect:retry', 'connect_retry'],
@@ -32,11 +32,12 @@ const NAMES: readonly (readonly [EventType, string])[] = [
 /** Emits a socket's events under their version 5 names, until the observer is closed. */
 export function startMonitor(socket: Socket, emitter: EventEmitter): Observer {
   const observer = new Observer(socket)
-  for (const [type, name] of NAMES) observer.on(type, (event) => emitter.emit(name, ...argumentsOf(event)))
+  for (const [type, name] of V5_EVENT_NAMES)
+    observer.on(type, (event) => emitter.emit(name, ...toListenerArguments(event)))
   return observer
 }
 
-function argumentsOf(event: Event): [value: unknown, address: unknown, error: unknown] {
+function toListenerArguments(event: Event): [value: unknown, address: unknown, error: unknown] {
   const address = 'address' in event ? event.address : undefined
   if ('error' in event) return ['errno' in event.error ? event.error.errno : 0, address, event.error]
   return ['interval' in event ? event.interval : undefined, address, undefined]

@@ -41,14 +41,14 @@ export type Option = number | keyof OptionProperties
 /** The value of a socket option. */
 export type OptionValue = number | boolean | string | Uint8Array | null
 
-const TEXT: readonly number[] = [
+const STRING_OPTIONS: readonly number[] = [
   ...[zmq.ZMQ_IDENTITY, zmq.ZMQ_LAST_ENDPOINT, zmq.ZMQ_TCP_ACCEPT_FILTER, zmq.ZMQ_ZAP_DOMAIN],
   ...[zmq.ZMQ_SUBSCRIBE, zmq.ZMQ_UNSUBSCRIBE, zmq.ZMQ_PLAIN_USERNAME, zmq.ZMQ_PLAIN_PASSWORD],
   ...[zmq.ZMQ_CURVE_PUBLICKEY, zmq.ZMQ_CURVE_SECRETKEY, zmq.ZMQ_CURVE_SERVERKEY],
 ]
 
 /** The protected methods of `Socket` that get and set options by number. */
-interface Numbered {
+interface NumberedOptions {
   getInt32Option: (option: number) => number
   getStringOption: (option: number) => string | null
   setInt32Option: (option: number, value: unknown) => void
@@ -56,22 +56,22 @@ interface Numbered {
 }
 
 export function getOption(socket: Socket, option: Option): number | string | null {
-  const number = numberOf(option)
+  const number = toOptionNumber(option)
   // Unlike libzmq's option, `readable` includes messages that were read ahead
   if (number === zmq.ZMQ_EVENTS)
     return (socket.readable ? zmq.ZMQ_POLLIN : 0) | (socket.writable ? zmq.ZMQ_POLLOUT : 0)
-  const numbered = socket as unknown as Numbered
-  return TEXT.includes(number) ? numbered.getStringOption(number) : numbered.getInt32Option(number)
+  const numbered = socket as unknown as NumberedOptions
+  return STRING_OPTIONS.includes(number) ? numbered.getStringOption(number) : numbered.getInt32Option(number)
 }
 
 export function setOption(socket: Socket, option: Option, value: unknown): void {
-  const numbered = socket as unknown as Numbered
+  const numbered = socket as unknown as NumberedOptions
   if (typeof value === 'number' || typeof value === 'boolean')
-    numbered.setInt32Option(numberOf(option), Math.trunc(Number(value)))
-  else numbered.setStringOption(numberOf(option), value)
+    numbered.setInt32Option(toOptionNumber(option), Math.trunc(Number(value)))
+  else numbered.setStringOption(toOptionNumber(option), value)
 }
 
-function numberOf(option: Option): number {
+function toOptionNumber(option: Option): number {
   if (typeof option === 'number') return option
   if (typeof option === 'string' && Object.hasOwn(options, option)) return options[option]
   throw invalidValue('option', 'must be a ZMQ_ constant, or a name in options')

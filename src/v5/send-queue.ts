@@ -56,7 +56,7 @@ export class SendQueue implements Backlog {
 
   /** Keeps frames until {@link send} completes their message. */
   append(message: unknown, callback: Callback | undefined): void {
-    for (const frame of [framesOf(message)].flat()) this.#frames.push(copyOf(frame))
+    for (const frame of [toFrames(message)].flat()) this.#frames.push(copyFrame(frame))
     if (callback) this.#callbacks.push(callback)
   }
 
@@ -65,7 +65,7 @@ export class SendQueue implements Backlog {
       this.#sendAppended(message, callback)
       return
     }
-    const frames = framesOf(message)
+    const frames = toFrames(message)
     if (this.#socket.closed) {
       this.#discardMessage(callback)
       return
@@ -94,7 +94,7 @@ export class SendQueue implements Backlog {
   }
 
   /** Called when the socket has received a message, after which a `req` or `rep` socket may send again. */
-  received(): void {
+  onReceive(): void {
     if (!this.#mustReceive) return
     this.#mustReceive = false
     this.#flush()
@@ -141,7 +141,7 @@ export class SendQueue implements Backlog {
   }
 
   #enqueue(frames: Frame | Frame[], callback: Callback | undefined): void {
-    const message = Array.isArray(frames) ? frames.map(copyOf) : copyOf(frames)
+    const message = Array.isArray(frames) ? frames.map(copyFrame) : copyFrame(frames)
     if (!this.#isBlocked) this.#writability.start(this)
     this.#entries.push({ message, callback: callback && AsyncResource.bind(callback) })
   }
@@ -214,12 +214,12 @@ export class SendQueue implements Backlog {
   }
 }
 
-function framesOf(message: unknown): Frame | Frame[] {
-  return Array.isArray(message) ? Array.from(message, frameOf) : frameOf(message)
+function toFrames(message: unknown): Frame | Frame[] {
+  return Array.isArray(message) ? Array.from(message, toFrame) : toFrame(message)
 }
 
 /** As in version 5, every value that is not bytes becomes a string, including `null`. */
-function frameOf(value: unknown): Frame {
+function toFrame(value: unknown): Frame {
   if (typeof value === 'string' || types.isUint8Array(value)) return value
   if (types.isAnyArrayBuffer(value)) return new Uint8Array(value)
   if (ArrayBuffer.isView(value)) return new Uint8Array(value.buffer, value.byteOffset, value.byteLength)
@@ -231,6 +231,6 @@ function frameOf(value: unknown): Frame {
 }
 
 /** Copies a frame, because the caller may reuse its memory while the frame is queued. */
-function copyOf(frame: Frame): Frame {
+function copyFrame(frame: Frame): Frame {
   return typeof frame === 'string' ? frame : Buffer.from(frame)
 }

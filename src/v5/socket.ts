@@ -47,33 +47,33 @@ export class EmitterSocket extends EventEmitter {
    */
   bind(address: string, callback?: Callback): this {
     const checked = optionalCallback(callback)
-    return settle(this, this[STATE].socket.bind(address), ['bind', address], checked)
+    return reportOutcome(this, this[STATE].socket.bind(address), ['bind', address], checked)
   }
 
   /** Stops listening on an address, then emits `unbind`. Failures are reported as by {@link bind}. */
   unbind(address: string, callback?: Callback): this {
     const checked = optionalCallback(callback)
-    return settle(this, this[STATE].socket.unbind(address), ['unbind', address], checked)
+    return reportOutcome(this, this[STATE].socket.unbind(address), ['unbind', address], checked)
   }
 
   /** Listens on an address, or throws. */
   bindSync(address: string): this {
-    return attempt(this, () => this[STATE].socket.bindSync(address))
+    return callWithBareErrors(this, () => this[STATE].socket.bindSync(address))
   }
 
   /** Stops listening on an address, or throws. */
   unbindSync(address: string): this {
-    return attempt(this, () => this[STATE].socket.unbindSync(address))
+    return callWithBareErrors(this, () => this[STATE].socket.unbindSync(address))
   }
 
   /** Connects to an address, in the background. */
   connect(address: string): this {
-    return attempt(this, () => this[STATE].socket.connect(address))
+    return callWithBareErrors(this, () => this[STATE].socket.connect(address))
   }
 
   /** Ends the connections to an address. */
   disconnect(address: string): this {
-    return attempt(this, () => this[STATE].socket.disconnect(address))
+    return callWithBareErrors(this, () => this[STATE].socket.disconnect(address))
   }
 
   /**
@@ -152,7 +152,7 @@ export class EmitterSocket extends EventEmitter {
 
   /** Sets an option. */
   setsockopt(option: Option, value: OptionValue): this {
-    return attempt(this, () => setOption(this[STATE].socket, option, value))
+    return callWithBareErrors(this, () => setOption(this[STATE].socket, option, value))
   }
 
   /**
@@ -216,7 +216,7 @@ function optionalCallback(value: unknown): Callback | undefined {
   return value as Callback
 }
 
-function attempt<S>(socket: S, call: () => void): S {
+function callWithBareErrors<S>(socket: S, call: () => void): S {
   try {
     call()
   } catch (error) {
@@ -229,7 +229,7 @@ function attempt<S>(socket: S, call: () => void): S {
  * Reports the outcome of `bind` or `unbind`. The callback runs outside the promise chain, so that an
  * exception in it is an uncaught exception.
  */
-function settle<S extends EmitterSocket>(
+function reportOutcome<S extends EmitterSocket>(
   socket: S,
   call: Promise<unknown>,
   event: [name: string, address: string],

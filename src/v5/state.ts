@@ -12,7 +12,7 @@ import * as zmq from './constants.ts'
 import { Reader } from './reader.ts'
 import { SendQueue } from './send-queue.ts'
 
-const NUMBERS = {
+const TYPE_NUMBERS = {
   pair: zmq.ZMQ_PAIR,
   pub: zmq.ZMQ_PUB,
   sub: zmq.ZMQ_SUB,
@@ -47,9 +47,9 @@ export type SocketType =
   | 'stream'
 
 /** The numbers of the socket types, by their names. */
-export const types: Readonly<Record<SocketType, number>> = NUMBERS
+export const types: Readonly<Record<SocketType, number>> = TYPE_NUMBERS
 
-const LONGEST_DELAY = 2 ** 31 - 1
+const MAX_DELAY_MS = 2 ** 31 - 1
 
 /** The internal state of a version 5 socket. It also controls whether the socket keeps the process alive. */
 export class State {
@@ -71,11 +71,11 @@ export class State {
   constructor(type: SocketType, emitter: EventEmitter) {
     if (typeof type !== 'string' || !Object.hasOwn(types, type))
       throw invalidValue('type', `must be one of ${Object.keys(types).join(', ')}`)
-    const socket: Socket = context.socket(NUMBERS[type])
+    const socket: Socket = context.socket(TYPE_NUMBERS[type])
     this.socket = socket
     this.#emitter = emitter
     this.queue = canSend(socket) ? new SendQueue(socket, emitter) : null
-    this.reader = canReceive(socket) ? new Reader(socket, emitter, () => this.queue?.received()) : null
+    this.reader = canReceive(socket) ? new Reader(socket, emitter, () => this.queue?.onReceive()) : null
     this.#hasRef = this.reader !== null
     this.reader?.resume()
   }
@@ -116,7 +116,7 @@ export class State {
   #updateTimer(): void {
     clearInterval(this.#timer)
     const isNeeded = this.#hasRef && !this.socket.closed && (this.#isPaused || !this.reader)
-    this.#timer = isNeeded ? setInterval(() => this, LONGEST_DELAY) : undefined
+    this.#timer = isNeeded ? setInterval(() => this, MAX_DELAY_MS) : undefined
   }
 }
 

@@ -16,14 +16,14 @@ import { ZapSocket } from './socket.ts'
 import { Startup } from './startup.ts'
 
 /** A request that is waiting for a handler's decision. */
-interface Pending {
+interface PendingRequest {
   readonly envelope: Buffer[]
   readonly request: ZapRequest
   readonly timer: NodeJS.Timeout
 }
 
-const COUNTER = { 200: 'accepted', 300: 'later', 400: 'refused', 500: 'failed' } as const
-const DEFAULT_PENDING = 1000
+const COUNTER_BY_STATUS = { 200: 'accepted', 300: 'later', 400: 'refused', 500: 'failed' } as const
+const DEFAULT_MAX_PENDING = 1000
 const MAX_QUIET_DOMAINS = 10_000
 const NO_KEYS_WARNING =
   'A server of curveServer temporarily refuses all clients, because the current authenticator has no keys for it. ' +
@@ -50,18 +50,18 @@ export class Agent {
   readonly #startup = new Startup()
   #socket: ZapSocket | null = null
   #verbose = false
-  #leaving = false
-  readonly #givenWarnings = new Set<string>()
+  #isClosing = false
+  readonly #emittedWarnings = new Set<string>()
   /** The timeout of the shared handler in milliseconds; null if there is no such handler. */
   #timeout: number | null = null
   /** Milliseconds to wait for the handler of a CURVE server, by its domain. */
   readonly #serverTimeouts = new Map<string, number>()
   /** Domains whose missing keys need no warning, because it was already emitted or their socket is closed. */
   readonly #quietDomains = new Set<string>()
-  #mostPending = DEFAULT_PENDING
-  #rate = new RateLimit(Number.POSITIVE_INFINITY)
-  readonly #pending = new Map<number, Pending>()
-  #questions = 0
+  #maxPending = DEFAULT_MAX_PENDING
+  #rateLimit = new RateLimit(Number.POSITIVE_INFINITY)
+  readonly #pending = new Map<number, PendingRequest>()
+  #lastRequestNumber = 0
   #batchId = 0
 
   /**
@@ -71,18 +71,18 @@ export class Agent {
   constructor(link: AgentLink | null, warn: Warn, roles: ReadonlyMap<string, ServerRole>) {
     this.#warn = warn
     this.#roles = roles
-    this.#link = new Link(link, (answer) => this.#answered(answer))
+    this.#link = new Link(link, (answer) => this.#completeRequest(answer))
   }
 
   /** Starts serving requests on a socket. */
   open(lent: LentSocket): void {
     this.#socket = new ZapSocket(lent, (requests) => {
       this.#batchId++
-      for (const { envelope, frames } of requests) this.#take(envelope, frames)
+      for (const { envelope, frames } of requests) this.#handleRequest(envelope, frames)
     })
   }
 
-  obey(command: Exclude<AgentCommand, { do: 'open' | 'role' }>): void {
+  execute(command: Exclude<AgentCommand, { do: 'open' | 'role' }>): void {
     switch (command.do) {
       case 'started':
         this.#startup.end()
@@ -97,10 +97,10 @@ export class Agent {
         this.#policy.denied.add(command.address)
         break
       case 'plain':
-        this.#policy.passwords.set(command.domain, passwordsFrom(command.source, this.#warn))
+        this.#policy.passwords.set(command.domain, createPasswordChecker(command.source, this.#warn))
         break
       case 'curve':
-        this.#policy.keys.set(command.domain, keysFrom(command, this.#warn))
+        this.#policy.keys.set(command.domain, createAllowedKeys(command, this.#warn))
         this.#policy.awaitedDomains.delete(command.domain)
         break
       case 'verbose':
@@ -118,21 +118,21 @@ export class Agent {
         this.#policy.keys.set(command.domain, null)
         this.#serverTimeouts.delete(command.domain)
         this.#policy.awaitedDomains.delete(command.domain)
-        this.#silence(command.domain)
+        this.#suppressWarning(command.domain)
         break
       case 'limit':
-        this.#mostPending = command.pending
-        this.#rate = new RateLimit(command.rate)
+        this.#maxPending = command.pending
+        this.#rateLimit = new RateLimit(command.rate)
     }
   }
 
   /** Closes the agent. Waiting clients are temporarily refused, so that they retry. */
   #close(): void {
     this.#timeout = null
-    this.#leaving = true
+    this.#isClosing = true
     this.#startup.end()
-    this.#socket?.leave()
-    for (const question of [...this.#pending.keys()]) this.#answered({ question, verdict: TRY_LATER })
+    this.#socket?.unbindAndDrain()
+    for (const question of [...this.#pending.keys()]) this.#completeRequest({ question, verdict: TRY_LATER })
     this.#socket?.close()
     this.#link.close()
   }
@@ -140,7 +140,7 @@ export class Agent {
   /**
    * Handles one request. If that fails, the client is temporarily refused, and later requests are unaffected.
    */
-  #take(envelope: Buffer[], frames: Buffer[]): void {
+  #handleRequest(envelope: Buffer[], frames: Buffer[]): void {
     const parsed = parseRequest(frames)
     if (isMalformed(parsed)) {
       this.#link.count('malformed')
@@ -148,8 +148,9 @@ export class Agent {
       return
     }
     try {
-      if (!this.#awaitsSettings(parsed)) this.#consider(envelope, parsed)
-      else if (!this.#startup.defer(() => this.#take(envelope, frames))) this.#limited(envelope, parsed)
+      if (!this.#awaitsSettings(parsed)) this.#decide(envelope, parsed)
+      else if (!this.#startup.defer(() => this.#handleRequest(envelope, frames)))
+        this.#refuseOverLimit(envelope, parsed)
     } catch (error) {
       this.#warn(`The authenticator failed, so a client was temporarily refused: ${String(error)}`)
       this.#reply(envelope, parsed, TRY_LATER)
@@ -160,16 +161,16 @@ export class Agent {
     return !this.#startup.ended && this.#policy.isUnconfiguredFor(request)
   }
 
-  #consider(envelope: Buffer[], request: ZapRequest): void {
-    if (!this.#rate.admits(request.address, performance.now())) {
-      this.#limited(envelope, request)
+  #decide(envelope: Buffer[], request: ZapRequest): void {
+    if (!this.#rateLimit.tryAcquire(request.address, performance.now())) {
+      this.#refuseOverLimit(envelope, request)
       return
     }
-    const verdict = this.#leaving ? TRY_LATER : this.#policy.decide(request, this.#batchId)
+    const verdict = this.#isClosing ? TRY_LATER : this.#policy.decide(request, this.#batchId)
     const timeouts = this.#handlerTimeouts(request, verdict)
-    if (timeouts.size === 0) this.#replyAlone(envelope, request, verdict)
-    else if (this.#pending.size >= this.#mostPending) this.#limited(envelope, request)
-    else this.#ask(envelope, request, verdict, timeouts)
+    if (timeouts.size === 0) this.#replyWithoutHandler(envelope, request, verdict)
+    else if (this.#pending.size >= this.#maxPending) this.#refuseOverLimit(envelope, request)
+    else this.#forwardToHandlers(envelope, request, verdict, timeouts)
   }
 
   /**
@@ -188,27 +189,27 @@ export class Agent {
     return timeouts
   }
 
-  #replyAlone(envelope: Buffer[], request: ZapRequest, verdict: Verdict): void {
-    const lacksKeys = verdict.status === 300 && !this.#leaving && this.#policy.isUnconfiguredFor(request)
+  #replyWithoutHandler(envelope: Buffer[], request: ZapRequest, verdict: Verdict): void {
+    const lacksKeys = verdict.status === 300 && !this.#isClosing && this.#policy.isUnconfiguredFor(request)
     if (lacksKeys && !this.#quietDomains.has(request.domain)) {
-      this.#silence(request.domain)
+      this.#suppressWarning(request.domain)
       this.#warn(NO_KEYS_WARNING)
     }
     this.#reply(envelope, request, verdict)
   }
 
-  #silence(domain: string): void {
+  #suppressWarning(domain: string): void {
     this.#quietDomains.add(domain)
     const [oldest = ''] = this.#quietDomains
     if (this.#quietDomains.size > MAX_QUIET_DOMAINS) this.#quietDomains.delete(oldest)
   }
 
-  #limited(envelope: Buffer[], request: ZapRequest): void {
+  #refuseOverLimit(envelope: Buffer[], request: ZapRequest): void {
     this.#link.count('limited')
     this.#reply(envelope, request, TRY_LATER)
   }
 
-  #ask(
+  #forwardToHandlers(
     envelope: Buffer[],
     request: ZapRequest,
     verdict: Verdict,
@@ -216,57 +217,60 @@ export class Agent {
   ): void {
     if (this.#roleOf(request) === 'connects') this.#warnOnce(STALE_REPLY_WARNING)
     const timeout = Math.max(...timeouts.values())
-    const question = ++this.#questions
+    const question = ++this.#lastRequestNumber
     const timer = setTimeout(() => {
       this.#warnOnce(TIMEOUT_WARNING)
-      this.#answered({ question, verdict: TRY_LATER })
+      this.#completeRequest({ question, verdict: TRY_LATER })
     }, timeout)
     this.#pending.set(question, { envelope, request, timer })
-    this.#link.ask({ question, request, verdict, handlers: [...timeouts.keys()] })
+    this.#link.requestDecision({ question, request, verdict, handlers: [...timeouts.keys()] })
   }
 
   #warnOnce(message: string): void {
-    if (!this.#givenWarnings.has(message)) this.#warn(message)
-    this.#givenWarnings.add(message)
+    if (!this.#emittedWarnings.has(message)) this.#warn(message)
+    this.#emittedWarnings.add(message)
   }
 
   #roleOf({ domain, credentials: { mechanism } }: ZapRequest): ServerRole | undefined {
     return this.#roles.get(serverName({ mechanism, domain }))
   }
 
-  #answered({ question, verdict }: DecisionReply): void {
-    const asked = this.#pending.get(question)
-    if (!asked) return
+  #completeRequest({ question, verdict }: DecisionReply): void {
+    const pending = this.#pending.get(question)
+    if (!pending) return
     this.#pending.delete(question)
-    clearTimeout(asked.timer)
-    this.#reply(asked.envelope, asked.request, verdict, question)
+    clearTimeout(pending.timer)
+    this.#reply(pending.envelope, pending.request, verdict, question)
   }
 
   #reply(envelope: Buffer[], request: ZapRequest, verdict: Verdict, question: number | null = null): void {
     // Count before replying, so that the program never sees a client that has not been counted
-    this.#link.count(COUNTER[verdict.status])
+    this.#link.count(COUNTER_BY_STATUS[verdict.status])
     // Close only if the server binds, because a server that connects would never reconnect
     const closes = verdict.status === 300 && this.#roleOf(request) === 'binds'
     const route = closes ? envelope.with(-1, CLOSING_DELIMITER) : envelope
     this.#socket?.send([...route, ...encodeReply(request.requestId, verdict)])
-    this.#link.tell(() => ({ ...told(request, verdict), question }))
-    if (this.#verbose) log(request, verdict)
+    this.#link.reportDecision(() => ({ ...toDecisionReport(request, verdict), question }))
+    if (this.#verbose) logDecision(request, verdict)
   }
 }
 
-function passwordsFrom(source: PasswordSource, warn: Warn): PasswordChecker | null {
+function createPasswordChecker(source: PasswordSource, warn: Warn): PasswordChecker | null {
   if (source === null) return null
   return 'file' in source ? new PasswordFile(source, warn) : new PasswordMap(source.passwords)
 }
 
-function keysFrom({ domain, source }: AgentCommand & { do: 'curve' }, warn: Warn): AllowedKeys | null {
+function createAllowedKeys(
+  { domain, source }: AgentCommand & { do: 'curve' },
+  warn: Warn,
+): AllowedKeys | null {
   // A private domain has no fallback, so removing its keys means that no client is allowed
   if (source === null) return isPrivateDomain(domain) ? new KeyMap(new Map()) : null
   if (source === 'any') return ANY_KEY
   return 'directory' in source ? new KeyDirectory(source.directory, warn) : new KeyMap(source.keys)
 }
 
-function told(
+function toDecisionReport(
   { address, domain, routingId, credentials }: ZapRequest,
   verdict: Verdict,
 ): Omit<DecisionReport, 'question'> {
@@ -274,10 +278,15 @@ function told(
   return { address, domain, mechanism: credentials.mechanism, publicKey, routingId, ...verdict }
 }
 
-const WORDS: Record<ZapStatus, string> = { 200: 'let in', 300: 'put off', 400: 'refused', 500: 'failed' }
+const STATUS_LABELS: Record<ZapStatus, string> = {
+  200: 'let in',
+  300: 'put off',
+  400: 'refused',
+  500: 'failed',
+}
 
 /** Writes a decision to CZMQ's log, without user names or keys. */
-function log({ address, domain, credentials }: ZapRequest, { status }: Verdict): void {
-  const line = `ZAP: ${WORDS[status]} ${credentials.mechanism} from ${JSON.stringify(address)}, domain ${JSON.stringify(domain)}`
+function logDecision({ address, domain, credentials }: ZapRequest, { status }: Verdict): void {
+  const line = `ZAP: ${STATUS_LABELS[status]} ${credentials.mechanism} from ${JSON.stringify(address)}, domain ${JSON.stringify(domain)}`
   C.zsys_info('%s', line)
 }

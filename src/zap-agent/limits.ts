@@ -1,12 +1,12 @@
 import { clientNetworkOf } from '../zap/ip.ts'
 
 /** The maximum number of client networks that are tracked. */
-const MOST_OWNERS = 10_000
+const MAX_NETWORKS = 10_000
 
 interface Bucket {
   tokens: number
   /** The time of the last refill, in milliseconds. */
-  filled: number
+  refilledAt: number
 }
 
 /**
@@ -22,23 +22,23 @@ export class RateLimit {
   }
 
   /** Takes a token for a request. Returns false if the limit is exceeded. */
-  admits(address: string, now: number): boolean {
+  tryAcquire(address: string, now: number): boolean {
     if (this.#rate === Number.POSITIVE_INFINITY) return true
-    const owner = clientNetworkOf(address)
-    const bucket = this.#buckets.get(owner) ?? { tokens: this.#rate, filled: now }
-    bucket.tokens = Math.min(this.#rate, bucket.tokens + ((now - bucket.filled) / 1000) * this.#rate)
-    bucket.filled = now
-    this.#remember(owner, bucket)
+    const network = clientNetworkOf(address)
+    const bucket = this.#buckets.get(network) ?? { tokens: this.#rate, refilledAt: now }
+    bucket.tokens = Math.min(this.#rate, bucket.tokens + ((now - bucket.refilledAt) / 1000) * this.#rate)
+    bucket.refilledAt = now
+    this.#storeBucket(network, bucket)
     if (bucket.tokens < 1) return false
     bucket.tokens--
     return true
   }
 
   /** Stores a bucket, and evicts the least recently used bucket if there are too many. */
-  #remember(owner: string, bucket: Bucket): void {
-    this.#buckets.delete(owner)
-    this.#buckets.set(owner, bucket)
-    if (this.#buckets.size <= MOST_OWNERS) return
+  #storeBucket(network: string, bucket: Bucket): void {
+    this.#buckets.delete(network)
+    this.#buckets.set(network, bucket)
+    if (this.#buckets.size <= MAX_NETWORKS) return
     const [oldest] = this.#buckets.keys()
     if (oldest !== undefined) this.#buckets.delete(oldest)
   }

@@ -10,17 +10,17 @@ export class Link {
   readonly #port: MessagePort | null
   readonly #counters: BigInt64Array
 
-  constructor(link: AgentLink | null, onAnswer: (answer: DecisionReply) => void) {
+  constructor(link: AgentLink | null, onReply: (reply: DecisionReply) => void) {
     this.#port = link?.port ?? null
     this.#counters = new BigInt64Array(link?.counters ?? newCounters())
-    this.#port?.on('message', onAnswer)
+    this.#port?.on('message', onReply)
   }
 
   count(counter: Counter): void {
     Atomics.add(this.#counters, COUNTERS.indexOf(counter), 1n)
   }
 
-  ask(question: DecisionRequest): void {
+  requestDecision(question: DecisionRequest): void {
     this.#port?.postMessage(question satisfies AgentMessage)
   }
 
@@ -28,7 +28,7 @@ export class Link {
    * Reports a decision to the program. If its readers are too slow, the decision is dropped instead of
    * queued.
    */
-  tell(decision: () => DecisionReport): void {
+  reportDecision(decision: () => DecisionReport): void {
     const credit = Atomics.load(this.#counters, CREDIT_INDEX)
     if (credit < 0n) return
     if (credit === 0n) {

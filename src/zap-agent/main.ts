@@ -21,7 +21,7 @@ bindMessages()
 bindClosing()
 
 parentPort?.on('message', ({ agent, command, reply }: CommandMessage) => {
-  const errno = attempt(agent, command)
+  const errno = tryExecute(agent, command)
   if (!reply) return
   const cells = new Int32Array(reply)
   Atomics.store(cells, ERRNO_INDEX, errno)
@@ -34,21 +34,21 @@ function warn(warning: string): void {
   parentPort?.postMessage({ warning } satisfies AgentWarning)
 }
 
-function attempt(id: number, command: AgentCommand): number {
+function tryExecute(id: number, command: AgentCommand): number {
   try {
-    return carryOut(id, command)
+    return execute(id, command)
   } catch {
     return EINVAL
   }
 }
 
-function carryOut(id: number, command: AgentCommand): number {
+function execute(id: number, command: AgentCommand): number {
   if (command.do === 'open') return open(id, command)
   if (command.do === 'role') return setRole(command)
   const agent = agents.get(id)
   if (!agent) return EBADF
   if (command.do === 'close') agents.delete(id)
-  agent.obey(command)
+  agent.execute(command)
   return 0
 }
 
@@ -60,7 +60,7 @@ function setRole({ server, role }: AgentCommand & { do: 'role' }): number {
 
 function open(id: number, { lent, link, settings }: AgentCommand & { do: 'open' }): number {
   const agent = new Agent(link, warn, roles)
-  for (const each of settings) agent.obey(each)
+  for (const each of settings) agent.execute(each)
   agent.open(lent)
   agents.set(id, agent)
   return 0

@@ -13,19 +13,19 @@ import type { Pointer } from '../raw/types.ts'
 const { zmq_unbind: unbind } = C
 
 /** The maximum number of requests handled in one event loop iteration. */
-const TURN = 256
+const MAX_BATCH_REQUESTS = 256
 /** The maximum number of frames kept from a message, which is more than any valid request has. */
-const MOST_FRAMES = 32
+const MAX_FRAMES = 32
 const { EAGAIN } = constants.errno
 
 /** A request, and the envelope that must precede its reply. */
-export interface Received {
+export interface ReceivedRequest {
   readonly envelope: Buffer[]
   readonly frames: Buffer[]
 }
 
 /** Handles a batch of requests. */
-export type OnRequests = (requests: readonly Received[]) => void
+export type OnRequests = (requests: readonly ReceivedRequest[]) => void
 
 /**
  * The socket that receives libzmq's ZAP requests. It is a ROUTER, so that replies can be sent in any order. A
@@ -37,7 +37,7 @@ export class ZapSocket {
   readonly #watcher: Watcher
   readonly #onRequests: OnRequests
   #closed = false
-  #continues = false
+  #isReceiveScheduled = false
 
   /** @param lent - The socket, which the parent thread has already bound to the ZAP endpoint. */
   constructor(lent: LentSocket, onRequests: OnRequests) {
@@ -48,7 +48,7 @@ export class ZapSocket {
     this.#watcher.start()
     this.#watcher.ref()
     // Requests may have arrived before the watcher started
-    this.#lookAgain()
+    this.#scheduleReceive()
   }
 
   send(frames: readonly (Uint8Array | string)[]): void {
@@ -57,14 +57,14 @@ export class ZapSocket {
     frames.forEach((frame, index) => {
       sendFrame(this.#pointer, frame, index < last ? DONTWAIT | SNDMORE : DONTWAIT)
     })
-    this.#lookAgain()
+    this.#scheduleReceive()
   }
 
   /**
    * Frees the endpoint at once, which closing does only after a delay. Then delivers the queued requests,
    * because a client without a reply would wait for 30 seconds.
    */
-  leave(): void {
+  unbindAndDrain(): void {
     if (this.#closed) return
     unbind(this.#pointer, ZAP_ENDPOINT)
     this.#receive()
@@ -81,11 +81,11 @@ export class ZapSocket {
    * Schedules a check for requests. This is needed after a send, which can consume the descriptor's
    * notification.
    */
-  #lookAgain(): void {
-    if (this.#continues) return
-    this.#continues = true
+  #scheduleReceive(): void {
+    if (this.#isReceiveScheduled) return
+    this.#isReceiveScheduled = true
     setImmediate(() => {
-      this.#continues = false
+      this.#isReceiveScheduled = false
       this.#receive()
     })
   }
@@ -93,35 +93,35 @@ export class ZapSocket {
   #receive(): void {
     if (this.#closed) return
     eventsOf(this.#pointer)
-    const requests: Received[] = []
-    for (let count = 0; count < TURN; count++) {
-      const frames = this.#message()
+    const requests: ReceivedRequest[] = []
+    for (let count = 0; count < MAX_BATCH_REQUESTS; count++) {
+      const frames = this.#receiveMessage()
       if (!frames) break
-      const request = opened(frames)
+      const request = splitEnvelope(frames)
       if (request) requests.push(request)
     }
     if (requests.length > 0) this.#onRequests(requests)
-    if (!this.#closed && eventsOf(this.#pointer) & POLLIN) this.#lookAgain()
+    if (!this.#closed && eventsOf(this.#pointer) & POLLIN) this.#scheduleReceive()
   }
 
   /**
    * Receives one message. Returns null if there is none. Also returns null, and closes the socket, if the
    * context is terminating.
    */
-  #message(): Buffer[] | null {
+  #receiveMessage(): Buffer[] | null {
     const frames: Buffer[] = []
     do {
       const frame = receiveBytes(this.#pointer, DONTWAIT)
       if (!frame) {
-        this.#judge(lastErrno())
+        this.#closeIfFatal(lastErrno())
         return null
       }
-      if (frames.length < MOST_FRAMES) frames.push(frame)
+      if (frames.length < MAX_FRAMES) frames.push(frame)
     } while (hasMoreFrames())
     return frames
   }
 
-  #judge(errno: number): void {
+  #closeIfFatal(errno: number): void {
     if (errno !== EAGAIN) this.close()
   }
 }
@@ -130,7 +130,7 @@ export class ZapSocket {
  * Splits a message after the empty frame that ends its envelope. Returns null if there is no such frame,
  * because no reply could be routed.
  */
-function opened(frames: Buffer[]): Received | null {
+function splitEnvelope(frames: Buffer[]): ReceivedRequest | null {
   const end = frames.findIndex((each, index) => index > 0 && each.length === 0) + 1
   return end > 0 ? { envelope: frames.slice(0, end), frames: frames.slice(end) } : null
 }

@@ -3,13 +3,13 @@ import { randomUUID } from 'node:crypto'
 /** The wildcard domain, whose settings apply to all domains. */
 export const ALL_DOMAINS = '*'
 
-const PREFIX = 'czmq.private.'
+const PRIVATE_DOMAIN_PREFIX = 'czmq.private.'
 
 /**
  * Returns a unique, unguessable ZAP domain for one socket. The settings for all domains do not apply to it.
  */
 export function newPrivateDomain(): string {
-  return PREFIX + randomUUID()
+  return PRIVATE_DOMAIN_PREFIX + randomUUID()
 }
 
 /**
@@ -17,7 +17,7 @@ export function newPrivateDomain(): string {
  * closed.
  */
 export function isPrivateDomain(domain: string): boolean {
-  return domain.startsWith(PREFIX)
+  return domain.startsWith(PRIVATE_DOMAIN_PREFIX)
 }
 
 /**

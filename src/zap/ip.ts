@@ -11,7 +11,7 @@ export interface Range {
 const MAPPED_PREFIX_BITS = 96
 
 /** The eight numbers of an IPv6 address without an interface. */
-function groupsOf(address: string): number[] {
+function parseIpv6(address: string): number[] {
   const [head = '', tail] = withHexadecimalTail(address).split('::')
   const [first, last] = [parseGroups(head), parseGroups(tail ?? '')]
   const gap = tail === undefined ? 0 : 8 - first.length - last.length
@@ -33,7 +33,7 @@ function parseGroups(part: string): number[] {
 /** Converts an IPv4-mapped address (`::ffff:127.0.0.1`) to IPv4; returns any other address unchanged. */
 export function unmapIpv4(address: string): string {
   if (!isIPv6(address) || address.includes('%')) return address
-  const groups = groupsOf(address)
+  const groups = parseIpv6(address)
   const isMapped = groups.slice(0, 5).every((each) => each === 0) && groups[5] === 0xffff
   if (!isMapped) return address
   return groups
@@ -56,6 +56,6 @@ export function unmapIpv4Range(range: Range): Range {
  */
 export function clientNetworkOf(address: string): string {
   const [plain = '', zone = ''] = unmapIpv4(address).split('%')
-  if (isIPv6(plain)) return `${groupsOf(plain).slice(0, 4).join(':')}%${zone}`
+  if (isIPv6(plain)) return `${parseIpv6(plain).slice(0, 4).join(':')}%${zone}`
   return plain.replace(/^(localhost:\d+):\d*:\d*$/, '$1')
 }

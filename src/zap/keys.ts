@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { basename } from 'node:path'
-import { directoryState, readCertificates } from '../certificates/directory.ts'
+import { directoryFingerprint, readCertificates } from '../certificates/directory.ts'
 import { resemblesCertificate } from '../certificates/file.ts'
 import type { Metadata } from '../certificates/metadata.ts'
 import type { Warn } from './link.ts'
@@ -39,10 +39,10 @@ export class KeyMap implements AllowedKeys {
 }
 
 /** Error codes that mean that a file is not a certificate, as opposed to being unreadable. */
-const OTHER_FILE_CODES = new Set<unknown>(['EISDIR', 'EINVAL', 'EFBIG'])
+const NOT_CERTIFICATE_CODES = new Set<unknown>(['EISDIR', 'EINVAL', 'EFBIG'])
 /** The codes of errors that persist until the file changes. After any other, the directory is read again. */
-const LASTING_CODES = new Set<unknown>([...OTHER_FILE_CODES, 'EBADMSG', 'EACCES', 'ELOOP'])
-const CONSEQUENCE = '. Until that is fixed, unknown clients are temporarily refused, and retry'
+const PERSISTENT_CODES = new Set<unknown>([...NOT_CERTIFICATE_CODES, 'EBADMSG', 'EACCES', 'ELOOP'])
+const INCOMPLETE_KEYS_NOTE = '. Until that is fixed, unknown clients are temporarily refused, and retry'
 
 /** A file or directory that was skipped. */
 interface Problem {
@@ -89,15 +89,17 @@ export class KeyDirectory implements AllowedKeys {
   #refresh(): void {
     const problems: Problem[] = []
     const report = (path: string, error: Error) => problems.push({ path, error })
-    const files = directoryState(this.#path, report)
+    const files = directoryFingerprint(this.#path, report)
     const state = [files, ...problems.splice(0).map(({ error }) => error.message)].join('\n')
     if (state === this.#fingerprint) return
     this.#keys = readCertificates(this.#path, report, report)
-    const isLasting = problems.every(({ error }) => LASTING_CODES.has(error.code))
-    this.#fingerprint = files !== '' && isLasting ? state : null
+    const isPersistent = problems.every(({ error }) => PERSISTENT_CODES.has(error.code))
+    this.#fingerprint = files !== '' && isPersistent ? state : null
     const gaps = new Set(problems.filter(mayHideKey))
     this.#isComplete = gaps.size === 0
-    this.#warnIfNew(problems.map((each) => this.#describe(each) + (gaps.has(each) ? CONSEQUENCE : '')))
+    this.#warnIfNew(
+      problems.map((each) => this.#describe(each) + (gaps.has(each) ? INCOMPLETE_KEYS_NOTE : '')),
+    )
   }
 
   #describe({ path, error }: Problem): string {
@@ -116,5 +118,5 @@ export class KeyDirectory implements AllowedKeys {
 function mayHideKey({ path, error }: Problem): boolean {
   // A mounted file system has this directory, which only root can read
   if (basename(path) === 'lost+found') return false
-  return error.code === 'EBADMSG' ? resemblesCertificate(path) : !OTHER_FILE_CODES.has(error.code)
+  return error.code === 'EBADMSG' ? resemblesCertificate(path) : !NOT_CERTIFICATE_CODES.has(error.code)
 }

@@ -1,6 +1,6 @@
 import { createHash, type Hash } from 'node:crypto'
 import { type BigIntStats, closeSync, fstatSync, openSync, readFileSync, type Stats, statSync } from 'node:fs'
-import { READ, requireHidden } from '../certificates/file.ts'
+import { READ_FLAGS, refuseExposedFile } from '../certificates/file.ts'
 import { CzmqError } from '../common/errors.ts'
 import { normalizeText } from '../common/text.ts'
 import { setImmediate } from '../common/timers.ts'
@@ -17,7 +17,7 @@ const MAX_FILE_SIZE = 2 ** 30
 /** For this many milliseconds after a change, a file can change again without getting a new timestamp. */
 const TIMESTAMP_RESOLUTION_MS = 100
 /** For this many milliseconds after a change, a file without a final line break may be half-written. */
-const WRITING_MS = 2000
+const MAX_WRITE_DURATION_MS = 2000
 const LF = 0x0a
 
 /**
@@ -42,7 +42,7 @@ export class PasswordFile implements PasswordChecker {
 
   get isComplete(): boolean {
     if (this.#changedAt === null) return false
-    return this.#lines.hasFinalNewline || Math.abs(Date.now() - this.#changedAt) >= WRITING_MS
+    return this.#lines.hasFinalNewline || Math.abs(Date.now() - this.#changedAt) >= MAX_WRITE_DURATION_MS
   }
 
   accepts(username: Uint8Array, password: Uint8Array): boolean {
@@ -72,9 +72,9 @@ export class PasswordFile implements PasswordChecker {
   }
 
   /** Warns of a problem, unless it is the same as the previous one. */
-  #warnIfNew(problem: string, before: string): void {
+  #warnIfNew(problem: string, separator: string): void {
     if (problem !== '' && problem !== this.#reportedProblem)
-      this.#warn(`Passwords in '${this.#source.file}'${before}${problem}`)
+      this.#warn(`Passwords in '${this.#source.file}'${separator}${problem}`)
     this.#reportedProblem = problem
   }
 }
@@ -125,11 +125,11 @@ function fingerprintOf({ ino, size, mtimeNs, ctimeNs, ctimeMs }: BigIntStats): s
 
 /** Reads a regular file. Reading a pipe or a device might never end, and would block all authentication. */
 function readRegularFile({ file, refuseExposed }: PasswordFileSource): Buffer {
-  const descriptor = openSync(file, READ)
+  const descriptor = openSync(file, READ_FLAGS)
   try {
     const found = fstatSync(descriptor)
     requirePasswordFile(file, found)
-    if (refuseExposed) requireHidden(file, found.mode, SECRETS_DESCRIPTION)
+    if (refuseExposed) refuseExposedFile(file, found.mode, SECRETS_DESCRIPTION)
     return readFileSync(descriptor)
   } finally {
     closeSync(descriptor)

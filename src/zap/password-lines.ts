@@ -22,7 +22,7 @@ const MAX_CREDENTIAL_LENGTH = 255
 const MAX_LINES_SHOWN = 5
 /** The first bytes of `"`, `'` and typographic quotes. */
 const QUOTE_FIRST_BYTES: readonly (number | undefined)[] = [0x22, 0x27, 0xe2]
-const QUOTED = /^(?:".*"|'.*'|[\u2018-\u201f].*[\u2018-\u201f])$/s
+const QUOTED_PATTERN = /^(?:".*"|'.*'|[\u2018-\u201f].*[\u2018-\u201f])$/s
 
 /**
  * Returns a password's digest. Only digests are stored, so comparing takes the same time for passwords of any
@@ -77,7 +77,7 @@ export function readPasswordLines(
       // PLAIN cannot send a longer username, so storing it would only waste memory
       if (equals > start && equals < end && equals - start <= MAX_CREDENTIAL_LENGTH)
         table.set(lines.toString('latin1', start, equals), digest(lines.subarray(equals + 1, end)))
-      const problem = problemOf(lines, start, equals, end, clean)
+      const problem = findLineProblem(lines, start, equals, end, clean)
       if (problem !== null) problems.add(problem, number)
     }
     start = end + 1
@@ -92,7 +92,7 @@ function indexOfEquals(lines: Buffer, start: number, end: number): number {
   return at
 }
 
-function problemOf(
+function findLineProblem(
   lines: Buffer,
   start: number,
   equals: number,
@@ -133,6 +133,8 @@ function hasNulOrCr(line: Buffer): boolean {
 
 function hasQuotes(lines: Buffer, start: number, end: number): boolean {
   return (
-    end > start && QUOTE_FIRST_BYTES.includes(lines[start]) && QUOTED.test(lines.toString('utf8', start, end))
+    end > start &&
+    QUOTE_FIRST_BYTES.includes(lines[start]) &&
+    QUOTED_PATTERN.test(lines.toString('utf8', start, end))
   )
 }

@@ -2,7 +2,7 @@ import { AddressSet } from './addresses.ts'
 import { DomainMap, isPrivateDomain } from './domains.ts'
 import type { AllowedKeys } from './keys.ts'
 import type { PasswordChecker } from './passwords.ts'
-import { accepted, REFUSED, TRY_LATER, type Verdict } from './reply.ts'
+import { acceptedVerdict, REFUSED, TRY_LATER, type Verdict } from './reply.ts'
 import type { ZapRequest } from './request.ts'
 
 /**
@@ -38,9 +38,9 @@ export class Policy {
   #decideByMechanism({ domain, credentials }: ZapRequest, batchId: number): Verdict {
     switch (credentials.mechanism) {
       case 'NULL':
-        return accepted('')
+        return acceptedVerdict('')
       case 'GSSAPI':
-        return accepted(textOf(credentials.principal))
+        return acceptedVerdict(decodeCString(credentials.principal))
       case 'PLAIN':
         return this.#decideByPassword(domain, credentials.username, credentials.password)
       case 'CURVE':
@@ -50,7 +50,7 @@ export class Policy {
 
   #decideByPassword(domain: string, username: Uint8Array, password: Uint8Array): Verdict {
     const passwords = this.passwords.get(domain)
-    if (passwords?.accepts(username, password)) return accepted(textOf(username))
+    if (passwords?.accepts(username, password)) return acceptedVerdict(decodeCString(username))
     return passwords?.isComplete === false ? TRY_LATER : REFUSED
   }
 
@@ -59,12 +59,12 @@ export class Policy {
     const keys = this.keys.get(domain)
     if (!keys) return isPrivateDomain(domain) || this.awaitedDomains.has(domain) ? TRY_LATER : REFUSED
     const metadata = keys.lookup(publicKey, batchId)
-    if (metadata) return accepted(publicKey, metadata)
+    if (metadata) return acceptedVerdict(publicKey, metadata)
     return keys.isComplete ? REFUSED : TRY_LATER
   }
 }
 
 /** Decodes bytes as a string, up to the first NUL. */
-function textOf(bytes: Uint8Array): string {
+function decodeCString(bytes: Uint8Array): string {
   return Buffer.from(bytes).toString().replace(/\0.*$/s, '')
 }

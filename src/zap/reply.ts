@@ -26,7 +26,7 @@ export const TRY_LATER: Verdict = { status: 300, text: 'TRY LATER', userId: '', 
 export const FAILED: Verdict = { status: 500, text: 'INTERNAL ERROR', userId: '', metadata: NO_METADATA }
 
 /** Returns the verdict that accepts a client. */
-export function accepted(userId: string, metadata: Metadata = NO_METADATA): Verdict {
+export function acceptedVerdict(userId: string, metadata: Metadata = NO_METADATA): Verdict {
   return { status: 200, text: 'OK', userId, metadata }
 }
 
@@ -43,14 +43,14 @@ const MAX_METADATA_BYTES = 65_535
  */
 export function encodeReply(requestId: Uint8Array, verdict: Verdict): (Uint8Array | string)[] {
   const { status, text, userId, metadata } = verdict
-  const known = status === 200
+  const isAccepted = status === 200
   return [
     ZAP_VERSION,
     requestId,
     String(status),
     text,
-    known ? userId : '',
-    known ? encodeMetadata(metadata) : '',
+    isAccepted ? userId : '',
+    isAccepted ? encodeMetadata(metadata) : '',
   ]
 }
 

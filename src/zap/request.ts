@@ -1,4 +1,4 @@
-import { KEY_BYTES, keyText } from '../certificates/curve-keys.ts'
+import { encodeKey, KEY_BYTES } from '../certificates/curve-keys.ts'
 
 /** libzmq's request to authenticate a connecting client (ZAP 1.0, RFC 27). */
 export interface ZapRequest {
@@ -41,7 +41,7 @@ export function parseRequest(frames: readonly Uint8Array[]): ZapRequest | Malfor
   if (decodeText(version) !== ZAP_VERSION) return { malformed: 'another version', requestId }
   if ([requestId, domain, address, routingId, mechanism].some((each) => each.length > MAX_FRAME_LENGTH))
     return { malformed: 'too long', requestId: null }
-  const credentials = credentialsOf(decodeText(mechanism), rest)
+  const credentials = parseCredentials(decodeText(mechanism), rest)
   if (!credentials) return { malformed: 'bad credentials', requestId }
   return { requestId, domain: decodeText(domain), address: decodeText(address), routingId, credentials }
 }
@@ -51,13 +51,13 @@ export function isMalformed(parsed: ZapRequest | MalformedRequest): parsed is Ma
   return 'malformed' in parsed
 }
 
-function credentialsOf(mechanism: string, frames: readonly Uint8Array[]): Credentials | null {
+function parseCredentials(mechanism: string, frames: readonly Uint8Array[]): Credentials | null {
   const [first, second] = frames
   if (mechanism === 'NULL') return frames.length === 0 ? { mechanism } : null
   if (mechanism === 'PLAIN' && first && second && frames.length === 2) return plainCredentials(first, second)
   if (!first || frames.length !== 1) return null
   if (mechanism === 'CURVE')
-    return first.length === KEY_BYTES ? { mechanism, publicKey: keyText(first) } : null
+    return first.length === KEY_BYTES ? { mechanism, publicKey: encodeKey(first) } : null
   if (mechanism === 'GSSAPI')
     return first.length <= MAX_PRINCIPAL_LENGTH ? { mechanism, principal: first } : null
   return null

@@ -2,8 +2,8 @@ import { accessSync, constants, existsSync, type Stats, statSync } from 'node:fs
 import { resolve } from 'node:path'
 import { types } from 'node:util'
 import { isKey, KEY_CHARACTERS, mayBePublic, mayHoldKey } from '../certificates/curve-keys.ts'
-import { requireHidden } from '../certificates/file.ts'
-import { metadataName, metadataValue } from '../certificates/metadata.ts'
+import { refuseExposedFile } from '../certificates/file.ts'
+import { checkMetadataName, checkMetadataValue } from '../certificates/metadata.ts'
 import { text } from '../common/arguments.ts'
 import { invalidType, invalidValue } from '../common/errors.ts'
 import { fileFailure } from '../common/files.ts'
@@ -60,7 +60,7 @@ export function passwordSource(value: unknown, { refuseExposed = false }: Passwo
 function passwordFile(file: string, refuseExposed: boolean): PasswordFileSource {
   if (refuseExposed) {
     const { mode } = statReadable(file)
-    requireHidden(file, mode, SECRETS_DESCRIPTION)
+    refuseExposedFile(file, mode, SECRETS_DESCRIPTION)
   }
   return { file, refuseExposed }
 }
@@ -121,7 +121,7 @@ function addClient(
   const known = new Map<string, string>()
   for (const entry of checkIterable(`${name}.metadata`, metadata)) {
     if (!Array.isArray(entry)) throw invalidType(`${name}.metadata`, 'entries of names and values', entry)
-    known.set(metadataName(entry[0]), metadataValue(entry[1]))
+    known.set(checkMetadataName(entry[0]), checkMetadataValue(entry[1]))
   }
   keys.set(checkPublicKey(name, key), known)
 }

@@ -1,4 +1,4 @@
-import { KEY_BYTES, keyBytes, NO_KEY } from '../certificates/curve-keys.ts'
+import { decodeKey, KEY_BYTES, NO_KEY } from '../certificates/curve-keys.ts'
 import type { Metadata } from '../certificates/metadata.ts'
 import type { CertificateContent } from '../certificates/text.ts'
 import { pointerOf } from '../handles/handle.ts'
@@ -38,8 +38,8 @@ export function metadataNames(certificate: Pointer<'zcert_t'>): string[] {
 
 /** A `zcert_t` with this content. Fresh. */
 export function certificateOf({ publicKey, secretKey, metadata }: CertificateContent): Pointer<'zcert_t'> {
-  const secret = secretKey === null ? Buffer.alloc(KEY_BYTES) : keyBytes(secretKey)
-  const certificate = C.zcert_new_from(keyBytes(publicKey), secret)
+  const secret = secretKey === null ? Buffer.alloc(KEY_BYTES) : decodeKey(secretKey)
+  const certificate = C.zcert_new_from(decodeKey(publicKey), secret)
   secret.fill(0)
   addMetadata(certificate, metadata)
   return certificate

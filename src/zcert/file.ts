@@ -1,12 +1,12 @@
 import { type NewFile, PUBLIC_MODE, SECRET_MODE, writeFiles } from '../certificates/atomic-files.ts'
 import {
-  certificatePath,
+  checkCertificatePath,
+  checkLoadOptions,
   type LoadOptions,
   loadCertificate,
-  loadOptions,
-  SECRET,
+  SECRET_SUFFIX,
 } from '../certificates/file.ts'
-import { publicText, secretText } from '../certificates/text.ts'
+import { formatPublicFile, formatSecretFile } from '../certificates/text.ts'
 import { checkFormat } from '../common/c-arguments.ts'
 import { adopt } from '../handles/handle.ts'
 import { certificateOf, contentOf, pointer } from './content.ts'
@@ -26,7 +26,10 @@ import { type Zcert, zcertKind } from './kind.ts'
  */
 export function load(file: string, options: LoadOptions = {}): Zcert {
   if (typeof options !== 'object') checkFormat('zcert.load(file)', file, [options])
-  return adopt(zcertKind, certificateOf(loadCertificate(certificatePath('file', file), loadOptions(options))))
+  return adopt(
+    zcertKind,
+    certificateOf(loadCertificate(checkCertificatePath('file', file), checkLoadOptions(options))),
+  )
 }
 
 /**
@@ -41,8 +44,8 @@ export function load(file: string, options: LoadOptions = {}): Zcert {
 export function save(self: Zcert, file: string): void
 export function save(self: Zcert, file: string, ...extra: unknown[]): void {
   checkFormat('zcert.save(certificate, file)', file, extra)
-  const path = certificatePath('file', file)
-  writeFiles([secretFile(self, path + SECRET), publicFile(self, path)])
+  const path = checkCertificatePath('file', file)
+  writeFiles([secretFile(self, path + SECRET_SUFFIX), publicFile(self, path)])
 }
 
 /**
@@ -54,7 +57,7 @@ export function save(self: Zcert, file: string, ...extra: unknown[]): void {
 export function savePublic(self: Zcert, file: string): void
 export function savePublic(self: Zcert, file: string, ...extra: unknown[]): void {
   checkFormat('zcert.savePublic(certificate, file)', file, extra)
-  writeFiles([publicFile(self, certificatePath('file', file))])
+  writeFiles([publicFile(self, checkCertificatePath('file', file))])
 }
 
 /**
@@ -65,13 +68,13 @@ export function savePublic(self: Zcert, file: string, ...extra: unknown[]): void
  * @throws As {@link save}.
  */
 export function saveSecret(self: Zcert, file: string): void {
-  writeFiles([secretFile(self, certificatePath('file', file))])
+  writeFiles([secretFile(self, checkCertificatePath('file', file))])
 }
 
 function publicFile(self: Zcert, path: string): NewFile {
-  return { path, text: publicText(contentOf(pointer(self))), mode: PUBLIC_MODE }
+  return { path, text: formatPublicFile(contentOf(pointer(self))), mode: PUBLIC_MODE }
 }
 
 function secretFile(self: Zcert, path: string): NewFile {
-  return { path, text: secretText(contentOf(requireSecret(pointer(self)))), mode: SECRET_MODE }
+  return { path, text: formatSecretFile(contentOf(requireSecret(pointer(self)))), mode: SECRET_MODE }
 }

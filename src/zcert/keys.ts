@@ -1,5 +1,5 @@
 import os from 'node:os'
-import { isKey, KEY_BYTES, keyBytes, NO_KEY } from '../certificates/curve-keys.ts'
+import { decodeKey, isKey, KEY_BYTES, NO_KEY } from '../certificates/curve-keys.ts'
 import { bytes, sizeOf } from '../common/arguments.ts'
 import { type CzmqError, invalidType, invalidValue } from '../common/errors.ts'
 import { failure, failureOf } from '../guards/failure.ts'
@@ -44,7 +44,7 @@ export function newFrom(publicKey: Uint8Array, secretKey: Uint8Array): Zcert {
  * @throws TypeError `ERR_INVALID_ARG_VALUE` for a key that is something else.
  */
 export function newFromTxt(publicTxt: string, secretTxt: string): Zcert {
-  return newFrom(keyBytes(textKey('publicTxt', publicTxt)), keyBytes(textKey('secretTxt', secretTxt)))
+  return newFrom(decodeKey(textKey('publicTxt', publicTxt)), decodeKey(textKey('secretTxt', secretTxt)))
 }
 
 function binaryKey(name: string, value: unknown): Uint8Array {

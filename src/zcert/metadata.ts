@@ -1,4 +1,4 @@
-import { checkMetadataSize, metadataName, metadataValue } from '../certificates/metadata.ts'
+import { checkMetadataName, checkMetadataSize, checkMetadataValue } from '../certificates/metadata.ts'
 import { text } from '../common/arguments.ts'
 import { checkFormat } from '../common/c-arguments.ts'
 import { replacePointer } from '../handles/handle.ts'
@@ -22,7 +22,7 @@ export function setMeta(self: Zcert, name: string, value: string): void
 export function setMeta(self: Zcert, name: string, value: string, ...extra: unknown[]): void {
   checkFormat('zcert.setMeta(certificate, name, value)', value, extra)
   const certificate = pointer(self)
-  const item = [metadataName(name), metadataValue(value)] as const
+  const item = [checkMetadataName(name), checkMetadataValue(value)] as const
   const before = metadataOf(certificate)
   checkMetadataSize(new Map([...before, item]))
   if (before.get(name) === value) return

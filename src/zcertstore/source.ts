@@ -1,4 +1,4 @@
-import { certificateFiles, directoryState } from '../certificates/directory.ts'
+import { directoryFingerprint, listCertificateFiles } from '../certificates/directory.ts'
 import { loadCertificate } from '../certificates/file.ts'
 import type { CertificateContent } from '../certificates/text.ts'
 import { pointerOf, replacePointer } from '../handles/handle.ts'
@@ -66,10 +66,10 @@ export function refresh(self: Zcertstore): void {
 
 /** The state is taken first: what changes while the files are read is read next time. */
 function readAnew(self: Zcertstore, source: Source, directory: string): void {
-  const state = directoryState(directory)
+  const state = directoryFingerprint(directory)
   if (state === source.state) return
   source.state = state
-  const contents = certificateFiles(directory).flatMap((path) => readAny(path) ?? [])
+  const contents = listCertificateFiles(directory).flatMap((path) => readAny(path) ?? [])
   const text = textOf(contents)
   if (text === source.text) return
   source.text = text

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
-import { isKey, keyBytes, keyText, NO_KEY } from '../../src/certificates/curve-keys.ts'
+import { decodeKey, encodeKey, isKey, NO_KEY } from '../../src/certificates/curve-keys.ts'
 import { zmq } from '../../src/index.ts'
 
 const bytes = fc.uint8Array({ minLength: 32, maxLength: 32 })
@@ -9,22 +9,22 @@ describe('CURVE keys', () => {
   it('are written and read as libzmq does', () => {
     fc.assert(
       fc.property(bytes, (key) => {
-        const text = keyText(key)
+        const text = encodeKey(key)
         assert.equal(text, zmq.z85Encode(key))
         assert.ok(isKey(text))
-        assert.deepEqual(keyBytes(text), Buffer.from(key))
+        assert.deepEqual(decodeKey(text), Buffer.from(key))
       }),
     )
   })
 
   it('are taken from a view of larger memory', () => {
     const memory = Uint8Array.from({ length: 64 }, (_, index) => index)
-    assert.equal(keyText(memory.subarray(16, 48)), zmq.z85Encode(memory.slice(16, 48)))
+    assert.equal(encodeKey(memory.subarray(16, 48)), zmq.z85Encode(memory.slice(16, 48)))
   })
 
   it('are 40 characters of Z85, and nothing else', () => {
     assert.ok(isKey(NO_KEY))
-    assert.deepEqual(keyBytes(NO_KEY), Buffer.alloc(32))
+    assert.deepEqual(decodeKey(NO_KEY), Buffer.alloc(32))
     const wrong = [
       '',
       '0'.repeat(39),

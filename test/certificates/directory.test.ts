@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, renameSync, rmSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { directoryState, readCertificates } from '../../src/certificates/directory.ts'
+import { directoryFingerprint, readCertificates } from '../../src/certificates/directory.ts'
 import { freshFolder } from '../helpers/folder.ts'
 import { itWithC } from '../helpers/tools.ts'
 import { lookupInC, saveInC } from '../zcert/peer.ts'
@@ -101,7 +101,7 @@ describe('a directory of certificates', () => {
     const states = new Set<string>()
     const step = (change: () => void) => {
       change()
-      states.add(directoryState(folder()))
+      states.add(directoryFingerprint(folder()))
     }
     step(() => {})
     step(() => put('a', text(KEY_A)))
@@ -117,10 +117,10 @@ describe('a directory of certificates', () => {
     utimesSync(join(folder(), 'a'), 1, 1)
     const deadline = Date.now() + 60_000
     let before = ''
-    while (before !== directoryState(folder()) && Date.now() < deadline) {
-      before = directoryState(folder())
+    while (before !== directoryFingerprint(folder()) && Date.now() < deadline) {
+      before = directoryFingerprint(folder())
       await new Promise((resolve) => setImmediate(resolve))
     }
-    assert.equal(before, directoryState(folder()))
+    assert.equal(before, directoryFingerprint(folder()))
   })
 })

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { readCertificate, readPublicKey } from '../../src/certificates/file.ts'
-import { publicText } from '../../src/certificates/text.ts'
+import { formatPublicFile } from '../../src/certificates/text.ts'
 import { freshFolder } from '../helpers/folder.ts'
 
 const KEY = 'rq:rM>}U?@Lns47E1%kR.o@n%FcmmsL/@{H8]yf7'
@@ -10,7 +10,7 @@ const KEY = 'rq:rM>}U?@Lns47E1%kR.o@n%FcmmsL/@{H8]yf7'
 describe('a certificate file', () => {
   const folder = freshFolder()
   const path = () => join(folder(), 'ada')
-  const text = publicText({ publicKey: KEY, secretKey: null, metadata: new Map([['city', 'Zürich']]) })
+  const text = formatPublicFile({ publicKey: KEY, secretKey: null, metadata: new Map([['city', 'Zürich']]) })
   const utf16 = Buffer.from(`\ufeff${text}`, 'utf16le')
 
   const saved: Record<string, string | Buffer> = {

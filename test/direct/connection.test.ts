@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { connect as dial, type Socket } from 'node:net'
 import { constants } from 'node:os'
-import { isOfOnePeer } from '../../src/direct/listener.ts'
+import { isPerConnectionError } from '../../src/direct/listener.ts'
 import { encodeParts } from '../../src/direct/zmtp/encoder.ts'
 import { DEALER } from '../../src/direct/zmtp/handshake.ts'
 import { type Connection, type DirectOptions, isAvailable, listen } from '../../src/direct.ts'
@@ -121,6 +121,11 @@ suite('a direct connection', () => {
 
   it('is accepted without a pause after an error of another peer, but not after one of the process', () => {
     const { ECONNABORTED, EPROTO, EMFILE, ENOMEM } = constants.errno
-    assert.deepEqual([ECONNABORTED, EPROTO, EMFILE, ENOMEM].map(isOfOnePeer), [true, true, false, false])
+    assert.deepEqual([ECONNABORTED, EPROTO, EMFILE, ENOMEM].map(isPerConnectionError), [
+      true,
+      true,
+      false,
+      false,
+    ])
   })
 })

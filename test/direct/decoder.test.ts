@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import fc from 'fast-check'
 import { ZmtpDecoder } from '../../src/direct/zmtp/decoder.ts'
 import { encodeInto, encodeParts } from '../../src/direct/zmtp/encoder.ts'
-import { command, DEALER, ProtocolError, ROUTER } from '../../src/direct/zmtp/handshake.ts'
+import { DEALER, encodeCommand, ProtocolError, ROUTER } from '../../src/direct/zmtp/handshake.ts'
 import { asBuffers, bytesOf, message, OPENINGS } from '../helpers/zmtp.ts'
 
 const RUNS = { numRuns: 200, seed: 37 }
@@ -101,7 +101,7 @@ describe('the decoder of ZMTP', () => {
           const bytes = Buffer.concat([
             opening,
             ...encodeParts(['', 'a'], version),
-            command('PING', '\0\x01'),
+            encodeCommand('PING', '\0\x01'),
             tail,
           ])
           for (const [at, value] of changes) bytes[at % bytes.length] = value
@@ -113,7 +113,7 @@ describe('the decoder of ZMTP', () => {
   })
 
   it('finds a PING between two frames, and ends its time to live with the next', () => {
-    const start = [DEALER.opening, bytesOf('\x01\x01a'), command('PING', '\0\x1eabc')]
+    const start = [DEALER.opening, bytesOf('\x01\x01a'), encodeCommand('PING', '\0\x1eabc')]
     assert.deepEqual(decode(start).pings, [{ timeToLive: 3000, context: 'abc' }])
     const { pings, messages } = decode([...start, bytesOf('\0\x01b')])
     assert.deepEqual([pings[0]?.timeToLive, messages], [0, [asBuffers(['a', 'b'])]])
@@ -134,14 +134,14 @@ describe('the decoder of ZMTP', () => {
 
   const faults: [string, Buffer[], string][] = [
     ['another mechanism', [Buffer.from(GREETING).fill('CURVE', 12, 17)], 'mechanism'],
-    ['an ERROR', [GREETING, command('ERROR', '\x03400')], 'denied'],
-    ['a PING before READY', [GREETING, command('PING', '\0\0')], 'malformed'],
-    ['an incompatible type', [GREETING, command('READY', '\x0bSocket-Type\0\0\0\x03PUB')], 'malformed'],
-    ['a truncated property', [GREETING, command('READY', '\x01a\0\0\0\x02b')], 'malformed'],
+    ['an ERROR', [GREETING, encodeCommand('ERROR', '\x03400')], 'denied'],
+    ['a PING before READY', [GREETING, encodeCommand('PING', '\0\0')], 'malformed'],
+    ['an incompatible type', [GREETING, encodeCommand('READY', '\x0bSocket-Type\0\0\0\x03PUB')], 'malformed'],
+    ['a truncated property', [GREETING, encodeCommand('READY', '\x01a\0\0\0\x02b')], 'malformed'],
     ['a large frame in the handshake', [GREETING, bytesOf('\x02\0\0\0\0\0\x10\0\0')], 'malformed'],
     ['a long identity', [Buffer.concat(encodeParts(['x'.repeat(256)], 1))], 'malformed'],
     ['an empty command', [DEALER.opening, bytesOf('\x04\0')], 'malformed'],
-    ['a truncated PING', [DEALER.opening, command('PING', '\0')], 'malformed'],
+    ['a truncated PING', [DEALER.opening, encodeCommand('PING', '\0')], 'malformed'],
     ['a size that no buffer can have', [DEALER.opening, bytesOf(`\x02${'\xff'.repeat(8)}`)], 'malformed'],
   ]
   for (const [what, parts, kind] of faults)

@@ -3,7 +3,7 @@ import type { Frame } from '../../src/direct/zmtp/encoder.ts'
 import type { Version } from '../../src/direct/zmtp/handshake.ts'
 
 export { encodeParts } from '../../src/direct/zmtp/encoder.ts'
-export { command, DEALER, ROUTER } from '../../src/direct/zmtp/handshake.ts'
+export { DEALER, encodeCommand, ROUTER } from '../../src/direct/zmtp/handshake.ts'
 
 export const bytesOf = (text: string): Buffer => Buffer.from(text, 'latin1')
 export const asBuffers = (frames: Frame[]): Buffer[] => frames.map((each) => Buffer.from(each))

@@ -13,10 +13,10 @@ describe('a limit of requests a second', () => {
     it(`holds for ${what} as a whole`, () => {
       const limit = new RateLimit(1)
       assert.deepEqual(
-        [one, same, other].map((each) => limit.admits(each, 0)),
+        [one, same, other].map((each) => limit.tryAcquire(each, 0)),
         [true, false, true],
       )
-      assert.ok(limit.admits(same, 1000))
+      assert.ok(limit.tryAcquire(same, 1000))
     })
   }
 })

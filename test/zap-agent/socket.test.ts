@@ -3,7 +3,7 @@ import { C, zmq } from '../../src/index.ts'
 import { eventsOf } from '../../src/raw/io/socket-state.ts'
 import { ZAP_ENDPOINT } from '../../src/raw/threads/zap-address.ts'
 import { ZapEndpoint } from '../../src/raw/threads/zap-endpoint.ts'
-import { type Received, ZapSocket } from '../../src/zap-agent/socket.ts'
+import { type ReceivedRequest, ZapSocket } from '../../src/zap-agent/socket.ts'
 
 describe('the socket of the authentication thread', () => {
   it('receives a request that arrived before it was opened', async () => {
@@ -16,7 +16,7 @@ describe('the socket of the authentication thread', () => {
     // This resets the socket's descriptor, which reports each change only once
     assert.ok(eventsOf(endpoint.lent.socket) & zmq.POLLIN)
     let socket: ZapSocket | undefined
-    const [request] = await new Promise<readonly Received[]>((resolve) => {
+    const [request] = await new Promise<readonly ReceivedRequest[]>((resolve) => {
       socket = new ZapSocket(endpoint.lent, resolve)
     })
     socket?.close()

@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { chmodSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { keyBytes } from '../../src/certificates/curve-keys.ts'
+import { decodeKey } from '../../src/certificates/curve-keys.ts'
 import {
   C,
   type Zauth,
@@ -40,7 +40,7 @@ describe('zauth follows', () => {
     return String(answer(asker)?.[2]) === '200'
   }
   const plain = (user: string, password: string) => comesIn('PLAIN', user, password)
-  const curve = (publicKey: string) => comesIn('CURVE', keyBytes(publicKey))
+  const curve = (publicKey: string) => comesIn('CURVE', decodeKey(publicKey))
 
   it('a file of passwords', () => {
     const file = join(folder, 'passwords')
@@ -122,7 +122,7 @@ describe('zauth follows', () => {
     const directory = join(folder, 'clients')
     const [one, two] = [zmq.curveKeypair(), zmq.curveKeypair()]
     const save = (keys: typeof one, name: string) => {
-      const certificate = C.zcert_new_from(keyBytes(keys.publicKey), keyBytes(keys.secretKey))
+      const certificate = C.zcert_new_from(decodeKey(keys.publicKey), decodeKey(keys.secretKey))
       C.zcert_save_public(certificate, join(directory, name))
       C.zcert_destroy([certificate])
     }
@@ -151,7 +151,7 @@ describe('zauth follows', () => {
     zcertstore.insert(store, certificate)
     zauth.configureCurve(auth, '*', store)
     zcertstore.destroy(store)
-    ask(asker, '1.0', 'id', '', '::1', '', 'CURVE', keyBytes(key))
+    ask(asker, '1.0', 'id', '', '::1', '', 'CURVE', decodeKey(key))
     assert.match(String(answer(asker)?.[5]), /Name.*client/s)
     assert.ok(!curve(zmq.curveKeypair().publicKey))
   })

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
-import { keyBytes } from '../../src/certificates/curve-keys.ts'
+import { decodeKey } from '../../src/certificates/curve-keys.ts'
 import { type Zauth, type Zctx, type Zsocket, zauth, zctx, zmq } from '../../src/index.ts'
 import { answer, ask, askerOf, sendFrames } from './client.ts'
 
@@ -46,7 +46,7 @@ describe('zauth answers requests', () => {
         ]),
       },
     ])
-    ask(asker, '1.0', 'id', '', '127.0.0.1', '', 'CURVE', keyBytes(publicKey))
+    ask(asker, '1.0', 'id', '', '127.0.0.1', '', 'CURVE', decodeKey(publicKey))
     const [, , code, , userId, metadata] = answer(asker) ?? []
     assert.deepEqual([String(code), String(userId)], ['200', publicKey])
     assert.deepEqual(metadata, Buffer.from('\x04Name\0\0\0\x02\xc3\xa9\x01E\0\0\0\0', 'latin1'))

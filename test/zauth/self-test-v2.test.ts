@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { keyBytes } from '../../src/certificates/curve-keys.ts'
+import { decodeKey } from '../../src/certificates/curve-keys.ts'
 import { C, type Zauth, type Zctx, zauth, zctx, zmq, zsocket } from '../../src/index.ts'
 import { connects, pair } from './connections.ts'
 
@@ -80,7 +80,7 @@ describe('zauth shows what its self-test in CZMQ 2 shows', () => {
     zauth.configureCurve(auth, '*', join(folder, 'curve'))
     mkdirSync(join(folder, 'curve'))
     assert.ok(!curve(false))
-    const certificate = C.zcert_new_from(keyBytes(client.publicKey), keyBytes(client.secretKey))
+    const certificate = C.zcert_new_from(decodeKey(client.publicKey), decodeKey(client.secretKey))
     assert.ok(certificate)
     C.zcert_save_public(certificate, join(folder, 'curve', 'mycert.txt'))
     C.zcert_destroy([certificate])

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { keyBytes } from '../../src/certificates/curve-keys.ts'
+import { decodeKey } from '../../src/certificates/curve-keys.ts'
 import { C, type Zauth, zauth, zctx, zmq, zsock } from '../../src/index.ts'
 import { passes } from './connections.ts'
 
@@ -56,7 +56,7 @@ describe('zauth shows what its self-test in CZMQ 4 shows', () => {
 
   const saveClient = () => {
     mkdirSync(join(folder, 'curve'), { recursive: true })
-    const certificate = C.zcert_new_from(keyBytes(clientKeys.publicKey), keyBytes(clientKeys.secretKey))
+    const certificate = C.zcert_new_from(decodeKey(clientKeys.publicKey), decodeKey(clientKeys.secretKey))
     C.zcert_save_public(certificate, join(folder, 'curve', 'mycert.txt'))
     C.zcert_destroy([certificate])
   }

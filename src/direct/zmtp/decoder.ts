@@ -1,7 +1,7 @@
 import { constants } from 'node:buffer'
 import {
   COMMAND,
-  checkedIdentity,
+  checkIdentity,
   type Greeting,
   LONG,
   MORE,
@@ -17,15 +17,15 @@ import {
 const EMPTY: Buffer = Buffer.alloc(0)
 const NO_MEMORY = EMPTY.buffer
 /** The maximum size of a command, and of any frame before the handshake is complete. */
-const LARGEST_COMMAND = 65_536
+const MAX_COMMAND_BYTES = 65_536
 /** Frames of at least this size get their own allocation, because programs receive them without a copy. */
-const OWN_MEMORY = 16_384
+const MIN_UNSHARED_FRAME_BYTES = 16_384
 /**
  * The factor by which the buffer of an unusually large frame grows as its bytes arrive. V8 counts even
  * untouched memory, so allocating the announced size would let a peer trigger a full garbage collection with
  * each header.
  */
-const GROWTH = 8
+const GROWTH_FACTOR = 8
 
 /** The limits on a peer's messages. */
 export interface DecoderLimits {
@@ -62,9 +62,9 @@ export class ZmtpDecoder {
   filled = 0
   readonly #role: Role
   readonly #limits: DecoderLimits
-  readonly #largest: number
+  readonly #maxFrameBytes: number
   /** An incomplete greeting or header. */
-  #rest = EMPTY
+  #leftover = EMPTY
   #frames: Buffer[] = []
   /** The ArrayBuffer behind the chunk that is being parsed, and the chunk's offset in it. */
   #memory = NO_MEMORY
@@ -75,7 +75,7 @@ export class ZmtpDecoder {
   constructor(role: Role, limits: DecoderLimits) {
     this.#role = role
     this.#limits = limits
-    this.#largest = limits.largestFrame < 0 ? constants.MAX_LENGTH : limits.largestFrame
+    this.#maxFrameBytes = limits.largestFrame < 0 ? constants.MAX_LENGTH : limits.largestFrame
   }
 
   /**
@@ -84,9 +84,9 @@ export class ZmtpDecoder {
    * @throws {@link ProtocolError}; the messages parsed before the error are valid.
    */
   push(bytes: Buffer, start: number, end: number): void {
-    if (this.#rest.length > 0) {
-      const joined = Buffer.concat([this.#rest, bytes.subarray(start, end)])
-      this.#rest = EMPTY
+    if (this.#leftover.length > 0) {
+      const joined = Buffer.concat([this.#leftover, bytes.subarray(start, end)])
+      this.#leftover = EMPTY
       this.push(joined, 0, joined.length)
       return
     }
@@ -99,9 +99,9 @@ export class ZmtpDecoder {
   #parse(bytes: Buffer, start: number, end: number): void {
     for (let at = start; at < end; ) {
       if (this.pings.length > 0) (this.pings.at(-1) as Ping).timeToLive = 0
-      const next = this.#step(bytes, at, end)
+      const next = this.#parseNext(bytes, at, end)
       if (next < 0) {
-        this.#rest = Buffer.from(bytes.subarray(at, end))
+        this.#leftover = Buffer.from(bytes.subarray(at, end))
         return
       }
       at = next
@@ -114,19 +114,19 @@ export class ZmtpDecoder {
     const frame = this.partial
     if (!frame || this.filled < frame.length) return
     if (frame.length < this.#size) {
-      this.partial = allocate(Math.min(this.#size, frame.length * GROWTH))
+      this.partial = allocate(Math.min(this.#size, frame.length * GROWTH_FACTOR))
       this.partial.set(frame)
       return
     }
     this.partial = null
     this.filled = 0
-    this.#take(frame)
+    this.#handleFrame(frame)
   }
 
   /**
    * Returns the offset at which to continue, or -1 if more bytes are needed. The header parsers do the same.
    */
-  #step(bytes: Buffer, at: number, end: number): number {
+  #parseNext(bytes: Buffer, at: number, end: number): number {
     if (this.partial) {
       const count = bytes.copy(this.partial, this.filled, at, end)
       this.advance(count)
@@ -136,11 +136,12 @@ export class ZmtpDecoder {
       this.greeting = parseGreeting(bytes.subarray(at, end))
       return this.greeting ? at + this.greeting.size : -1
     }
-    const body = this.greeting.version === 1 ? this.#header1(bytes, at, end) : this.#header(bytes, at, end)
-    return body < 0 ? -1 : this.#body(body, end)
+    const body =
+      this.greeting.version === 1 ? this.#parseV1Header(bytes, at, end) : this.#parseHeader(bytes, at, end)
+    return body < 0 ? -1 : this.#parseBody(body, end)
   }
 
-  #header(bytes: Buffer, at: number, end: number): number {
+  #parseHeader(bytes: Buffer, at: number, end: number): number {
     this.#flags = bytes[at] ?? 0
     const body = at + (this.#flags & LONG ? 9 : 2)
     if (body > end) return -1
@@ -148,7 +149,7 @@ export class ZmtpDecoder {
     return body
   }
 
-  #header1(bytes: Buffer, at: number, end: number): number {
+  #parseV1Header(bytes: Buffer, at: number, end: number): number {
     const first = bytes[at] ?? 0
     const body = at + (first === 0xff ? 10 : 2)
     if (body > end) return -1
@@ -157,21 +158,21 @@ export class ZmtpDecoder {
     return body
   }
 
-  #body(at: number, end: number): number {
+  #parseBody(at: number, end: number): number {
     const size = this.#size
-    const largest = this.identity === null || this.#flags & COMMAND ? LARGEST_COMMAND : this.#largest
+    const largest = this.identity === null || this.#flags & COMMAND ? MAX_COMMAND_BYTES : this.#maxFrameBytes
     if (size < 0 || size > largest) throw new ProtocolError(`A frame has ${size} bytes`)
-    if (size >= OWN_MEMORY || at + size > end) {
+    if (size >= MIN_UNSHARED_FRAME_BYTES || at + size > end) {
       this.partial = allocate(Math.min(size, this.#limits.usualFrame))
       return at
     }
-    this.#take(size === 0 ? EMPTY : new FastBuffer(this.#memory, this.#offset + at, size))
+    this.#handleFrame(size === 0 ? EMPTY : new FastBuffer(this.#memory, this.#offset + at, size))
     return at + size
   }
 
-  #take(frame: Buffer): void {
-    if (this.identity === null) this.identity = this.#identityIn(frame)
-    else if (this.#flags & COMMAND) this.#command(frame)
+  #handleFrame(frame: Buffer): void {
+    if (this.identity === null) this.identity = this.#parseIdentity(frame)
+    else if (this.#flags & COMMAND) this.#handleCommand(frame)
     else {
       if (this.#frames.length < this.#limits.mostFrames) this.#frames.push(frame)
       if (this.#flags & MORE) return
@@ -180,8 +181,8 @@ export class ZmtpDecoder {
     }
   }
 
-  #identityIn(frame: Buffer): string {
-    if (this.greeting?.version !== 3) return checkedIdentity(frame.toString('latin1'))
+  #parseIdentity(frame: Buffer): string {
+    if (this.greeting?.version !== 3) return checkIdentity(frame.toString('latin1'))
     const { identity, type } = parseReady(frame, this.#role)
     this.peerType = type
     return identity
@@ -190,7 +191,7 @@ export class ZmtpDecoder {
   /**
    * Handles a command, ignoring unknown ones. libzmq may send commands even between the frames of a message.
    */
-  #command(frame: Buffer): void {
+  #handleCommand(frame: Buffer): void {
     const { name, data } = parseCommand(frame)
     if (name === 'PING') this.pings.push(parsePing(data))
   }
@@ -202,7 +203,7 @@ function readLong(bytes: Buffer, at: number): number {
 
 function allocate(size: number): Buffer {
   try {
-    return size < OWN_MEMORY ? Buffer.allocUnsafe(size) : Buffer.allocUnsafeSlow(size)
+    return size < MIN_UNSHARED_FRAME_BYTES ? Buffer.allocUnsafe(size) : Buffer.allocUnsafeSlow(size)
   } catch {
     throw new ProtocolError(`There is no memory for a frame of ${size} bytes`)
   }

@@ -3,10 +3,10 @@ import { LONG, MORE, type Version } from './handshake.ts'
 /** An outgoing frame. */
 export type Frame = Uint8Array | string
 
-const LONGEST_HEADER = 10
+const MAX_HEADER_BYTES = 10
 /** Up to this length, a loop copies text faster than a call of `Buffer#write`. */
-const SHORT_TEXT = 16
-const MOST_BYTES_PER_CHARACTER = 3
+const MAX_SHORT_TEXT_LENGTH = 16
+const MAX_BYTES_PER_CHARACTER = 3
 
 /** Writes a frame header, and returns the offset of the body. */
 function writeHeader(target: Buffer, at: number, size: number, flags: number): number {
@@ -20,7 +20,7 @@ function writeHeader(target: Buffer, at: number, size: number, flags: number): n
 }
 
 /** Writes a ZMTP 1.0 header, in which the flags follow the size and are included in it. */
-function writeHeader1(target: Buffer, at: number, size: number, flags: number): number {
+function writeV1Header(target: Buffer, at: number, size: number, flags: number): number {
   target[at] = Math.min(size + 1, 0xff)
   return target.writeUInt8(flags, size + 1 < 0xff ? at + 1 : writeLong(target, at + 1, size + 1))
 }
@@ -31,7 +31,7 @@ function writeLong(target: Buffer, at: number, size: number): number {
 
 /** Writes a string as UTF-8, and returns the number of bytes. */
 function writeText(target: Buffer, at: number, text: string): number {
-  if (text.length > SHORT_TEXT) return target.write(text, at)
+  if (text.length > MAX_SHORT_TEXT_LENGTH) return target.write(text, at)
   for (let index = 0; index < text.length; index++) {
     const code = text.charCodeAt(index)
     if (code > 0x7f) return target.write(text, at)
@@ -48,7 +48,7 @@ export function encodeInto(target: Buffer, frames: readonly Frame[], first: numb
   let at = 0
   for (let index = first; index < frames.length; index++) {
     const frame = frames[index] as Frame
-    if (at + LONGEST_HEADER + frame.length * MOST_BYTES_PER_CHARACTER > target.length) return -1
+    if (at + MAX_HEADER_BYTES + frame.length * MAX_BYTES_PER_CHARACTER > target.length) return -1
     const flags = index < frames.length - 1 ? MORE : 0
     if (typeof frame === 'string') at = writeTextFrame(target, at, frame, flags)
     else {
@@ -73,12 +73,12 @@ function writeTextFrame(target: Buffer, at: number, text: string, flags: number)
 
 /** Encodes a message of any size as a list of headers and bodies. Binary frames are not copied. */
 export function encodeParts(frames: readonly Frame[], version: Version): Uint8Array[] {
-  const write = version === 1 ? writeHeader1 : writeHeader
-  const headers = Buffer.allocUnsafe(frames.length * LONGEST_HEADER)
+  const write = version === 1 ? writeV1Header : writeHeader
+  const headers = Buffer.allocUnsafe(frames.length * MAX_HEADER_BYTES)
   const parts: Uint8Array[] = []
   for (const [index, frame] of frames.entries()) {
     const body = typeof frame === 'string' ? Buffer.from(frame) : frame
-    const at = index * LONGEST_HEADER
+    const at = index * MAX_HEADER_BYTES
     parts.push(headers.subarray(at, write(headers, at, body.length, index < frames.length - 1 ? MORE : 0)))
     if (body.length > 0) parts.push(body)
   }

@@ -29,9 +29,9 @@ const SIGNATURE_SIZE = 10
 /** The size of a greeting up to and including the major version. */
 export const VERSION_SIZE = 11
 const GREETING_SIZE = 64
-const MECHANISM_AT = 12
+const MECHANISM_OFFSET = 12
 const NULL_MECHANISM = 'NULL'.padEnd(20, '\0')
-const LONGEST_IDENTITY = 255
+const MAX_IDENTITY_BYTES = 255
 
 /** A socket type. */
 export interface Role {
@@ -47,20 +47,20 @@ const latin1 = (text: string): Buffer => Buffer.from(text, 'latin1')
 const withLength = (text: string): string => String.fromCharCode(text.length) + text
 
 /** Encodes a short command as a frame. */
-export function command(name: string, data: string): Buffer {
+export function encodeCommand(name: string, data: string): Buffer {
   return latin1(String.fromCharCode(COMMAND) + withLength(withLength(name) + data))
 }
 
-function openingOf(type: string): Buffer {
+function encodeOpening(type: string): Buffer {
   // A ZMTP 1.0 peer reads the signature as a frame with an empty identity
   const greeting = `\xff\0\0\0\0\0\0\0\x01\x7f\x03\x01${NULL_MECHANISM}`.padEnd(GREETING_SIZE, '\0')
   const property = (name: string, value: string): string => `${withLength(name)}\0\0\0${withLength(value)}`
-  const ready = command('READY', property('Socket-Type', type) + property('Identity', ''))
+  const ready = encodeCommand('READY', property('Socket-Type', type) + property('Identity', ''))
   return Buffer.concat([latin1(greeting), ready])
 }
 
-export const DEALER: Role = { type: 5, peers: ['REP', 'DEALER', 'ROUTER'], opening: openingOf('DEALER') }
-export const ROUTER: Role = { type: 6, peers: ['REQ', 'DEALER', 'ROUTER'], opening: openingOf('ROUTER') }
+export const DEALER: Role = { type: 5, peers: ['REP', 'DEALER', 'ROUTER'], opening: encodeOpening('DEALER') }
+export const ROUTER: Role = { type: 6, peers: ['REQ', 'DEALER', 'ROUTER'], opening: encodeOpening('ROUTER') }
 
 /** A peer's greeting. */
 export interface Greeting {
@@ -77,10 +77,10 @@ export interface Greeting {
 export function parseGreeting(bytes: Buffer): Greeting | null {
   const [first = 0xff, last = 1, major] = [bytes[0], bytes[SIGNATURE_SIZE - 1], bytes[SIGNATURE_SIZE]]
   if (first !== 0xff || (last & 1) === 0) return { version: 1, size: 0 }
-  if (major === undefined || bytes.length < MECHANISM_AT) return null
-  if (major < 3) return { version: major === 0 ? 1 : 2, size: MECHANISM_AT }
+  if (major === undefined || bytes.length < MECHANISM_OFFSET) return null
+  if (major < 3) return { version: major === 0 ? 1 : 2, size: MECHANISM_OFFSET }
   if (bytes.length < GREETING_SIZE) return null
-  if (bytes.toString('latin1', MECHANISM_AT, MECHANISM_AT + NULL_MECHANISM.length) !== NULL_MECHANISM)
+  if (bytes.toString('latin1', MECHANISM_OFFSET, MECHANISM_OFFSET + NULL_MECHANISM.length) !== NULL_MECHANISM)
     throw new ProtocolError('The peer uses another security mechanism', 'mechanism')
   return { version: 3, size: GREETING_SIZE }
 }
@@ -90,7 +90,7 @@ export function parseGreeting(bytes: Buffer): Greeting | null {
  * empty identity. Returns null if the peer expects no such bytes.
  */
 export function restOfGreeting({ version, size }: Greeting, { type }: Role): Buffer | null {
-  return size === MECHANISM_AT ? Buffer.of(type, version === 1 ? 1 : 0, 0) : null
+  return size === MECHANISM_OFFSET ? Buffer.of(type, version === 1 ? 1 : 0, 0) : null
 }
 
 /** @throws {@link ProtocolError} if the frame is shorter than the name. */
@@ -113,12 +113,12 @@ export function parseReady(frame: Buffer, { peers }: Role): { identity: string; 
   const type = properties.get('socket-type')
   // libzmq accepts a peer that sends no socket type
   if (type !== undefined && !peers.includes(type)) throw new ProtocolError('The socket type is incompatible')
-  return { identity: checkedIdentity(properties.get('identity') ?? ''), type }
+  return { identity: checkIdentity(properties.get('identity') ?? ''), type }
 }
 
 /** @throws {@link ProtocolError} if the identity is too long. */
-export function checkedIdentity(identity: string): string {
-  if (identity.length > LONGEST_IDENTITY) throw new ProtocolError('The identity is too long')
+export function checkIdentity(identity: string): string {
+  if (identity.length > MAX_IDENTITY_BYTES) throw new ProtocolError('The identity is too long')
   return identity
 }
 

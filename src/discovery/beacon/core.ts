@@ -1,7 +1,7 @@
 import type { RemoteInfo } from 'node:dgram'
 import { CzmqError } from '../../common/errors.ts'
 import { clearInterval, setInterval } from '../../common/timers.ts'
-import { asCzmqError, Listener, Speaker } from './datagrams.ts'
+import { asCzmqError, Listener, Sender } from './datagrams.ts'
 import { Inbox } from './inbox.ts'
 import { findLinks, type Link } from './links.ts'
 
@@ -18,16 +18,16 @@ import { findLinks, type Link } from './links.ts'
  */
 
 /** The port, interface and multicast group on which a beacon sends and listens. */
-export interface Place {
+export interface BeaconAddress {
   readonly port: number
   readonly interface: string
   readonly group: string | null
 }
 
 /** The interval, in milliseconds, at which to check for added and removed interfaces. */
-const LOOK = 1000
+const REFRESH_INTERVAL_MS = 1000
 /** The maximum size of an announcement in bytes (`UDP_FRAME_MAX`). */
-const MOST = 255
+const MAX_ANNOUNCEMENT_BYTES = 255
 
 /**
  * The state and sockets of a beacon. It references the public object strongly only while calls are pending or
@@ -35,13 +35,13 @@ const MOST = 255
  */
 export class BeaconCore {
   readonly inbox: Inbox
-  readonly #place: Place
+  readonly #address: BeaconAddress
   readonly #owner: WeakRef<object>
-  #held: object | undefined
+  #strongOwner: object | undefined
   readonly #listener: Listener
-  #speakers: Speaker[] = []
-  readonly #look: NodeJS.Timeout | undefined
-  #announcing: NodeJS.Timeout | undefined
+  #senders: Sender[] = []
+  readonly #refreshTimer: NodeJS.Timeout | undefined
+  #announceTimer: NodeJS.Timeout | undefined
   #filter: Buffer | null = null
   #failure: CzmqError | null = null
   noEcho = false
@@ -49,24 +49,24 @@ export class BeaconCore {
   hostname = ''
 
   /** @throws {@link CzmqError} `ENODEV`, `EADDRINUSE`, … */
-  constructor(place: Place, owner: object) {
-    this.#place = place
+  constructor(place: BeaconAddress, owner: object) {
+    this.#address = place
     this.#owner = new WeakRef(owner)
     this.inbox = new Inbox((waiting) => {
       this.#listener.keepAlive(waiting)
-      this.#hold()
+      this.#updateOwnerReference()
     })
     const links = findLinks(place.interface, place.group)
-    if (links.length === 0) throw noInterface(place)
+    if (links.length === 0) throw noInterfaceError(place)
     this.#listener = new Listener(
       place.port,
       place.group,
-      (data, from) => this.#hear(data, from),
+      (data, from) => this.#onDatagram(data, from),
       (error) => this.#fail(asCzmqError(error)),
     )
     if (this.#failure) throw this.#failure
-    this.#look = setInterval(() => this.#renew(), LOOK).unref()
-    this.#use(links)
+    this.#refreshTimer = setInterval(() => this.#refreshLinks(), REFRESH_INTERVAL_MS).unref()
+    this.#openLinks(links)
   }
 
   /**
@@ -75,36 +75,36 @@ export class BeaconCore {
    */
   #fail(error: CzmqError): void {
     this.#failure = error
-    if (this.#look) this.close(error)
+    if (this.#refreshTimer) this.close(error)
   }
 
   /** Updates the senders after interfaces were added or removed, or a send failed. */
-  #renew(): void {
-    const links = this.#linksNow()
-    for (const each of this.#speakers) if (!links.some((link) => isSame(link, each.link))) each.close()
-    this.#speakers = this.#speakers.filter((each) => each.open)
-    this.#use(links)
+  #refreshLinks(): void {
+    const links = this.#currentLinks()
+    for (const each of this.#senders) if (!links.some((link) => isSameLink(link, each.link))) each.close()
+    this.#senders = this.#senders.filter((each) => each.isOpen)
+    this.#openLinks(links)
   }
 
   /**
    * Returns the current links. If the lookup fails, returns the previous links, because there is no caller to
    * report the error to.
    */
-  #linksNow(): Link[] {
+  #currentLinks(): Link[] {
     try {
-      return findLinks(this.#place.interface, this.#place.group)
+      return findLinks(this.#address.interface, this.#address.group)
     } catch {
-      return this.#speakers.map(({ link }) => link)
+      return this.#senders.map(({ link }) => link)
     }
   }
 
-  #use(links: Link[]): void {
+  #openLinks(links: Link[]): void {
     for (const link of links) {
       if (this.closed) return
       this.#listener.join(link)
-      if (this.#speakers.some((each) => isSame(each.link, link))) continue
+      if (this.#senders.some((each) => isSameLink(each.link, link))) continue
       // Errors are ignored, because the next refresh creates the sender again
-      this.#speakers.push(new Speaker(link, this.#place.group, () => undefined))
+      this.#senders.push(new Sender(link, this.#address.group, () => undefined))
       this.hostname = link.address
     }
   }
@@ -112,18 +112,18 @@ export class BeaconCore {
   announce(data: Uint8Array, interval: number): void {
     this.silence()
     const send = () => {
-      if (!this.#speakers.some((each) => each.open)) this.#renew()
-      for (const each of this.#speakers) each.send(data, this.#place.port)
+      if (!this.#senders.some((each) => each.isOpen)) this.#refreshLinks()
+      for (const each of this.#senders) each.send(data, this.#address.port)
     }
     send()
-    this.#announcing = setInterval(send, interval).unref()
-    this.#hold()
+    this.#announceTimer = setInterval(send, interval).unref()
+    this.#updateOwnerReference()
   }
 
   silence(): void {
-    clearInterval(this.#announcing)
-    this.#announcing = undefined
-    this.#hold()
+    clearInterval(this.#announceTimer)
+    this.#announceTimer = undefined
+    this.#updateOwnerReference()
   }
 
   /** The error that closed the beacon, if any. */
@@ -136,36 +136,36 @@ export class BeaconCore {
     this.#filter = filter
   }
 
-  #hear(data: Buffer, from: RemoteInfo): void {
+  #onDatagram(data: Buffer, from: RemoteInfo): void {
     const filter = this.#filter
-    if (!filter || data.length === 0 || data.length > MOST) return
+    if (!filter || data.length === 0 || data.length > MAX_ANNOUNCEMENT_BYTES) return
     if (!data.subarray(0, filter.length).equals(filter)) return
-    if (!this.#speakers.some((each) => each.link.reaches(from.address))) return
-    if (this.noEcho && this.#speakers.some((each) => each.sent(from))) return
+    if (!this.#senders.some((each) => each.link.isInNetwork(from.address))) return
+    if (this.noEcho && this.#senders.some((each) => each.isSourceOf(from))) return
     this.inbox.put({ address: from.address, data: Buffer.from(data) })
   }
 
-  #hold(): void {
-    const isBusy = this.inbox.waiting || this.#announcing !== undefined
-    this.#held = isBusy ? (this.#held ?? this.#owner.deref()) : undefined
+  #updateOwnerReference(): void {
+    const isBusy = this.inbox.waiting || this.#announceTimer !== undefined
+    this.#strongOwner = isBusy ? (this.#strongOwner ?? this.#owner.deref()) : undefined
   }
 
   close(failure?: Error): void {
     if (this.closed) return
     this.closed = true
-    clearInterval(this.#look)
+    clearInterval(this.#refreshTimer)
     this.silence()
     this.#listener.close()
-    for (const each of this.#speakers) each.close()
+    for (const each of this.#senders) each.close()
     this.inbox.end(failure)
   }
 }
 
-function isSame(one: Link, other: Link): boolean {
+function isSameLink(one: Link, other: Link): boolean {
   return one.name === other.name && one.address === other.address && one.target === other.target
 }
 
-function noInterface({ interface: name, port }: Place): CzmqError {
+function noInterfaceError({ interface: name, port }: BeaconAddress): CzmqError {
   const which = name === '' || name === '*' ? 'no network interface' : `no usable network interface '${name}'`
   const address = `${name || 'any interface'}, port ${port}`
   return new CzmqError('ENODEV', `ENODEV: there is ${which}`, { errno: 19, address })

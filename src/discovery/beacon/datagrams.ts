@@ -10,7 +10,7 @@ import type { Link } from './links.ts'
  * Opens a UDP socket. All addresses are numeric, so a synchronous `lookup` lets `bind` and `send` run at
  * once.
  */
-function open(address: string, reuseAddr: boolean, onError: (error: Error) => void): Socket {
+function openSocket(address: string, reuseAddr: boolean, onError: (error: Error) => void): Socket {
   const family = isIPv4(address) ? 4 : 6
   const socket = createSocket({
     type: family === 4 ? 'udp4' : 'udp6',
@@ -35,47 +35,47 @@ export function asCzmqError(error: NodeJS.ErrnoException): CzmqError {
  * Sends on one link. It has its own port, so that its datagrams can be distinguished from those of other
  * beacons.
  */
-export class Speaker {
+export class Sender {
   readonly link: Link
   readonly #socket: Socket
-  #open = true
+  #isOpen = true
 
   constructor(link: Link, group: string | null, onError: (error: Error) => void) {
     this.link = link
-    this.#socket = open(link.address, false, (error) => {
+    this.#socket = openSocket(link.address, false, (error) => {
       this.close()
       onError(error)
     })
-    this.#socket.bind({ address: link.address, port: 0, exclusive: true }, () => this.#prepare(group))
+    this.#socket.bind({ address: link.address, port: 0, exclusive: true }, () => this.#configure(group))
   }
 
-  #prepare(group: string | null): void {
+  #configure(group: string | null): void {
     if (group === null) this.#socket.setBroadcast(true)
     else this.#socket.setMulticastInterface(isIPv4(group) ? this.link.address : `::%${this.link.name}`)
   }
 
-  get open(): boolean {
-    return this.#open
+  get isOpen(): boolean {
+    return this.#isOpen
   }
 
   /** Whether a datagram was sent by this socket. */
-  sent({ address, port }: RemoteInfo): boolean {
-    if (!this.#open) return false
+  isSourceOf({ address, port }: RemoteInfo): boolean {
+    if (!this.#isOpen) return false
     const own = this.#socket.address()
     return own.port === port && withoutScope(address) === withoutScope(this.link.address)
   }
 
   /** Sends a datagram. On failure, the socket is closed and no error is reported. */
   send(data: Uint8Array, port: number): void {
-    if (!this.#open) return
+    if (!this.#isOpen) return
     this.#socket.send(data, port, this.link.target, (error) => {
       if (error) this.close()
     })
   }
 
   close(): void {
-    if (!this.#open) return
-    this.#open = false
+    if (!this.#isOpen) return
+    this.#isOpen = false
     this.#socket.close()
   }
 }
@@ -89,7 +89,7 @@ function withoutScope(address: string): string {
 export class Listener {
   readonly #socket: Socket
   readonly #group: string | null
-  #open = true
+  #isOpen = true
 
   constructor(
     port: number,
@@ -99,7 +99,7 @@ export class Listener {
   ) {
     const address = group === null || isIPv4(group) ? '0.0.0.0' : '::'
     this.#group = group
-    this.#socket = open(address, true, (error) => {
+    this.#socket = openSocket(address, true, (error) => {
       this.close()
       onError(error)
     })
@@ -109,7 +109,7 @@ export class Listener {
 
   /** Joins the multicast group on a link. Does nothing if it has already joined, or if joining fails. */
   join({ name, address }: Link): void {
-    if (this.#group === null || !this.#open) return
+    if (this.#group === null || !this.#isOpen) return
     const at = isIPv4(this.#group) ? address : `::%${name}`
     try {
       this.#socket.addMembership(this.#group, at)
@@ -119,14 +119,14 @@ export class Listener {
   }
 
   keepAlive(alive: boolean): void {
-    if (!this.#open) return
+    if (!this.#isOpen) return
     if (alive) this.#socket.ref()
     else this.#socket.unref()
   }
 
   close(): void {
-    if (!this.#open) return
-    this.#open = false
+    if (!this.#isOpen) return
+    this.#isOpen = false
     this.#socket.close()
   }
 }

@@ -12,7 +12,7 @@ import type { ReceivedBeacon } from '../../zbeacon/index.ts'
 /**
  * The maximum number of queued announcements. Further ones are dropped, because beacons repeat them anyway.
  */
-const MOST = 1000
+const MAX_QUEUED_ANNOUNCEMENTS = 1000
 
 /** Queues received announcements and pending `receive` calls. */
 export class Inbox {
@@ -33,7 +33,7 @@ export class Inbox {
   put(beacon: ReceivedBeacon): void {
     const waiter = this.#waiters.shift()
     if (!waiter) {
-      if (this.#beacons.size < MOST) this.#beacons.push(beacon)
+      if (this.#beacons.size < MAX_QUEUED_ANNOUNCEMENTS) this.#beacons.push(beacon)
       return
     }
     waiter.resolve(beacon)

@@ -3,7 +3,13 @@ import { closedError, type WaitOptions } from '../../sockets/io/waiting.ts'
 import type { ReceivedBeacon } from '../../zbeacon/index.ts'
 import { Announcements } from './announcements.ts'
 import { BeaconCore } from './core.ts'
-import { type BeaconOptions, beaconBytes, intervalOf, type PublishOptions, placeOf } from './options.ts'
+import {
+  type BeaconOptions,
+  copyBeaconBytes,
+  type PublishOptions,
+  parseBeaconOptions,
+  parseInterval,
+} from './options.ts'
 
 export type { BeaconOptions, PublishOptions } from './options.ts'
 
@@ -34,7 +40,7 @@ export class Beacon {
    *   exclusively, `EACCES`, `EMFILE`.
    */
   constructor(options: BeaconOptions) {
-    this.#core = new BeaconCore(placeOf(options), this)
+    this.#core = new BeaconCore(parseBeaconOptions(options), this)
     registry.register(this, this.#core, this.#core)
   }
 
@@ -74,9 +80,9 @@ export class Beacon {
    * @throws {@link CzmqError} `EBADF` when it is closed.
    */
   publish(data: Uint8Array | string, options: PublishOptions = {}): void {
-    const bytes = beaconBytes('data', data, 1)
-    const interval = intervalOf(options)
-    this.#open().announce(bytes, interval)
+    const bytes = copyBeaconBytes('data', data, 1)
+    const interval = parseInterval(options)
+    this.#requireOpen().announce(bytes, interval)
   }
 
   /**
@@ -86,7 +92,7 @@ export class Beacon {
    * @throws {@link CzmqError} `EBADF` when it is closed.
    */
   silence(): void {
-    this.#open().silence()
+    this.#requireOpen().silence()
   }
 
   /**
@@ -100,8 +106,8 @@ export class Beacon {
    * @throws {@link CzmqError} `EBADF` when it is closed.
    */
   subscribe(prefix: Uint8Array | string = ''): void {
-    const filter = beaconBytes('prefix', prefix, 0)
-    this.#open().filter = filter
+    const filter = copyBeaconBytes('prefix', prefix, 0)
+    this.#requireOpen().filter = filter
   }
 
   /**
@@ -111,10 +117,10 @@ export class Beacon {
    * @throws {@link CzmqError} `EBADF` when it is closed.
    */
   unsubscribe(): void {
-    this.#open().filter = null
+    this.#requireOpen().filter = null
   }
 
-  #open(): BeaconCore {
+  #requireOpen(): BeaconCore {
     if (this.#core.closed) throw closedError()
     return this.#core
   }

@@ -10,34 +10,34 @@ export interface Link {
   /** The broadcast or multicast address to send to. */
   readonly target: string
   /** Whether an address may belong to this link's network. */
-  readonly reaches: (address: string) => boolean
+  readonly isInNetwork: (address: string) => boolean
 }
 
 /** The wildcard that selects all interfaces. */
-export const ALL = '*'
+export const ALL_INTERFACES = '*'
 
 /**
  * Returns the links to send on.
  *
- * @param wanted - An interface's name or address, {@link ALL}, or `''` for the first that is not the
- *   loopback.
+ * @param wanted - An interface's name or address, {@link ALL_INTERFACES}, or `''` for the first that is not
+ *   the loopback.
  * @param group - The multicast group; null for broadcast.
  * @throws {@link CzmqError} `EMFILE` if the interfaces cannot be listed.
  */
 export function findLinks(wanted: string, group: string | null): Link[] {
   const family = group === null || isIPv4(group) ? 'IPv4' : 'IPv6'
-  const links = Object.entries(interfaces()).flatMap(([name, addresses = []]) =>
-    byReach(addresses)
+  const links = Object.entries(listInterfaces()).flatMap(([name, addresses = []]) =>
+    sortLinkLocalLast(addresses)
       .filter(
         (each) => each.family === family && isWanted(wanted, name, each) && (group || canBroadcast(each)),
       )
       .slice(0, 1)
-      .map((each) => link(name, each, group)),
+      .map((each) => createLink(name, each, group)),
   )
-  return wanted === ALL ? links : links.slice(0, 1)
+  return wanted === ALL_INTERFACES ? links : links.slice(0, 1)
 }
 
-function interfaces(): ReturnType<typeof networkInterfaces> {
+function listInterfaces(): ReturnType<typeof networkInterfaces> {
   try {
     return networkInterfaces()
   } catch (error) {
@@ -47,39 +47,43 @@ function interfaces(): ReturnType<typeof networkInterfaces> {
 }
 
 /** Sorts link-local addresses last, because only hosts on the same link can reach them. */
-function byReach(addresses: NetworkInterfaceInfo[]): NetworkInterfaceInfo[] {
+function sortLinkLocalLast(addresses: NetworkInterfaceInfo[]): NetworkInterfaceInfo[] {
   const isLocal = ({ address }: NetworkInterfaceInfo) => Number(address.startsWith('fe80:'))
   return [...addresses].sort((one, other) => isLocal(one) - isLocal(other))
 }
 
 function isWanted(wanted: string, name: string, { address, internal }: NetworkInterfaceInfo): boolean {
-  return wanted === '' || wanted === ALL ? !internal : wanted === name || wanted === address
+  return wanted === '' || wanted === ALL_INTERFACES ? !internal : wanted === name || wanted === address
 }
 
 function canBroadcast({ netmask }: NetworkInterfaceInfo): boolean {
-  return bits(netmask) < 0xffff_fffe
+  return ipv4ToNumber(netmask) < 0xffff_fffe
 }
 
-function link(name: string, { address, netmask, family }: NetworkInterfaceInfo, group: string | null): Link {
+function createLink(
+  name: string,
+  { address, netmask, family }: NetworkInterfaceInfo,
+  group: string | null,
+): Link {
   if (family === 'IPv6') {
     const scope = address.startsWith('fe80:') ? `%${name}` : ''
-    return { name, address: address + scope, target: `${group}%${name}`, reaches: () => true }
+    return { name, address: address + scope, target: `${group}%${name}`, isInNetwork: () => true }
   }
-  const mask = bits(netmask)
-  const network = bits(address) & mask
+  const mask = ipv4ToNumber(netmask)
+  const network = ipv4ToNumber(address) & mask
   return {
     name,
     address,
-    target: group ?? dotted(network | ~mask),
-    reaches: (other) => (bits(other) & mask) === network,
+    target: group ?? numberToIpv4(network | ~mask),
+    isInNetwork: (other) => (ipv4ToNumber(other) & mask) === network,
   }
 }
 
 /** Converts an IPv4 address to a number. */
-function bits(address: string): number {
+function ipv4ToNumber(address: string): number {
   return address.split('.').reduce((sum, part) => sum * 256 + Number(part), 0)
 }
 
-function dotted(address: number): string {
+function numberToIpv4(address: number): string {
   return [24, 16, 8, 0].map((shift) => (address >>> shift) & 255).join('.')
 }

@@ -2,7 +2,7 @@ import { isIPv4, isIPv6 } from 'node:net'
 import { bytesOrText, integer, sizeOf, text } from '../../common/arguments.ts'
 import { invalidType, invalidValue } from '../../common/errors.ts'
 import { interface as systemInterface } from '../../zsys/index.ts'
-import type { Place } from './core.ts'
+import type { BeaconAddress } from './core.ts'
 
 /** Options of a `Beacon`, which select where it sends and listens. */
 export interface BeaconOptions {
@@ -24,25 +24,25 @@ export interface PublishOptions {
   interval?: number | undefined
 }
 
-const MOST_PORT = 65_535
+const MAX_PORT = 65_535
 /** The maximum size of an announcement in bytes (`UDP_FRAME_MAX`). */
-const MOST_DATA = 255
+const MAX_ANNOUNCEMENT_BYTES = 255
 
-export function placeOf(options: unknown): Place {
-  const { port, interface: name, group } = object<BeaconOptions>('options', options)
+export function parseBeaconOptions(options: unknown): BeaconAddress {
+  const { port, interface: name, group } = checkObject<BeaconOptions>('options', options)
   return {
-    port: integer('options.port', port, 1, MOST_PORT),
+    port: integer('options.port', port, 1, MAX_PORT),
     interface: name === undefined ? systemInterface() : text('options.interface', name),
-    group: group === undefined ? null : multicastGroup(group),
+    group: group === undefined ? null : checkMulticastGroup(group),
   }
 }
 
-function object<Options>(name: string, value: unknown): Options {
+function checkObject<Options>(name: string, value: unknown): Options {
   if (typeof value !== 'object' || value === null) throw invalidType(name, 'an object', value)
   return value as Options
 }
 
-function multicastGroup(value: unknown): string {
+function checkMulticastGroup(value: unknown): string {
   const group = text('options.group', value)
   const first = Number.parseInt(group, 10)
   const isGroup = isIPv4(group) ? first >= 224 && first <= 239 : isIPv6(group) && /^ff[^%]*$/i.test(group)
@@ -50,17 +50,17 @@ function multicastGroup(value: unknown): string {
   return group
 }
 
-export function intervalOf(options: unknown): number {
-  const { interval = 1000 } = object<PublishOptions>('options', options)
+export function parseInterval(options: unknown): number {
+  const { interval = 1000 } = checkObject<PublishOptions>('options', options)
   return integer('options.interval', interval, 1)
 }
 
 /** Validates an announcement or a prefix, and returns a copy of its bytes. */
-export function beaconBytes(name: string, value: unknown, least: number): Buffer {
+export function copyBeaconBytes(name: string, value: unknown, minSize: number): Buffer {
   const given = bytesOrText(name, value)
   const size = sizeOf(given)
-  if (size < least || size > MOST_DATA)
-    throw invalidValue(name, `must have ${least} to ${MOST_DATA} bytes; it has ${size}`)
+  if (size < minSize || size > MAX_ANNOUNCEMENT_BYTES)
+    throw invalidValue(name, `must have ${minSize} to ${MAX_ANNOUNCEMENT_BYTES} bytes; it has ${size}`)
   const copy = Buffer.alloc(size)
   // A view of a detached buffer has size 0, and `set` would throw
   if (size > 0) copy.set(given)

@@ -4,10 +4,10 @@ import type { AgentLink } from '../../raw/threads/zap-commands.ts'
 import type { AgentMessage, DecisionReply, DecisionReport, DecisionRequest } from '../../zap/link.ts'
 import { TRY_LATER, type Verdict } from '../../zap/reply.ts'
 import type { Decision } from './decisions.ts'
-import { Decisions } from './decisions.ts'
+import { DecisionQueue } from './decisions.ts'
 import { HandlerErrors } from './handler-errors.ts'
-import { type AuthenticationRequest, requestFrom, userIdOf } from './request.ts'
-import { type Ruling, verdictFrom } from './ruling.ts'
+import { type AuthenticationRequest, toHandlerRequest, userIdOf } from './request.ts'
+import { type Ruling, toVerdict } from './ruling.ts'
 
 /** Decides on a request that has passed the address lists and the configuration. */
 export type Handler = (request: AuthenticationRequest) => Ruling | Promise<Ruling>
@@ -21,8 +21,8 @@ interface ServerHandlers {
  * The agent may report this many decisions before it needs more credit. Credit is returned in steps of
  * `CREDIT_REFILL`.
  */
-const MOST_UNHEARD = 4096
-const REFILL = 1024
+const MAX_UNREAD_DECISIONS = 4096
+const CREDIT_REFILL = 1024
 
 /**
  * The program's end of the link to its agent. It runs the handlers for the agent's requests, and forwards
@@ -34,13 +34,13 @@ export class AgentPort {
   readonly link: AgentLink
   readonly #port: MessagePort
   readonly #counters: BigInt64Array
-  readonly #readers = new Set<Decisions>()
+  readonly #readers = new Set<DecisionQueue>()
   /** The errors that handlers have thrown, by request number. Each is kept until its decision is reported. */
   readonly #errors = new Map<number, unknown>()
   readonly #handlerErrors = new HandlerErrors()
   readonly #serverHandlers: ServerHandlers | null
   #handler: Handler | null = null
-  #told = 0
+  #reportsSinceRefill = 0
   #ended = false
 
   constructor(serverHandlers: ServerHandlers | null = null) {
@@ -51,8 +51,8 @@ export class AgentPort {
     this.#counters = new BigInt64Array(counters)
     this.#port = port1
     port1.on('message', (message: AgentMessage) => {
-      if ('decision' in message) this.#hear(message.decision)
-      else void this.#answer(message)
+      if ('decision' in message) this.#onDecision(message.decision)
+      else void this.#handleRequest(message)
     })
     // The port also closes if the agent's thread exits
     port1.on('close', () => this.#end())
@@ -69,12 +69,12 @@ export class AgentPort {
   }
 
   /** Returns an iterator over future decisions. It keeps the process alive until it ends. */
-  read(): Decisions {
-    const reader = new Decisions(() => this.#leave(reader))
+  read(): DecisionQueue {
+    const reader = new DecisionQueue(() => this.#removeReader(reader))
     if (this.#readers.size === 0) {
-      this.#told = 0
+      this.#reportsSinceRefill = 0
       // Use shared memory, because a client that connects now could reach the agent before a message would
-      Atomics.store(this.#counters, CREDIT_INDEX, BigInt(MOST_UNHEARD))
+      Atomics.store(this.#counters, CREDIT_INDEX, BigInt(MAX_UNREAD_DECISIONS))
       this.#port.ref()
     }
     this.#readers.add(reader)
@@ -82,15 +82,15 @@ export class AgentPort {
     return reader
   }
 
-  #leave(reader: Decisions): void {
+  #removeReader(reader: DecisionQueue): void {
     if (!this.#readers.delete(reader) || this.#readers.size > 0) return
     this.#errors.clear()
     Atomics.store(this.#counters, CREDIT_INDEX, -1n)
     this.#port.unref()
   }
 
-  #hear(told: DecisionReport): void {
-    const { question, metadata, routingId, ...rest } = told
+  #onDecision(report: DecisionReport): void {
+    const { question, metadata, routingId, ...rest } = report
     const decision: Decision = {
       ...rest,
       routingId: Buffer.from(routingId),
@@ -99,20 +99,21 @@ export class AgentPort {
     if (question !== null && this.#errors.has(question)) decision.error = this.#errors.get(question)
     if (question !== null) this.#errors.delete(question)
     for (const each of this.#readers) each.push(decision)
-    this.#told = (this.#told + 1) % REFILL
-    if (this.#told === 0 && this.#readers.size > 0) Atomics.add(this.#counters, CREDIT_INDEX, BigInt(REFILL))
+    this.#reportsSinceRefill = (this.#reportsSinceRefill + 1) % CREDIT_REFILL
+    if (this.#reportsSinceRefill === 0 && this.#readers.size > 0)
+      Atomics.add(this.#counters, CREDIT_INDEX, BigInt(CREDIT_REFILL))
   }
 
   /**
    * Runs the handlers, and sends their verdict to the agent. An error is reported to the program, but never
    * to the client.
    */
-  async #answer(asked: DecisionRequest): Promise<void> {
-    const { question } = asked
+  async #handleRequest(message: DecisionRequest): Promise<void> {
+    const { question } = message
     try {
-      this.#send({ question, verdict: await this.#decide(asked) })
+      this.#send({ question, verdict: await this.#decide(message) })
     } catch (error) {
-      this.#keep(question, error)
+      this.#storeError(question, error)
       this.#send({ question, verdict: TRY_LATER })
       this.#handlerErrors.report(error)
     }
@@ -128,7 +129,7 @@ export class AgentPort {
       const handler = scope === 'shared' ? this.#handler : this.#serverHandlers?.handlerOf(request.domain)
       // The handler was removed after the agent sent the request
       if (!handler) return TRY_LATER
-      verdict = verdictFrom(await handler(requestFrom(request, verdict)), verdict)
+      verdict = toVerdict(await handler(toHandlerRequest(request, verdict)), verdict)
       if (verdict.status !== 200) break
     }
     return verdict
@@ -138,11 +139,11 @@ export class AgentPort {
    * Stores a handler's error for its decision. Old errors are evicted, because some are never collected:
    * their decision was dropped, or was already reported after a timeout.
    */
-  #keep(question: number, error: unknown): void {
+  #storeError(question: number, error: unknown): void {
     if (this.#readers.size === 0) return
     this.#errors.set(question, error)
     const [oldest] = this.#errors.keys()
-    if (this.#errors.size > MOST_UNHEARD && oldest !== undefined) this.#errors.delete(oldest)
+    if (this.#errors.size > MAX_UNREAD_DECISIONS && oldest !== undefined) this.#errors.delete(oldest)
   }
 
   #send(message: DecisionReply): void {

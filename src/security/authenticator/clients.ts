@@ -13,13 +13,13 @@ export type CurveClients = Clients | CertificateStore
 /** Validates the allowed CURVE clients. Errors never contain a key. */
 export function curveSource(name: string, value: unknown): KeySource {
   if (value === CURVE_ALLOW_ANY) return 'any'
-  return keySource(name, value instanceof CertificateStore ? directoryOf(name, value) : value)
+  return keySource(name, value instanceof CertificateStore ? requireDirectory(name, value) : value)
 }
 
 /**
  * Returns the directory of a store. An in-memory store is refused, because the agent's thread cannot see it.
  */
-function directoryOf(name: string, store: CertificateStore): string {
+function requireDirectory(name: string, store: CertificateStore): string {
   if (store.directory !== null) return store.directory
   throw invalidValue(name, 'is a store in memory; pass its certificates instead: await store.list()')
 }

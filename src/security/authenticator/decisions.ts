@@ -42,12 +42,12 @@ const DONE: Result = { value: undefined, done: true }
  * The maximum number of unread decisions. The oldest are dropped, so that an idle reader cannot exhaust
  * memory.
  */
-const MOST = 10_000
+const MAX_QUEUED_DECISIONS = 10_000
 
 /** The queue of one reader's unread decisions. */
-export class Decisions implements AsyncIterableIterator<Decision, undefined> {
-  readonly #waiting = new Queue<Decision>()
-  readonly #calls = new Queue<Waiter<Result>>()
+export class DecisionQueue implements AsyncIterableIterator<Decision, undefined> {
+  readonly #unread = new Queue<Decision>()
+  readonly #pendingCalls = new Queue<Waiter<Result>>()
   readonly #onEnd: () => void
   #ended = false
 
@@ -56,27 +56,27 @@ export class Decisions implements AsyncIterableIterator<Decision, undefined> {
   }
 
   push(decision: Decision): void {
-    const call = this.#calls.shift()
+    const call = this.#pendingCalls.shift()
     if (call) {
       call.resolve({ value: decision, done: false })
       return
     }
-    this.#waiting.push(decision)
-    if (this.#waiting.size > MOST) this.#waiting.shift()
+    this.#unread.push(decision)
+    if (this.#unread.size > MAX_QUEUED_DECISIONS) this.#unread.shift()
   }
 
   async next(): Promise<Result> {
-    const decision = this.#waiting.shift()
+    const decision = this.#unread.shift()
     if (decision) return { value: decision, done: false }
     if (this.#ended) return DONE
     const call = new Waiter<Result>()
-    this.#calls.push(call)
+    this.#pendingCalls.push(call)
     return call.promise
   }
 
   async return(): Promise<Result> {
     this.end()
-    this.#waiting.drain()
+    this.#unread.drain()
     return DONE
   }
 
@@ -85,7 +85,7 @@ export class Decisions implements AsyncIterableIterator<Decision, undefined> {
     if (this.#ended) return
     this.#ended = true
     this.#onEnd()
-    for (const each of this.#calls.drain()) each.resolve(DONE)
+    for (const each of this.#pendingCalls.drain()) each.resolve(DONE)
   }
 
   [Symbol.asyncIterator](): this {

@@ -19,14 +19,14 @@ import {
   type AuthenticationCounters,
   type AuthenticationLimits,
   type AuthenticatorOptions,
-  checkNames,
+  checkDomain,
+  checkOptionNames,
   DEFAULT_HANDLER_TIMEOUT_MS,
   type DomainOptions,
-  domainFrom,
   type PlainOptions,
   type UseOptions,
 } from './options.ts'
-import { openServers, serverDomainsOf } from './server-domains.ts'
+import { listOpenServers, serverDomainsOf } from './server-domains.ts'
 
 export type { ZapStatus } from '../../zap/reply.ts'
 export type { Handler as AuthenticationHandler } from './agent-port.ts'
@@ -51,10 +51,10 @@ export type {
 export type { Ruling } from './ruling.ts'
 
 /** The open authenticator of each context. */
-const byContext = new WeakMap<Context, Authenticator>()
+const authenticatorsByContext = new WeakMap<Context, Authenticator>()
 
-const LONGEST_TIMEOUT = 2 ** 31 - 1
-const OPTIONS = ['context', 'domain', 'allow', 'deny', 'plain', 'curve', 'limits']
+const MAX_TIMEOUT_MS = 2 ** 31 - 1
+const OPTION_NAMES = ['context', 'domain', 'allow', 'deny', 'plain', 'curve', 'limits']
 const REPLACED_HANDLER_WARNING =
   'authenticator.use has replaced the handler of all servers in this context, not only of one. ' +
   'To decide for one server, pass the option handler to curveServer'
@@ -98,9 +98,9 @@ export class Authenticator {
    *   `EMFILE`, `ETERM`.
    */
   constructor(options: AuthenticatorOptions = {}) {
-    checkNames('options', options, OPTIONS)
+    checkOptionNames('options', options, OPTION_NAMES)
     this.#context = contextFrom(options.context)
-    this.#domain = domainFrom('options.domain', options.domain)
+    this.#domain = checkDomain('options.domain', options.domain)
     const commands = initialCommands(options, this.#domain)
     const domains = serverDomainsOf(this.#context)
     const port = new AgentPort(domains)
@@ -115,7 +115,7 @@ export class Authenticator {
     }
     this.#port = port
     onDestroy(this.handle, port.close.bind(port))
-    byContext.set(this.#context, this)
+    authenticatorsByContext.set(this.#context, this)
     domains.attach(agentOf(this.handle.pointer), commands)
   }
 
@@ -176,7 +176,7 @@ export class Authenticator {
    *   Another warning lists lines whose users may be unable to log in.
    */
   plain(passwords: Passwords | null, options: PlainOptions = {}): void {
-    this.#order(plainCommand(passwords, options, this.#domain))
+    this.#execute(plainCommand(passwords, options, this.#domain))
   }
 
   /**
@@ -194,12 +194,13 @@ export class Authenticator {
    */
   curve(clients: CurveClients | null, options: DomainOptions = {}): void {
     const source = clients === null ? null : curveSource('clients', clients)
-    const domain = this.#domainOf(options)
-    this.#order({ do: 'curve', domain, source })
+    const domain = this.#resolveDomain(options)
+    this.#execute({ do: 'curve', domain, source })
     const domains = serverDomainsOf(this.#context)
     // An explicit domain may be meant for a socket that does not exist yet
     const isDefault = domain === ALL_DOMAINS || options.domain === undefined
-    if (isDefault && domains.isBypassed(domain, openServers(this.#context))) this.#warnOnce(NO_EFFECT_WARNING)
+    if (isDefault && domains.isBypassed(domain, listOpenServers(this.#context)))
+      this.#warnOnce(NO_EFFECT_WARNING)
   }
 
   /**
@@ -217,17 +218,17 @@ export class Authenticator {
    */
   use(handler: Handler | null, options: UseOptions = {}): this {
     if (handler !== null && typeof handler !== 'function') throw invalidType('handler', 'a function', handler)
-    checkNames('options', options, ['timeout'])
+    checkOptionNames('options', options, ['timeout'])
     const timeout = integer(
       'options.timeout',
       options.timeout ?? DEFAULT_HANDLER_TIMEOUT_MS,
       1,
-      LONGEST_TIMEOUT,
+      MAX_TIMEOUT_MS,
     )
     this.#port.handler = handler && AsyncResource.bind(handler)
-    this.#order({ do: 'ask', timeout: handler && timeout })
+    this.#execute({ do: 'ask', timeout: handler && timeout })
     const replaces = this.#handler !== null && this.#handler !== handler
-    if (replaces && openServers(this.#context).length > 1) this.#warnOnce(REPLACED_HANDLER_WARNING)
+    if (replaces && listOpenServers(this.#context).length > 1) this.#warnOnce(REPLACED_HANDLER_WARNING)
     this.#handler = handler
     return this
   }
@@ -239,7 +240,7 @@ export class Authenticator {
    *   `ERR_CZMQ_DESTROYED`.
    */
   limit(limits: AuthenticationLimits): void {
-    this.#order(limitCommand(limits))
+    this.#execute(limitCommand(limits))
   }
 
   /** Yields all future decisions until the authenticator is closed. The iteration keeps the process alive. */
@@ -249,7 +250,7 @@ export class Authenticator {
     return decisions
   }
 
-  #order(command: AgentCommand): void {
+  #execute(command: AgentCommand): void {
     agentOf(this.handle.pointer).execute(command)
   }
 
@@ -258,9 +259,9 @@ export class Authenticator {
     this.#warnings.add(message)
   }
 
-  #domainOf(options: DomainOptions): string {
-    checkNames('options', options, ['domain'])
-    return domainFrom('options.domain', options.domain, this.#domain)
+  #resolveDomain(options: DomainOptions): string {
+    checkOptionNames('options', options, ['domain'])
+    return checkDomain('options.domain', options.domain, this.#domain)
   }
 
   /**
@@ -289,6 +290,6 @@ export class Authenticator {
 
 /** Returns the open authenticator of a context, or null. */
 export function authenticatorOf(context: Context): Authenticator | null {
-  const found = byContext.get(context)
+  const found = authenticatorsByContext.get(context)
   return found && !found.closed ? found : null
 }

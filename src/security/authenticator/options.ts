@@ -85,10 +85,10 @@ export interface AuthenticationCounters {
   readonly missed: number
 }
 
-const LONGEST_DOMAIN = 255
+const MAX_DOMAIN_BYTES = 255
 
 /** Throws for unknown option names, so that a typo cannot weaken security. */
-export function checkNames(name: string, value: unknown, names: readonly string[]): void {
+export function checkOptionNames(name: string, value: unknown, names: readonly string[]): void {
   if (typeof value !== 'object' || value === null) throw invalidType(name, 'an object', value)
   const other = Object.keys(value).find((each) => !names.includes(each))
   if (other !== undefined)
@@ -96,13 +96,13 @@ export function checkNames(name: string, value: unknown, names: readonly string[
 }
 
 /** Validates a ZAP domain, and returns it. An empty string means all domains. */
-export function domainFrom(name: string, value: unknown, standard = ALL_DOMAINS): string {
-  if (value === undefined) return standard
-  return value === '' ? ALL_DOMAINS : boundedText(name, value, LONGEST_DOMAIN)
+export function checkDomain(name: string, value: unknown, fallback = ALL_DOMAINS): string {
+  if (value === undefined) return fallback
+  return value === '' ? ALL_DOMAINS : boundedText(name, value, MAX_DOMAIN_BYTES)
 }
 
 /** Converts an option with one or more addresses to an iterable. */
-export function several(name: string, value: unknown): Iterable<string> {
+export function toAddresses(name: string, value: unknown): Iterable<string> {
   if (value === undefined) return []
   if (typeof value === 'string') return [value]
   if (typeof value === 'object' && value !== null && Symbol.iterator in value)
@@ -113,8 +113,8 @@ export function several(name: string, value: unknown): Iterable<string> {
 /**
  * Like {@link toAddresses}, but rejects an empty list, because an empty allow list would allow every address.
  */
-export function someOf(name: string, value: unknown): string[] {
-  const found = [...several(name, value)]
+export function toNonEmptyAddresses(name: string, value: unknown): string[] {
+  const found = [...toAddresses(name, value)]
   if (value !== undefined && found.length === 0)
     throw invalidValue(name, 'is empty, which would allow every address; if you want that, omit the option')
   return found

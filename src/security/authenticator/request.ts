@@ -59,9 +59,9 @@ export interface GssapiRequest extends CommonRequest {
 export type AuthenticationRequest = NullRequest | PlainRequest | CurveRequest | GssapiRequest
 
 /** Creates the request object that a handler receives. */
-export function requestFrom(request: ZapRequest, verdict: Verdict): AuthenticationRequest {
+export function toHandlerRequest(request: ZapRequest, verdict: Verdict): AuthenticationRequest {
   const { domain, address, routingId, credentials } = request
-  const shown = credentialsOf(credentials)
+  const shown = visibleCredentials(credentials)
   return Object.defineProperties(
     {
       domain,
@@ -72,7 +72,7 @@ export function requestFrom(request: ZapRequest, verdict: Verdict): Authenticati
       metadata: Object.fromEntries(verdict.metadata),
       ...shown,
     },
-    credentials.mechanism === 'PLAIN' ? { password: { value: text(credentials.password) } } : {},
+    credentials.mechanism === 'PLAIN' ? { password: { value: decodeText(credentials.password) } } : {},
   ) as AuthenticationRequest
 }
 
@@ -82,21 +82,21 @@ export function userIdOf(credentials: Credentials): string {
     case 'NULL':
       return ''
     case 'PLAIN':
-      return text(credentials.username)
+      return decodeText(credentials.username)
     case 'CURVE':
       return credentials.publicKey
     case 'GSSAPI':
-      return text(credentials.principal)
+      return decodeText(credentials.principal)
   }
 }
 
-function credentialsOf(credentials: Credentials): object {
+function visibleCredentials(credentials: Credentials): object {
   const { mechanism } = credentials
-  if (mechanism === 'PLAIN') return { mechanism, username: text(credentials.username) }
-  if (mechanism === 'GSSAPI') return { mechanism, principal: text(credentials.principal) }
+  if (mechanism === 'PLAIN') return { mechanism, username: decodeText(credentials.username) }
+  if (mechanism === 'GSSAPI') return { mechanism, principal: decodeText(credentials.principal) }
   return credentials
 }
 
-function text(bytes: Uint8Array): string {
+function decodeText(bytes: Uint8Array): string {
   return Buffer.from(bytes).toString()
 }

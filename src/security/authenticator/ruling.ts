@@ -3,7 +3,7 @@ import type { Metadata } from '../../certificates/metadata.ts'
 import { text } from '../../common/arguments.ts'
 import { invalidType, invalidValue } from '../../common/errors.ts'
 import { FAILED, metadataProblem, REFUSED, TRY_LATER, type Verdict, type ZapStatus } from '../../zap/reply.ts'
-import { checkNames } from './options.ts'
+import { checkOptionNames } from './options.ts'
 
 /** The decision that a handler returns. */
 export interface Ruling {
@@ -24,33 +24,33 @@ export interface Ruling {
   readonly text?: string | undefined
 }
 
-const STANDARD = { 200: 'OK', 300: TRY_LATER.text, 400: REFUSED.text, 500: FAILED.text } as const
-const LONGEST_TEXT = 255
-const LONGEST_USER_ID = 65_535
+const DEFAULT_STATUS_TEXTS = { 200: 'OK', 300: TRY_LATER.text, 400: REFUSED.text, 500: FAILED.text } as const
+const MAX_TEXT_BYTES = 255
+const MAX_USER_ID_BYTES = 65_535
 
 /**
  * Validates a handler's ruling, and converts it to a verdict.
  *
  * @throws TypeError If the ruling is invalid. The client is then temporarily refused.
  */
-export function verdictFrom(ruling: unknown, before: Verdict): Verdict {
+export function toVerdict(ruling: unknown, before: Verdict): Verdict {
   if (typeof ruling !== 'object' || ruling === null)
     throw invalidType('decision', 'an object with a status', ruling)
-  checkNames('decision', ruling, ['status', 'userId', 'metadata', 'text'])
-  const { status, userId = before.userId, metadata, text: words } = ruling as Partial<Ruling>
+  checkOptionNames('decision', ruling, ['status', 'userId', 'metadata', 'text'])
+  const { status, userId = before.userId, metadata, text: statusText } = ruling as Partial<Ruling>
   if (status !== 200 && status !== 300 && status !== 400 && status !== 500)
     throw invalidValue('decision.status', 'must be 200, 300, 400 or 500')
   return {
     status,
-    text: bounded('decision.text', words ?? STANDARD[status], LONGEST_TEXT),
-    userId: bounded('decision.userId', userId, LONGEST_USER_ID),
-    metadata: metadata === undefined ? before.metadata : metadataOf(metadata, before.metadata),
+    text: checkByteLength('decision.text', statusText ?? DEFAULT_STATUS_TEXTS[status], MAX_TEXT_BYTES),
+    userId: checkByteLength('decision.userId', userId, MAX_USER_ID_BYTES),
+    metadata: metadata === undefined ? before.metadata : mergeMetadata(metadata, before.metadata),
   }
 }
 
-function bounded(name: string, value: unknown, most: number): string {
+function checkByteLength(name: string, value: unknown, maxBytes: number): string {
   const checked = text(name, value)
-  if (Buffer.byteLength(checked) > most) throw invalidValue(name, `must have at most ${most} bytes`)
+  if (Buffer.byteLength(checked) > maxBytes) throw invalidValue(name, `must have at most ${maxBytes} bytes`)
   return checked
 }
 
@@ -58,7 +58,7 @@ function bounded(name: string, value: unknown, most: number): string {
  * Merges a handler's metadata into the known metadata. Known names are never removed, because the client
  * could then supply its own values for them.
  */
-function metadataOf(value: unknown, known: Metadata): Metadata {
+function mergeMetadata(value: unknown, known: Metadata): Metadata {
   if (typeof value !== 'object' || value === null) throw invalidType('decision.metadata', 'an object', value)
   const entries = types.isMap(value) ? [...value] : Object.entries(value)
   const metadata = new Map([...known, ...(entries as [string, string][])])

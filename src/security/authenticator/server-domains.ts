@@ -24,9 +24,9 @@ interface ServerHandler {
 }
 
 /** The maximum number of closed servers that keep their settings because they may still linger. */
-const MAX_LINGERING = 1000
+const MAX_LINGERING_SERVERS = 1000
 
-const byContext = new WeakMap<Context, ServerDomains>()
+const domainsByContext = new WeakMap<Context, ServerDomains>()
 
 /**
  * The CURVE settings of a context's ZAP domains. They outlive the authenticator, so that the next
@@ -62,11 +62,11 @@ export class ServerDomains {
    */
   attach(agent: ZapAgent, settings: readonly AgentSetting[]): void {
     this.#agent = agent
-    agent.onKeys = (domain, source) => this.#noteSource(domain, source)
-    for (const each of settings) if (each.do === 'curve') this.#noteSource(each.domain, each.source)
+    agent.onKeys = (domain, source) => this.#recordSource(domain, source)
+    for (const each of settings) if (each.do === 'curve') this.#recordSource(each.domain, each.source)
   }
 
-  #noteSource(domain: string, source: KeySource): void {
+  #recordSource(domain: string, source: KeySource): void {
     if (source === null) this.#sources.delete(domain || ALL_DOMAINS)
     else this.#sources.set(domain || ALL_DOMAINS, source)
   }
@@ -113,7 +113,8 @@ export class ServerDomains {
     const connects = forgetRole({ mechanism: 'CURVE', domain }) === 'connects'
     if (connects && linger !== 0) this.#lingering.push(domain)
     else this.#retire(domain)
-    for (const each of this.#lingering.splice(0, this.#lingering.length - MAX_LINGERING)) this.#retire(each)
+    for (const each of this.#lingering.splice(0, this.#lingering.length - MAX_LINGERING_SERVERS))
+      this.#retire(each)
   }
 
   #retire(domain: string): void {
@@ -125,12 +126,12 @@ export class ServerDomains {
 
 /** Returns the settings of a context's domains. */
 export function serverDomainsOf(context: Context): ServerDomains {
-  const domains = byContext.get(context) ?? new ServerDomains()
-  byContext.set(context, domains)
+  const domains = domainsByContext.get(context) ?? new ServerDomains()
+  domainsByContext.set(context, domains)
   return domains
 }
 
 /** Returns the open sockets of a context that authenticate their peers. */
-export function openServers(context: Context): ZapServer[] {
+export function listOpenServers(context: Context): ZapServer[] {
   return ownedSockets(context.handle).flatMap((socket) => zapServerOf(socket) ?? [])
 }

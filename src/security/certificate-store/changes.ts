@@ -12,7 +12,7 @@ export interface CertificateChange {
 type Certificates = ReadonlyMap<string, Certificate>
 
 /** Yields `added` for each existing certificate, then polls for changes and yields them. */
-export async function* changesOf(
+export async function* pollChanges(
   read: () => Promise<Certificates>,
   interval: number,
   signal: AbortSignal | undefined,
@@ -21,7 +21,7 @@ export async function* changesOf(
   for (;;) {
     signal?.throwIfAborted()
     const now = new Map(await read())
-    yield* differences(before, now)
+    yield* diffCertificates(before, now)
     before = now
     await pause(interval, signal)
   }
@@ -35,15 +35,15 @@ async function pause(interval: number, signal: AbortSignal | undefined): Promise
   }
 }
 
-function* differences(before: Certificates, now: Certificates): Generator<CertificateChange> {
+function* diffCertificates(before: Certificates, now: Certificates): Generator<CertificateChange> {
   for (const [key, certificate] of before) if (!now.has(key)) yield { type: 'removed', certificate }
   for (const [key, certificate] of now) {
     const old = before.get(key)
     if (!old) yield { type: 'added', certificate }
-    else if (text(old) !== text(certificate)) yield { type: 'changed', certificate }
+    else if (serialiseMetadata(old) !== serialiseMetadata(certificate)) yield { type: 'changed', certificate }
   }
 }
 
-function text(certificate: Certificate): string {
+function serialiseMetadata(certificate: Certificate): string {
   return JSON.stringify([...certificate.metadata].sort())
 }

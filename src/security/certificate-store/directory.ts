@@ -1,14 +1,14 @@
 import fs, { type BigIntStats, type Dirent } from 'node:fs'
 import { join } from 'node:path'
-import { fileFailure, SECRET } from '../../certificates/file.ts'
+import { certificateFileError, SECRET_SUFFIX } from '../../certificates/file.ts'
 import { readCertificate, writeNewFiles } from '../certificate/files.ts'
-import { type Certificate, publicCertificate, publicFileOf } from '../certificate/index.ts'
+import { type Certificate, publicCertificate, toPublicFile } from '../certificate/index.ts'
 import type { CertificateProblem, CertificateStorage } from './storage.ts'
 
 /** The result of reading a file, and the file's fingerprint at that time. */
-interface Known {
+interface CachedFile {
   readonly state: string
-  readonly found: Certificate | Error
+  readonly result: Certificate | Error
 }
 
 /**
@@ -18,17 +18,17 @@ interface Known {
 const SETTLED = 100
 
 /** The number of files that are read concurrently, enough to keep Node's thread pool busy. */
-const AT_ONCE = 16
+const MAX_CONCURRENT_READS = 16
 
 /** Stores certificates in a directory and its subdirectories. A file is read again only if it has changed. */
 export class DirectoryStorage implements CertificateStorage {
   readonly #directory: string
   /** The cached files, sorted by path. */
-  #files: ReadonlyMap<string, Known> = new Map()
+  #files: ReadonlyMap<string, CachedFile> = new Map()
   /** The most recently requested scan. */
-  #last: Promise<void> = Promise.resolve()
+  #latestScan: Promise<void> = Promise.resolve()
   /** The scan that is queued but has not started yet. */
-  #next: Promise<void> | null = null
+  #queuedScan: Promise<void> | null = null
 
   constructor(directory: string) {
     this.#directory = directory
@@ -37,16 +37,16 @@ export class DirectoryStorage implements CertificateStorage {
   async read(): Promise<ReadonlyMap<string, Certificate>> {
     await this.#refresh()
     const certificates = new Map<string, Certificate>()
-    for (const { found } of this.#files.values()) {
-      if (!(found instanceof Error) && !certificates.has(found.publicKey))
-        certificates.set(found.publicKey, found)
+    for (const { result } of this.#files.values()) {
+      if (!(result instanceof Error) && !certificates.has(result.publicKey))
+        certificates.set(result.publicKey, result)
     }
     return certificates
   }
 
   problems(): readonly CertificateProblem[] {
-    return [...this.#files].flatMap(([path, { found }]) =>
-      found instanceof Error ? [{ path, error: found }] : [],
+    return [...this.#files].flatMap(([path, { result }]) =>
+      result instanceof Error ? [{ path, error: result }] : [],
     )
   }
 
@@ -55,15 +55,15 @@ export class DirectoryStorage implements CertificateStorage {
     try {
       await fs.promises.mkdir(this.#directory, { recursive: true })
     } catch (error) {
-      throw fileFailure(error as NodeJS.ErrnoException, this.#directory)
+      throw certificateFileError(error as NodeJS.ErrnoException, this.#directory)
     }
-    await writeNewFiles([publicFileOf(certificate, path)])
+    await writeNewFiles([toPublicFile(certificate, path)])
   }
 
   async remove(publicKey: string): Promise<boolean> {
     await this.#refresh()
     const paths = [...this.#files].filter(
-      ([, { found }]) => !(found instanceof Error) && found.publicKey === publicKey,
+      ([, { result }]) => !(result instanceof Error) && result.publicKey === publicKey,
     )
     for (const [path] of paths) await removeFile(path)
     return paths.length > 0
@@ -74,43 +74,43 @@ export class DirectoryStorage implements CertificateStorage {
    * each caller sees all changes made before its call.
    */
   #refresh(): Promise<void> {
-    this.#next ??= this.#start()
-    return this.#next
+    this.#queuedScan ??= this.#queueScan()
+    return this.#queuedScan
   }
 
-  #start(): Promise<void> {
-    const reading = this.#last.then(() => {
-      this.#next = null
+  #queueScan(): Promise<void> {
+    const reading = this.#latestScan.then(() => {
+      this.#queuedScan = null
       return this.#readAll()
     })
-    this.#last = reading.catch(() => {})
+    this.#latestScan = reading.catch(() => {})
     return reading
   }
 
   async #readAll(): Promise<void> {
-    const paths = (await filesBelow(this.#directory)).sort()
-    const files = new Map<string, Known>()
-    for (let at = 0; at < paths.length; at += AT_ONCE) {
-      const some = paths.slice(at, at + AT_ONCE)
-      const found = await Promise.all(some.map(async (path) => [path, await this.#readFile(path)] as const))
-      for (const [path, known] of found) if (known) files.set(path, known)
+    const paths = (await listFiles(this.#directory)).sort()
+    const files = new Map<string, CachedFile>()
+    for (let at = 0; at < paths.length; at += MAX_CONCURRENT_READS) {
+      const batch = paths.slice(at, at + MAX_CONCURRENT_READS)
+      const found = await Promise.all(batch.map(async (path) => [path, await this.#readFile(path)] as const))
+      for (const [path, cached] of found) if (cached) files.set(path, cached)
     }
     this.#files = files
   }
 
-  async #readFile(path: string): Promise<Known | null> {
+  async #readFile(path: string): Promise<CachedFile | null> {
     try {
       const state = stateOf(await fs.promises.stat(path, { bigint: true }))
       const before = this.#files.get(path)
-      return before?.state === state ? before : { state, found: await readOne(path) }
+      return before?.state === state ? before : { state, result: await readCertificateOrError(path) }
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null
-      return { state: '', found: fileFailure(error as NodeJS.ErrnoException, path) }
+      return { state: '', result: certificateFileError(error as NodeJS.ErrnoException, path) }
     }
   }
 }
 
-async function readOne(path: string): Promise<Certificate | Error> {
+async function readCertificateOrError(path: string): Promise<Certificate | Error> {
   try {
     return publicCertificate(await readCertificate(path))
   } catch (error) {
@@ -131,26 +131,26 @@ function stateOf({ ino, size, mtimeNs, ctimeNs, ctimeMs }: BigIntStats): string 
  * missing directory is treated as empty. An unreadable subdirectory is itself listed, so that it is reported
  * as a problem.
  */
-async function filesBelow(root: string): Promise<string[]> {
+async function listFiles(root: string): Promise<string[]> {
   try {
-    return await filesIn(root)
+    return await listFilesRecursively(root)
   } catch (error) {
-    throw fileFailure(error as NodeJS.ErrnoException, root)
+    throw certificateFileError(error as NodeJS.ErrnoException, root)
   }
 }
 
-async function filesIn(directory: string): Promise<string[]> {
+async function listFilesRecursively(directory: string): Promise<string[]> {
   const paths: string[] = []
-  for (const entry of await entriesOf(directory)) {
+  for (const entry of await readEntries(directory)) {
     if (entry.name.startsWith('.')) continue
     const path = join(directory, entry.name)
-    if (entry.isDirectory()) paths.push(...(await filesIn(path).catch(() => [path])))
-    else if (!entry.name.endsWith(SECRET)) paths.push(path)
+    if (entry.isDirectory()) paths.push(...(await listFilesRecursively(path).catch(() => [path])))
+    else if (!entry.name.endsWith(SECRET_SUFFIX)) paths.push(path)
   }
   return paths
 }
 
-async function entriesOf(directory: string): Promise<Dirent[]> {
+async function readEntries(directory: string): Promise<Dirent[]> {
   try {
     return await fs.promises.readdir(directory, { withFileTypes: true })
   } catch (error) {
@@ -163,7 +163,7 @@ async function removeFile(path: string): Promise<void> {
   try {
     await fs.promises.rm(path, { force: true })
   } catch (error) {
-    throw fileFailure(error as NodeJS.ErrnoException, path)
+    throw certificateFileError(error as NodeJS.ErrnoException, path)
   }
 }
 

@@ -1,9 +1,9 @@
 import { isKey } from '../../certificates/curve-keys.ts'
 import { integer, text } from '../../common/arguments.ts'
 import { CzmqError, invalidType, invalidValue } from '../../common/errors.ts'
-import { optionsOf } from '../certificate/arguments.ts'
+import { checkOptions } from '../certificate/arguments.ts'
 import { type Certificate, isCertificate } from '../certificate/index.ts'
-import { type CertificateChange, changesOf } from './changes.ts'
+import { type CertificateChange, pollChanges } from './changes.ts'
 import { DirectoryStorage } from './directory.ts'
 import { type CertificateProblem, type CertificateStorage, MemoryStorage } from './storage.ts'
 
@@ -25,13 +25,13 @@ export interface CertificateChangesOptions {
 }
 
 /** The default polling interval. */
-const INTERVAL = 1000
-const LONGEST_INTERVAL = 2 ** 31 - 1
+const DEFAULT_INTERVAL_MS = 1000
+const MAX_INTERVAL_MS = 2 ** 31 - 1
 /**
  * Matches a portable file name that cannot escape the directory. It excludes hidden and secret files, which
  * stores ignore.
  */
-const NAME = /^(?!.*_secret$)[A-Za-z0-9_@+-][A-Za-z0-9_@+.-]{0,199}$/
+const FILE_NAME_PATTERN = /^(?!.*_secret$)[A-Za-z0-9_@+-][A-Za-z0-9_@+.-]{0,199}$/
 
 /**
  * The public certificates of peers, indexed by key. They are kept in memory, or in a directory that CZMQ and
@@ -50,7 +50,7 @@ export class CertificateStore implements AsyncIterable<Certificate> {
   readonly #directory: string | null
   readonly #storage: CertificateStorage
   /** Serialises the calls that change the store. */
-  #changing: Promise<unknown> = Promise.resolve()
+  #lastChange: Promise<unknown> = Promise.resolve()
 
   /**
    * Creates a store.
@@ -82,7 +82,7 @@ export class CertificateStore implements AsyncIterable<Certificate> {
    * @throws {@link CzmqError} (rejects with) `EACCES`, `ENOTDIR`, … when the directory cannot be read.
    */
   async lookup(publicKey: string): Promise<Certificate | null> {
-    const key = publicKeyFrom(publicKey)
+    const key = checkPublicKey(publicKey)
     const certificates = await this.#storage.read()
     return certificates.get(key) ?? null
   }
@@ -118,11 +118,11 @@ export class CertificateStore implements AsyncIterable<Certificate> {
    */
   async add(certificate: Certificate, options: CertificateAddOptions = {}): Promise<void> {
     if (!isCertificate(certificate)) throw invalidType('certificate', 'a Certificate', certificate)
-    const { name } = optionsOf(options, ['name'])
+    const { name } = checkOptions(options, ['name'])
     if (name !== undefined) checkName(name)
-    await this.#change(async () => {
+    await this.#enqueueChange(async () => {
       const certificates = await this.#storage.read()
-      if (certificates.has(certificate.publicKey)) throw exists()
+      if (certificates.has(certificate.publicKey)) throw duplicateKeyError()
       await this.#storage.add(certificate.toPublic(), name)
     })
   }
@@ -134,8 +134,8 @@ export class CertificateStore implements AsyncIterable<Certificate> {
    * @throws TypeError, {@link CzmqError} (rejects with) As {@link lookup}.
    */
   async remove(publicKey: string): Promise<boolean> {
-    const key = publicKeyFrom(publicKey)
-    return this.#change(() => this.#storage.remove(key))
+    const key = checkPublicKey(publicKey)
+    return this.#enqueueChange(() => this.#storage.remove(key))
   }
 
   /**
@@ -146,11 +146,11 @@ export class CertificateStore implements AsyncIterable<Certificate> {
    * @throws {@link CzmqError} (rejects with) As {@link lookup}.
    */
   changes(options: CertificateChangesOptions = {}): AsyncGenerator<CertificateChange, undefined> {
-    const { interval = INTERVAL, signal } = optionsOf(options, ['interval', 'signal'])
+    const { interval = DEFAULT_INTERVAL_MS, signal } = checkOptions(options, ['interval', 'signal'])
     if (signal !== undefined && !(signal instanceof AbortSignal))
       throw invalidType('options.signal', 'an AbortSignal', signal)
-    const checked = integer('options.interval', interval, 1, LONGEST_INTERVAL)
-    return changesOf(() => this.#storage.read(), checked, signal)
+    const checked = integer('options.interval', interval, 1, MAX_INTERVAL_MS)
+    return pollChanges(() => this.#storage.read(), checked, signal)
   }
 
   /** Yields the certificates of {@link list}. */
@@ -158,14 +158,14 @@ export class CertificateStore implements AsyncIterable<Certificate> {
     yield* await this.list()
   }
 
-  #change<Result>(change: () => Promise<Result>): Promise<Result> {
-    const done = this.#changing.then(change)
-    this.#changing = done.catch(() => {})
+  #enqueueChange<Result>(change: () => Promise<Result>): Promise<Result> {
+    const done = this.#lastChange.then(change)
+    this.#lastChange = done.catch(() => {})
     return done
   }
 }
 
-function publicKeyFrom(value: unknown): string {
+function checkPublicKey(value: unknown): string {
   if (typeof value !== 'string') throw invalidType('publicKey', 'a string', value)
   if (!isKey(value)) throw invalidValue('publicKey', 'must have 40 characters of Z85')
   return value
@@ -173,13 +173,13 @@ function publicKeyFrom(value: unknown): string {
 
 function checkName(value: unknown): void {
   if (typeof value !== 'string') throw invalidType('options.name', 'a string', value)
-  if (!NAME.test(value))
+  if (!FILE_NAME_PATTERN.test(value))
     throw invalidValue(
       'options.name',
       'must be a file name of letters, digits and _@+-. without a dot at its start or _secret at its end',
     )
 }
 
-function exists(): CzmqError {
+function duplicateKeyError(): CzmqError {
   return new CzmqError('EEXIST', 'EEXIST: a certificate with this public key is in the store', { errno: 17 })
 }

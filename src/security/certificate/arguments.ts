@@ -1,6 +1,11 @@
 import { types } from 'node:util'
-import { isKey, KEY_BYTES, keyText, NO_KEY } from '../../certificates/curve-keys.ts'
-import { checkMetadataSize, type Metadata, metadataName, metadataValue } from '../../certificates/metadata.ts'
+import { encodeKey, isKey, KEY_BYTES, NO_KEY } from '../../certificates/curve-keys.ts'
+import {
+  checkMetadataName,
+  checkMetadataSize,
+  checkMetadataValue,
+  type Metadata,
+} from '../../certificates/metadata.ts'
 import { sizeOf } from '../../common/arguments.ts'
 import { invalidType, invalidValue } from '../../common/errors.ts'
 
@@ -8,19 +13,19 @@ import { invalidType, invalidValue } from '../../common/errors.ts'
 export type CertificateMetadata = Readonly<Record<string, string>> | Iterable<readonly [string, string]>
 
 /** Validates a key, and returns it in Z85. Errors never contain the key. */
-export function keyFrom(name: string, value: unknown): string {
+export function checkKey(name: string, value: unknown): string {
   if (typeof value !== 'string' && !types.isUint8Array(value))
     throw invalidType(name, 'a string or a Uint8Array', value)
   if (typeof value !== 'string' && sizeOf(value) !== KEY_BYTES)
     throw invalidValue(name, `must have ${KEY_BYTES} bytes; it has ${sizeOf(value)}`)
-  const key = typeof value === 'string' ? value : keyText(value)
+  const key = typeof value === 'string' ? value : encodeKey(value)
   if (!isKey(key)) throw invalidValue(name, 'must have 40 characters of Z85')
   if (key === NO_KEY) throw invalidValue(name, 'is all zeros, which is not a valid key')
   return key
 }
 
 /** Validates metadata, and converts it to a Map. */
-export function metadataFrom(value: unknown): Metadata {
+export function toMetadata(value: unknown): Metadata {
   if (value === undefined) return new Map()
   if (typeof value !== 'object' || value === null) throw invalidType('metadata', 'an object or a Map', value)
   const entries = Symbol.iterator in value ? (value as Iterable<unknown>) : Object.entries(value)
@@ -28,19 +33,19 @@ export function metadataFrom(value: unknown): Metadata {
   for (const entry of entries) {
     if (!Array.isArray(entry))
       throw invalidType('metadata', 'an object, or entries of names and values', entry)
-    metadata.set(metadataName(entry[0]), metadataValue(entry[1]))
+    metadata.set(checkMetadataName(entry[0]), checkMetadataValue(entry[1]))
   }
   checkMetadataSize(metadata)
   return metadata
 }
 
-export function boolean(name: string, value: unknown): boolean {
+export function checkBoolean(name: string, value: unknown): boolean {
   if (typeof value !== 'boolean') throw invalidType(name, 'a boolean', value)
   return value
 }
 
 /** Validates an options object. Unknown names are rejected, so that a typo cannot weaken security. */
-export function optionsOf<Options extends object>(value: Options, names: readonly string[]): Options {
+export function checkOptions<Options extends object>(value: Options, names: readonly string[]): Options {
   if (typeof value !== 'object' || value === null) throw invalidType('options', 'an object', value)
   const unknown = Object.keys(value).find((name) => !names.includes(name))
   if (unknown !== undefined) throw invalidValue('options', `may only have ${names.join(', ')}`)

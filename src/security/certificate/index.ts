@@ -1,11 +1,11 @@
 import type { inspect } from 'node:util'
 import { type NewFile, PUBLIC_MODE, SECRET_MODE } from '../../certificates/atomic-files.ts'
-import { keyBytes } from '../../certificates/curve-keys.ts'
-import { certificatePath, SECRET } from '../../certificates/file.ts'
-import { type CertificateContent, publicText, secretText } from '../../certificates/text.ts'
+import { decodeKey } from '../../certificates/curve-keys.ts'
+import { checkCertificatePath, SECRET_SUFFIX } from '../../certificates/file.ts'
+import { type CertificateContent, formatPublicFile, formatSecretFile } from '../../certificates/text.ts'
 import { illegalConstructor, invalidValue } from '../../common/errors.ts'
 import { curveKeypair, curvePublic } from '../../zmq/curve.ts'
-import { boolean, type CertificateMetadata, keyFrom, metadataFrom, optionsOf } from './arguments.ts'
+import { type CertificateMetadata, checkBoolean, checkKey, checkOptions, toMetadata } from './arguments.ts'
 import { loadCertificate, writeFiles, writeNewFiles } from './files.ts'
 
 export type { CertificateMetadata } from './arguments.ts'
@@ -49,9 +49,9 @@ export interface CertificateJson {
   metadata: Record<string, string>
 }
 
-const MAKE = Symbol('make')
-let make: (content: CertificateContent) => Certificate
-let contentIn: (certificate: Certificate) => CertificateContent
+const CONSTRUCTOR_KEY = Symbol('make')
+let createCertificate: (content: CertificateContent) => Certificate
+let getContent: (certificate: Certificate) => CertificateContent
 let hasContent: (value: object) => boolean
 
 /**
@@ -70,14 +70,14 @@ export class Certificate {
   readonly #content: CertificateContent
 
   static {
-    make = (content) => new Certificate(MAKE, content)
-    contentIn = (certificate) => certificate.#content
+    createCertificate = (content) => new Certificate(CONSTRUCTOR_KEY, content)
+    getContent = (certificate) => certificate.#content
     hasContent = (value) => #content in value
   }
 
   /** @internal */
   constructor(permission: symbol, content: CertificateContent) {
-    if (permission !== MAKE)
+    if (permission !== CONSTRUCTOR_KEY)
       throw illegalConstructor('Certificates are made by Certificate.generate, fromKeys and load')
     this.#content = content
     Object.freeze(this)
@@ -91,8 +91,8 @@ export class Certificate {
    * @throws {@link CzmqError} `ENOTSUP` when libzmq was built without CURVE.
    */
   static generate(options: CertificateOptions = {}): Certificate {
-    const metadata = metadataFrom(optionsOf(options, ['metadata']).metadata)
-    return make({ ...curveKeypair(), metadata })
+    const metadata = toMetadata(checkOptions(options, ['metadata']).metadata)
+    return createCertificate({ ...curveKeypair(), metadata })
   }
 
   /**
@@ -104,13 +104,13 @@ export class Certificate {
    * @throws {@link CzmqError} `ENOTSUP` when there is a secret key and libzmq was built without CURVE.
    */
   static fromKeys(keys: CertificateKeys): Certificate {
-    const { publicKey, secretKey, metadata } = optionsOf(keys, ['publicKey', 'secretKey', 'metadata'])
-    const secret = secretKey === undefined || secretKey === null ? null : keyFrom('secretKey', secretKey)
+    const { publicKey, secretKey, metadata } = checkOptions(keys, ['publicKey', 'secretKey', 'metadata'])
+    const secret = secretKey === undefined || secretKey === null ? null : checkKey('secretKey', secretKey)
     const known =
-      publicKey === undefined && secret !== null ? curvePublic(secret) : keyFrom('publicKey', publicKey)
-    const content = { publicKey: known, secretKey: secret, metadata: metadataFrom(metadata) }
-    requirePair(content, 'secretKey')
-    return make(content)
+      publicKey === undefined && secret !== null ? curvePublic(secret) : checkKey('publicKey', publicKey)
+    const content = { publicKey: known, secretKey: secret, metadata: toMetadata(metadata) }
+    requireKeyPair(content, 'secretKey')
+    return createCertificate(content)
   }
 
   /**
@@ -126,14 +126,14 @@ export class Certificate {
    *   secret key.
    */
   static async load(path: string, options: CertificateLoadOptions = {}): Promise<Certificate> {
-    const checked = certificatePath('path', path)
-    const { secret, allowExposed } = optionsOf(options, ['secret', 'allowExposed'])
+    const checked = checkCertificatePath('path', path)
+    const { secret, allowExposed } = checkOptions(options, ['secret', 'allowExposed'])
     const content = await loadCertificate(checked, {
-      secret: boolean('options.secret', secret ?? true),
-      refuseExposed: !boolean('options.allowExposed', allowExposed ?? false),
+      secret: checkBoolean('options.secret', secret ?? true),
+      refuseExposed: !checkBoolean('options.allowExposed', allowExposed ?? false),
     })
-    requirePair(content, 'path')
-    return make(content)
+    requireKeyPair(content, 'path')
+    return createCertificate(content)
   }
 
   /** The public key: 40 characters of Z85. */
@@ -148,13 +148,13 @@ export class Certificate {
 
   /** A copy of the 32 bytes of {@link publicKey}. */
   get publicKeyBytes(): Buffer {
-    return keyBytes(this.#content.publicKey)
+    return decodeKey(this.#content.publicKey)
   }
 
   /** A copy of the 32 bytes of {@link secretKey}; `null` for a public certificate. */
   get secretKeyBytes(): Buffer | null {
     const { secretKey } = this.#content
-    return secretKey === null ? null : keyBytes(secretKey)
+    return secretKey === null ? null : decodeKey(secretKey)
   }
 
   /** A copy of the metadata about the owner. */
@@ -164,7 +164,7 @@ export class Certificate {
 
   /** Returns the certificate without its secret key, which is safe to share. */
   toPublic(): Certificate {
-    return make({ ...this.#content, secretKey: null })
+    return createCertificate({ ...this.#content, secretKey: null })
   }
 
   /**
@@ -173,7 +173,7 @@ export class Certificate {
    * @throws As {@link generate}.
    */
   withMetadata(metadata: CertificateMetadata): Certificate {
-    return make({ ...this.#content, metadata: metadataFrom(metadata) })
+    return createCertificate({ ...this.#content, metadata: toMetadata(metadata) })
   }
 
   /**
@@ -186,9 +186,9 @@ export class Certificate {
    *   `overwrite` is false and a file exists. After an error, the files are unchanged.
    */
   async save(path: string, options: CertificateSaveOptions = {}): Promise<void> {
-    const { overwrite = true } = optionsOf(options, ['overwrite'])
-    const write = boolean('options.overwrite', overwrite) ? writeFiles : writeNewFiles
-    await write(filesOf(this, certificatePath('path', path)))
+    const { overwrite = true } = checkOptions(options, ['overwrite'])
+    const write = checkBoolean('options.overwrite', overwrite) ? writeFiles : writeNewFiles
+    await write(toFiles(this, checkCertificatePath('path', path)))
   }
 
   /** Returns the value for `JSON.stringify`, without the secret key. */
@@ -199,12 +199,12 @@ export class Certificate {
   /** Returns the text that `console.log` shows, without the secret key. */
   [Symbol.for('nodejs.util.inspect.custom')](_depth: number, options: object, show: typeof inspect): string {
     const { publicKey, metadata } = this.toJSON()
-    return `Certificate ${show({ publicKey, secretKey: this.secretKey === null ? null : new Hidden(), metadata }, options)}`
+    return `Certificate ${show({ publicKey, secretKey: this.secretKey === null ? null : new HiddenKey(), metadata }, options)}`
   }
 }
 
 /** The placeholder that `console.log` shows instead of a secret key. */
-class Hidden {
+class HiddenKey {
   [Symbol.for('nodejs.util.inspect.custom')](): string {
     return '<not shown>'
   }
@@ -217,21 +217,24 @@ export function isCertificate(value: unknown): value is Certificate {
 
 /** Creates a certificate from parsed content, dropping the secret key. */
 export function publicCertificate(content: CertificateContent): Certificate {
-  return make({ ...content, secretKey: null })
+  return createCertificate({ ...content, secretKey: null })
 }
 
 /** Returns the path, text and mode of a certificate's public file. */
-export function publicFileOf(certificate: Certificate, path: string): NewFile {
-  return { path, text: publicText(contentIn(certificate)), mode: PUBLIC_MODE }
+export function toPublicFile(certificate: Certificate, path: string): NewFile {
+  return { path, text: formatPublicFile(getContent(certificate)), mode: PUBLIC_MODE }
 }
 
-function filesOf(certificate: Certificate, path: string): NewFile[] {
-  const open = publicFileOf(certificate, path)
-  if (certificate.secretKey === null) return [open]
-  return [{ path: path + SECRET, text: secretText(contentIn(certificate)), mode: SECRET_MODE }, open]
+function toFiles(certificate: Certificate, path: string): NewFile[] {
+  const publicFile = toPublicFile(certificate, path)
+  if (certificate.secretKey === null) return [publicFile]
+  return [
+    { path: path + SECRET_SUFFIX, text: formatSecretFile(getContent(certificate)), mode: SECRET_MODE },
+    publicFile,
+  ]
 }
 
-function requirePair({ publicKey, secretKey }: CertificateContent, name: string): void {
+function requireKeyPair({ publicKey, secretKey }: CertificateContent, name: string): void {
   if (secretKey === null || curvePublic(secretKey) === publicKey) return
   throw invalidValue(name, 'has a secret key that does not belong to the public key')
 }

@@ -1,5 +1,5 @@
 import { readdirSync } from 'node:fs'
-import { fileFailure } from '../../certificates/file.ts'
+import { certificateFileError } from '../../certificates/file.ts'
 import { CzmqError, invalidType, invalidValue } from '../../common/errors.ts'
 import { onDestroy } from '../../handles/handle.ts'
 import { LINGER, MECHANISM } from '../../raw/generated/constants.ts'
@@ -15,9 +15,9 @@ import { ALL_DOMAINS, newPrivateDomain } from '../../zap/domains.ts'
 import { curveKeypair } from '../../zmq/curve.ts'
 import { type CurveClients, curveSource } from '../authenticator/clients.ts'
 import { type AuthenticationHandler, Authenticator, authenticatorOf } from '../authenticator/index.ts'
-import { openServers, type ServerSettings, serverDomainsOf } from '../authenticator/server-domains.ts'
+import { listOpenServers, type ServerSettings, serverDomainsOf } from '../authenticator/server-domains.ts'
 import { CertificateStore } from '../certificate-store/index.ts'
-import { type Identity, identityFrom, type ServerKey, serverKeyFrom } from './keys.ts'
+import { type Identity, resolveIdentity, resolveServerKey, type ServerKey } from './keys.ts'
 
 export type { Identity, KeyPair, PublicKey, ServerKey } from './keys.ts'
 
@@ -78,17 +78,17 @@ type SecureSocket = Socket & SecurityOptions
  *   the context.
  */
 export function curveServer(socket: Socket, options: CurveServerOptions): Authenticator {
-  const { certificate, allow, handler } = optionsOf(options, ['certificate', 'allow', 'handler'])
-  const secure = fresh(socket)
+  const { certificate, allow, handler } = checkOptions(options, ['certificate', 'allow', 'handler'])
+  const secure = requireUnusedSocket(socket)
   if (secure.zapDomain === ALL_DOMAINS)
     throw invalidValue('socket', `has the ZAP domain '${ALL_DOMAINS}', which is reserved to mean all domains`)
-  const { secretKey } = identityFrom('options.certificate', certificate)
+  const { secretKey } = resolveIdentity('options.certificate', certificate)
   if (handler !== undefined && typeof handler !== 'function')
     throw invalidType('options.handler', 'a function', handler)
   const settings = { source: checkAllowed(allow), handler: handler ?? null }
   refuseSharedDomain(secure, settings)
   const authenticator = authenticatorOf(socket.context) ?? new Authenticator({ context: socket.context })
-  const domain = secure.zapDomain ?? ownDomain(secure)
+  const domain = secure.zapDomain ?? createPrivateDomain(secure)
   serverDomainsOf(socket.context).configure(domain, settings)
   secure.zapDomain = domain
   secure.zapEnforceDomain = true
@@ -108,10 +108,10 @@ export function curveServer(socket: Socket, options: CurveServerOptions): Authen
  * @throws {@link CzmqError} As {@link curveServer}.
  */
 export function curveClient(socket: Socket, options: CurveClientOptions): void {
-  const { serverKey, certificate } = optionsOf(options, ['serverKey', 'certificate'])
-  const secure = fresh(socket)
-  const own = certificate === undefined ? curveKeypair() : identityFrom('options.certificate', certificate)
-  const server = serverKeyFrom('options.serverKey', serverKey)
+  const { serverKey, certificate } = checkOptions(options, ['serverKey', 'certificate'])
+  const secure = requireUnusedSocket(socket)
+  const own = certificate === undefined ? curveKeypair() : resolveIdentity('options.certificate', certificate)
+  const server = resolveServerKey('options.serverKey', serverKey)
   if (server === own.secretKey)
     throw invalidValue('options.serverKey', "is this client's secret key; it must be the server's public key")
   secure.curveServerKey = server
@@ -120,7 +120,7 @@ export function curveClient(socket: Socket, options: CurveClientOptions): void {
 }
 
 /** Validates an options object. Unknown names are rejected, so that a typo cannot weaken security. */
-function optionsOf<Options extends object>(options: Options, names: readonly string[]): Options {
+function checkOptions<Options extends object>(options: Options, names: readonly string[]): Options {
   if (typeof options !== 'object' || options === null) throw invalidType('options', 'an object', options)
   const other = Object.keys(options).find((each) => !names.includes(each))
   if (other !== undefined)
@@ -129,7 +129,7 @@ function optionsOf<Options extends object>(options: Options, names: readonly str
 }
 
 /** Checks that a socket is still unused, so that none of its traffic has been unencrypted. */
-function fresh(socket: unknown): SecureSocket {
+function requireUnusedSocket(socket: unknown): SecureSocket {
   if (!isSocket(socket)) throw invalidType('socket', 'a socket', socket)
   const { core } = internals(socket)
   if (core.closed) throw closedError()
@@ -150,7 +150,9 @@ function fresh(socket: unknown): SecureSocket {
  */
 function refuseSharedDomain({ context, zapDomain }: SecureSocket, settings: ServerSettings): void {
   if (zapDomain === null) return
-  if (!openServers(context).some(({ mechanism, domain }) => mechanism === 'CURVE' && domain === zapDomain))
+  if (
+    !listOpenServers(context).some(({ mechanism, domain }) => mechanism === 'CURVE' && domain === zapDomain)
+  )
     return
   const domains = serverDomainsOf(context)
   const option = domains.changedOption(zapDomain, settings)
@@ -176,7 +178,7 @@ function checkAllowed(allow: unknown): KeySource {
     readdirSync(source.directory)
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException
-    if (code !== 'ENOENT') throw fileFailure(error as NodeJS.ErrnoException, source.directory)
+    if (code !== 'ENOENT') throw certificateFileError(error as NodeJS.ErrnoException, source.directory)
     // A store creates its directory when the first certificate is added
     if (allow instanceof CertificateStore) return source
     const message = `ENOENT: the directory '${source.directory}' of options.allow does not exist`
@@ -189,7 +191,7 @@ function checkAllowed(allow: unknown): KeySource {
  * Creates a private domain for the lifetime of a socket. After its authenticator is closed, no client is
  * accepted, even if another authenticator allows that client in all domains.
  */
-function ownDomain(socket: Socket): string {
+function createPrivateDomain(socket: Socket): string {
   const domain = newPrivateDomain()
   const domains = serverDomainsOf(socket.context)
   const { handle, pointer } = internals(socket).core

@@ -1,7 +1,12 @@
 import { existsSync } from 'node:fs'
 import { types } from 'node:util'
-import { isKey, KEY_BYTES, keyText, mayBePublic, NO_KEY } from '../../certificates/curve-keys.ts'
-import { certificatePath, loadCertificate, readPublicKey, SECRET } from '../../certificates/file.ts'
+import { encodeKey, isKey, KEY_BYTES, mayBePublic, NO_KEY } from '../../certificates/curve-keys.ts'
+import {
+  checkCertificatePath,
+  loadCertificate,
+  readPublicKey,
+  SECRET_SUFFIX,
+} from '../../certificates/file.ts'
 import type { CertificateContent } from '../../certificates/text.ts'
 import { sizeOf } from '../../common/arguments.ts'
 import { CzmqError, invalidType, invalidValue } from '../../common/errors.ts'
@@ -34,25 +39,25 @@ export type Identity = string | KeyPair
 export type ServerKey = string | Uint8Array | PublicKey
 
 /** Validates a socket's identity, and returns its key pair. Errors never contain a key. */
-export function identityFrom(name: string, value: unknown): { publicKey: string; secretKey: string } {
+export function resolveIdentity(name: string, value: unknown): { publicKey: string; secretKey: string } {
   refusePromise(name, value)
-  const { publicKey, secretKey } = keyPairFrom(name, value)
+  const { publicKey, secretKey } = resolveKeyPair(name, value)
   if (secretKey === null || secretKey === undefined)
     throw invalidValue(name, 'has no secret key: it is a public certificate')
   const pair = {
-    publicKey: keyOf(`${name}.publicKey`, publicKey),
-    secretKey: keyOf(`${name}.secretKey`, secretKey),
+    publicKey: checkKey(`${name}.publicKey`, publicKey),
+    secretKey: checkKey(`${name}.secretKey`, secretKey),
   }
   if (curvePublic(pair.secretKey) !== pair.publicKey)
     throw invalidValue(name, 'has a secret key that does not belong to the public key')
   return pair
 }
 
-function keyPairFrom(name: string, value: unknown): Partial<KeyPair> {
+function resolveKeyPair(name: string, value: unknown): Partial<KeyPair> {
   if (typeof value === 'string') {
-    if (!existsSync(value + SECRET))
+    if (!existsSync(value + SECRET_SUFFIX))
       refuseKeyAsPath(name, value, 'give a certificate with both keys, or the path of its files')
-    return loadCertificate(certificatePath(name, value), { refuseExposed: true })
+    return loadCertificate(checkCertificatePath(name, value), { refuseExposed: true })
   }
   if (typeof value !== 'object' || value === null)
     throw invalidType(name, 'a certificate, or the path of its files', value)
@@ -60,12 +65,12 @@ function keyPairFrom(name: string, value: unknown): Partial<KeyPair> {
 }
 
 /** Validates a server's identity, and returns its public key. Errors never contain a key. */
-export function serverKeyFrom(name: string, value: unknown): string {
+export function resolveServerKey(name: string, value: unknown): string {
   refusePromise(name, value)
-  if (types.isUint8Array(value)) return publicOf(name, bytesToKey(name, value))
+  if (types.isUint8Array(value)) return checkPublicKey(name, bytesToKey(name, value))
   // A path such as '/tmp/ironhouse-Ab12Cd/server-for-clients' is also a valid key, so an existing file wins
   if (typeof value === 'string')
-    return isKey(value) && !existsSync(value) ? publicOf(name, value) : keyInFile(name, value)
+    return isKey(value) && !existsSync(value) ? checkPublicKey(name, value) : loadServerKey(name, value)
   if (typeof value !== 'object' || value === null)
     throw invalidType(
       name,
@@ -73,25 +78,25 @@ export function serverKeyFrom(name: string, value: unknown): string {
       value,
     )
   const { publicKey, secretKey } = value as Partial<KeyPair>
-  if (typeof secretKey === 'string') throw invalidValue(name, HAS_SECRET)
-  return publicOf(`${name}.publicKey`, publicKey)
+  if (typeof secretKey === 'string') throw invalidValue(name, HAS_SECRET_MESSAGE)
+  return checkPublicKey(`${name}.publicKey`, publicKey)
 }
 
-const HAS_SECRET =
+const HAS_SECRET_MESSAGE =
   "has the server's secret key, which its clients must not know; give its public key or its public certificate"
 
-function keyInFile(name: string, path: string): string {
+function loadServerKey(name: string, path: string): string {
   refuseKeyAsPath(name, path, 'a key has 40 characters of Z85')
-  const { publicKey, secretKey } = readPublic(name, certificatePath(name, path))
-  if (secretKey !== null || path.endsWith(SECRET)) throw invalidValue(name, HAS_SECRET)
-  return publicOf(name, publicKey)
+  const { publicKey, secretKey } = readServerKeyFile(name, checkCertificatePath(name, path))
+  if (secretKey !== null || path.endsWith(SECRET_SUFFIX)) throw invalidValue(name, HAS_SECRET_MESSAGE)
+  return checkPublicKey(name, publicKey)
 }
 
 /**
  * Reads a server's public key from a file. If the file is missing, the error mentions that the value may be a
  * mistyped key.
  */
-function readPublic(name: string, path: string): CertificateContent {
+function readServerKeyFile(name: string, path: string): CertificateContent {
   try {
     return readPublicKey(path)
   } catch (error) {
@@ -104,17 +109,17 @@ function readPublic(name: string, path: string): CertificateContent {
 function bytesToKey(name: string, value: Uint8Array): string {
   if (sizeOf(value) !== KEY_BYTES)
     throw invalidValue(name, `must have ${KEY_BYTES} bytes; it has ${sizeOf(value)}`)
-  return keyText(value)
+  return encodeKey(value)
 }
 
-function publicOf(name: string, value: unknown): string {
-  const key = keyOf(name, value)
+function checkPublicKey(name: string, value: unknown): string {
+  const key = checkKey(name, value)
   if (!mayBePublic(key))
     throw invalidValue(name, 'is not a CURVE public key; check that it is not the secret key')
   return key
 }
 
-function keyOf(name: string, value: unknown): string {
+function checkKey(name: string, value: unknown): string {
   if (typeof value !== 'string') throw invalidType(name, 'a string', value)
   if (!isKey(value)) throw invalidValue(name, 'must have 40 characters of Z85')
   if (value === NO_KEY) throw invalidValue(name, 'is all zeros, which is not a valid key')

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { keyBytes } from '../../../src/certificates/curve-keys.ts'
+import { decodeKey } from '../../../src/certificates/curve-keys.ts'
 import {
   Authenticator,
   Certificate,
@@ -119,11 +119,11 @@ describe('whoever has not the right credentials stays out', () => {
       const peer = new Peer(address)
       const curvePeer = new CurvePeer(
         peer,
-        keyBytes(own.publicKey),
+        decodeKey(own.publicKey),
         keysFrom(Buffer.from('x')),
         new Random(1),
       )
-      assert.ok(await curvePeer.shake(zmtp.metadata('PUSH'), { claims: keyBytes(known.publicKey) }))
+      assert.ok(await curvePeer.shake(zmtp.metadata('PUSH'), { claims: decodeKey(known.publicKey) }))
       curvePeer.message('hello')
       await fails(server)
       await peer.end()

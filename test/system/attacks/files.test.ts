@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, rmSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { keyBytes } from '../../../src/certificates/curve-keys.ts'
+import { decodeKey } from '../../../src/certificates/curve-keys.ts'
 import { Certificate, type Zauth, type Zctx, type Zsocket, zauth, zcert, zctx } from '../../../src/index.ts'
 import { freshFolder } from '../../helpers/folder.ts'
 import { answer, ask, askerOf } from '../../zauth/client.ts'
@@ -63,10 +63,10 @@ describe('hostile files', () => {
       mkdirSync(directory)
       make(join(directory, 'a'))
       zauth.configureCurve(auth, '*', directory)
-      assert.ok(!comesIn('CURVE', keyBytes(known.publicKey)))
+      assert.ok(!comesIn('CURVE', decodeKey(known.publicKey)))
       using certificate = zcert.newFrom(known.publicKeyBytes, known.publicKeyBytes)
       zcert.savePublic(certificate, join(directory, 'known'))
-      assert.ok(comesIn('CURVE', keyBytes(known.publicKey)))
+      assert.ok(comesIn('CURVE', decodeKey(known.publicKey)))
     })
   }
 
@@ -96,7 +96,7 @@ describe('hostile files', () => {
     using certificate = zcert.newFrom(outside.publicKeyBytes, outside.publicKeyBytes)
     zcert.savePublic(certificate, join(folder(), 'outside'))
     zauth.configureCurve(auth, '*', directory)
-    assert.ok(!comesIn('CURVE', keyBytes(outside.publicKey)))
+    assert.ok(!comesIn('CURVE', decodeKey(outside.publicKey)))
     for (const user of ['../outside', `${folder()}/outside`, '..', '/'])
       assert.ok(!comesIn('PLAIN', user, ''), user)
   })
@@ -126,7 +126,7 @@ describe('hostile files', () => {
     ] as const) {
       writeFileSync(join(directory, 'client'), file(metadata))
       zauth.configureCurve(auth, '*', directory)
-      assert.equal(comesIn('CURVE', keyBytes(publicKey)), expected, metadata.slice(0, 40))
+      assert.equal(comesIn('CURVE', decodeKey(publicKey)), expected, metadata.slice(0, 40))
     }
   })
 })

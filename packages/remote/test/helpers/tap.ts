@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
-import { command } from '../../../../test/helpers/zmtp.ts'
+import { encodeCommand } from '../../../../test/helpers/zmtp.ts'
 import { portOf } from './cable.ts'
 import { until } from './opened.ts'
 
@@ -43,7 +43,7 @@ export class Tap {
     if (transport === 'direct') return until(() => isDrained(far))
     // libzmq replies to a PING before it passes on the messages of the same read
     for (const context of ['first', 'second']) {
-      far.write(command('PING', `\0\0${context}`))
+      far.write(encodeCommand('PING', `\0\0${context}`))
       await until(() => this.#received.includes(`PONG${context}`))
     }
   }

@@ -10,8 +10,8 @@ import { describeIf } from '../../../../../test/helpers/skip.ts'
 import {
   asBuffers,
   bytesOf,
-  command,
   DEALER,
+  encodeCommand,
   encodeParts,
   message,
   OPENINGS,
@@ -212,7 +212,7 @@ suite('direct sockets', () => {
       DEALER.opening,
     )
     await until(() => peer.socket.closed)
-    assert.ok(peer.bytes.includes(command('PING', '\0\x03')))
+    assert.ok(peer.bytes.includes(encodeCommand('PING', '\0\x03')))
   })
 
   it('disconnect a peer that stops before its first PING, while output waits for it', async () => {
@@ -241,10 +241,10 @@ suite('direct sockets', () => {
     const peer = plainPeer(
       await echoServer(),
       DEALER.opening,
-      ...['a', 'b', 'c'].map((each) => command('PING', `\0\x02${each}`)),
+      ...['a', 'b', 'c'].map((each) => encodeCommand('PING', `\0\x02${each}`)),
     )
     await until(() => peer.socket.closed)
-    for (const each of ['a', 'b', 'c']) assert.ok(peer.bytes.includes(command('PONG', each)), each)
+    for (const each of ['a', 'b', 'c']) assert.ok(peer.bytes.includes(encodeCommand('PONG', each)), each)
   })
 
   it('disconnect a peer whose frame exceeds the limit', async () => {

@@ -159,7 +159,7 @@ export function refuseExposedFile(path: string, mode: number, secret: string): v
   if (!isExposed(mode)) return
   throw new CzmqError(
     'ERR_CZMQ_EXPOSED',
-    `Every user of this system can read or change ${secret} in '${path}': chmod 600 it, or make a new one. On a read-only mount, give the mount the mode 0440, or accept the file. Commands have --allow-exposed for that. In programs, pass { allowExposed: true } to Certificate.load, or in the option plain of an Authenticator`,
+    `Every user of this system can read or change ${secret} in '${path}'. Run chmod 600 on the file, or replace the secret. On a read-only mount, set the mount's mode to 0440, or accept the file: on the command line, pass --allow-exposed; in a program, pass { allowExposed: true } to Certificate.load, or in the option plain of an Authenticator`,
   )
 }
 
@@ -204,7 +204,7 @@ const FAILURE_REASONS: { [Code in ErrorCode]?: string } = {
   EACCES: ': permission denied',
   EISDIR: ': it is a directory',
   EINVAL: ': it is not a regular file',
-  EFBIG: ': it has more than 64 KiB',
+  EFBIG: ': it is larger than 64 KiB',
 }
 
 function errorWithCode(code: ErrorCode): Error {

@@ -33,7 +33,10 @@ const CONTROL_CHARACTER = /[\u0000-\u0008\u000a-\u001f\u007f]/
 export function checkMetadataName(value: unknown): string {
   const name = boundedText('name', value, MAX_NAME_BYTES)
   if (!NAME_PATTERN.test(name))
-    throw invalidValue('name', 'must consist of ASCII letters, digits and $-_@.&+/, with / inside')
+    throw invalidValue(
+      'name',
+      'must consist of ASCII letters, digits and $-_@.&+/, and must not start or end with /',
+    )
   return name
 }
 
@@ -49,7 +52,10 @@ export function checkMetadataValue(value: unknown): string {
   if (Buffer.from(checked).toString() !== checked)
     throw invalidValue('value', 'must not contain half of a surrogate pair')
   if (quoted(checked) === null)
-    throw invalidValue('value', 'must not contain both " and \' with # or spaces around')
+    throw invalidValue(
+      'value',
+      'must not contain both " and \' if it needs quotes, for example because it has a # or outer spaces',
+    )
   return checked
 }
 

@@ -26,13 +26,13 @@ const COUNTER_BY_STATUS = { 200: 'accepted', 300: 'later', 400: 'refused', 500: 
 const DEFAULT_MAX_PENDING = 1000
 const MAX_QUIET_DOMAINS = 10_000
 const NO_KEYS_WARNING =
-  'A server of curveServer temporarily refuses all clients, because the current authenticator has no keys for it. ' +
+  'A socket set up by curveServer temporarily refuses all clients, because the current authenticator has no keys for it. ' +
   'Call authenticator.curve(clients, { domain: socket.zapDomain })'
 const TIMEOUT_WARNING =
   'An authentication handler did not decide in time, so its client was temporarily refused. ' +
   'The handler is slow, or its thread was blocked'
 const STALE_REPLY_WARNING =
-  'A handler decides for a server that connects. If the peer disconnects meanwhile, this libzmq applies the decision ' +
+  'An authentication handler is set for a server that connects. If a peer disconnects while the handler runs, this libzmq applies the decision ' +
   "to the next peer at that address. Let the server bind, or use czmq's native package"
 /**
  * Replaces the empty frame before a reply with status 300. Unpatched, libzmq leaves that connection open
@@ -279,9 +279,9 @@ function toDecisionReport(
 }
 
 const STATUS_LABELS: Record<ZapStatus, string> = {
-  200: 'let in',
-  300: 'put off',
-  400: 'refused',
+  200: 'accepted',
+  300: 'temporarily refused',
+  400: 'rejected',
   500: 'failed',
 }
 

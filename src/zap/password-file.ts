@@ -143,8 +143,8 @@ function readRegularFile({ file, refuseExposed }: PasswordFileSource): Buffer {
  */
 export function requirePasswordFile(path: string, found: Stats): void {
   if (found.isDirectory())
-    throw new CzmqError('EISDIR', `EISDIR: '${path}' is a directory, not a file of passwords`)
+    throw new CzmqError('EISDIR', `EISDIR: '${path}' is a directory, not a password file`)
   if (!found.isFile()) throw new CzmqError('EINVAL', `EINVAL: '${path}' is not a regular file`)
   if (found.size > MAX_FILE_SIZE)
-    throw new CzmqError('EFBIG', `EFBIG: '${path}' has more than 1 GiB, the most for a file of passwords`)
+    throw new CzmqError('EFBIG', `EFBIG: '${path}' is larger than 1 GiB, the limit for a password file`)
 }

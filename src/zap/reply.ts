@@ -58,11 +58,11 @@ export function encodeReply(requestId: Uint8Array, verdict: Verdict): (Uint8Arra
 export function metadataProblem(metadata: Metadata): string | null {
   const entries = [...metadata]
   if (entries.some(([name]) => typeof name !== 'string' || !METADATA_NAME.test(name)))
-    return 'names must have 1 to 255 ASCII letters, digits and $-_@.&+/'
+    return 'must have names of 1 to 255 ASCII letters, digits and $-_@.&+/'
   if (entries.some(([, value]) => typeof value !== 'string' || value.includes('\0')))
-    return 'values must be strings without NUL'
+    return 'must have values that are strings without NUL'
   const size = entries.reduce((sum, [name, value]) => sum + name.length + Buffer.byteLength(value) + 5, 0)
-  return size > MAX_METADATA_BYTES ? `it must have at most ${MAX_METADATA_BYTES} bytes` : null
+  return size > MAX_METADATA_BYTES ? `must have at most ${MAX_METADATA_BYTES} bytes` : null
 }
 
 /**

@@ -104,7 +104,7 @@ describe('a file of passwords', () => {
   const unusable: [what: string, make: () => void, reason: RegExp][] = [
     ['is removed', () => rmSync(path), /ENOENT/],
     ['is exposed', () => chmodSync(path, 0o604), /Every user of this system/],
-    ['has become too large', () => truncateSync(path, 2 ** 30 + 1), /EFBIG: 'FILE' has more than 1 GiB/],
+    ['has become too large', () => truncateSync(path, 2 ** 30 + 1), /EFBIG: 'FILE' is larger than 1 GiB/],
     ['is UTF-16 without a mark', () => writeFileSync(path, Buffer.from('ada=x\n', 'utf16le')), /UTF-16/],
     [
       'is a directory',

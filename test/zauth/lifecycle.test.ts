@@ -136,6 +136,6 @@ describe('zauth in all its states', () => {
     )
     assert.equal(code, 0)
     assert.equal(stdout, '')
-    assert.match(stderr, /^I: [^\n]* ZAP: let in PLAIN from "::1", domain "home"\n$/)
+    assert.match(stderr, /^I: [^\n]* ZAP: accepted PLAIN from "::1", domain "home"\n$/)
   })
 })

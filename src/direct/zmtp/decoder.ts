@@ -161,7 +161,8 @@ export class ZmtpDecoder {
   #parseBody(at: number, end: number): number {
     const size = this.#size
     const largest = this.identity === null || this.#flags & COMMAND ? MAX_COMMAND_BYTES : this.#maxFrameBytes
-    if (size < 0 || size > largest) throw new ProtocolError(`A frame has ${size} bytes`)
+    if (size < 0 || size > largest)
+      throw new ProtocolError(`The frame size ${size} is invalid or exceeds the limit`)
     if (size >= MIN_UNSHARED_FRAME_BYTES || at + size > end) {
       this.partial = allocate(Math.min(size, this.#limits.usualFrame))
       return at
@@ -205,6 +206,6 @@ function allocate(size: number): Buffer {
   try {
     return size < MIN_UNSHARED_FRAME_BYTES ? Buffer.allocUnsafe(size) : Buffer.allocUnsafeSlow(size)
   } catch {
-    throw new ProtocolError(`There is no memory for a frame of ${size} bytes`)
+    throw new ProtocolError(`Cannot allocate memory for a frame of ${size} bytes`)
   }
 }

@@ -176,10 +176,12 @@ function checkName(value: unknown): void {
   if (!FILE_NAME_PATTERN.test(value))
     throw invalidValue(
       'options.name',
-      'must be a file name of letters, digits and _@+-. without a dot at its start or _secret at its end',
+      'must be a file name of letters, digits and _@+-. that neither starts with a dot nor ends with _secret',
     )
 }
 
 function duplicateKeyError(): CzmqError {
-  return new CzmqError('EEXIST', 'EEXIST: a certificate with this public key is in the store', { errno: 17 })
+  return new CzmqError('EEXIST', 'EEXIST: a certificate with this public key is already in the store', {
+    errno: 17,
+  })
 }

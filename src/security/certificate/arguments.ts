@@ -48,6 +48,7 @@ export function checkBoolean(name: string, value: unknown): boolean {
 export function checkOptions<Options extends object>(value: Options, names: readonly string[]): Options {
   if (typeof value !== 'object' || value === null) throw invalidType('options', 'an object', value)
   const unknown = Object.keys(value).find((name) => !names.includes(name))
-  if (unknown !== undefined) throw invalidValue('options', `may only have ${names.join(', ')}`)
+  if (unknown !== undefined)
+    throw invalidValue('options', `has an unknown option; valid options: ${names.join(', ')}`)
   return value
 }

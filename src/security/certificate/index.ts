@@ -78,7 +78,7 @@ export class Certificate {
   /** @internal */
   constructor(permission: symbol, content: CertificateContent) {
     if (permission !== CONSTRUCTOR_KEY)
-      throw illegalConstructor('Certificates are made by Certificate.generate, fromKeys and load')
+      throw illegalConstructor('Use Certificate.generate, fromKeys or load to create a certificate')
     this.#content = content
     Object.freeze(this)
   }

@@ -160,7 +160,7 @@ function refuseSharedDomain({ context, zapDomain }: SecureSocket, settings: Serv
   if (option !== null)
     throw invalidValue(
       `options.${option}`,
-      `differs from that of ${other}, and would apply to both; give this socket another zapDomain, or none`,
+      `conflicts with the setting of ${other}, and would apply to both sockets; give this socket another zapDomain, or none`,
     )
   if (!domains.hasSource(zapDomain))
     warnOfAuthentication(

@@ -1,6 +1,7 @@
 import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { readCertificate } from './file.ts'
+import { fileFingerprint } from './fingerprint.ts'
 import type { Metadata } from './metadata.ts'
 
 /**
@@ -55,10 +56,6 @@ function listVisibleFiles(directory: string, report: ReportFile): string[] {
   return found.sort()
 }
 
-/** For this many milliseconds after a change, a file can change again without getting a new timestamp. */
-const SETTLED = 100
-let unsettled = 0
-
 /**
  * Returns a string that changes whenever a certificate in the directory is added, changed or removed. This is
  * cheap, because the files are not opened.
@@ -66,19 +63,17 @@ let unsettled = 0
  * @param report - Called for each directory that cannot be read.
  */
 export function directoryFingerprint(directory: string, report: ReportFile = () => {}): string {
-  return listVisibleFiles(directory, splitMissingReports(report)).map(fileState).join('\n')
+  return listVisibleFiles(directory, splitMissingReports(report)).map(entryFingerprint).join('\n')
 }
 
 /** Ignores `stat` errors, so that one bad entry, such as a link to itself, does not hide the other files. */
-function fileState(path: string): string {
-  const found = tryOrReport(
+function entryFingerprint(path: string): string {
+  const stats = tryOrReport(
     () => statSync(path, { bigint: true }),
     path,
     () => {},
   )
-  if (!found) return path
-  const doubt = Math.abs(Date.now() - Number(found.ctimeMs)) < SETTLED ? `?${unsettled++}` : ''
-  return `${path} ${found.ino} ${found.size} ${found.mtimeNs} ${found.ctimeNs}${doubt}`
+  return stats ? `${path} ${fileFingerprint(stats)}` : path
 }
 
 /** Reports missing paths separately, because they may just have been removed. */

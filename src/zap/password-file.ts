@@ -1,6 +1,7 @@
 import { createHash, type Hash } from 'node:crypto'
-import { type BigIntStats, closeSync, fstatSync, openSync, readFileSync, type Stats, statSync } from 'node:fs'
+import { closeSync, fstatSync, openSync, readFileSync, type Stats, statSync } from 'node:fs'
 import { READ_FLAGS, refuseExposedFile } from '../certificates/file.ts'
+import { fileFingerprint } from '../certificates/fingerprint.ts'
 import { CzmqError } from '../common/errors.ts'
 import { normalizeText } from '../common/text.ts'
 import { setImmediate } from '../common/timers.ts'
@@ -14,8 +15,6 @@ export const SECRETS_DESCRIPTION = 'the passwords'
 
 /** The maximum file size, enough for about 20 million users. Reading more would hold up authentication. */
 const MAX_FILE_SIZE = 2 ** 30
-/** For this many milliseconds after a change, a file can change again without getting a new timestamp. */
-const TIMESTAMP_RESOLUTION_MS = 100
 /** For this many milliseconds after a change, a file without a final line break may be half-written. */
 const MAX_WRITE_DURATION_MS = 2000
 const LF = 0x0a
@@ -57,9 +56,9 @@ export class PasswordFile implements PasswordChecker {
   #refresh(): void {
     try {
       const stats = statSync(this.#source.file, { bigint: true })
-      const state = fingerprintOf(stats)
-      if (state !== null && state === this.#fingerprint) return
-      this.#fingerprint = state
+      const fingerprint = fileFingerprint(stats)
+      if (fingerprint === this.#fingerprint) return
+      this.#fingerprint = fingerprint
       this.#changedAt = Number(stats.ctimeMs)
       this.#lines = this.#lines.update(normalizeText(readRegularFile(this.#source)))
       this.#warnIfNew(String(this.#lines.problems), ', ')
@@ -113,14 +112,6 @@ class ParsedLines {
     this.#digest = seen.update(lines).digest('hex')
     this.#endsWithNewline = content.length === 0 || content.at(-1) === LF
   }
-}
-
-/**
- * Returns a string that changes whenever the file changes; null if the last change is too recent to be sure.
- */
-function fingerprintOf({ ino, size, mtimeNs, ctimeNs, ctimeMs }: BigIntStats): string | null {
-  if (Math.abs(Date.now() - Number(ctimeMs)) < TIMESTAMP_RESOLUTION_MS) return null
-  return `${ino} ${size} ${mtimeNs} ${ctimeNs}`
 }
 
 /** Reads a regular file. Reading a pipe or a device might never end, and would block all authentication. */

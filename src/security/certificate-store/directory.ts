@@ -1,21 +1,16 @@
-import fs, { type BigIntStats, type Dirent } from 'node:fs'
+import fs, { type Dirent } from 'node:fs'
 import { join } from 'node:path'
 import { certificateFileError, SECRET_SUFFIX } from '../../certificates/file.ts'
+import { fileFingerprint } from '../../certificates/fingerprint.ts'
 import { readCertificate, writeNewFiles } from '../certificate/files.ts'
 import { type Certificate, publicCertificate, toPublicFile } from '../certificate/index.ts'
 import type { CertificateProblem, CertificateStorage } from './storage.ts'
 
 /** The result of reading a file, and the file's fingerprint at that time. */
 interface CachedFile {
-  readonly state: string
+  readonly fingerprint: string
   readonly result: Certificate | Error
 }
-
-/**
- * A file that was changed more recently than this many milliseconds can change again without a new time
- * stamp.
- */
-const SETTLED = 100
 
 /** The number of files that are read concurrently, enough to keep Node's thread pool busy. */
 const MAX_CONCURRENT_READS = 16
@@ -100,12 +95,14 @@ export class DirectoryStorage implements CertificateStorage {
 
   async #readFile(path: string): Promise<CachedFile | null> {
     try {
-      const state = stateOf(await fs.promises.stat(path, { bigint: true }))
+      const fingerprint = fileFingerprint(await fs.promises.stat(path, { bigint: true }))
       const before = this.#files.get(path)
-      return before?.state === state ? before : { state, result: await readCertificateOrError(path) }
+      return before?.fingerprint === fingerprint
+        ? before
+        : { fingerprint, result: await readCertificateOrError(path) }
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null
-      return { state: '', result: certificateFileError(error as NodeJS.ErrnoException, path) }
+      return { fingerprint: '', result: certificateFileError(error as NodeJS.ErrnoException, path) }
     }
   }
 }
@@ -117,13 +114,6 @@ async function readCertificateOrError(path: string): Promise<Certificate | Error
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') throw error
     return error as Error
   }
-}
-
-let unsettled = 0
-
-function stateOf({ ino, size, mtimeNs, ctimeNs, ctimeMs }: BigIntStats): string {
-  const doubt = Math.abs(Date.now() - Number(ctimeMs)) < SETTLED ? `?${unsettled++}` : ''
-  return `${ino} ${size} ${mtimeNs} ${ctimeNs}${doubt}`
 }
 
 /**

@@ -1,4 +1,4 @@
-//  Functions that the other files of the addon share.
+//  Helper functions shared by the other files of the addon.
 
 #include "addon.h"
 #include <stdlib.h>

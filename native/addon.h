@@ -1,4 +1,5 @@
-//  Types and functions that the files of the addon share. The head of each file lists what it exports to JavaScript.
+//  Types and functions that the files of the addon share. The head of each file lists what it exports to
+//  JavaScript.
 //
 //      module.c                    registers the exports; cleans up when an environment ends
 //      addon.c                     shared functions
@@ -24,8 +25,9 @@
 //      system/system.h             what differs between operating systems
 //      direct/direct.h             TCP and IPC sockets without libzmq, for @czmq/remote
 //
-//  The addon does not link with ZeroMQ. configure() receives the addresses of the functions, so it works with whichever library
-//  was loaded. Exported functions run on the thread of their environment; each worker thread has its own instance.
+//  The addon does not link with ZeroMQ. configure() receives the addresses of the functions, so it works with
+//  whichever library was loaded. Exported functions run on the thread of their environment; each worker
+//  thread has its own instance.
 //
 //  Code on the path of a message is in the same file as its callers, so that the compiler can inline it.
 
@@ -86,14 +88,14 @@ typedef struct {
 
 enum { KOFFI_MAPPINGS = 2 };
 
-//  A socket's timeout that must be restored.
+//  A socket whose timeout was shortened, with the original timeout to restore.
 typedef struct {
     void *socket;
     int option;
     int timeout;
 } shortened_t;
 
-//  One environment: Node's main thread or a worker.
+//  The state of one environment: Node's main thread or a worker.
 typedef struct {
     napi_env env;
     functions_t zmq;
@@ -104,23 +106,23 @@ typedef struct {
     napi_async_cleanup_hook_handle hook;
     message_t message;                  //  Every frame is received into this message
     tracked_t *tracked [BUCKETS];       //  Sockets and contexts of a worker, by address
-    uint64_t *shared;                   //  Memory in which nested workers store a context's address, or NULL
+    uint64_t *shared;                   //  Shared memory for a nested worker's context address, or NULL
     napi_ref shared_reference;          //  Keeps that memory alive
     actor_t *actors;
     napi_threadsafe_function warning_listener;  //  NULL if warnings are written to stderr
     exit_message_t *exit_messages [BUCKETS];    //  Exit messages, by id
-    mapping_t koffi [KOFFI_MAPPINGS];   //  koffi's stack and heap in a worker; unused entries are NULL
+    mapping_t koffi [KOFFI_MAPPINGS];   //  koffi's stack and heap in a worker; NULL if unused
     shortened_t shortened;
 } instance_t;
 
 enum { ZMQ_DONTWAIT = 1, ZMQ_SNDMORE = 2, ZMQ_SHARED = 3 };
 //  Frames of at least this size are received without a copy, and sent from the send pool.
 enum { SHARED_SIZE = 65536 };
-enum { OWN_LINGER = INT32_MIN };        //  The context sets no linger: each socket uses its own
+enum { OWN_LINGER = INT32_MIN };        //  Each socket uses its own linger, not the context's
 
-//  Whether a non-blocking call failed only because a signal interrupted it, and must be repeated. It has sent or
-//  received nothing, but it may have processed the command that reports a message. src/raw/binding/eintr.ts does the
-//  same for JavaScript.
+//  Returns true if a signal interrupted a non-blocking call, which must then be retried. The call has
+//  transferred nothing, but it may have consumed the notification that a message is ready.
+//  src/raw/binding/eintr.ts does the same for JavaScript.
 static inline bool
 addon_interrupted (const functions_t *zmq, int result, int flags)
 {
@@ -156,8 +158,8 @@ int64_t
 napi_status
     addon_address_and_linger (napi_env env, napi_callback_info info, instance_t **instance, void **address, int32_t *linger);
 
-//  The data of a send or receive function. Each socket has its own function, because reading the socket from an
-//  argument would take a fifth of the call's time.
+//  The state of a send or receive function. Each socket gets its own function, because reading the socket
+//  from an argument would take a fifth of the call's time.
 typedef struct {
     instance_t *instance;
     void *socket;
@@ -232,7 +234,8 @@ void
 napi_status
     receive_pool_buffer (instance_t *instance, napi_value *buffer);
 
-//  Frees about as many bytes of the pool as were just received. JavaScript must call freeCollected later.
+//  Frees pooled frames of about `bytes` in total, the amount just received. JavaScript must call
+//  freeCollected later.
 void
     receive_pool_release (size_t bytes);
 
@@ -243,7 +246,7 @@ void
 //  --------------------------------------------------------------------------
 //  send-pool.c
 
-//  Returns a block, or NULL if there is no memory. It can block for a millisecond.
+//  Returns a block, or NULL if out of memory. May wait up to a millisecond for a free block.
 void *
     send_pool_allocate (size_t size);
 
@@ -262,20 +265,21 @@ struct context_end_s {
     void *context;
     int32_t linger;
     bool later;                         //  Whether termination starts only at process exit
-    context_end_t *next;                     //  In the list of the process
-    context_end_t *sibling;                  //  In the list of one worker
+    context_end_t *next;                     //  Next in the process-wide list
+    context_end_t *sibling;                  //  Next in the worker's list
 };
 
 //  Registers a context that is about to be terminated, so that process exit waits for it.
 context_end_t *
     context_end_new (functions_t *zmq, void *context, int32_t linger, bool later);
 
-//  Terminates the context on its own thread, and frees `self`. Returns false, and leaves the context, if no thread can
-//  start.
+//  Terminates the context on a new thread, and frees `self`. Returns false if the thread cannot be started;
+//  the context is then not terminated.
 bool
     context_end_start (context_end_t *self);
 
-//  Whether process exit limits its waits: after a failure or a signal, unless the program has set a long linger.
+//  Returns true if process exit waits only for a limited time. This applies after a failure or a signal,
+//  unless the program has set a long linger.
 bool
     context_end_is_limited (void);
 
@@ -289,24 +293,25 @@ void
 //  --------------------------------------------------------------------------
 //  monitors.c
 
-//  Takes the PAIR of a monitor, and closes it after its last event.
+//  Takes ownership of a monitor's PAIR socket, and closes it after the last event.
 void
     monitors_discard (const functions_t *zmq, void *pair);
 
 bool
     monitors_is_watched (void *socket);
 
-//  Call it before a socket is closed. It waits briefly for a handshake in progress. With `may_take`, it returns true
-//  instead, and the socket is closed afterwards on another thread.
+//  Must be called before a socket is closed. Waits briefly if a handshake is in progress. With `may_take`, it
+//  returns true instead of waiting, and the monitor thread closes the socket later.
 bool
     monitors_close (void *socket, bool may_take, bool has_one_peer);
 
-//  Waits for the watched sockets of a context that were closed, because terminating the context stops their monitors. With
-//  NULL, waits for the servers of all contexts. Returns whether they have ended.
+//  Waits until the closed, watched sockets of a context have finished, because terminating the context stops
+//  their monitors. If `context` is NULL, waits for the server sockets of all contexts. Returns false on
+//  timeout.
 bool
     monitors_await (void *context, int64_t milliseconds);
 
-//  From now on, writes the warnings of an environment to stderr.
+//  Redirects the warnings of an environment to stderr.
 void
     monitors_end_all (const instance_t *instance);
 
@@ -317,7 +322,7 @@ void
 //  --------------------------------------------------------------------------
 //  delivery.c
 
-//  Makes a patched libzmq pass on the connections of closed sockets.
+//  Asks a patched libzmq to hand the connections of closed sockets over to delivery.c.
 void
     delivery_configured (const functions_t *zmq);
 

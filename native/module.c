@@ -1,13 +1,15 @@
 //  Registers the addon's functions, and cleans up when an environment (the main thread or a worker) ends.
 //
-//      configure (addresses: BigUint64Array)        once per thread: the library's functions, in the order of functions_t
+//      configure (addresses: BigUint64Array)
+//          passes the library's functions, in the order of functions_t; call it once per thread
 
 #include "addon.h"
 #include <stdlib.h>
 #include <string.h>
 #include <uv.h>
 
-//  The version of the exports. Raise it with any change to them, here and in src/raw/library/addon-file.ts.
+//  The version of the exported interface. Increment it whenever the exports change, here and in
+//  src/raw/library/addon-file.ts.
 enum { INTERFACE = 19 };
 
 static napi_value
@@ -30,7 +32,7 @@ s_configure (napi_env env, napi_callback_info info)
     return NULL;
 }
 
-//  Runs when the environment ends. It stays alive until libuv has closed every watcher.
+//  Runs when the environment ends. The hook keeps the environment alive until libuv has closed every watcher.
 static void
 s_on_ending (napi_async_cleanup_hook_handle hook, void *data)
 {

@@ -21,7 +21,7 @@ typedef union {
     struct sockaddr_un local;
 } address_t;
 
-//  Returns the size of the address; 0 if it is invalid.
+//  Parses a host and port. Returns the size of the address, or 0 if it is invalid.
 static socklen_t
 s_parse (address_t *address, const char *host, int port)
 {
@@ -49,7 +49,8 @@ s_set (int descriptor, int level, int option, int value)
     setsockopt (descriptor, level, option, &value, sizeof (value));
 }
 
-//  TCP enlarges its buffers by itself, IPC does not. What does not fit is copied once more, and sent by the I/O thread.
+//  The kernel grows TCP buffers automatically, but not IPC buffers. Data that does not fit costs an extra
+//  copy, and is sent by the I/O thread.
 enum { IPC_BUFFER_SIZE = 1 << 20 };
 
 //  Accepted TCP connections inherit the options of their listener.
@@ -91,7 +92,8 @@ address_listen (const char *host, int port)
     return bind (descriptor, &address.any, size) == 0 && listen (descriptor, SOMAXCONN) == 0? descriptor: s_give_up (descriptor);
 }
 
-//  If nothing listens at a local port, the system may choose that port for this end, too, and TCP connects the socket to itself.
+//  Detects a TCP self-connection. If nothing listens on a local port, the kernel may choose that same port as
+//  the source port, which connects the socket to itself.
 static bool
 s_is_own (int descriptor, const address_t *target, socklen_t size)
 {
@@ -112,7 +114,7 @@ address_connect (const char *host, int port)
         return s_give_up (descriptor);
     if (!s_is_own (descriptor, &address, size))
         return descriptor;
-    //  A reset frees the port at once
+    //  Close with a TCP reset, which frees the port immediately
     setsockopt (descriptor, SOL_SOCKET, SO_LINGER, &(struct linger) { 1, 0 }, sizeof (struct linger));
     errno = ECONNREFUSED;
     return s_give_up (descriptor);

@@ -13,12 +13,12 @@
 
 enum { MOST_ARGUMENTS = 5 };
 
-//  What JavaScript holds. A socket that lingers outlives it.
+//  The handle that JavaScript holds. A lingering socket outlives its handle.
 typedef struct {
-    direct_t *socket;                   //  NULL when it is closed
+    direct_t *socket;                   //  NULL after close
 } handle_t;
 
-//  The arguments of a call, of which the first is a socket.
+//  The arguments of a call. The first argument is always a socket.
 typedef struct {
     napi_value values [MOST_ARGUMENTS];
     handle_t *handle;
@@ -58,7 +58,8 @@ s_boolean (napi_env env, bool flag)
     return value;
 }
 
-//  Also called when a worker thread ends, after its watchers were closed.
+//  Closes the socket of a garbage-collected handle. Also runs when a worker ends, after its watchers have
+//  been closed.
 static void
 s_on_collected (napi_env env, void *data, void *hint)
 {
@@ -70,7 +71,7 @@ s_on_collected (napi_env env, void *data, void *hint)
     free (data);
 }
 
-//  Takes the socket.
+//  Wraps a socket in a JavaScript handle, which takes ownership of it.
 static napi_value
 s_wrap (napi_env env, direct_t *socket)
 {
@@ -342,7 +343,7 @@ static const export_t s_functions [] = {
     { NULL, NULL }
 };
 
-//  The functions are made on demand, so programs without @czmq/remote start no later for them.
+//  Creates the functions on demand, so that they add no startup time to programs without @czmq/remote.
 static napi_value
 s_direct_sockets (napi_env env, napi_callback_info info)
 {

@@ -1,5 +1,6 @@
-//  One direct connection. Of ZMTP it knows only what must continue while JavaScript is busy: the greeting, PING and PONG. It parses no
-//  frames. Output is queued in whole messages, so a heartbeat can always be appended. None of the system calls blocks.
+//  A direct connection. This file implements only the parts of ZMTP that must continue while JavaScript is
+//  busy: the greeting, PING and PONG. It does not parse frames. Output is queued as whole messages, so a
+//  heartbeat can always be appended. All system calls are non-blocking.
 
 #if defined (__linux__)
 #include "direct.h"
@@ -10,18 +11,20 @@
 #include <uv.h>
 
 enum { SIGNATURE_SIZE = 10, VERSION_SIZE = 11, GREETING_SIZE = 64 };
-//  A message that follows another within this many nanoseconds is held back, up to this many bytes, to share a system call.
+//  Messages written in quick succession are batched into one system call, up to these limits.
 enum { BURST_TIME = 200000, BURST_SIZE = 16384 };
-//  If JavaScript reads this many bytes in a tick, reading ahead would only slow it down by another copy.
+//  If JavaScript reads at least this much per tick, read-ahead is turned off: it would only add a copy.
 enum { FAST_READING = 4 << 20 };
-//  The work for one connection before others have their turn.
+//  The maximum number of chunks to process for one connection before serving the others.
 enum { CHUNKS_AT_ONCE = 16 };
-//  While this many bytes arrive in a tick, a PONG for unread input is delayed by at most this many milliseconds.
+//  While at least BULK_SIZE bytes arrive per tick, the PONG for unread input is delayed by up to
+//  MAX_PONG_DELAY_MS.
 enum { BULK_SIZE = 16384, PONG_DELAY = 500 };
-//  SIOCOUTQNSD, which the headers of musl do not have.
+//  SIOCOUTQNSD, which musl's headers do not define.
 enum { UNSENT_BYTES = 0x894B };
 
-//  Input stays readable: it may have the peer's last messages.
+//  Marks the connection as failed and discards its output. Input stays readable, because it may contain the
+//  peer's last messages.
 static void
 s_fail (direct_t *self, int reason)
 {
@@ -62,7 +65,7 @@ connection_flush (direct_t *self)
     size_t size = s_send (self, parts, queue_peek (&self->output, parts, CHUNKS_AT_ONCE));
     queue_take (&self->output, NULL, size);
     if (size > 0 && self->blocked)
-        self->expires_at = 0;           //  The peer reads, and our PING may be far behind
+        self->expires_at = 0;           //  The peer is reading; our PING may be far back in the queue
     s_defer_to_io_thread (self);
 }
 
@@ -77,7 +80,7 @@ s_enqueue (direct_t *self, const struct iovec *parts, size_t count, size_t skipp
     }
 }
 
-//  Only what the system does not take is copied.
+//  Writes immediately, and queues a copy of only the bytes that the kernel does not accept.
 static void
 s_write_now (direct_t *self, struct iovec *parts, size_t count)
 {
@@ -114,7 +117,8 @@ connection_write (direct_t *self, struct iovec *parts, size_t count)
     return false;
 }
 
-//  Peers of ZMTP 1.0 get only the signature, and peers of 2.0 the major version, too. JavaScript sends them the rest.
+//  ZMTP 1.0 peers receive only the signature, and ZMTP 2.0 peers also the major version. JavaScript sends
+//  them the rest of the greeting.
 void
 connection_greet (direct_t *self)
 {
@@ -128,7 +132,7 @@ connection_greet (direct_t *self)
         s_write_bytes (self, self->settings.opening + self->greeted, due - self->greeted);
         self->greeted = due;
     }
-    //  libzmq takes a heartbeat for a fault until it has sent its READY
+    //  libzmq treats a heartbeat as a protocol error until it has sent its READY
     if (is_current && self->received > GREETING_SIZE)
         self->next_ping = wakeup_now () + (uint64_t) self->settings.interval;
 }
@@ -160,7 +164,7 @@ connection_note_arrival (direct_t *self, uint64_t now)
     size_t count = self->arrival_count;
     if (self->input.size == 0 || (count > 0 && self->arrivals [count - 1].position == self->received))
         return;
-    if (count == MOST_ARRIVALS) {       //  Of each pair, the later one is true for both
+    if (count == MOST_ARRIVALS) {       //  Merge pairs of entries, keeping the later one
         count /= 2;
         for (size_t index = 0; index < count; index++)
             self->arrivals [index] = self->arrivals [2 * index + 1];
@@ -169,7 +173,7 @@ connection_note_arrival (direct_t *self, uint64_t now)
     self->arrival_count = count + 1;
 }
 
-//  Limits a read to bytes that have arrived together, and sets how long they have waited.
+//  Limits a read to bytes that arrived together, and records in `waited` how long ago they arrived.
 static size_t
 s_limit_to_arrival (direct_t *self, size_t size)
 {
@@ -220,7 +224,7 @@ connection_read_ahead (direct_t *self)
     return before == 0 && self->input.size > 0;
 }
 
-//  The connection ends at the earliest of all deadlines.
+//  Sets a deadline for the next input, unless an earlier one is set. The connection fails when it expires.
 static void
 s_expect_input (direct_t *self, uint64_t deadline)
 {
@@ -244,7 +248,8 @@ s_ping (direct_t *self, uint64_t now)
     int tenths = self->settings.time_to_live / 100;
     uint8_t ping [] = { 4, 7, 4, 'P', 'I', 'N', 'G', (uint8_t) (tenths >> 8), (uint8_t) tenths };
     self->next_ping = now + (uint64_t) self->settings.interval;
-    //  Reading counts as a reply. epoll reports only a lot of room, so a peer that reads slowly is noticed by trying.
+    //  A peer that reads our output counts as alive. epoll reports a socket as writable only once much space
+    //  is free, so try a write to detect a slow reader.
     connection_flush (self);
     if (!self->blocked)
         s_write_bytes (self, ping, sizeof (ping));
@@ -252,7 +257,8 @@ s_ping (direct_t *self, uint64_t now)
         s_expect_input (self, now + (uint64_t) self->settings.timeout);
 }
 
-//  A peer that sends a lot may have closed its socket already. A PONG would reset the connection, and its system would discard the rest.
+//  Returns true if the PONG should be delayed. A peer that sends in bulk may already have closed its socket.
+//  A PONG would then reset the connection, and the peer's kernel would discard its unsent data.
 static bool
 s_delays_pong (direct_t *self, uint64_t now)
 {
@@ -265,12 +271,13 @@ s_delays_pong (direct_t *self, uint64_t now)
     return now < self->pong_due_at;
 }
 
-//  Unread input may have a PING. In ZMTP any traffic counts as a reply, so it need not be found.
+//  Sends a PONG, because unread input may contain a PING. In ZMTP any traffic counts as a reply, so there is
+//  no need to find that PING.
 static void
 s_pong (direct_t *self)
 {
     uint8_t pong [] = { 4, 5, 4, 'P', 'O', 'N', 'G' };
-    //  Some peers of ZMTP 3.0 know no heartbeats. Unless PINGs are in use, they get no PONG either.
+    //  Some ZMTP 3.0 peers do not support heartbeats, so they get a PONG only if either side sends PINGs.
     bool knows_pong = self->peer_version [VERSION_SIZE] > 0 || self->peer_pings || self->settings.interval > 0;
     if (knows_pong && !self->blocked)
         s_write_bytes (self, pong, sizeof (pong));
@@ -292,7 +299,8 @@ connection_beat (direct_t *self, uint64_t now)
         s_fail (self, ETIMEDOUT);
 }
 
-//  Input for a closed descriptor resets the connection, and then the system discards what it has not sent. So that counts, too.
+//  Also waits for the kernel's send queue to drain. If input arrives for a closed descriptor, the kernel
+//  resets the connection and discards unsent data.
 bool
 connection_finish (direct_t *self)
 {

@@ -1,15 +1,15 @@
-//  Direct sockets: TCP and IPC sockets that JavaScript reads and writes in its own thread. src/direct speaks ZMTP on them, and
-//  docs/internals/remote.md says why. Linux only.
+//  Direct sockets are TCP and IPC sockets that JavaScript reads and writes on its own thread. src/direct
+//  implements ZMTP on top of them; docs/internals/remote.md gives the reasons. Linux only.
 //
-//      bindings.c      the functions for JavaScript
-//      io-thread.c     all sockets of the process, and the thread that serves them while JavaScript is busy or has ended
-//      connection.c    one connection: its bytes, its greeting and its heartbeats
-//      wakeup.c        what that thread waits for
-//      address.c       listening, connecting, and the addresses of peers
-//      queue.c         queues of bytes
+//      bindings.c      the functions exported to JavaScript
+//      io-thread.c     the socket table, and the thread that serves it while JavaScript is busy or has ended
+//      connection.c    the data, greeting and heartbeats of one connection
+//      wakeup.c        the events that wake the I/O thread
+//      address.c       listening, connecting and peer addresses
+//      queue.c         byte queues
 //
-//  The I/O thread has one lock for all sockets, and each connection has its own. They are taken in that order. JavaScript needs only
-//  the second to read and write.
+//  One global lock protects the socket table, and each connection has its own lock. The global lock is always
+//  taken first. To read or write, JavaScript needs only the connection's lock.
 
 #ifndef DIRECT_H_INCLUDED
 #define DIRECT_H_INCLUDED
@@ -31,16 +31,16 @@ typedef struct {
 
 //  Times are in milliseconds; 0 means none.
 typedef struct {
-    int32_t interval;                   //  Between two PINGs
-    int32_t timeout;                    //  For anything to arrive after a PING
-    int32_t time_to_live;               //  What PINGs announce
-    int32_t linger;                     //  For unsent bytes after the socket is closed
-    int32_t awaited;                    //  Bytes of the peer's greeting that must arrive before all of ours is sent
+    int32_t interval;                   //  Interval between PINGs
+    int32_t timeout;                    //  How long to wait for any input after a PING
+    int32_t time_to_live;               //  The TTL that our PINGs announce
+    int32_t linger;                     //  How long to keep sending after the socket is closed
+    int32_t awaited;                    //  Bytes of the peer's greeting to receive before we send all of ours
     size_t opening_size;
     uint8_t opening [128];              //  Our greeting and READY
 } settings_t;
 
-//  The input up to this position had arrived at this time.
+//  Records that all input up to `position` had arrived by `time`.
 typedef struct {
     uint64_t position;
     uint64_t time;
@@ -48,7 +48,7 @@ typedef struct {
 
 enum { MOST_ARRIVALS = 64 };
 
-//  A notifier is an eventfd by which the I/O thread wakes one thread of JavaScript.
+//  A notifier is an eventfd that the I/O thread uses to wake one JavaScript thread.
 typedef enum { NOTIFIER, LISTENER, CONNECTION } direct_kind_t;
 
 typedef struct direct_s direct_t;
@@ -57,138 +57,143 @@ struct direct_s {
     int descriptor;
     settings_t settings;
 
-    //  Under the lock of the I/O thread
+    //  Protected by the global lock
     direct_t *notifier;
-    bool has_news;                      //  Connections or bytes wait here, which the descriptor does not show
-    direct_t *accepted;                 //  Of a listener: the first connection that JavaScript has not taken; of that: the next
+    bool has_news;                      //  Has queued connections or input, invisible on the descriptor
+    direct_t *accepted;                 //  Head (in a listener) or next link of the accept queue
     direct_t *last_accepted;
-    uint64_t closes_at;                 //  0 while it is open
+    uint64_t closes_at;                 //  The linger deadline; 0 while the socket is open
 
-    //  Under its own lock
+    //  Protected by the connection's lock
     pthread_mutex_t lock;
     queue_t input;
     queue_t output;
-    uint64_t received;                  //  Bytes
+    uint64_t received;                  //  In bytes
     uint64_t sent;
-    arrival_t arrivals [MOST_ARRIVALS]; //  Of the input that was read ahead, the oldest first
+    arrival_t arrivals [MOST_ARRIVALS]; //  Arrival times of the read-ahead input, oldest first
     size_t arrival_count;
-    uint64_t waited;                    //  Milliseconds, at least, for the bytes of the last read. Only JavaScript uses it.
+    uint64_t waited;                    //  Minimum age in ms of the last bytes read; for JavaScript only
     uint8_t peer_version [12];          //  The peer's greeting, up to the minor version
-    size_t greeted;                     //  Bytes of the opening that were written
-    int error;                          //  Why nothing can be sent any more
+    size_t greeted;                     //  Bytes of `opening` written so far
+    int error;                          //  The errno that ended sending, or 0
     bool input_ended;
-    bool is_awaited;                    //  It is in the set of wakeup.c
-    bool blocked;                       //  The system takes no more output
+    bool is_awaited;                    //  Registered in the epoll set of wakeup.c
+    bool blocked;                       //  The kernel's send buffer is full
     size_t taken;                       //  Bytes that JavaScript has read since the last tick
-    bool keeps_up;                      //  Since then it has read all that had arrived, or a lot
-    bool reads_ahead;                   //  The I/O thread reads until JavaScript keeps up again
+    bool keeps_up;                      //  JavaScript has read all input, or a lot, in this tick
+    bool reads_ahead;                   //  The I/O thread reads until JavaScript catches up
     bool owes_pong;
-    uint64_t pong_due_at;               //  0 unless that PONG is delayed
+    uint64_t pong_due_at;               //  When the delayed PONG is due; 0 if none is delayed
     uint64_t received_at_tick;
     uint32_t peer_time_to_live;
     bool peer_pings;
-    uint64_t flushed_at;                //  In nanoseconds; 0 after reading
-    uint64_t next_ping;                 //  0 until the handshake is over
-    uint64_t expires_at;                //  0 unless the peer has to send something
+    uint64_t flushed_at;                //  In nanoseconds; reset to 0 by a read
+    uint64_t next_ping;                 //  0 until the handshake is complete
+    uint64_t expires_at;                //  The deadline for input from the peer; 0 if none
 };
 
 //  --------------------------------------------------------------------------
 //  queue.c
 
-//  Free space at the end, of which queue_commit adds what was filled. It is empty if there is no memory.
+//  Returns the free space at the end of the queue, with length 0 if out of memory. Call queue_commit with the
+//  number of bytes written to it.
 struct iovec
     queue_reserve (queue_t *self);
 void
     queue_commit (queue_t *self, size_t size);
 
-//  False if there is no memory.
+//  Appends a copy of the bytes. Returns false if out of memory.
 bool
     queue_append (queue_t *self, const void *bytes, size_t size);
 
-//  Describes the first bytes, and returns the number of parts.
+//  Points `parts` at the first chunks of the queue, and returns how many parts it filled.
 size_t
     queue_peek (const queue_t *self, struct iovec *parts, size_t most);
 
-//  Removes at most `size` bytes, copies them unless `target` is NULL, and returns their number.
+//  Removes up to `size` bytes, and copies them to `target` unless it is NULL. Returns the number of bytes
+//  removed.
 size_t
     queue_take (queue_t *self, uint8_t *target, size_t size);
 
-//  Frees a part of the memory that is kept for reuse; false if there is none.
+//  Frees some of the spare chunks. Returns false if none are left.
 bool
     queue_trim (void);
 
 //  --------------------------------------------------------------------------
-//  address.c. A host is an IP address, or a path if the port is negative. The first two return a descriptor, or -errno.
+//  address.c. `host` is an IP address, or a path if `port` is negative. address_listen and address_connect
+//  return a descriptor, or -errno.
 
 int
     address_listen (const char *host, int port);
 int
     address_connect (const char *host, int port);
 
-//  A descriptor; or -1, with errno.
+//  Returns a descriptor, or -1 with errno set.
 int
     address_accept (int listener);
 int
     address_local_port (int descriptor);
 
-//  As libzmq's Peer-Address; empty if it is unknown.
+//  Formats the peer's address like libzmq's Peer-Address property. The text is empty if the address is
+//  unknown.
 void
     address_of_peer (int descriptor, char *text, size_t size);
 
 //  --------------------------------------------------------------------------
-//  connection.c. The caller has the lock of the connection.
+//  connection.c. The caller must hold the connection's lock.
 
-//  Sends as much of the opening as the peer's greeting allows so far.
+//  Sends as much of our greeting and READY as the peer's greeting allows so far.
 void
     connection_greet (direct_t *self);
 
-//  Notes that the input which was read ahead has arrived by now.
+//  Records `now` as the arrival time of the input that has been read ahead.
 void
     connection_note_arrival (direct_t *self, uint64_t now);
 
-//  Returns the number of bytes, or -errno at the end. It is less than `size` if no more have arrived, or if the next bytes have arrived
-//  later: then `waited` is above 0.
+//  Returns the number of bytes read, or -errno at the end of input. A short read means that no more bytes are
+//  available or, if `waited` is above 0, that the next bytes may have a later arrival time.
 ssize_t
     connection_read (direct_t *self, uint8_t *target, size_t size);
 
-//  Takes a whole message. True if it is held back for more to follow: then the caller flushes soon.
+//  Writes a whole message. Returns true if it is held back for batching; the caller must then flush soon.
 bool
     connection_write (direct_t *self, struct iovec *parts, size_t count);
 void
     connection_flush (direct_t *self);
 
-//  Moves what has arrived to the input queue. True if JavaScript must be notified.
+//  Reads available bytes into the input queue. Returns true if JavaScript must be notified.
 bool
     connection_read_ahead (direct_t *self);
 
-//  JavaScript has read a PING. True if a PONG is needed: otherwise output is waiting, which counts as one.
+//  Records a PING that JavaScript has read. Returns true if a PONG is needed. Pending output counts as a
+//  reply, so it makes a PONG unnecessary.
 bool
     connection_pinged (direct_t *self, uint32_t time_to_live);
 
-//  Sends the heartbeats that are due, and ends the connection if the peer's are missing.
+//  Sends any heartbeats that are due, and fails the connection if the peer has timed out.
 void
     connection_beat (direct_t *self, uint64_t now);
 
-//  Of a closed connection: discards input and sends output. True if nothing is left to send.
+//  Discards the input of a closed connection, and sends its output. Returns true if nothing is left to send.
 bool
     connection_finish (direct_t *self);
 
 //  --------------------------------------------------------------------------
 //  io-thread.c
 
-//  Takes the descriptor. NULL, with errno, if the system refuses.
+//  Takes ownership of the descriptor. Returns NULL with errno set on failure.
 direct_t *
     io_thread_open (direct_kind_t kind, int descriptor, direct_t *notifier, const settings_t *settings);
 
-//  Takes the socket, and frees it when its output is sent or `linger` is over.
+//  Takes ownership of the socket, and frees it once its output is sent or `linger` has expired.
 void
     io_thread_close (direct_t *self, int32_t linger);
 
-//  The next connection of a listener; or NULL, with errno.
+//  Returns a listener's next connection, or NULL with errno set.
 direct_t *
     io_thread_take (direct_t *listener);
 
-//  Lists descriptors of sockets that have news, and returns their number.
+//  Fills `descriptors` with the sockets that have queued connections or input, and returns their count.
 size_t
     io_thread_news (direct_t *notifier, int32_t *descriptors, size_t most);
 
@@ -197,7 +202,8 @@ size_t
 
 struct epoll_event;
 
-//  Opens the descriptors; false, with errno, if the system refuses. What could be opened stays for the next attempt.
+//  Opens the descriptors. Returns false with errno set on failure, and keeps those already opened for the
+//  next attempt.
 bool
     wakeup_open (void);
 
@@ -205,11 +211,11 @@ bool
 uint64_t
     wakeup_now (void);
 
-//  epoll_ctl; true if it succeeds.
+//  Calls epoll_ctl. Returns true on success.
 bool
     wakeup_watch (int set, int operation, int descriptor, uint32_t events);
 
-//  epoll_wait, for the I/O thread; and how other threads end that wait.
+//  wakeup_wait is the I/O thread's epoll_wait. Other threads interrupt it with wakeup_signal.
 int
     wakeup_wait (struct epoll_event *events, int most, int timeout);
 void
@@ -219,15 +225,16 @@ void
 bool
     wakeup_wants_input (const direct_t *self);
 
-//  Has the thread continue when a connection is ready for what it waits for. The caller has the lock of the connection.
+//  Wakes the I/O thread when a blocked connection becomes writable, or one that reads ahead becomes readable.
+//  The caller must hold the connection's lock.
 void
     wakeup_await (direct_t *self);
 
-//  Undoes that, before the descriptor is closed.
+//  Undoes wakeup_await. Must be called before the descriptor is closed.
 void
     wakeup_forget (direct_t *self);
 
-//  Has the thread send output that is held back, in case JavaScript does not get to it.
+//  Asks the I/O thread to flush batched output, in case JavaScript is too busy to do so.
 void
     wakeup_flush_soon (void);
 bool

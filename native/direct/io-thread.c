@@ -1,6 +1,6 @@
-//  This thread does for direct sockets what programs expect of libzmq's I/O thread, also while JavaScript is busy: it accepts
-//  and greets peers, exchanges heartbeats, sends what is queued, and reads ahead. A message does not wake it. It looks for unread input
-//  at each tick instead, and waits only for connections that are behind.
+//  The I/O thread of direct sockets. Like libzmq's I/O thread, it keeps working while JavaScript is busy: it
+//  accepts and greets peers, exchanges heartbeats, sends queued output and reads ahead. Incoming messages do
+//  not wake it. Instead, it checks for unread input on each tick, and polls only connections with a backlog.
 
 #if defined (__linux__)
 #include "direct.h"
@@ -14,16 +14,16 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-//  In milliseconds: between two ticks, and until output that is held back is sent.
+//  The interval between ticks, and the delay before batched output is flushed.
 enum { TICK = 50, FLUSH_DELAY = 5 };
 enum { AT_ONCE = 64 };
 
 static pthread_mutex_t s_lock = PTHREAD_MUTEX_INITIALIZER;
-static direct_t **s_sockets;            //  By descriptor. An event may be of an earlier socket with that number, which does no harm.
-static struct epoll_event *s_unread;    //  Room for an event of each
+static direct_t **s_sockets;            //  Indexed by descriptor. Stale events for a reused one are harmless.
+static struct epoll_event *s_unread;    //  Has room for one event per socket
 static int s_capacity;
 static size_t s_served;                 //  The number of listeners and connections
-static int s_inputs = -1;               //  The epoll set of all input, for ticks
+static int s_inputs = -1;               //  The epoll set of all inputs, checked on each tick
 static bool s_started;
 static bool s_ticking;
 
@@ -83,7 +83,8 @@ s_destroy (direct_t *self)
             s_sockets [index]->notifier = NULL;
     s_sockets [self->descriptor] = NULL;
     s_served -= self->kind != NOTIFIER;
-    //  A child process may have a copy of the descriptor, which would keep it in the sets
+    //  Remove it explicitly: a child process may hold a copy of the descriptor, which would keep it in the
+    //  epoll sets
     wakeup_watch (s_inputs, EPOLL_CTL_DEL, self->descriptor, 0);
     wakeup_forget (self);
     close (self->descriptor);
@@ -111,7 +112,8 @@ s_notify (direct_t *self)
     self->has_news = true;
 }
 
-//  NULL, with errno, if there is no peer or no room for it.
+//  Accepts and greets a connection. Returns NULL with errno set if none is pending or resources are
+//  exhausted.
 static direct_t *
 s_accept (direct_t *listener)
 {
@@ -140,7 +142,7 @@ s_accept_ahead (direct_t *listener)
     }
 }
 
-//  JavaScript does not have a closed connection any more, so its own lock is not needed.
+//  Finishes a closed connection. Its lock is not needed, because JavaScript no longer has access to it.
 static void
 s_linger (direct_t *self)
 {
@@ -194,7 +196,8 @@ s_dispatch (const struct epoll_event *events, int count, void (*serve) (direct_t
     }
 }
 
-//  Input comes first: after this process was stopped, it shows which peers are alive.
+//  Checks input before timeouts. After this process has been suspended, pending input shows which peers are
+//  still alive.
 static void
 s_tick (uint64_t now)
 {
@@ -263,7 +266,7 @@ s_run (void *unused)
     return unused;
 }
 
-//  Sends what is queued, for as long as each connection may linger.
+//  Sends queued output at process exit, for up to each connection's linger time.
 static void
 s_at_exit (void)
 {
@@ -286,7 +289,7 @@ s_at_exit (void)
     pthread_mutex_unlock (&s_lock);
 }
 
-//  What could be opened stays for the next attempt.
+//  Starts the I/O thread. On failure, descriptors that are already open are kept for the next attempt.
 static bool
 s_start (void)
 {
@@ -299,7 +302,7 @@ s_start (void)
 }
 
 //  --------------------------------------------------------------------------
-//  For the threads of JavaScript
+//  Functions called from JavaScript threads
 
 direct_t *
 io_thread_open (direct_kind_t kind, int descriptor, direct_t *notifier, const settings_t *settings)
@@ -358,7 +361,7 @@ io_thread_news (direct_t *notifier, int32_t *descriptors, size_t most)
             descriptors [count++] = descriptor;
         }
     }
-    if (count < most)                   //  Otherwise it stays readable, for the rest
+    if (count < most)                   //  If more sockets remain, leave the notifier readable
         eventfd_read (notifier->descriptor, &ignored);
     pthread_mutex_unlock (&s_lock);
     return count;

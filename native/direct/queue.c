@@ -1,4 +1,4 @@
-//  Queues of bytes. Their chunks are reused, because new memory costs a page fault for each 4 KiB.
+//  Byte queues. Chunks are reused, because new memory costs a page fault for each 4 KiB.
 
 #if defined (__linux__)
 #include "direct.h"

@@ -1,4 +1,4 @@
-//  What the I/O thread waits for, and how connections wake it.
+//  The epoll set on which the I/O thread waits, and the functions that wake the thread.
 
 #if defined (__linux__)
 #include "direct.h"
@@ -9,12 +9,12 @@
 #include <sys/socket.h>
 #include <uv.h>
 
-//  Beyond this many bytes that JavaScript has not read, the peer has to wait.
+//  Read-ahead stops once this much input is queued, which applies backpressure to the peer.
 enum { MOST_AHEAD = 64 << 20 };
 
-static int s_awaited = -1;              //  The epoll set for which the thread waits
+static int s_awaited = -1;              //  The epoll set on which the I/O thread waits
 static int s_wakeup = -1;
-static atomic_bool s_holding;           //  Output was held back since the thread last flushed
+static atomic_bool s_holding;           //  Output has been batched since the thread's last flush
 
 uint64_t
 wakeup_now (void)

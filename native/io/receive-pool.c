@@ -1,11 +1,12 @@
-//  Large received frames, whose memory JavaScript uses without a copy.
+//  Passes large received frames to JavaScript without a copy.
 //
 //      freeCollected ()        frees the frames in the pool
 //
-//  The garbage collector releases such frames dozens at a time. If they were freed together, malloc would return their memory to the
-//  system, and libzmq would receive the next ones into fresh pages, which the system clears one by one. So while frames are being
-//  received, garbage-collected frames stay in a pool, and each new frame frees as many bytes of the pool as it has allocated.
-//  JavaScript calls freeCollected soon after.
+//  The garbage collector releases such frames dozens at a time. If they were freed together, malloc would
+//  return their memory to the system, and libzmq would receive the next frames into new pages, which the
+//  kernel must zero one by one. So while frames are arriving, garbage-collected frames stay in a pool, and
+//  each new frame frees as many pooled bytes as it has allocated. JavaScript calls freeCollected shortly
+//  afterwards.
 
 #include "../addon.h"
 #include <stdlib.h>
@@ -14,12 +15,12 @@
 typedef struct pooled_frame_s pooled_frame_t;
 struct pooled_frame_s {
     message_t message;
-    int (*close) (message_t *);         //  The frame may outlive its environment
+    int (*close) (message_t *);         //  Stored here because the frame may outlive its environment
     size_t size;
     pooled_frame_t *next;
 };
 
-//  The pool's limit in bytes. V8 collects garbage at the latest when external memory has grown by this much.
+//  The pool's size limit. V8 always collects garbage once external memory has grown by this much.
 enum { COLLECTED_MOST = 64 << 20 };
 
 static uv_mutex_t s_mutex;              //  Protects the variables below

@@ -1,11 +1,12 @@
-//  Receives frames: one, or all that have arrived. Each function returns -errno if it fails.
+//  Receives frames, singly or in batches. Each function returns -errno on failure.
 //
-//      drain (socket: bigint, slab: Uint8Array, offset: number, frames: Int32Array, large: Buffer[], most: number)
-//          receives up to `most` messages, and returns the number of frames
+//      drain (socket: bigint, slab: Uint8Array, offset: number, frames: Int32Array, large: Buffer[], max)
+//          receives up to `max` messages, and returns the number of frames
 //      receiveInto (socket: bigint, target: Uint8Array, more: Int32Array)
-//          receives one frame; returns its size if it fits into `target` and is the last of its message, otherwise the frame
+//          receives one frame; returns its size if it fits into `target` and ends its message,
+//          otherwise the frame as a Buffer
 //      receiver (socket: bigint)
-//          returns receive (flags: number), which returns a string, or the frame if it is too long for a string
+//          returns receive (flags: number), which returns a string, or a Buffer if the frame is too long
 
 #include "../addon.h"
 #include <string.h>
@@ -17,10 +18,11 @@ enum { SMALL_SIZE = 4096 };
 enum { TEXT_SIZE = 1 << 28 };
 //  A drain stops after this many bytes of large frames, so that unrequested data stays in libzmq's queue.
 enum { LARGE_BUDGET = 1 << 20 };
-//  Frames of this size are copied: Node 20 refuses such an external buffer, but still frees its memory.
+//  Frames of this size or more are copied: Node 20 rejects such an external buffer, but still frees its
+//  memory.
 static const uint64_t SHARED_MOST = UINT64_C (1) << 32;
 
-//  Frees a large frame directly after it was copied, instead of at the next receive.
+//  Frees a large frame as soon as it has been copied, instead of at the next receive.
 static void
 s_free_copied (instance_t *instance, size_t size)
 {
@@ -30,9 +32,9 @@ s_free_copied (instance_t *instance, size_t size)
     instance->zmq.msg_init (&instance->message);
 }
 
-//  Returns the received frame as a Buffer. From SHARED_SIZE on it is not copied, unless inproc subscribers share its
-//  memory, because one of them might change it. The size comes from msg_size, because the result of msg_recv is too
-//  small from 2 GiB on.
+//  Returns the received frame as a Buffer. Frames of ZERO_COPY_MIN_SIZE or more are not copied, unless
+//  several inproc subscribers share the memory, because one of them might modify it. Uses msg_size, because
+//  the result of msg_recv is capped at 2 GiB.
 static napi_status
 s_large_frame (instance_t *instance, napi_value *buffer)
 {
@@ -51,7 +53,7 @@ typedef struct {
     unsigned char *slab;
     size_t capacity;
     int32_t *frames;
-    size_t room;                        //  Frames that fit into the array
+    size_t room;                        //  The capacity of `frames`
     napi_value large;
     int32_t offset;
     int32_t most;
@@ -83,8 +85,9 @@ s_drain_arguments (napi_env env, napi_callback_info info, drain_t *self, instanc
     return status;
 }
 
-//  Receives until it has `most` messages, no other frame fits, or no more have arrived. For each frame, the array gets
-//  size << 2 | FRAME_LARGE | FRAME_MORE. If it stops in the middle of a message, the next call continues.
+//  Receives until `max_messages` have been read, the buffers are full, or the queue is empty. Each frame adds
+//  an entry `size << 2 | FRAME_LARGE | FRAME_MORE` to the array. If it stops in the middle of a message, the
+//  next call continues from there.
 static napi_value
 s_drain (napi_env env, napi_callback_info info)
 {
@@ -129,8 +132,8 @@ s_drain (napi_env env, napi_callback_info info)
     return result;
 }
 
-//  Copies one frame into the caller's memory, so that libzmq can reuse its own at once. A frame that does not fit, or
-//  that is not the last of its message, is returned as a Buffer.
+//  Copies one frame into the caller's memory, so that libzmq can reuse its own at once. A frame that does not
+//  fit, or that is not the last of its message, is returned as a Buffer.
 static napi_value
 s_into (napi_env env, napi_callback_info info)
 {

@@ -1,9 +1,11 @@
-//  Memory blocks for copies of large frames. libzmq's threads return a block to the pool when its frame has been sent.
+//  A pool of memory blocks for copies of large frames. libzmq's threads return a block once its frame is
+//  sent.
 //
-//  Copying into recently used memory is cheap. Fresh memory is not, because the system clears it page by page. So blocks are reused.
-//  A sender that is faster than its connection would still need a fresh block for each frame, up to the high-water mark. So a sender
-//  that is far enough ahead waits for a block, about as long as fresh memory would have taken. It waits at most once per MiB, and
-//  rarely while no blocks are returned.
+//  Blocks are reused because copying into recently used memory is cheap, whereas the kernel must zero new
+//  memory page by page. A sender that is faster than its connection would still need a new block for each
+//  frame, up to the high-water mark. So a sender that is far enough ahead waits for a free block, for about
+//  as long as new memory would have taken. It waits at most once per MiB, and rarely if no blocks are being
+//  returned.
 
 #include "../addon.h"
 #include "../system/system.h"
@@ -18,16 +20,16 @@ struct block_s {
 
 enum {
     BLOCK_UNIT = 65536,                 //  Capacities are multiples of this
-    FREE_MOST = 8 << 20,                //  Bytes of free blocks that are kept
-    AHEAD = 4 << 20,                    //  Bytes in use that keep libzmq's threads busy
-    BATCH = 1 << 20,                    //  Bytes that a sender waits for, and sends before it waits again
+    FREE_MOST = 8 << 20,                //  The maximum total size of free blocks
+    AHEAD = 4 << 20,                    //  Enough bytes in flight to keep libzmq's threads busy
+    BATCH = 1 << 20,                    //  Bytes to wait for, and to send before waiting again
     WAIT_NANOSECONDS = 1000000,
-    PATIENCE = 3                        //  After this many waits have timed out, peers count as slow or absent
+    PATIENCE = 3                        //  After this many timeouts, peers count as slow or absent
 };
 
 static uv_mutex_t s_mutex;              //  Protects the variables below
 static uv_cond_t s_returned;
-static block_t *s_free;                 //  Newest first, because that may still be in the processor's cache
+static block_t *s_free;                 //  Newest first, because it may still be in the CPU cache
 static size_t s_used_bytes;
 static size_t s_returned_bytes;         //  Since the last wait began
 static size_t s_allocated_bytes;        //  Since the last wait began
@@ -90,7 +92,8 @@ send_pool_allocate (size_t size)
     return self? self->data: NULL;
 }
 
-//  Adds a block to the pool. Returns the list of blocks that exceed FREE_MOST: those that were unused longest.
+//  Adds a block to the pool. Returns the least recently used blocks that exceed MAX_FREE_BYTES, for the
+//  caller to free.
 static block_t *
 s_keep (block_t *self)
 {

@@ -1,10 +1,12 @@
-//  Sends frames.
+//  Sends frames. Each export returns a function that is bound to one socket. That function returns undefined
+//  on success, or an errno.
 //
-//      sender (socket: bigint)                                      send (frame: Uint8Array | string, flags?: number):
-//                                                                   undefined, or errno; without flags ZMQ_DONTWAIT
-//      partsSender (socket: bigint)                                 sendParts (...frames): undefined, or errno; -errno if a
-//                                                                   frame in the middle was refused
-//      textSender (socket: bigint)                                  sendText (text: string): undefined, or errno
+//      sender (socket: bigint)
+//          returns send (frame: Uint8Array | string, flags = ZMQ_DONTWAIT)
+//      partsSender (socket: bigint)
+//          returns sendParts (...frames), which returns -errno if a frame in the middle fails
+//      textSender (socket: bigint)
+//          returns sendText (text: string)
 
 #include "../addon.h"
 #include <stdlib.h>
@@ -21,7 +23,7 @@ s_send_copy (bound_t *self, const void *data, size_t size, int flags)
     return result;
 }
 
-//  Sends a block of the pool without a copy. Takes the block, even if sending fails.
+//  Sends a pool block without a copy. Takes ownership of the block, even if sending fails.
 static int
 s_send_block (bound_t *self, void *block, size_t size, int flags)
 {
@@ -55,7 +57,7 @@ s_send_large (bound_t *self, const void *data, size_t size, int flags)
     return s_send_block (self, block, size, flags);
 }
 
-//  Encodes a string of `size` bytes into the block that libzmq takes.
+//  Encodes a string of `size` bytes directly into a pool block, and sends the block.
 static napi_status
 s_send_large_text (napi_env env, bound_t *self, napi_value frame, size_t size, int flags, int *result)
 {
@@ -80,7 +82,7 @@ s_send_text (napi_env env, bound_t *self, napi_value frame, int flags, int *resu
     char *text = brief;
     size_t size;
     napi_status status = napi_get_value_string_utf8 (env, frame, brief, SHORT_TEXT, &size);
-    if (status == napi_ok && size >= SHORT_TEXT - 4) {      //  It may have been cut before a character of 4 bytes
+    if (status == napi_ok && size >= SHORT_TEXT - 4) {      //  May be truncated before a 4-byte character
         status = napi_get_value_string_utf8 (env, frame, NULL, 0, &size);
         if (status == napi_ok && size >= SHARED_SIZE)
             return s_send_large_text (env, self, frame, size, flags, result);
@@ -98,7 +100,8 @@ s_send_text (napi_env env, bound_t *self, napi_value frame, int flags, int *resu
     return status;
 }
 
-//  JavaScript has checked that the frame is a Uint8Array. Checking it here would take a tenth of the call's time.
+//  JavaScript has checked that the frame is a Uint8Array. Checking it here would take a tenth of the call's
+//  time.
 static napi_status
 s_send_bytes (napi_env env, bound_t *self, napi_value frame, int flags, int *result)
 {
@@ -111,7 +114,7 @@ s_send_bytes (napi_env env, bound_t *self, napi_value frame, int flags, int *res
     return status;
 }
 
-//  Sends a string or bytes. Trying one type is faster than asking for the type first.
+//  Sends a string or bytes. Trying bytes first is faster than checking the type.
 static inline napi_status
 s_send_frame (napi_env env, bound_t *self, napi_value frame, int flags, int *result)
 {
@@ -142,10 +145,10 @@ s_sender (napi_env env, napi_callback_info info)
     return addon_bound_function (env, info, "send", s_send);
 }
 
-//  The same as in src/event-loop/watcher.ts.
+//  Must match the limit in src/event-loop/watcher.ts.
 enum { MOST_PARTS = 8 };
 
-//  Frames are arguments, because reading an element of an array takes longer than a call.
+//  Takes the frames as separate arguments, because reading an array element costs more than a call.
 static napi_value
 s_send_parts (napi_env env, napi_callback_info info)
 {
@@ -174,7 +177,7 @@ s_parts_sender (napi_env env, napi_callback_info info)
     return addon_bound_function (env, info, "sendParts", s_send_parts);
 }
 
-//  Sends a string without flags, in a sixth less time than s_send.
+//  Sends a string without flags. Takes a sixth less time than s_send.
 static napi_value
 s_send_plain (napi_env env, napi_callback_info info)
 {

@@ -1,11 +1,12 @@
-//  What JavaScript cannot find out about signals, or do with them.
+//  Signal handling that is not possible in JavaScript.
 //
-//      signalled (wanted)          true if JavaScript listeners of a signal are still to be called, or if a handler other
-//                                  than libuv's may have run; bit N of `wanted` selects signal N
-//      catchInterrupts (flags)     sets the two C variables at these addresses on SIGINT and SIGTERM; null undoes that
-//      interruptCount ()           how often that has happened
-//      wasAskedToEnd ()            true if a listener for SIGINT or SIGTERM has received its signal
-//      resetSignals ()             lets SIGHUP, SIGINT and SIGTERM end the process
+//      signalled (wanted)          returns true if a signal's JavaScript listeners are pending, or if a
+//                                  handler other than libuv's may have run; bit N of `wanted` is signal N
+//      catchInterrupts (flags)     sets the two C variables at these addresses on SIGINT and SIGTERM;
+//                                  null turns this off
+//      interruptCount ()           returns the number of signals that catchInterrupts has caught
+//      wasAskedToEnd ()            returns true if SIGINT or SIGTERM was delivered to a listener
+//      resetSignals ()             lets SIGHUP, SIGINT and SIGTERM kill the process
 
 #include "../addon.h"
 #include "../system/system.h"
@@ -24,7 +25,7 @@ s_look (uv_handle_t *handle, void *argument)
         search->found = true;
 }
 
-//  libuv's internal watcher for child processes that exit is not among the handles, so it does not count.
+//  uv_walk skips libuv's internal SIGCHLD watcher, so the exit of a child process does not count as a signal.
 static napi_value
 s_signalled (napi_env env, napi_callback_info info)
 {

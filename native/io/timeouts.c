@@ -1,7 +1,9 @@
-//  Shortens a socket's timeout for one call, so that a worker does not block: see src/raw/io/interruptible.ts.
+//  Shortens a socket's timeout for one call, so that a worker does not block. See
+//  src/raw/io/interruptible.ts.
 //
-//      shortenTimeout (socket, option)     sets ZMQ_RCVTIMEO or ZMQ_SNDTIMEO to 1 ms, unless it is 0, and returns the former
-//                                          value; returns undefined, without a change, if the socket is invalid or thread-safe
+//      shortenTimeout (socket, option)     sets ZMQ_RCVTIMEO or ZMQ_SNDTIMEO to 1 ms, unless it is 0, and
+//                                          returns the previous value; does nothing and returns undefined
+//                                          if the socket is invalid or thread-safe
 //      restoreTimeout ()                   undoes the last shortenTimeout
 
 #include "../addon.h"

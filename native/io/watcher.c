@@ -1,6 +1,6 @@
 //  Notifies the event loop when a ZeroMQ socket is ready.
 //
-//      watch (descriptor: number, callback: () => void)             returns a watcher, stopped and unreferenced
+//      watch (descriptor: number, callback: () => void)    returns a watcher, stopped and unreferenced
 //      start, stop, reference, unreference, close (watcher)
 //
 //  After an error on the descriptor, libuv stops the watcher, and the callback receives true.
@@ -190,7 +190,7 @@ s_watch (napi_env env, napi_callback_info info)
     if (!self)
         return addon_throw (env, "the descriptor cannot be watched");
     if (napi_create_external (env, self, s_on_collected, NULL, &external) != napi_ok) {
-        self->collected = true;         //  There is no object to be collected
+        self->collected = true;         //  No object exists, so no finalizer will run
         s_close (self);
         return addon_throw (env, "napi_create_external failed");
     }

@@ -1,6 +1,6 @@
-//  One step of busy-waiting for a message: see src/event-loop/spinner.ts.
+//  One step of busy-waiting for a message. See src/event-loop/spinner.ts.
 //
-//      yieldCore ()        lets other threads run, and returns true; or returns false if the event loop has events
+//      yieldCore ()        yields the CPU and returns true, or returns false if the event loop has events
 
 #include "../addon.h"
 #include "../system/system.h"

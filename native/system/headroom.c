@@ -1,8 +1,10 @@
-//  Checks that the process can get the descriptors and threads that a context needs, because libzmq aborts if it cannot.
+//  Checks that the process can get the descriptors and threads that a context needs, because libzmq aborts if
+//  it cannot.
 //
-//      checkHeadroom (descriptors: number, threads: number)         0, or errno if the system refuses that many
+//      checkHeadroom (descriptors: number, threads: number)    returns 0, or the errno of the failure
 //
-//  It opens the descriptors, starts the threads and releases all of them in one call, so a terminated worker leaks none.
+//  All descriptors and threads are acquired and released in one call, so a terminated worker cannot leak
+//  them.
 
 #include "../addon.h"
 #include <uv.h>

@@ -1,4 +1,4 @@
-//  imports.h for Linux: writes to the global offset table of a file.
+//  Implements imports.h for Linux by patching a library's global offset table.
 
 #define _GNU_SOURCE                     //  For dl_iterate_phdr
 #include "imports.h"
@@ -24,7 +24,8 @@ s_address (const struct dl_phdr_info *file, uintptr_t value)
     return value < file->dlpi_addr? file->dlpi_addr + value: value;
 }
 
-//  Whether the loader has made a page read-only. It protects only pages that end within the segment.
+//  Returns true if the loader has made a page read-only. It protects only pages that end within the RELRO
+//  segment.
 static bool
 s_is_protected (const struct dl_phdr_info *file, uintptr_t page, uintptr_t page_size)
 {
@@ -37,7 +38,7 @@ s_is_protected (const struct dl_phdr_info *file, uintptr_t page, uintptr_t page_
     return false;
 }
 
-//  The lock keeps another thread from protecting the page meanwhile.
+//  Overwrites a table entry. The lock stops another thread from making the page read-only during the write.
 static void
 s_write (const struct dl_phdr_info *file, uintptr_t place, uintptr_t value)
 {
@@ -52,7 +53,8 @@ s_write (const struct dl_phdr_info *file, uintptr_t place, uintptr_t value)
     pthread_mutex_unlock (&mutex);
 }
 
-//  Whether a relocation outside the procedure linkage table is for a call, as in a file that was compiled with -fno-plt.
+//  Whether a relocation outside the procedure linkage table is for a call, as in a file that was compiled
+//  with -fno-plt.
 static bool
 s_is_direct_call (const ElfW (Rela) *relocation)
 {

@@ -1,5 +1,6 @@
-//  imports.h for macOS: writes to the lazy symbol pointers of a file. dyld binds them when it loads the file or at the first
-//  call, and leaves them writable. A file that was linked with chained fixups has none, and stays as it is.
+//  Implements imports.h for macOS by patching a library's lazy symbol pointers. dyld binds them at load time
+//  or on the first call, and leaves them writable. A library linked with chained fixups has no such pointers,
+//  and is left unchanged.
 
 #include "imports.h"
 
@@ -60,7 +61,7 @@ s_replace (image_t image, const replacement_t *replacements)
     uintptr_t *places = (uintptr_t *) (image.slide + image.pointers->addr);
     for (size_t index = 0; index < image.pointers->size / sizeof (*places); index++) {
         if (numbers [index] >= image.symbols->nsyms)
-            continue;                   //  Local or absolute
+            continue;                   //  A local or absolute symbol
         const char *name = names + symbols [numbers [index]].n_un.n_strx;
         for (const replacement_t *each = replacements; each->name; each++)
             if (name [0] == '_' && strcmp (name + 1, each->name) == 0)

@@ -1,5 +1,5 @@
-//  imports.h for Windows: writes to the import address tables of a file. Addons import Node's functions by delayed loading, which has
-//  tables of its own.
+//  Implements imports.h for Windows by patching a module's import address tables. Addons delay-load Node's
+//  functions, and delay-loaded imports have separate tables.
 
 #include "imports.h"
 
@@ -31,7 +31,7 @@ s_find_in (char *file, DWORD names, DWORD addresses, const char *name)
     return NULL;
 }
 
-//  Returns where the file keeps the address of an imported function, or NULL.
+//  Returns the table entry that holds the address of an imported function, or NULL.
 static uintptr_t *
 s_find (char *file, const char *name)
 {

@@ -1,4 +1,5 @@
-//  Makes a loaded file call our functions in place of functions that it imports: imports-elf.c, imports-mach-o.c and imports-pe.c.
+//  Redirects functions that a loaded library imports to our own. Implemented in imports-elf.c,
+//  imports-mach-o.c and imports-pe.c.
 
 #ifndef IMPORTS_H_INCLUDED
 #define IMPORTS_H_INCLUDED
@@ -14,8 +15,8 @@ typedef struct {
     uintptr_t function;
 } replacement_t;
 
-//  `file` is a name without a folder; on Linux and macOS, its beginning is enough. Does nothing if the file is not loaded, and
-//  skips functions that it does not import.
+//  `file` is a file name without a directory; on Linux and macOS, a prefix is enough. Does nothing if the
+//  file is not loaded, and skips functions that it does not import.
 void
     imports_replace (const char *file, const replacement_t *replacements);
 

@@ -1,4 +1,4 @@
-//  system.h for Linux and macOS.
+//  Implements system.h for Linux and macOS.
 
 #if !defined (_WIN32)
 #include "system.h"
@@ -51,7 +51,7 @@ s_exit_by (int number)
     _exit (128 + number);
 }
 
-//  The first process of a container gets only the signals that it handles.
+//  PID 1, as in a container, ignores signals that have no handler, so it needs an explicit one.
 void
 system_reset_signals (void)
 {
@@ -122,7 +122,8 @@ system_unsent_of (int descriptor)
     return unsent;
 }
 
-//  Smaller send queues are ignored: they may hold only the handshake with a peer that refuses every connection.
+//  Smaller send queues are ignored: they may hold only the handshake with a peer that refuses every
+//  connection.
 enum { BACKLOG_BYTES = 4096 };
 
 uint64_t
@@ -149,8 +150,8 @@ system_is_pending (const uv_signal_t *signal)
     return signal->caught_signals != signal->dispatched_signals;
 }
 
-//  Node's REPL installs its own Ctrl-C handler while a line runs, and CZMQ does so on request. The flags identify the
-//  other handlers: libuv's has SA_RESTART, and Node's default one has SA_RESETHAND.
+//  Node's REPL installs its own Ctrl-C handler while a line runs, and CZMQ does so on request. The flags
+//  identify the other handlers: libuv's has SA_RESTART, and Node's default one has SA_RESETHAND.
 bool
 system_has_own_handler (void)
 {

@@ -7,18 +7,20 @@
 #include <stddef.h>
 #include <uv.h>
 
-//  Whether a thread can wait for one millisecond. On Windows it waits for the next tick of the clock, up to 16.
+//  Whether a thread can sleep for just one millisecond. Windows sleeps until the next clock tick, up to 16
+//  ms.
 #if defined (_WIN32)
 enum { SYSTEM_HAS_SHORT_WAITS = false };
 #else
 enum { SYSTEM_HAS_SHORT_WAITS = true };
 #endif
 
-//  Starts a detached thread with all signals blocked, because these are for Node.
+//  Starts a detached thread with all signals blocked, so that they are delivered to Node's threads.
 bool
     system_start_thread (void *(*function) (void *), void *argument);
 
-//  Lets other threads run, unless the loop has events to handle; returns whether it did. Windows does not show these.
+//  Yields the CPU and returns true, unless the loop has pending events. On Windows, pending events cannot be
+//  detected, so it always yields.
 bool
     system_yield (const uv_loop_t *loop);
 
@@ -26,30 +28,31 @@ bool
 void
     system_write_stderr (const char *text, size_t size);
 
-//  Lets signals end the process from now on, because JavaScript listeners can no longer run.
+//  Lets signals kill the process from now on, because JavaScript listeners can no longer run.
 void
     system_reset_signals (void);
 
-//  Calls `function` in the handlers of SIGINT and SIGTERM, before libuv's own handlers, which must be installed.
-//  NULL undoes that.
+//  Calls `function` on SIGINT and SIGTERM, before libuv's handlers, which must already be installed. NULL
+//  turns this off.
 void
     system_observe_interrupts (void (*function) (void));
 
-//  Whether listeners of the signal are still to be called.
+//  Returns true if the signal has arrived but its listeners have not been called yet.
 bool
     system_is_pending (const uv_signal_t *signal);
 
-//  Whether the signal has been received. Windows only knows that until the listeners are called.
+//  Returns true if the signal has been received. On Windows, this is true only until the listeners are
+//  called.
 bool
     system_was_caught (const uv_signal_t *signal);
 
 #if !defined (_WIN32)
-//  Returns the bytes in the system's send queue of a connection; 0 for any other descriptor.
+//  Returns the number of bytes in a connection's kernel send queue, or 0 for any other descriptor.
 int
     system_unsent_of (int descriptor);
 #endif
 
-//  Returns the bytes in the system's send queues, of the connections that have a backlog; 0 on Windows.
+//  Returns the total bytes in the kernel send queues of all connections with a backlog. Always 0 on Windows.
 uint64_t
     system_unsent_bytes (void);
 

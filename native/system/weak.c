@@ -1,9 +1,10 @@
-//  Weak references that the garbage collector clears at once, without an event loop iteration: see src/handles/sweeper.ts.
+//  Weak references that the garbage collector clears immediately, without an event loop iteration. See
+//  src/handles/sweeper.ts.
 //
 //      createWeak (object)                 returns a reference, as a bigint
-//      isWeakCleared (reference: bigint)   whether the object was garbage-collected
+//      isWeakCleared (reference: bigint)   returns true if the object was garbage-collected
 //      deleteWeak (reference: bigint)      frees the reference
-//      adjustMemory (bytes: number)        tells V8 by how much the C memory that depends on its objects has changed
+//      adjustMemory (bytes: number)        reports a change in external memory use to V8
 
 #include "../addon.h"
 

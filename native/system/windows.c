@@ -1,4 +1,4 @@
-//  system.h for Windows.
+//  Implements system.h for Windows.
 
 #if defined (_WIN32)
 #include "imports.h"
@@ -109,8 +109,9 @@ system_has_own_handler (void)
     return false;
 }
 
-//  A library's own exit handlers run inside ExitProcess, after it has killed all other threads, so they cannot wait for libzmq. Node's 'exit'
-//  event is too early: workers still run then. So ours run when the program calls ExitProcess, which is the last step of exit ().
+//  A DLL's exit handlers run inside ExitProcess, after it has killed all other threads, so they cannot wait
+//  for libzmq. Node's 'exit' event is too early, because workers are still running. So our handlers run from
+//  a hook on the program's call to ExitProcess, which is the last step of exit ().
 
 typedef struct handler_s {
     void (*function) (void);
@@ -118,8 +119,8 @@ typedef struct handler_s {
 } handler_t;
 
 static SRWLOCK s_lock = SRWLOCK_INIT;   //  Protects the two variables below
-static handler_t *s_handlers;           //  The newest first
-static uintptr_t s_next_exit;           //  ExitProcess, or what another library has put in its place
+static handler_t *s_handlers;           //  Newest first
+static uintptr_t s_next_exit;           //  ExitProcess, or another library's hook for it
 
 static void WINAPI
 s_exit_process (UINT code)
@@ -142,7 +143,7 @@ system_at_exit (void (*function) (void))
     AcquireSRWLockExclusive (&s_lock);
     *handler = (handler_t) { function, s_handlers };
     s_handlers = handler;
-    //  A program that does not import it can still use the addon. It exits without waiting
+    //  If the program does not import ExitProcess, the addon still works, but exit does not wait
     if (!s_next_exit)
         s_next_exit = imports_replace_in_program ((replacement_t) { "ExitProcess", (uintptr_t) s_exit_process });
     ReleaseSRWLockExclusive (&s_lock);

@@ -1,8 +1,8 @@
 //  The native actors of a worker. Each has its own context, which is terminated when the worker ends.
 //
-//      startActor (addresses: BigUint64Array)       starts a thread, and registers it in the same step. The addresses are a context,
-//                                                   the thread's function, its argument, and three sockets.
-//                                                   Returns the thread, or 0n if it cannot start
+//      startActor (addresses: BigUint64Array)
+//          starts and registers a thread in one step, and returns it, or 0n on failure; `addresses` holds
+//          a context, the thread's function, its argument and three sockets
 
 #include "../addon.h"
 #include "../system/system.h"
@@ -20,7 +20,7 @@ struct actor_s {
     actor_t *next;
 };
 
-//  Shutting down its context makes an actor end, so its sockets can be closed afterwards.
+//  Shuts down the actor's context, which stops the actor, and then closes its sockets.
 static void *
 s_end_actor (void *argument)
 {

@@ -1,9 +1,13 @@
 //  Terminates contexts, each on its own thread. Process exit waits for them, for at most their linger time.
 //
-//      limitExit ()                                     after a failure or a signal: limits the wait for the default linger
-//      noteLinger (milliseconds: number)                a linger that the program has set, which that limit does not shorten
-//      endAtExit (context: bigint, linger)              terminates a context after all JavaScript has ended; from any thread
-//      hasEnded (id: number, milliseconds: number)      waits up to `milliseconds` for a context to terminate; returns whether it did
+//      limitExit ()
+//          limits how long exit waits for sockets with the default linger; for use after a failure or signal
+//      noteLinger (milliseconds: number)
+//          records a linger that the program has set, which limitExit does not shorten
+//      endAtExit (context: bigint, linger)
+//          terminates a context after all JavaScript has ended; may be called from any thread
+//      hasEnded (id: number, milliseconds: number)
+//          waits for a context to terminate; returns false on timeout
 //
 //  `id` is the result of endContext in worker-exports.c.
 
@@ -12,16 +16,16 @@
 #include <errno.h>
 #include <stdlib.h>
 
-static uv_mutex_t s_mutex;              //  For the variables below
+static uv_mutex_t s_mutex;              //  Protects the variables below
 static uv_cond_t s_ended;
 static context_end_t *s_endings;
 static uint32_t s_last_id;
 static bool s_is_limited;
-static int64_t s_longest_linger;        //  Milliseconds; 0 unless it is above ABSENT_LIMIT
+static int64_t s_longest_linger;        //  In milliseconds; 0 unless it exceeds ABSENT_PEER_LIMIT_MS
 
-//  Delay in milliseconds before process exit prints a warning, and lets signals end the wait.
+//  The delay before process exit prints a warning and lets signals end the wait.
 enum { WARNING_AFTER = 500 };
-//  Milliseconds that are added to a linger time, for closing the connections.
+//  Extra time that is added to a linger for closing the connections.
 enum { GRACE = 1000 };
 static const char s_warning [] =
     "czmq: waiting for queued messages to be delivered. Check that the peer is running and accepts this connection. "
@@ -32,16 +36,16 @@ static const char s_discarded [] =
 static const char s_maybe_discarded [] =
     "czmq: any queued messages of sockets with the default linger were discarded.\n";
 
-//  How many milliseconds a limited exit waits for an absent peer, and for a connected one that has stopped reading.
+//  How long a limited exit waits for an absent peer, and for a connected peer that has stopped reading.
 enum { ABSENT_LIMIT = 5000, STALLED_LIMIT = 10000 };
-//  Milliseconds between two checks of the send queues.
+//  The interval between checks of the send queues.
 enum { SAMPLE_INTERVAL = 100 };
 static const int64_t FOREVER = INT64_MAX / 2;
 
-//  libzmq does not report whether a closed socket is delivering. But if it holds back messages for a connected peer, the
-//  system's send queue is full, and the size of that queue changes as the peer reads.
+//  Tracks delivery progress, which libzmq does not report for closed sockets. If libzmq still holds messages
+//  for a connected peer, the kernel's send queue is full, and its size changes as the peer reads.
 typedef struct {
-    uint64_t unsent;                    //  Bytes
+    uint64_t unsent;                    //  In bytes
     int64_t deadline;                   //  In milliseconds since the wait began
 } progress_t;
 
@@ -54,8 +58,8 @@ s_sample (progress_t *self, int64_t waited)
     self->unsent = unsent;
 }
 
-//  Returns the deadline for all contexts, in milliseconds since the wait began. `own` applies to contexts whose sockets
-//  use their own linger.
+//  Returns the deadline for all contexts, in milliseconds since the wait began. `own` applies to contexts
+//  whose sockets use their own linger.
 static int64_t
 s_deadline (int64_t own)
 {
@@ -101,7 +105,8 @@ s_terminate (void *argument)
     return NULL;
 }
 
-//  Waits until all contexts have terminated, or until the deadline. Returns how many milliseconds it has waited.
+//  Waits until all contexts have terminated, or until the deadline. Returns how many milliseconds it has
+//  waited.
 static int64_t
 s_wait (void)
 {
@@ -127,7 +132,7 @@ s_wait (void)
     }
 }
 
-//  Waits for queued messages. No JavaScript runs any more, in any thread.
+//  Waits for queued messages at process exit. By then, no thread runs JavaScript.
 static void
 s_at_exit (void)
 {
@@ -142,7 +147,8 @@ s_at_exit (void)
     int64_t waited = s_wait ();
     if (s_is_limited && s_has_own_linger ())
         system_write_stderr (s_discarded, sizeof (s_discarded) - 1);
-    //  libzmq has applied the limit, and does not report it. Its timers started a little before this wait.
+    //  libzmq may have discarded messages at the limit, which it does not report. Its timers started shortly
+    //  before this wait.
     else if (s_is_limited && s_longest_linger > 0 && waited >= ABSENT_LIMIT - GRACE)
         system_write_stderr (s_maybe_discarded, sizeof (s_maybe_discarded) - 1);
     uv_mutex_unlock (&s_mutex);

@@ -1,9 +1,9 @@
-//  Passes the connections of a libzmq without our patches to delivery.c. The library's `close` is replaced, and the linger time
-//  of a connection is inferred from its port or path.
+//  Hands the connections of an unpatched libzmq over to delivery.c. It hooks the library's calls to `close`,
+//  and infers a connection's linger time from its port or path.
 //
 //      noteClosed (endpoint: string, linger: number, type: number)
-//                          for such a libzmq, before a socket is closed; `endpoint` is ">port" if the socket connects,
-//                          "<port" if it binds, or an IPC path
+//          call it before closing a socket of an unpatched libzmq; `endpoint` is ">port" if the socket
+//          connects, "<port" if it binds, or an IPC path
 
 #include "../addon.h"
 
@@ -21,7 +21,7 @@ const export_t delivery_exports [] = { { NULL, NULL } };
 #include <unistd.h>
 
 enum { MAX_CLOSED = 1024 };
-//  Sockets that are closed within this many milliseconds count as closed together.
+//  Sockets that are closed within this interval count as closed together.
 enum { TOGETHER = 1000 };
 
 //  An endpoint of a socket that was closed.
@@ -31,11 +31,11 @@ typedef struct {
     terms_t terms;
 } closed_t;
 
-static pthread_mutex_t s_mutex = PTHREAD_MUTEX_INITIALIZER;     //  For the variables below
-static closed_t s_closed [MAX_CLOSED];  //  A ring of the latest entries
+static pthread_mutex_t s_mutex = PTHREAD_MUTEX_INITIALIZER;     //  Protects the variables below
+static closed_t s_closed [MAX_CLOSED];  //  A ring buffer of the latest entries
 static size_t s_closed_count;
 
-//  FNV-1a, of one character and a text.
+//  Returns the FNV-1a hash of `first` followed by `rest`.
 static uint64_t
 s_hash (char first, const char *rest)
 {
@@ -45,7 +45,7 @@ s_hash (char first, const char *rest)
     return hash;
 }
 
-//  Returns the hash of a connection's address, as noteClosed writes it; 0 if it has none.
+//  Returns the hash of a connection's address in noteClosed's format, or 0 if the descriptor has no address.
 static uint64_t
 s_hash_of (int descriptor, int (*get) (int, struct sockaddr *, socklen_t *), char direction)
 {
@@ -74,8 +74,8 @@ s_own_name (int descriptor, struct sockaddr *address, socklen_t *size)
     return getsockname (descriptor, address, size);
 }
 
-//  Returns the terms of the last socket that was closed with this endpoint. Of sockets that were closed together, the one with
-//  the longest linger time counts.
+//  Returns the linger policy of the most recently closed socket with this endpoint. If several were closed
+//  together, the longest linger wins.
 static terms_t
 s_infer (uint64_t peer, uint64_t own)
 {
@@ -96,7 +96,7 @@ s_infer (uint64_t peer, uint64_t own)
     return terms;
 }
 
-//  Like close, it leaves errno unchanged if it succeeds.
+//  Replaces libzmq's `close`. Like the original, it leaves errno unchanged on success.
 static int
 s_close (int descriptor)
 {

@@ -1,16 +1,18 @@
-//  Keeps the connections of closed sockets open until their messages are delivered. Process exit waits for them.
+//  Keeps the connections of closed sockets open until their messages are delivered. Process exit waits for
+//  them.
 //
-//  libzmq closes a connection as soon as it has written the last message to the system. If the peer then sends a reply or a
-//  heartbeat, the system resets the connection, and the peer loses all that it has not read. So a thread takes over the
-//  descriptor: it ends the output, discards the input, and waits until the peer closes its side, which libzmq does after
-//  reading everything.
+//  libzmq closes a connection as soon as it has written the last message to the kernel. If the peer then
+//  sends a reply or a heartbeat, the kernel resets the connection, and the peer loses any unread data. So a
+//  thread takes over the descriptor. It shuts down the write side, discards input, and waits for the peer to
+//  close its side, which libzmq does after reading everything.
 //
-//  The libzmq of the native packages passes each descriptor with its linger time. For any other, see delivery-inference.c.
+//  The patched libzmq of the native packages passes each descriptor with its linger time. For other builds,
+//  see delivery-inference.c.
 
 #include "../addon.h"
 
 #if defined (_WIN32)
-//  Windows does not report what a connection has not delivered.
+//  Does nothing on Windows, which does not report a connection's undelivered bytes.
 bool
 delivery_begin (void)
 {
@@ -30,9 +32,9 @@ delivery_configured (const functions_t *zmq)
 #include <sys/socket.h>
 #include <unistd.h>
 
-//  Times are in milliseconds. A peer may be inactive for EXIT_PATIENCE at process exit, and for PATIENCE before.
+//  How long a peer may be inactive before its connection is closed: during process exit, and otherwise.
 enum { EXIT_PATIENCE = 10000, PATIENCE = 600000, SIGNALS_AFTER = 500, WARNING_AFTER = 2000 };
-//  The thread stays for IDLE_TIME, so that a series of closes does not start one each.
+//  The idle thread stays alive briefly, so that a series of closes does not start one thread each.
 enum { IDLE_TIME = 20, MAX_PAUSE = 100, MAX_READS = 64 };
 enum { ZMQ_PUB = 1, ZMQ_XPUB = 9, ZMQ_PUSH = 8, ZMQ_RADIO = 14, ZMQ_SCATTER = 17 };
 
@@ -45,14 +47,14 @@ typedef struct connection_s connection_t;
 struct connection_s {
     int descriptor;
     terms_t terms;
-    int unsent;                         //  Bytes that the peer's system has not acknowledged
+    int unsent;                         //  Bytes that the peer's kernel has not acknowledged
     int64_t progress_at;                //  When `unsent` last changed
     int64_t input_at;
     int error;                          //  The errno that ended the connection, or 0
     connection_t *next;
 };
 
-static uv_mutex_t s_mutex;              //  For the variables below
+static uv_mutex_t s_mutex;              //  Protects the variables below
 static uv_cond_t s_changed;
 static connection_t *s_added;           //  Connections that the thread has not taken yet
 static size_t s_open;
@@ -65,7 +67,8 @@ delivery_terms (int linger, int type, bool is_inferred)
     return (terms_t) { linger < 0? INT64_MAX: addon_now () + linger, is_inferred, !only_sends };
 }
 
-//  Discards input, and records progress. Returns false if the peer has closed the connection, or it has failed.
+//  Discards input, and records progress. Returns false if the connection has failed or the peer has closed
+//  it.
 static bool
 s_poll (connection_t *self, int64_t now)
 {
@@ -81,7 +84,7 @@ s_poll (connection_t *self, int64_t now)
         self->input_at = now;
     }
     int unsent = system_unsent_of (self->descriptor);
-    if (unsent <= 1)                    //  Linux counts the end of the output as one byte
+    if (unsent <= 1)                    //  Linux counts the FIN as one byte
         unsent = 0;
     if (unsent != self->unsent)
         self->progress_at = now;
@@ -96,8 +99,9 @@ s_could_lose (const connection_t *self)
     return self->unsent > 0 || self->terms.has_replies || self->input_at > 0;
 }
 
-//  Whether a connection's failure is reported. A reset means that the peer has closed it without reading everything. That is
-//  the peer's choice, so it is reported only after exit has said that it waits for a peer.
+//  Returns true if a connection's failure should be reported. A reset means that the peer chose to close
+//  without reading everything, so it is reported only if process exit has already announced that it is
+//  waiting.
 static bool
 s_is_reported (const connection_t *self, bool has_announced_wait)
 {
@@ -115,7 +119,8 @@ s_is_given_up (const connection_t *self, int64_t now, bool is_exiting, bool is_l
     return now - active_at > (is_exiting? EXIT_PATIENCE: PATIENCE);
 }
 
-//  Closes the connections that need no more waiting. It is called with the mutex, and releases it meanwhile.
+//  Closes the connections that are finished. Must be called with the mutex held, and releases it while
+//  working.
 static void
 s_serve (connection_t **link)
 {
@@ -147,7 +152,7 @@ s_serve (connection_t **link)
         uv_cond_broadcast (&s_changed);
 }
 
-//  Checks at growing intervals, because no event reports that a send queue has changed.
+//  Polls at increasing intervals, because no event reports a change in a send queue.
 static void *
 s_run (void *argument)
 {
@@ -203,7 +208,8 @@ s_on_linger (int descriptor, int linger, int type)
 
 static pid_t s_process;                 //  0 until delivery_begin has run
 
-//  A destructor runs after the exit handlers, which terminate the contexts: ours, and that of libczmq.
+//  Waits for the remaining connections. This is a destructor so that it runs after our exit handler and
+//  libczmq's, which terminate the contexts.
 __attribute__ ((destructor)) static void
 s_at_exit (void)
 {

@@ -1,4 +1,4 @@
-//  What delivery.c offers to delivery-inference.c.
+//  The functions of delivery.c that delivery-inference.c uses.
 
 #ifndef DELIVERY_H_INCLUDED
 #define DELIVERY_H_INCLUDED
@@ -6,7 +6,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-//  How long a connection is kept.
+//  Determines how long a closed socket's connection is kept open.
 typedef struct {
     int64_t deadline;                   //  When the linger time ends
     bool is_inferred;
@@ -16,7 +16,7 @@ typedef struct {
 terms_t
     delivery_terms (int linger, int type, bool is_inferred);
 
-//  Runs on an I/O thread of libzmq. Returns false if the caller has to close the descriptor.
+//  Takes over a descriptor; runs on a libzmq I/O thread. Returns false if the caller must close it instead.
 bool
     delivery_take (int descriptor, terms_t terms);
 

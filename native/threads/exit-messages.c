@@ -1,7 +1,8 @@
-//  Messages that are written to stderr when a worker ends, also if it is terminated and cannot run JavaScript.
+//  Messages that are written to stderr when a worker ends, even if it is terminated and cannot run
+//  JavaScript.
 //
-//      setExitMessage (id: number, text: string)        adds a message; messages are written in the order of their ids
-//      clearExitMessage (id: number)                    removes it
+//      setExitMessage (id: number, text: string)   adds a message; messages are written in order of id
+//      clearExitMessage (id: number)               removes a message
 
 #include "../addon.h"
 #include "../system/system.h"

@@ -1,17 +1,19 @@
 //  Works around two bugs of koffi 3.3.4 in worker threads.
 //
-//      patchKoffi (own: string, usual: string, musl: string)        call it in a worker before koffi is loaded, with the paths of this
-//                                                                   addon and of koffi's files for this system and for musl (or "")
+//      patchKoffi (own: string, usual: string, musl: string)
+//          call it in a worker before koffi is loaded; the arguments are the paths of this addon, of
+//          koffi's binary for this platform, and of koffi's binary for musl (or "")
 //
-//  It replaces some functions that koffi imports from Node and the system. If koffi's file is not the expected one, nothing is
-//  patched. Node would unload koffi when the last worker that uses it ends, and later load it unpatched. So both koffi's file and
-//  this addon stay loaded.
+//  It replaces some functions that koffi imports from Node and the system. If koffi's binary is not the
+//  expected one, nothing is patched. Node would unload koffi when the last worker that uses it ends, and
+//  later reload it unpatched, so both koffi and this addon are kept loaded.
 //
-//  * While a worker is being terminated, N-API calls fail. koffi then throws, which fails too, and node-addon-api aborts the
-//    process unless it was compiled with NODE_API_SWALLOW_UNTHROWABLE_EXCEPTIONS. Our napi_throw ignores that failure. The koffi
-//    call then returns undefined, and the worker ends at its next step.
-//  * koffi maps a stack and a heap for each thread and never unmaps them: three mappings, of the 65530 that a process may have.
-//    They are unmapped here when the worker ends.
+//  * While a worker is being terminated, N-API calls fail. koffi then throws, which also fails, and
+//    node-addon-api aborts the process unless it was compiled with NODE_API_SWALLOW_UNTHROWABLE_EXCEPTIONS.
+//    Our napi_throw ignores that failure. The koffi call then returns undefined, and the worker ends at its
+//    next step.
+//  * koffi maps a stack and a heap for each thread and never unmaps them. That leaks three of the 65530
+//    mappings that a process may have. They are unmapped here when the worker ends.
 
 #include "../addon.h"
 #include "../system/imports.h"
@@ -23,10 +25,10 @@ enum { PATH_SIZE = 4096 };
 #if defined (IMPORTS_CAN_BE_REPLACED)
 #include <uv.h>
 
-//  Smaller mappings are ignored: koffi makes them for asynchronous calls, and unmaps them itself.
+//  Smaller mappings are ignored: koffi creates them for asynchronous calls, and unmaps them itself.
 enum { LEAST_SIZE = 1 << 20 };
 
-static uv_key_t s_key;                  //  The instance of a worker
+static uv_key_t s_key;                  //  The current worker's instance_t
 
 static napi_status
 s_throw (napi_env env, napi_value error)
@@ -35,8 +37,8 @@ s_throw (napi_env env, napi_value error)
     return status == napi_pending_exception || status == napi_cannot_run_js? napi_ok: status;
 }
 
-//  If it cannot create an object, node-addon-api continues with one whose environment is NULL, and uses that
-//  environment for the next error. These functions let it create and throw that error, without any effect.
+//  If node-addon-api cannot create an object, it continues with one whose environment is NULL, and uses that
+//  environment for the next error. The following functions turn creating and throwing that error into no-ops.
 
 static napi_status
 s_get_last_error_info (napi_env env, const napi_extended_error_info **result)
@@ -96,8 +98,8 @@ s_close_escapable_handle_scope (napi_env env, napi_escapable_handle_scope scope)
     return env? napi_close_escapable_handle_scope (env, scope): napi_ok;
 }
 
-//  koffi uses the results of these calls even if they failed. N-API rejects NULL, but crashes on an uninitialised
-//  value.
+//  koffi uses the results of these calls even if they failed. N-API rejects NULL, but crashes on an
+//  uninitialised value.
 
 static napi_status
 s_create_function (napi_env env, const char *name, size_t size, napi_callback callback, void *data, napi_value *result)
@@ -222,14 +224,14 @@ static const replacement_t s_functions [] = {
     { NULL, 0 }
 };
 
-//  Loads a file, unless it is loaded already. It is never closed, so it stays loaded.
+//  Loads a library unless it is already loaded, and never closes it.
 static bool
 s_open (const char *path)
 {
     uv_lib_t library;
     if (uv_dlopen (path, &library) == 0)
         return true;
-    uv_dlclose (&library);              //  Frees the message
+    uv_dlclose (&library);              //  Frees the error message
     return false;
 }
 

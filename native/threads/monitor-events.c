@@ -9,7 +9,7 @@ enum {
     FAILED_OTHER = 0x800, SUCCEEDED = 0x1000, FAILED_PROTOCOL = 0x2000, FAILED_AUTH = 0x4000
 };
 
-//  Without an authenticator, libzmq reports EFAULT.
+//  Handles an event of a server socket that connects. libzmq reports a missing authenticator as EFAULT.
 static void
 s_on_server_event (monitor_t *self, uint16_t event, uint32_t value)
 {
@@ -46,7 +46,7 @@ s_on_event (monitor_t *self, uint16_t event, uint32_t value, const char *address
         monitor_warn (self, address, "another security mechanism");
 }
 
-//  Receives a frame, of which `size` bytes at most are kept. Returns false if there is none.
+//  Receives a frame, and copies up to `size` bytes of it. Returns false if no frame is available.
 static bool
 s_receive (monitor_t *self, void *target, size_t size)
 {
@@ -79,7 +79,7 @@ monitor_close_pair (monitor_t *self)
     self->settled_at = 0;
 }
 
-//  Handles the events that have arrived. A PAIR is writable until its monitor stops or its context is terminated.
+//  Handles all pending events. The PAIR is writable until its monitor stops or its context is terminated.
 void
 monitor_read (monitor_t *self)
 {
@@ -99,8 +99,9 @@ monitor_read (monitor_t *self)
         monitor_close_pair (self);
 }
 
-//  Closing a socket during a handshake can stall it. libzmq then drops a server's request to the authenticator. And a client
-//  without a linger limit waits indefinitely if it is rejected at that moment; the native packages have a patch for that.
+//  Returns true if the socket can be closed safely. If a server is closed during a handshake, libzmq drops
+//  its request to the authenticator. A client with unlimited linger waits indefinitely if it is rejected at
+//  that moment, unless libzmq has the patch of the native packages.
 bool
 monitor_may_close (monitor_t *self, int64_t close_by)
 {
@@ -111,7 +112,8 @@ monitor_may_close (monitor_t *self, int64_t close_by)
     return self->role == CLIENT? linger >= 0 || self->zmq.set_linger_handler: linger == 0;
 }
 
-//  A server that has authenticated a peer after it was closed ends only with its authenticator, so that is not awaited.
+//  Returns true if context termination must wait for this socket. A closed server that has since
+//  authenticated a peer is not waited for, because it ends only when its authenticator does.
 bool
 monitor_is_awaited (const monitor_t *self)
 {

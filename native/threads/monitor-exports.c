@@ -1,18 +1,20 @@
-//  The functions of monitors.c for JavaScript.
+//  Exports the functions of monitors.c to JavaScript.
 //
-//      discardEvents (pair: bigint)         takes a PAIR, and closes it after its last event
+//      discardEvents (pair: bigint)
+//          takes ownership of a monitor's PAIR, and closes it after the last event
 //      watchEvents (pair: bigint, socket: bigint, context: bigint, role: number, delay: number)
-//                                           the same, and reports failed handshakes. `socket` is 0n if it is closed. `context`
-//                                           is not terminated while the closed socket lingers; it may be 0n. JavaScript has
-//                                           `delay` milliseconds to take a warning before it is written to stderr. With a `pair`
-//                                           of 0n, it only delays the socket's close
+//          like discardEvents, but also reports failed handshakes. `socket` is 0n if it is closed.
+//          `context`, unless it is 0n, is not terminated while the closed socket lingers. JavaScript has
+//          `delay` milliseconds to take a warning before it is written to stderr. If `pair` is 0n, the
+//          call only delays the socket's close
 //      closeWatched (socket: bigint, mayTake: number, hasOnePeer: number)
-//                                           before a watched socket is closed; returns whether the thread will close it
+//          call it before closing a watched socket; returns true if the monitor thread will close it
 //      awaitWatched (context: bigint, milliseconds: number)
-//                                           waits for a context's closed sockets, or with 0n for all closed servers; returns
-//                                           whether they have ended
-//      onWarning (listener: function | null)   sets the function that is called when there are warnings; null writes them to stderr
-//      takeWarning ()                       returns the next warning of this thread, or undefined
+//          waits for a context's closed sockets, or with 0n for all closed servers; false on timeout
+//      onWarning (listener: function | null)
+//          sets the function to call when warnings are pending; with null, they are written to stderr
+//      takeWarning ()
+//          returns this thread's next warning, or undefined
 
 #include "monitor.h"
 

@@ -1,4 +1,4 @@
-//  Warnings of rejected clients. JavaScript takes them; if it does not, they are written to stderr.
+//  Warnings about rejected clients. They are written to stderr unless JavaScript takes them in time.
 
 #include "monitor.h"
 #include "../system/system.h"
@@ -7,13 +7,13 @@
 
 static text_t *s_warnings;
 
-//  src/endpoints/rejections.ts has the same words.
+//  Must match the message in src/endpoints/rejections.ts.
 static const char s_rejected [] = ": the server rejected this client (";
 static const char s_advice [] =
     "). Messages that were queued for it are lost, and the socket does not connect to it again. "
     "Without another peer, sending may wait indefinitely. Check that the server allows this client's key or password.";
 
-//  Returns the concatenation of a list that ends with NULL; NULL if there is no memory.
+//  Concatenates a NULL-terminated list of strings. Returns NULL if out of memory.
 static text_t *
 s_text_new (const char *const *parts)
 {
@@ -26,7 +26,8 @@ s_text_new (const char *const *parts)
     return self;
 }
 
-//  Writes the warnings that JavaScript has not taken in time, and all those of `owner`. Returns when the next one is due.
+//  Writes all overdue warnings, and all warnings of `owner`, to stderr. Returns the time when the next one is
+//  due.
 int64_t
 monitor_write_warnings (int64_t now, const instance_t *owner)
 {

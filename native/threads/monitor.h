@@ -1,9 +1,9 @@
-//  What the files that read monitors share. All functions here need the mutex.
+//  Declarations shared by the monitor files. All functions here must be called with the mutex held.
 //
-//      monitors.c              the thread, and the list of monitors
-//      monitor-events.c        what the events say about a socket
-//      monitor-warnings.c      warnings that wait for JavaScript
-//      monitor-exports.c       the functions for JavaScript
+//      monitors.c              the monitor thread and the list of monitors
+//      monitor-events.c        tracks a socket's state from its events
+//      monitor-warnings.c      queues warnings for JavaScript
+//      monitor-exports.c       the functions exported to JavaScript
 
 #ifndef MONITOR_H_INCLUDED
 #define MONITOR_H_INCLUDED
@@ -12,9 +12,9 @@
 #include <uv.h>
 
 enum { ZMQ_EVENTS = 15, ZMQ_LINGER = 17 };
-//  Milliseconds that libzmq may need to act on an event, and the longest delay of a close.
+//  The time that libzmq may need to act on an event, and the maximum delay of a close.
 enum { SETTLING_TIME = 100, MAX_CLOSE_DELAY = 400 };
-//  The delay of a close if JavaScript has the events, and has not seen the end of a handshake.
+//  How long a close is delayed if JavaScript reads the events itself and has not seen a handshake finish.
 enum { UNSEEN_HANDSHAKE_TIME = 250 };
 
 typedef enum { NO_ROLE, CLIENT, CONNECTING_SERVER } role_t;
@@ -41,18 +41,18 @@ struct monitor_s {
     int32_t delay;
     int pause;
     int64_t read_at;
-    int handshakes;                     //  In progress
+    int handshakes;                     //  Handshakes in progress
     int64_t settled_at;
-    int64_t close_by;                   //  Not 0 if the thread has to close the socket
+    int64_t close_by;                   //  The deadline for the thread to close the socket, or 0
     bool has_one_peer;
-    outcome_t outcome;                  //  Of the last handshake of a closed server
-    int connects;                       //  In progress
-    int64_t retry_due;                  //  When a peer that is still absent will have caused another event
+    outcome_t outcome;                  //  The result of a closed server's last handshake
+    int connects;                       //  Connection attempts in progress
+    int64_t retry_due;                  //  If the peer is still absent, another event is due by this time
     text_t *rejected_by;
     monitor_t *next;
 };
 
-//  For all monitors and warnings, and for using the sockets in them.
+//  Protects all monitors, their sockets and the warnings.
 extern uv_mutex_t monitors_mutex;
 
 monitor_t *

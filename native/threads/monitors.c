@@ -1,13 +1,15 @@
-//  Reads the events of socket monitors on a thread of its own. libzmq sends events by blocking calls, also after their socket
-//  was closed. If the receiving PAIR is closed first, an I/O thread blocks forever, and with it all sockets of the context.
+//  Reads the events of socket monitors on a dedicated thread. libzmq sends events with blocking calls, even
+//  after their socket has been closed. If the receiving PAIR is closed first, an I/O thread blocks forever,
+//  which stalls every socket in the context.
 //
-//  The thread also watches handshakes, so that failures are reported even while JavaScript blocks or the process exits.
+//  The thread also watches handshakes, so that failures are reported even while JavaScript blocks or the
+//  process exits.
 
 #include "monitor.h"
 #include "../system/system.h"
 #include <stdlib.h>
 
-//  Milliseconds. Events are queued without limit, so a PAIR is read at intervals that grow to MAX_PAUSE.
+//  The maximum intervals between reads of a PAIR. Reading can back off because its queue is unbounded.
 enum { MAX_PAUSE = 500, MAX_CLOSING_PAUSE = 50 };
 
 uv_mutex_t monitors_mutex;
@@ -19,8 +21,8 @@ static const char s_server_lost [] =
     "czmq: queued messages were lost, because a closed server socket could not authenticate its peer. "
     "Keep the socket and its authenticator open until the peer is connected.\n";
 
-//  Keeps a socket from lingering for a connection that libzmq has given up. Processing its commands is usually enough, but
-//  libzmq misses a rejection that happens before zmq_connect has returned.
+//  Stops a socket from lingering for a connection that libzmq has abandoned. Processing the socket's commands
+//  is usually enough, but libzmq misses a rejection that happens before zmq_connect returns.
 static void
 s_prepare_close (monitor_t *self)
 {
@@ -58,7 +60,8 @@ s_remove (monitor_t **link)
     free (self);
 }
 
-//  Serves the monitors that are due at `due`. Returns when there is more to do; INT64_MAX for never.
+//  Serves the monitors that are due by `due`. Returns the time of the next work, or INT64_MAX if there is
+//  none.
 static int64_t
 s_serve_all (int64_t due)
 {
@@ -93,7 +96,8 @@ s_run (void *argument)
     return NULL;
 }
 
-//  Has a monitor read at once. If no thread can start, that is left to the next call, or to those that wait for it.
+//  Schedules a monitor to be read immediately. If the thread cannot be started, the next call tries again,
+//  and callers that wait for the monitor read it themselves.
 static void
 s_wake (monitor_t *self)
 {
@@ -118,7 +122,8 @@ s_find (void *socket)
     return each;
 }
 
-//  Takes a PAIR. Without memory, it stays open. The caller has the mutex.
+//  Takes ownership of a PAIR. If out of memory, returns NULL and leaves the PAIR open. The caller must hold
+//  the mutex.
 monitor_t *
 monitors_take (const functions_t *zmq, void *pair, void *socket)
 {

@@ -1,5 +1,5 @@
-//  A process-wide table of the thread that owns each socket. It is consulted only when a thread is given a socket's address,
-//  never for sending or receiving.
+//  A process-wide table of the thread that owns each socket. It is consulted only when a thread is given a
+//  socket's address, never for sending or receiving.
 //
 //      own (address: bigint)                makes this thread the owner, replacing any previous one
 //      disown (address: bigint)             removes this thread as the owner

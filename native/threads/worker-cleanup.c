@@ -1,7 +1,8 @@
 //  Tracks the sockets and contexts of a worker, and closes them when the worker ends.
 //
-//  A terminated worker runs no more JavaScript. So its sockets are opened and closed here, each in one call. Whatever is still open
-//  when its environment ends is closed on other threads, because the worker must not block.
+//  A terminated worker runs no more JavaScript, so each of its sockets is opened and tracked here in a single
+//  call, and closed likewise. Anything still open when the environment ends is closed on other threads,
+//  because the worker must not block.
 
 #include "worker-cleanup.h"
 #include "../system/system.h"
@@ -47,7 +48,7 @@ s_end_socket (functions_t *zmq, tracked_t *self)
         zmq->poller_destroy (self->poller);
     if (self->linger != OWN_LINGER)
         zmq->setsockopt (self->address, ZMQ_LINGER, &self->linger, sizeof (self->linger));
-    //  Its socket may have been closed earlier, and still send events
+    //  The monitored socket may already be closed and still be sending events
     if (self->kind == MONITOR)
         monitors_discard (zmq, self->address);
     else if (!monitors_close (s_socket_of (zmq, self), self->kind == PLAIN, false))
@@ -59,7 +60,7 @@ static void *
 s_settle (void *argument)
 {
     remains_t *self = (remains_t *) argument;
-    //  Stop all monitors first: libzmq sends events by blocking calls, even to a closed socket
+    //  Stop all monitors first: libzmq sends events with blocking calls, even to a closed socket
     for (tracked_t *each = self->sockets; each; each = each->next)
         if (each->kind != LENT && !monitors_is_watched (s_socket_of (&self->zmq, each)))
             self->zmq.socket_monitor (s_socket_of (&self->zmq, each), NULL, 0);
@@ -133,7 +134,8 @@ worker_cleanup_configured (instance_t *instance)
     uv_mutex_unlock (&s_mutex);
 }
 
-//  Tracks the shared context that a nested worker may have left. That worker called configure, so s_functions is set.
+//  Tracks the shared context that a nested worker may have left open. That worker called configure, so
+//  s_functions is set.
 static void
 s_keep_shared_context (instance_t *instance)
 {

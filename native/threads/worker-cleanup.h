@@ -1,19 +1,25 @@
-//  What worker-cleanup.c offers to worker-exports.c.
+//  The functions of worker-cleanup.c that worker-exports.c uses.
 
 #ifndef WORKER_CLEANUP_H_INCLUDED
 #define WORKER_CLEANUP_H_INCLUDED
 
 #include "../addon.h"
 
-//  A socket of any context; a socket that CZMQ counts in its own context; a zsock_t in that context; the PAIR of a monitor;
-//  a list that holds a socket; a context.
+//  The kinds of tracked objects:
+//
+//      PLAIN           a socket in any context
+//      COUNTED         a socket that CZMQ counts in its own context
+//      ZSOCK           a zsock_t in CZMQ's context
+//      MONITOR         the PAIR of a monitor
+//      LENT            a list whose destruction closes a socket
+//      WHOLE_CONTEXT   a context
 typedef enum { PLAIN, COUNTED, ZSOCK, MONITOR, LENT, WHOLE_CONTEXT } kind_t;
 
 struct tracked_s {
     void *address;
     kind_t kind;
     int32_t linger;                     //  Milliseconds
-    void *poller;                       //  A void **, or NULL
+    void *poller;                       //  The address of a poller pointer (void **), or NULL
     tracked_t *next;
 };
 

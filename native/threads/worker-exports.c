@@ -1,19 +1,25 @@
-//  The functions of worker-cleanup.c for JavaScript.
+//  Exports the functions of worker-cleanup.c to JavaScript.
 //
 //      openSocket (kind: number, context: bigint, type: number, linger)
-//                                                   returns a socket, or -errno; `kind` is a kind_t; context 0n is CZMQ's own
-//      closeSocket (socket: bigint)                 closes a tracked socket; returns false for any other
+//          returns a socket, or -errno; `kind` is a kind_t, and context 0n is CZMQ's own
+//      closeSocket (socket: bigint)
+//          closes a tracked socket; returns false if the socket is not tracked
 //      keepSocket (socket: bigint, poller: bigint | null)
-//                                                   tracks a socket that was opened elsewhere; `poller` is the void ** of a poller
-//                                                   to destroy before the socket
-//      keepLent (socket: bigint, list: bigint)      tracks, in place of a socket, the zlist_t ** whose destruction closes it
-//      openContext (linger)                         returns a context, or -errno
-//      keepShared (address: BigUint64Array)         tracks the context whose address is in this memory when the worker ends, if any
-//      setLinger (address: bigint, linger)          changes the linger of a tracked socket or context
-//      endContext (context: bigint, linger)         starts to terminate it; returns an id for hasEnded, or 0 if no thread can start
-//      forget (address: bigint)                     stops tracking a socket that another thread now owns, or an actor's context
+//          tracks a socket that was opened elsewhere; `poller` is the void ** of a poller to destroy first
+//      keepLent (socket: bigint, list: bigint)
+//          instead of a socket, tracks the zlist_t ** whose destruction closes it
+//      openContext (linger)
+//          returns a context, or -errno
+//      keepShared (address: BigUint64Array)
+//          tracks the context, if any, whose address is in this array when the worker ends
+//      setLinger (address: bigint, linger)
+//          changes the linger of a tracked socket or context
+//      endContext (context: bigint, linger)
+//          starts terminating a context; returns an id for hasEnded, or 0 if no thread can be started
+//      forget (address: bigint)
+//          stops tracking a socket that another thread now owns, or an actor's context
 //
-//  `linger` is in milliseconds; null means each socket's own.
+//  `linger` is in milliseconds; null means that each socket uses its own.
 
 #include "worker-cleanup.h"
 #include <stdlib.h>

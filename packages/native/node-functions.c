@@ -1,9 +1,10 @@
-//  Node's functions on Windows, where a linker wants to know the program that has them. They are looked for in the program that runs,
-//  whatever its name is; where it has none of them, the file is a library only.
+//  Resolves Node's functions at load time on Windows, where the linker would otherwise need the name of the
+//  executable that exports them. They are looked up in the running executable, whatever its name. If it does
+//  not export them, the file still works as a plain library.
 
 #include <windows.h>
 
-//  The compiler calls imported functions through pointers of these names.
+//  The compiler calls imported functions through pointers with these names.
 #define FUNCTION(name) void *__imp_##name;
 #include "node-functions.h"
 #undef FUNCTION
@@ -15,6 +16,7 @@ s_find (void)
 #define FUNCTION(name) __imp_##name = (void *) GetProcAddress (module, #name);
 #include "node-functions.h"
 #undef FUNCTION
-    //  Node closes the file when the worker ends that has opened it last, while threads of it are still at work
+    //  Pin the module. Node would unload it when the last worker that uses it ends, while its threads still
+    //  run
     GetModuleHandleExW (GET_MODULE_HANDLE_EX_FLAG_PIN | GET_MODULE_HANDLE_EX_FLAG_FROM_ADDRESS, (LPCWSTR) s_find, &module);
 }

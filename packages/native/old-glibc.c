@@ -1,5 +1,6 @@
-//  What the compiler's own libraries, and the headers of a glibc since 2.33, want of glibc that 2.28 does not have. The
-//  linker takes these, and so the file can be loaded with every glibc with which Node can.
+//  Defines symbols that glibc 2.28 lacks, but that the compiler's runtime libraries and the headers of glibc
+//  2.33 and later refer to. The linker uses these definitions, so the binary loads with every glibc that Node
+//  supports.
 
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -10,10 +11,10 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-//  2.32. Reference counters may do without atomic operations where this is true; Node always has threads.
+//  Added in 2.32. If true, reference counts may skip atomic operations. Node is always multi-threaded.
 char __libc_single_threaded = 0;
 
-//  2.33, functions of their own; the kernel fills the structure that they have on 64-bit machines.
+//  Exported since 2.33. On 64-bit machines, the kernel's structure has the same layout as glibc's.
 int
 stat (const char *restrict path, struct stat *restrict buffer)
 {
@@ -26,7 +27,7 @@ fstat (int descriptor, struct stat *buffer)
     return (int) syscall (SYS_fstat, descriptor, buffer);
 }
 
-//  2.35. The unwinder asks where the tables of the code at an address are.
+//  Added in 2.35. The unwinder calls _dl_find_object to find the unwind tables for a code address.
 typedef struct {
     uintptr_t address;
     struct dl_find_object *result;

@@ -1,6 +1,7 @@
-//  A new thread gets 128 KB of stack with musl, 512 KB on macOS, and usually 8 MB with glibc. libzmq and libczmq start their
-//  threads with the default, and libzmq walks its tree of subscriptions recursively, with one call for each byte. The linker
-//  binds the calls in czmq.node to this function, so these threads get 8 MB everywhere. Unused pages cost no memory.
+//  Gives the threads of libzmq and libczmq an 8 MB stack on every platform. They use the default size, which
+//  is 128 KB with musl, 512 KB on macOS and usually 8 MB with glibc. libzmq needs a large stack because it
+//  walks its subscription tree recursively, with one call per byte. The linker binds the calls in czmq.node
+//  to this pthread_create. Unused pages cost no memory.
 
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -11,9 +12,9 @@
 int
 pthread_create (pthread_t *restrict thread, const pthread_attr_t *restrict attributes, void *(*function) (void *), void *restrict argument)
 {
-    //  This function is not exported, so dlsym finds the system's
+    //  This function is not exported, so dlsym finds the system's version
     __typeof__ (pthread_create) *create = dlsym (RTLD_DEFAULT, "pthread_create");
-    //  On both systems attributes own no memory: they can be copied, and need not be destroyed
+    //  With musl and on macOS, attributes own no memory, so they can be copied and need not be destroyed
     pthread_attr_t larger;
     if (attributes)
         larger = *attributes;

@@ -1,5 +1,6 @@
-//  recvfrom, as libzmq expects it. Windows reports an error for a datagram that it has cut, and for an earlier one that could not be
-//  delivered. After any error libzmq stops receiving on that socket, so one datagram from anybody would silence it.
+//  Wraps recvfrom so that it behaves as libzmq expects. Windows reports an error if a datagram was truncated,
+//  or if an earlier one could not be delivered. libzmq stops receiving on a socket after any error, so a
+//  single datagram from any sender could disable it.
 
 #include <winsock2.h>
 

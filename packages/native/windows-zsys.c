@@ -1,5 +1,5 @@
-//  zsys_init, as the file for Windows exports it. It adds what libczmq does on Unix alone: two threads may call it at once, and process exit
-//  terminates CZMQ's context, which delivers the messages that linger there.
+//  The zsys_init that the Windows binary exports. It adds two things that libczmq does only on Unix: it is
+//  thread-safe, and it terminates CZMQ's context at process exit, which delivers lingering messages.
 
 #include "../../native/system/system.h"
 
@@ -10,7 +10,7 @@ int zmq_ctx_shutdown (void *context);
 static SRWLOCK s_lock = SRWLOCK_INIT;
 static bool s_is_registered;
 
-//  Actors that still run must stop before their sockets are closed.
+//  Shuts down the context first, because running actors must stop before their sockets are closed.
 static void
 s_at_exit (void)
 {

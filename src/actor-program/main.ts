@@ -1,5 +1,5 @@
-// The program of a thread that runs a task; raw/threads/actor-thread.ts starts it. It imports the package as every
-// program does, so that it has the same handles as the task's module.
+// The entry point of a thread that runs a task; raw/threads/actor-thread.ts starts it. It imports the package
+// through its public entry point, so that it shares handles with the task's module.
 
 import { inspect } from 'node:util'
 import { workerData } from 'node:worker_threads'
@@ -40,7 +40,7 @@ async function run(): Promise<void> {
   try {
     if (endpoint) pipe = context ? connectForkPipe(endpoint, context) : connectActorPipe(endpoint)
   } finally {
-    // With its first handle, the package has added the listener that closes the sockets. This one runs after it
+    // The first handle added the package's exit listener, which closes the sockets. This one runs after it
     process.on('exit', () => setFlag(flags, FLAG.ended))
   }
   const call = await loadTask(task)
@@ -62,7 +62,7 @@ function connectActorPipe(address: string): Zsock {
   return socket
 }
 
-/** Creates the shadow context, and connects a socket of it. */
+/** Creates a shadow context, and connects a PAIR socket in it to `address`. */
 function connectForkPipe(address: string, settings: ContextSettings): Zsocket {
   const shadow = zctx.shadowZmqCtx(settings.underlying as Pointer)
   zctx.setLinger(shadow, settings.linger)
@@ -76,14 +76,17 @@ function connectForkPipe(address: string, settings: ContextSettings): Zsocket {
   return socket
 }
 
-/** `ETERM` is not a failure: it is how a context tells its threads to end. */
+/** Reports an error and exits. `ETERM` is not a failure, because a context uses it to stop its threads. */
 function fail(error: unknown): never {
   if (error instanceof CzmqError && error.code === 'ETERM') process.exit(0)
   report(inspect(error) + adviceFor(task, error))
   process.exit(1)
 }
 
-/** Passes a failure to the caller. After the start, it is also printed at once, because the caller may block. */
+/**
+ * Sends a failure to the parent thread. After startup it is also printed immediately, because the parent may
+ * be blocked.
+ */
 function report(description: string): void {
   if (hasFlag(flags, FLAG.failed)) return
   port.postMessage(description)
@@ -92,7 +95,9 @@ function report(description: string): void {
   if (!setFlag(flags, FLAG.settled)) printFailure(description)
 }
 
-/** Sends CZMQ's last signal of an actor. A forked thread sends it only after a failure, to wake its caller. */
+/**
+ * Sends the final signal of a CZMQ actor. A forked thread sends it only after a failure, to wake its parent.
+ */
 function signalEnd(code: number): void {
   if (code !== 0) report(`it exited with code ${code}`)
   if (!pipe || pipe.destroyed || (starter !== 'zactor_new' && code === 0)) return

@@ -1,7 +1,10 @@
 import { Writable } from 'node:stream'
 import { writeFully } from '../raw/threads/actor-link.ts'
 
-/** Makes this worker write to stdout and stderr itself. Node would pass the output to the parent's event loop, which may be blocked. */
+/**
+ * Makes this worker write to stdout and stderr itself. Node would pass the output to the parent's event loop,
+ * which may be blocked.
+ */
 export function writeOutputDirectly(): void {
   redirect(process.stdout, 1)
   redirect(process.stderr, 2)

@@ -5,7 +5,7 @@ import type { ActorData } from '../raw/threads/actor-link.ts'
 
 type Task = (...args: unknown[]) => unknown
 
-/** The exports that a function sees only as properties of `czmq`, because they have the name of a global. */
+/** Exports whose names clash with globals. A task function sees them only as properties of `czmq`. */
 const GLOBAL_NAMES = ['Proxy', 'Request']
 
 /** Compiles or imports a task. */
@@ -23,7 +23,8 @@ async function importTask(url: URL): Promise<Task> {
 
 function compileTask(source: string): Task {
   const exported = Object.entries(czmq).filter(([name]) => name !== 'default' && !GLOBAL_NAMES.includes(name))
-  // TypeScript, esbuild and Babel give the import these names in CommonJS modules, and tsx adds calls to `__name`
+  // TypeScript, esbuild and Babel give the import these names in CommonJS modules, and tsx adds calls to
+  // `__name`
   const generated = { czmq_1: czmq, import_czmq: czmq, _czmq: czmq, __name: (value: unknown) => value }
   const scope = { ...Object.fromEntries(exported), ...generated, czmq }
   const evaluate = (expression: string): Task =>
@@ -40,7 +41,9 @@ function compileTask(source: string): Task {
   }
 }
 
-/** Returns a line of advice if an error may be due to passing a function as source; otherwise an empty string. */
+/**
+ * Returns a line of advice if an error may be due to passing a function as source; otherwise an empty string.
+ */
 export function adviceFor(task: ActorData['task'], error: unknown): string {
   if ('url' in task) return ''
   if (

@@ -6,13 +6,14 @@ import type { Pointer } from '../raw/types.ts'
 import { failure } from './failure.ts'
 
 /**
- * The addresses that may connect. libzmq reads a filter as the option `ipv6` is at that moment, and compares it with
- * addresses of the same family only. With `ipv6` a client of IPv4 has the address `::ffff:192.0.2.1`, but the bits of an
- * IPv4 range are counted from the beginning of `::ffff:10.0.0.0`, so that `10.0.0.0/8` accepts every client of IPv4. Here
- * each range is given to libzmq in both families, so the order of the options does not matter.
+ * Sets TCP accept filters. libzmq parses a filter according to the current value of the `ipv6` option, and
+ * matches it only against addresses of the same family. With `ipv6`, an IPv4 client has an address such as
+ * `::ffff:192.0.2.1`. libzmq then counts the prefix length of an IPv4 range from the start of that mapped
+ * address, so `10.0.0.0/8` accepts every IPv4 client. This module adds each range in both families, so the
+ * order in which the options are set does not matter.
  */
 
-/** The bits before an IPv4 address in IPv6. */
+/** The length of the prefix of an IPv4-mapped IPv6 address. */
 const MAPPED_BITS = 96
 const MAPPED = /^\[::ffff:([\da-f]+):([\da-f]+)\]$/
 
@@ -22,7 +23,7 @@ interface Range {
 }
 
 /**
- * Accepts the clients of one more address or range: `'192.0.2.0/24'`, `'2001:db8::/32'`.
+ * Accepts clients from one more address or range, such as `'192.0.2.0/24'` or `'2001:db8::/32'`.
  *
  * @throws {@link CzmqError} `EINVAL`
  */
@@ -46,7 +47,7 @@ function add(socket: Pointer, ipv6: number, { address, bits }: Range): void {
 
 function rangeFrom(name: string, value: string): Range {
   const [, host = '', suffix] = /^([^/]*)(?:\/(\d{1,3}))?$/.exec(value) ?? []
-  // libzmq takes brackets, and ignores the zone
+  // libzmq accepts brackets, and ignores the zone
   const address = host.replace(/^\[(.*)\]$/, '$1').replace(/%.*$/, '')
   const most = isIPv4(address) ? 32 : isIPv6(address) ? 128 : -1
   const bits = suffix === undefined ? most : Number(suffix)
@@ -62,7 +63,7 @@ function mapped({ address, bits }: Range): Range {
   return { address: `::ffff:${address}`, bits: MAPPED_BITS + bits }
 }
 
-/** The IPv4 addresses in a range of IPv6; `null` if there are none. */
+/** Returns the IPv4 addresses that an IPv6 range contains, or `null` if there are none. */
 function unmapped({ address, bits }: Range): Range | null {
   if (bits < MAPPED_BITS) return containsIpv4({ address, bits }) ? { address: '0.0.0.0', bits: 0 } : null
   const found = MAPPED.exec(new URL(`http://[${address}]`).hostname)

@@ -2,15 +2,15 @@ import { endpoint, text } from '../common/arguments.ts'
 import { invalidValue } from '../common/errors.ts'
 import { ZAP_ENDPOINT } from '../raw/threads/zap-address.ts'
 
-/** What an agent's socket shall be attached to. */
+/** An address to which an agent's socket binds or connects. */
 export interface Attachment {
   action: 'bind' | 'connect'
   address: string
 }
 
 /**
- * An endpoint that an agent may be told to bind or connect a socket to. At that of authentication any socket but an
- * authenticator's ends the process (`ctx.cpp:809`).
+ * Validates an endpoint for an agent's socket. The ZAP endpoint is rejected, because libzmq aborts if any
+ * socket but an authenticator uses it (`ctx.cpp:809`).
  */
 export function agentEndpoint(name: string, value: unknown): string {
   const checked = endpoint(name, value)
@@ -19,7 +19,7 @@ export function agentEndpoint(name: string, value: unknown): string {
   return checked
 }
 
-/** A list of endpoints with commas between; `@` binds, `>` connects, and without either the endpoint is bound. */
+/** Parses a comma-separated list of endpoints. The prefix `>` means connect; `@` or no prefix means bind. */
 export function agentEndpoints(name: string, value: unknown): Attachment[] {
   return text(name, value)
     .split(',')

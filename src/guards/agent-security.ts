@@ -4,7 +4,7 @@ import { C } from '../raw/index.ts'
 
 const KEY_MEMORY = 32
 
-/** A CURVE key: 40 characters of Z85. The key itself is in no error. */
+/** Validates a CURVE key, which is 40 characters of Z85. Errors never include the key. */
 export function checkedKey(name: string, value: unknown): string {
   const checked = text(name, value)
   if (!/^[\x21-\x7e]{40}$/.test(checked) || C.zmq_z85_decode(Buffer.alloc(KEY_MEMORY), checked) === null)

@@ -2,20 +2,23 @@ import { isIPv6 } from 'node:net'
 import os from 'node:os'
 import { CzmqError, invalidValue } from '../common/errors.ts'
 
-/** Settings with which libczmq's `zbeacon` ends the process (`zbeacon.c:149` to `254`), also one that runs already. */
+/**
+ * Rejects settings that make libczmq's `zbeacon` abort the process, even if it is already running
+ * (`zbeacon.c:149` to `254`).
+ */
 
-/** Where beacons are sent and received, as `zsys` has it. */
+/** The network settings of `zsys` that beacons use. */
 export interface BeaconNetwork {
   readonly interface: string
   readonly ipv6Address: string
   readonly ipv6McastAddress: string
 }
 
-/** What libczmq does not take for the name of an interface. */
+/** Values that libczmq does not treat as an interface name. */
 const NO_NAME = /^(?:\*|\d|)$/
 
 /**
- * Addresses that cannot be looked up, and a link-local one on an interface that is not there.
+ * Rejects invalid IPv6 addresses, and a link-local address on an interface that does not exist.
  *
  * @throws TypeError `ERR_INVALID_ARG_VALUE`
  * @throws {@link CzmqError} `ENODEV`

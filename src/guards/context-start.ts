@@ -1,9 +1,12 @@
 import { CzmqError } from '../common/errors.ts'
 import * as zmq from '../raw/generated/constants.ts'
 
-/** A 0MQ context starts its threads with its first socket. What it is told about them later has no effect. */
+/**
+ * A ZeroMQ context starts its threads when its first socket is created. Thread options that are set later
+ * have no effect.
+ */
 
-/** By their names as properties of a `Context`; the others can only be set by their number. */
+/** The options that must be set before the context starts, with their names for error messages. */
 const BEFORE_START: ReadonlyMap<number, string> = new Map([
   [zmq.IO_THREADS, 'ioThreads'],
   [zmq.MAX_SOCKETS, 'maxSockets'],
@@ -14,21 +17,21 @@ const BEFORE_START: ReadonlyMap<number, string> = new Map([
   [zmq.THREAD_NAME_PREFIX, 'the option THREAD_NAME_PREFIX'],
 ])
 
-/** Contexts whose threads run, by their handles. */
+/** The handles of contexts whose threads have started. */
 const started = new WeakSet<object>()
 
-/** Remembers that a socket was made in a context. */
+/** Records that a socket was created in a context. */
 export function noteStarted(context: object): void {
   started.add(context)
 }
 
-/** Whether this thread has made a socket in a context. */
+/** Whether this thread has created a socket in the context. */
 export function hasStarted(context: object): boolean {
   return started.has(context)
 }
 
 /**
- * Refuses an option of a context that comes too late.
+ * Rejects a context option that cannot be changed after the first socket was created.
  *
  * @throws {@link CzmqError} `EBUSY`
  */

@@ -6,16 +6,17 @@ import { lastErrno } from '../raw/library/errno.ts'
 import type { Pointer } from '../raw/types.ts'
 
 /**
- * The error of the C call that has just failed. Call it first thing: another C call would change errno.
+ * Creates the error for the C call that has just failed. Call it immediately, because another C call may
+ * change errno.
  *
  * @param syscall - The C function that failed.
- * @param details - What else to say, for example the endpoint.
+ * @param details - Additional properties of the error, such as the endpoint.
  */
 export function failure(syscall: string, details: ErrorDetails = {}): CzmqError {
   return failureOf(lastErrno(), syscall, details)
 }
 
-/** The error for an errno value that was read before. */
+/** Like {@link failure}, for an errno value that was saved earlier. */
 export function failureOf(errno: number, syscall: string, details: ErrorDetails = {}): CzmqError {
   const { address } = details
   return explained(
@@ -37,7 +38,7 @@ function explained(errno: number, syscall: string, details: ErrorDetails, reason
   })
 }
 
-/** With fewer open sockets, something else has probably used up the descriptors. */
+/** With fewer open sockets than this, something else has probably used up the descriptors. */
 const MIN_SOCKETS_FOR_ADVICE = 50
 
 /** Returns advice for `EMFILE`; otherwise an empty string. */
@@ -47,7 +48,7 @@ function limitReason(errno: number): string {
   return `this thread has ${count} open sockets. Destroy those that you no longer need, because sockets are not garbage-collected while the program blocks`
 }
 
-/** What is wrong with an address where libzmq says only that it is; empty when nobody knows. */
+/** Explains why libzmq rejected an address. Returns an empty string if the cause is unknown. */
 function addressReason(errno: number, syscall: string, address: string): string {
   const code = errnoName(errno)
   if (platform.isWindows && code === 'EPROTONOSUPPORT' && address.startsWith('ipc:'))
@@ -64,20 +65,20 @@ function addressReason(errno: number, syscall: string, address: string): string 
 }
 
 /**
- * The error of a call that was to send or receive and has just failed; see {@link failure}.
+ * Like {@link failure}, for a failed send or receive.
  *
- * @param socket - The libzmq socket, which is alive.
+ * @param socket - The libzmq socket, which must be open.
  */
 export function transferFailure(syscall: string, socket: Pointer): CzmqError {
   return transferFailureOf(lastErrno(), syscall, socket)
 }
 
-/** {@link transferFailure} for an errno value that was read before. */
+/** Like {@link transferFailure}, for an errno value that was saved earlier. */
 export function transferFailureOf(errno: number, syscall: string, socket: Pointer): CzmqError {
   return explained(errno, syscall, {}, transferReason(errno, syscall, socket))
 }
 
-/** Whose turn it is, by the type and what was tried. */
+/** Advice for `EFSM`, by socket type and attempted operation. */
 const TURNS: Readonly<Record<string, string>> = {
   'REQ send': 'receive the reply first',
   'REQ receive': 'send a request first',
@@ -85,7 +86,7 @@ const TURNS: Readonly<Record<string, string>> = {
   'REP receive': 'send the reply first',
 }
 
-/** Why a socket cannot send or receive; empty when nobody knows. */
+/** Explains why a socket cannot send or receive. Returns an empty string if the cause is unknown. */
 function transferReason(errno: number, syscall: string, socket: Pointer): string {
   const code = errnoName(errno)
   if (code !== 'ENOTSUP' && code !== 'EFSM') return ''
@@ -97,8 +98,8 @@ function transferReason(errno: number, syscall: string, socket: Pointer): string
 }
 
 /**
- * What a receive answers when nothing came: `null` when there is no message yet, when the time to wait is over, and
- * when a signal interrupted it, so that its listener can run.
+ * Handles a receive that returned no message. Returns `null` if no message is available, the timeout has
+ * expired, or a signal interrupted the call, so that the signal's listener can run.
  *
  * @throws {@link CzmqError} For every other failure.
  */

@@ -13,10 +13,11 @@ const WITHOUT_HEARTBEATS = /^(inproc|udp|e?pgm|norm):/
 let hasWarned = false
 
 /**
- * Returns the warning for the first socket of a thread whose heartbeats can lose messages, and otherwise null.
+ * Returns a warning if heartbeats can make this socket lose messages, at most once per thread; otherwise
+ * null.
  *
- * At its high-water mark, a libzmq without our patches reads no PONG. It then drops the connection with its backlog, and may
- * abort. libzmq does not report a full queue, so the warning cannot wait until the program is behind.
+ * At its high-water mark, an unpatched libzmq stops reading PONGs. It then drops the connection with its
+ * backlog, and may abort. libzmq does not report a full queue, so the warning has to be given in advance.
  */
 export function takeHeartbeatWarning(socket: Pointer, address: string): Error | null {
   if (hasWarned || WITHOUT_HEARTBEATS.test(address) || !canMissHeartbeats(socket)) return null

@@ -4,9 +4,9 @@ import { readInteger } from '../raw/io/socket-option-access.ts'
 import type { Pointer } from '../raw/types.ts'
 
 /**
- * Inside the process a connection waits for its address to be bound. When that happens, whoever knows its peers by an id
- * is to get one, and if the connection has ended meanwhile, that ends the process: `written (pipe.cpp:87)` in libzmq
- * 4.3.4. Nothing tells whether a connection still waits.
+ * An inproc connection stays pending until its address is bound. libzmq then sends a routing id to sockets
+ * that identify their peers. If the socket has disconnected in the meantime, libzmq 4.3.4 aborts with
+ * `written (pipe.cpp:87)`. There is no way to find out whether a connection is still pending.
  */
 
 const INSIDE = 'inproc://'
@@ -17,7 +17,7 @@ function knowsPeersById(socket: Pointer): boolean {
 }
 
 /**
- * What waits cannot end alone.
+ * Rejects disconnecting a ROUTER or REP socket from an inproc endpoint.
  *
  * @throws {@link CzmqError} `ENOTSUP`
  */

@@ -23,20 +23,22 @@ import { isServer } from '../raw/threads/zap-servers.ts'
 import type { Pointer } from '../raw/types.ts'
 
 /**
- * The limit of `maxMessageSize`. libzmq compares it with the frames on the wire: those of the handshake, and encrypted ones.
- * Here it means the bytes that a program sends. libzmq copies the options of a socket when it is bound or connected, so
- * only then it is given the limit of the wire.
+ * Implements `maxMessageSize`. In this package it limits the bytes that a program sends, but libzmq applies
+ * it to frames on the wire, including handshake commands and encryption overhead. libzmq copies a socket's
+ * options when it binds or connects, so the limit is raised by the overhead only during those calls.
  */
 
 /**
- * What a mechanism adds to each frame. CURVE: a name of 8 bytes, a nonce of 8, a flag, and 16 of the box. GSSAPI: 13 bytes,
- * and at most 72 by the encryption types of Kerberos that are in use.
+ * The bytes that a security mechanism adds to each frame. CURVE adds an 8-byte name, an 8-byte nonce, a flag
+ * and a 16-byte authenticator. GSSAPI adds 13 bytes, plus at most 72 for the Kerberos encryption types in
+ * use.
  */
 const ADDED: Readonly<Record<number, number>> = { [CURVE]: 33, [GSSAPI]: 85 }
 
 /**
- * The properties in the shortest handshake of a peer, by the socket's own type: `Socket-Type` has 16 bytes and the name, and REQ
- * sends an empty `Identity` of 13 bytes, too. So a REQ can have a lower limit than a REP.
+ * The minimum size of the properties in a peer's handshake, by this socket's type. `Socket-Type` takes 16
+ * bytes plus the type's name, and a REQ also sends an empty `Identity` of 13 bytes. So a REQ can have a lower
+ * limit than a REP.
  */
 const PROPERTIES: Readonly<Record<number, number>> = {
   [REQ]: 19,
@@ -48,20 +50,20 @@ const PROPERTIES: Readonly<Record<number, number>> = {
   [XPUB]: 19,
   [XSUB]: 19,
 }
-/** The same for all other types, whose peers have names of 4 letters or more. */
+/** The minimum size for all other socket types, whose peers have type names of at least 4 letters. */
 const OTHER_PROPERTIES = 20
 
-/** The largest command that each end gets in a handshake, without the properties of the peer. */
+/** The size of the largest handshake command that each side receives, excluding the peer's properties. */
 const HANDSHAKES: Readonly<Record<number, { server: number; client: number }>> = {
   [NULL]: { server: 6, client: 6 },
   [PLAIN]: { server: 9, client: 6 },
   [CURVE]: { server: 257, client: 30 },
 }
-/** The command WELCOME of CURVE, which has no properties. */
+/** The size of CURVE's WELCOME command, which has no properties. */
 const CURVE_WELCOME = 168
 
 /**
- * Refuses a limit that no handshake fits in, so that no peer could ever connect.
+ * Rejects a limit that is too small for the handshake, because no peer could ever connect.
  *
  * @throws RangeError `ERR_OUT_OF_RANGE`
  */
@@ -87,7 +89,10 @@ function added(socket: Pointer): number {
   return ADDED[readInteger(socket, MECHANISM) ?? NULL] ?? 0
 }
 
-/** Binds or connects by `attach`, during which libzmq has the limit of the wire. Leaves errno as `attach` does. */
+/**
+ * Runs `attach`, which binds or connects, with the limit raised by the mechanism's overhead. Preserves the
+ * errno that `attach` sets.
+ */
 export function withWireLimit<Result>(socket: Pointer, attach: () => Result): Result {
   const limit = readInt64(socket, MAXMSGSIZE) ?? -1n
   const more = limit < 0n ? 0 : added(socket)

@@ -5,24 +5,24 @@ import { readInteger, readLastEndpoint } from '../raw/io/socket-option-access.ts
 import type { Pointer } from '../raw/types.ts'
 
 /**
- * Peers that a ROUTER or a STREAM socket names when it connects. If a peer of a ROUTER has the same id already, of its own
- * choice, libzmq ends the process: `!has_out_pipe (routing_id) (router.cpp:463)`.
+ * Tracks the routing ids that a ROUTER or STREAM socket assigns to peers when it connects. If another peer of
+ * a ROUTER has already chosen the same id, libzmq aborts with `!has_out_pipe (routing_id) (router.cpp:463)`.
  */
 
 const INSIDE = 'inproc://'
-/** The ids that libzmq keeps for the next connection of each socket. */
+/** The routing id that libzmq will assign to each socket's next connection. */
 const expected = new Map<Pointer, Uint8Array>()
 
-/** ROUTERs that may have peers outside of the process. */
+/** ROUTER sockets that may have peers in other processes. */
 const outside = new Set<Pointer>()
 
-/** Remembers whether a socket can have peers outside of the process. */
+/** Records that a ROUTER may have peers in other processes, unless the address is inproc. */
 export function notePeersOf(socket: Pointer, address: string): void {
   if (!address.startsWith(INSIDE) && readInteger(socket, TYPE) === ROUTER) outside.add(socket)
 }
 
 /**
- * Refuses a routing id that a peer has.
+ * Rejects a routing id that a peer already has.
  *
  * @throws {@link CzmqError} `EADDRINUSE`
  */
@@ -33,24 +33,29 @@ export function refuseTakenId(socket: Pointer, id: Uint8Array): void {
   throw new CzmqError('EADDRINUSE', 'Another peer of this socket has that routing id. Choose another one.')
 }
 
-/** Remembers an id that libzmq has been given for the next connection. */
+/** Records the routing id that was set for the next connection. */
 export function expectPeer(socket: Pointer, id: Uint8Array): void {
   expected.set(socket, id)
 }
 
-/** A new socket may have the address of one that was closed. */
+/** Clears the state for a socket address, because a new socket may reuse the address of a closed one. */
 export function forgetPeersOf(socket: Pointer): void {
   expected.delete(socket)
   outside.delete(socket)
 }
 
-/** {@link refuseTakenId} for a socket that connects: a peer may have come since its id was set. */
+/**
+ * Repeats {@link refuseTakenId} before connecting, because a peer may have connected since the id was set.
+ */
 export function refuseTakenExpectedId(socket: Pointer): void {
   const id = expected.get(socket)
   if (id) refuseTakenId(socket, id)
 }
 
-/** After a connection: libzmq has given the expected id to its peer. With `immediate` it names nobody, and keeps the id. */
+/**
+ * Records that a connection has consumed the pending routing id. With `immediate`, libzmq does not assign the
+ * id, and keeps it.
+ */
 export function noteConnected(socket: Pointer): void {
   if (readInteger(socket, IMMEDIATE) !== 1) expected.delete(socket)
 }

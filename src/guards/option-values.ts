@@ -2,13 +2,13 @@ import { bytes, bytesOrText, flag, INT_MAX, INT_MIN, integer, sizeOf, text } fro
 import { invalidType, invalidValue, outOfRange } from '../common/errors.ts'
 import type { OptionType, SocketOption } from '../raw/io/socket-options.ts'
 
-/** What callers give for socket options, checked and as the bytes that libzmq wants. */
+/** Validates the values of socket options, and encodes them as the bytes that libzmq expects. */
 
-/** A Z85 key; each group of five characters has to be less than 2^32, which libzmq checks. */
+/** Matches a Z85 key. libzmq itself checks that each group of five characters is less than 2^32. */
 const Z85_KEY = /^[0-9A-Za-z.\-:+=^!/*?&<>()[\]{}@%$#]{40}$/
 
 /**
- * The bytes of a value for an option.
+ * Validates and encodes the value of an option.
  *
  * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`, RangeError `ERR_OUT_OF_RANGE`.
  */
@@ -35,12 +35,12 @@ function numberFor(name: string, value: unknown, option: SocketOption): number {
   return integer(name, value)
 }
 
-/** Whether an option that is an `int` can be this number. */
+/** Whether a number is valid for an `int` option. */
 export function isWithin(value: number, { special, least = INT_MIN, most = INT_MAX }: SocketOption): boolean {
   return value === special || (Number.isInteger(value) && value >= least && value <= most)
 }
 
-/** What an option that is an `int` can be, for errors and documentation. */
+/** Describes the valid values of an `int` option, for errors and documentation. */
 export function rangeOf({ special, least = INT_MIN, most = INT_MAX }: SocketOption): string {
   const range = `an integer from ${least} to ${most}`
   return special === undefined ? range : `${special} or ${range}`
@@ -81,14 +81,14 @@ function withinSize(
   throw invalidValue(name, `must have ${least} to ${most} bytes; it has ${value.length}`)
 }
 
-/** What C reads; neither the caller nor another thread can change its size. */
+/** Copies bytes for C to read, so that neither the caller nor another thread can resize them. */
 export function copyOf(value: Uint8Array): Uint8Array {
   const copy = new Uint8Array(sizeOf(value))
   if (copy.length > 0) copy.set(value)
   return copy
 }
 
-/** What an option's value is called in JavaScript. */
+/** Converts an option's C name to camelCase. */
 export function argumentName(name: string): string {
   return name.replace(/_(\w)/g, (_, letter: string) => letter.toUpperCase())
 }

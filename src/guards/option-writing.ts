@@ -25,8 +25,8 @@ import { copyOf } from './option-values.ts'
 import { refuseLateOption, refuseLongSubscription } from './sockets.ts'
 
 /**
- * Every option that a program sets goes through {@link writeOption}, whichever API it uses. libzmq does more with some
- * values than they say, and less with others.
+ * Every API sets socket options through {@link writeOption}. It handles the values for which libzmq has
+ * unexpected side effects, or no effect.
  */
 
 const SERVER_OPTIONS = [PLAIN_SERVER, CURVE_SERVER, GSSAPI_SERVER]
@@ -35,8 +35,8 @@ const PLAIN_CREDENTIALS = [PLAIN_USERNAME, PLAIN_PASSWORD]
 /**
  * Sets an option of a libzmq socket; `null` unsets it.
  *
- * @param name - What the value is called in errors.
- * @returns -1 if libzmq refuses the value; errno says why.
+ * @param name - The name of the value in error messages.
+ * @returns -1, with errno set, if libzmq rejects the value.
  * @throws TypeError `ERR_INVALID_ARG_VALUE`; {@link CzmqError} `EBUSY`.
  */
 export function writeOption(socket: Pointer, option: number, name: string, value: Uint8Array | null): number {
@@ -59,15 +59,16 @@ function writeLinger(socket: Pointer, value: Uint8Array): number {
 }
 
 /**
- * Whether a value turns off what is off. libzmq would also turn off the mechanism that is on, and everybody would get
- * in; `ZMQ_GSSAPI_SERVER` would turn GSSAPI on.
+ * Whether a value disables a security mechanism that is already disabled. Such a write must be skipped:
+ * libzmq would also disable the active mechanism and accept every client, and `ZMQ_GSSAPI_SERVER` would
+ * enable GSSAPI.
  */
 function isOffAlready(socket: Pointer, option: number, value: Uint8Array | null): boolean {
   if (SERVER_OPTIONS.includes(option)) return isZero(value) && readInteger(socket, option) === 0
   return PLAIN_CREDENTIALS.includes(option) && !value?.length && !isPlainClient(socket)
 }
 
-/** Whether it is the `int` 0. */
+/** Whether the bytes encode the `int` 0. */
 function isZero(value: Uint8Array | null): boolean {
   return value?.length === 4 && value.every((each) => each === 0)
 }
@@ -77,8 +78,8 @@ function isPlainClient(socket: Pointer): boolean {
 }
 
 /**
- * A ROUTER gives peers without an id one that begins with a zero byte. If a peer has taken the next one, that ends the
- * ROUTER's process: `ok (socket_base.cpp:2125)`.
+ * Rejects a routing id that starts with a zero byte. A ROUTER generates such ids for anonymous peers, and
+ * aborts if a peer has already taken the next one: `ok (socket_base.cpp:2125)`.
  */
 function refuseRoutersOwnId(name: string, value: Uint8Array | null): void {
   if (value?.[0] === 0)
@@ -86,8 +87,8 @@ function refuseRoutersOwnId(name: string, value: Uint8Array | null): void {
 }
 
 /**
- * libzmq gives each connection the priority, and ends the process if the system refuses it (`ip.cpp:239`). Linux wants a
- * privilege for more than 6.
+ * Rejects a priority that the system would refuse. libzmq sets it on each connection, and aborts if that
+ * fails (`ip.cpp:239`). On Linux, values above 6 need a privilege.
  */
 function refusePacketPriority(socket: Pointer, name: string, value: Uint8Array): void {
   if (readInteger(socket, PRIORITY) === null) return

@@ -5,8 +5,8 @@ import { isServer } from '../raw/threads/zap-servers.ts'
 import type { Pointer } from '../raw/types.ts'
 
 /**
- * Refuses a server that must authenticate its clients in a ZAP domain and has none. libzmq would ask no authenticator and
- * accept everybody; with PLAIN it would end the process: `zap_required () (plain_server.cpp:54)`.
+ * Rejects a server that has `zapEnforceDomain` but no ZAP domain. libzmq would skip the authenticator and
+ * accept every client. With PLAIN, it would abort: `zap_required () (plain_server.cpp:54)`.
  *
  * @throws TypeError `ERR_INVALID_ARG_VALUE`
  */

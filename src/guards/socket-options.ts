@@ -24,11 +24,12 @@ import { argumentName, copyOf, encode } from './option-values.ts'
 import { writeOption } from './option-writing.ts'
 
 /**
- * Options of libzmq sockets, for the namespaces. A value is checked against the table first, so that libzmq refuses
- * only what cannot be known before; CZMQ's own accessors, which end the process then, are never called.
+ * Reads and writes libzmq socket options for the namespaces. Values are validated against the option table
+ * first, so libzmq rejects only those that cannot be checked in advance. CZMQ's own accessors are never
+ * called, because they abort the process if libzmq rejects a value.
  */
 
-/** The value of an option that is an `int` in C or at most 2^53 - 1. */
+/** Reads an option that is an `int` in C, or a 64-bit integer of at most 2^53 - 1. */
 export function numberOption(
   socket: Pointer,
   name: OptionsOf<'int' | 'flag' | 'descriptor' | 'int64', 'r'>,
@@ -42,14 +43,14 @@ export function numberOption(
   return Number(value)
 }
 
-/** The value of an option that is a `uint64_t` in C. */
+/** Reads an option that is a `uint64_t` in C. */
 export function bigintOption(socket: Pointer, name: OptionsOf<'uint64', 'r'>): bigint {
   const value = readInt64(socket, numberOf(name))
   if (value === null) throw refused('zmq_getsockopt', name)
   return BigInt.asUintN(64, value)
 }
 
-/** The value of an option that is text or, if its bytes are text, bytes. */
+/** Reads a text or binary option as a string. Throws `EILSEQ` if the value is not valid text. */
 export function textOption(socket: Pointer, name: OptionsOf<'text' | 'bytes' | 'key', 'r'>): string {
   const { type, unreadable }: SocketOption = socketOptions[name]
   if (unreadable) throw new CzmqError('ENOTSUP', `libzmq does not allow reading the option ${name}`)
@@ -65,7 +66,7 @@ function decode(name: OptionName, value: Buffer): string {
   })
 }
 
-/** Sets an option to what a caller gave. */
+/** Validates a value and sets the option. */
 export function setOption(socket: Pointer, name: OptionName, value: unknown): void {
   const option: SocketOption = socketOptions[name]
   const encoded = encode(name, value, option)
@@ -84,8 +85,8 @@ export function setKeyBin(socket: Pointer, name: OptionsOf<'key', 'w'>, value: u
 const routingIds = new WeakMap<object, Set<string>>()
 
 /**
- * Sets the routing id of the next peer that `handle` connects to. libzmq ends the process when a socket has two peers
- * of the same id, so an id can be set once, and only while no peer has it.
+ * Sets the routing id of the next peer that `handle` connects to. libzmq aborts if a socket has two peers
+ * with the same id, so each id can be set only once, and only while no peer has it.
  */
 export function setRoutingId(handle: object, socket: Pointer, value: string | Uint8Array): void {
   const id = copyOf(bytesOrText('connectRid', value))
@@ -104,7 +105,7 @@ export function setRoutingId(handle: object, socket: Pointer, value: string | Ui
   routingIds.set(handle, used.add(key))
 }
 
-/** {@link setRoutingId} from bytes only. */
+/** Like {@link setRoutingId}, but accepts only bytes. */
 export function setRoutingIdBin(handle: object, socket: Pointer, value: unknown): void {
   setRoutingId(handle, socket, bytes('connectRid', value))
 }
@@ -130,7 +131,7 @@ function requireType(socket: Pointer, name: OptionName, { sockets }: SocketOptio
   )
 }
 
-/** The error of a call that has just failed. */
+/** Creates the error for an option call that has just failed. */
 function refused(syscall: string, name: OptionName): CzmqError {
   const { code, message, errno = 0 } = failure(syscall)
   const { optional }: SocketOption = socketOptions[name]
@@ -142,9 +143,10 @@ function refused(syscall: string, name: OptionName): CzmqError {
 }
 
 /**
- * Refuses to bind a socket whose `use_fd` is not a listening socket of the system: libzmq ends the process for it.
+ * Rejects a bind if the socket's `use_fd` is not a listening system socket, because libzmq would abort.
  *
- * @throws {@link CzmqError} `EBADF`, `ENOTSOCK`, or `EINVAL` for a socket that does not listen; `ENOTSUP` on Windows.
+ * @throws {@link CzmqError} `EBADF`, `ENOTSOCK`, or `EINVAL` for a socket that is not listening; `ENOTSUP` on
+ *   Windows.
  */
 export function refuseUnusableFd(socket: Pointer): void {
   const fd = readInteger(socket, socketOptions.use_fd.number) ?? -1
@@ -154,7 +156,7 @@ export function refuseUnusableFd(socket: Pointer): void {
   const { SOL_SOCKET, SO_ACCEPTCONN } = platform.constants
   const listens = new Uint8Array(4)
   if (C.getsockopt(fd, SOL_SOCKET, SO_ACCEPTCONN, listens, [4]) === -1) {
-    // macOS has found a socket, but does not report whether it listens
+    // The descriptor is a socket, but macOS does not report whether it is listening
     if (lastErrno() === constants.errno.ENOPROTOOPT) return
     throw failureOf(lastErrno(), 'getsockopt')
   }
@@ -167,10 +169,10 @@ export function refuseUnusableFd(socket: Pointer): void {
     )
 }
 
-/** Listening sockets that libzmq owns, by their inodes. */
+/** The inodes of the listening sockets that libzmq owns. */
 const handedOver = new Set<number>()
 
-/** After a bind: the descriptor is libzmq's now, and must not be given to it again. */
+/** Records after a bind that libzmq now owns the descriptor, which must not be passed to it again. */
 export function handOverFd(socket: Pointer): void {
   const option = socketOptions.use_fd.number
   const fd = readInteger(socket, option) ?? -1

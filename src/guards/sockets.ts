@@ -33,23 +33,25 @@ import { notePeersOf, refuseTakenExpectedId } from './named-peers.ts'
 import { refuseServerWithoutDomain } from './server-authentication.ts'
 
 /**
- * What makes libzmq end the process, and is refused before. Each was seen with libzmq 4.3.4; where it says so in a
- * message of its own, that is named.
+ * Rejects socket operations that would make libzmq abort the process. Each case was observed with libzmq
+ * 4.3.4. The comments quote libzmq's assertion message, if there is one.
  */
 
 const ZAP_TYPES = ['REP', 'ROUTER', 'SERVER']
 const USE_PACKAGE = 'use the library in the native package of czmq'
 const WEBSOCKET = /^wss?:/
 const LONGEST_SUBSCRIPTION = 65_535
-/** The longest name of a group of RADIO and DISH sockets in bytes. */
+/** The maximum length in bytes of a RADIO or DISH group name. */
 export const LARGEST_GROUP = 255
 /** The sizes of topics for which libzmq 4.3.4 sends a wrong frame size. */
 const GARBLED_TOPICS = { least: 246, most: 255 }
-/** A longer address does not fit into a request for SOCKS (`socks.cpp`) or a WebSocket (`ws_engine.cpp`). */
+/**
+ * Longer addresses do not fit into a SOCKS request (`socks.cpp`) or a WebSocket request (`ws_engine.cpp`).
+ */
 const LONGEST_PROXIED = 255
 const LONGEST_WEBSOCKET = 4096
 
-/** What a socket cannot be bound to. */
+/** Throws if the socket cannot be bound to the address safely. */
 export function refuseBind(socket: Pointer, address: string): void {
   refuseAttaching(socket, address)
   refuseZapEndpoint(socket, address)
@@ -60,7 +62,7 @@ export function refuseBind(socket: Pointer, address: string): void {
   requireDescriptors('zmq_bind', address)
 }
 
-/** What a socket cannot be connected to. */
+/** Throws if the socket cannot be connected to the address safely. */
 export function refuseConnect(socket: Pointer, address: string): void {
   refuseAttaching(socket, address)
   refuseTakenExpectedId(socket)
@@ -70,11 +72,11 @@ export function refuseConnect(socket: Pointer, address: string): void {
   refuseThreadSafeInside(socket, address)
   refuseStreamInside(socket, address)
   refuseConflatingPublisher(socket, address)
-  // From an address of this host, whose name is looked up as for binding
+  // libzmq resolves a source address in the same way as a bind address
   if (address.includes(';')) requireDescriptors('zmq_connect', address)
 }
 
-/** What holds for binding and connecting. */
+/** Runs the checks that binding and connecting share. */
 function refuseAttaching(socket: Pointer, address: string): void {
   refuseServerWithoutDomain(socket)
   refuseShortLimit(socket, address)
@@ -82,7 +84,8 @@ function refuseAttaching(socket: Pointer, address: string): void {
 }
 
 /**
- * Binding asks for the names of interfaces: `Too many open files (ip_resolver.cpp:542)`.
+ * Requires spare descriptors. libzmq lists the network interfaces when it binds, and aborts if that fails:
+ * `Too many open files (ip_resolver.cpp:542)`.
  *
  * @throws {@link CzmqError} `EMFILE`
  */
@@ -91,7 +94,8 @@ export function requireDescriptors(syscall: string, address: string): void {
 }
 
 /**
- * A connection cannot end while a message of it is received: `!_more (fq.cpp:112)`.
+ * Rejects disconnecting while a message is partly received, because libzmq would abort: `!_more
+ * (fq.cpp:112)`.
  *
  * @throws {@link CzmqError} `EBUSY`
  */
@@ -106,9 +110,11 @@ export function refuseDisconnect(socket: Pointer, address: string): void {
 }
 
 /**
- * Without our patch, a high-water mark is told to all connections, also to those whose peer has gone, and that is a segmentation fault.
- * A connection that was made while `immediate` was set, and breaks when it is not, ends the process:
- * `false (socket_base.cpp:1673)`; subscribers alone do not mind.
+ * Rejects options that are unsafe to change after a bind or connect.
+ *
+ * An unpatched libzmq applies a new high-water mark even to connections whose peer has disconnected, which
+ * causes a segmentation fault. And if a connection that was made with `immediate` breaks after the option was
+ * cleared, libzmq aborts with `false (socket_base.cpp:1673)`, except in subscribers.
  *
  * @throws {@link CzmqError} `EBUSY`
  */
@@ -126,8 +132,8 @@ function late(message: string): CzmqError {
 }
 
 /**
- * A socket that conflates keeps one frame, not one message. When a connection breaks between two frames, that ends the
- * process: `session_base.cpp:260`.
+ * Rejects multipart messages on a conflating socket, which keeps one frame rather than one message. If a
+ * connection breaks between two frames, libzmq aborts (`session_base.cpp:260`).
  *
  * @throws {@link CzmqError} `ENOTSUP`
  */
@@ -136,7 +142,10 @@ export function refuseParts(socket: Pointer): void {
   throw new CzmqError('ENOTSUP', 'A socket that conflates sends messages of one frame only')
 }
 
-/** libzmq keeps subscriptions in a tree as deep as they are long, and destroys it recursively; 200 kB are too much. */
+/**
+ * Rejects very long subscriptions. libzmq stores them in a tree with one level per byte, and destroys it
+ * recursively, so 200 kB overflow the stack.
+ */
 export function refuseLongSubscription(name: string, prefix: Uint8Array): void {
   if (prefix.length > LONGEST_SUBSCRIPTION) {
     throw invalidValue(name, `must have at most ${LONGEST_SUBSCRIPTION} bytes; it has ${prefix.length}`)
@@ -145,7 +154,8 @@ export function refuseLongSubscription(name: string, prefix: Uint8Array): void {
 }
 
 /**
- * The peer would miss this subscription, and those that follow it.
+ * Rejects a topic size that libzmq encodes incorrectly. The peer would miss this subscription and all later
+ * ones.
  *
  * @throws {@link CzmqError} `ENOTSUP`
  */
@@ -158,14 +168,14 @@ export function refuseGarbledTopic(size: number): void {
   )
 }
 
-/** A STREAM socket has TCP peers only: `stream.cpp:201`. */
+/** Rejects inproc for a STREAM socket, which supports only TCP peers (`stream.cpp:201`). */
 function refuseStreamInside(socket: Pointer, address: string): void {
   if (address.startsWith('inproc://') && readInteger(socket, TYPE) === STREAM) {
     throw invalidValue('address', 'must be tcp:// for a STREAM socket')
   }
 }
 
-/** `ok (ctx.cpp:809)` */
+/** Rejects connecting a conflating PUB over inproc, because libzmq would abort: `ok (ctx.cpp:809)`. */
 function refuseConflatingPublisher(socket: Pointer, address: string): void {
   if (!address.startsWith('inproc://') || readInteger(socket, TYPE) !== PUB) return
   if (readInteger(socket, CONFLATE) === 1) {
@@ -173,7 +183,7 @@ function refuseConflatingPublisher(socket: Pointer, address: string): void {
   }
 }
 
-/** Another type of socket cannot be bound to the endpoint of authentication (RFC 27). */
+/** Rejects binding to the ZAP endpoint (RFC 27) with a socket type that cannot be an authenticator. */
 function refuseZapEndpoint(socket: Pointer, address: string): void {
   if (address === ZAP_ENDPOINT && !ZAP_TYPES.includes(C.zsocket_type_str(socket))) {
     throw invalidValue('address', `${ZAP_ENDPOINT} is for sockets of type ${ZAP_TYPES.join(', ')} only`)
@@ -181,8 +191,8 @@ function refuseZapEndpoint(socket: Pointer, address: string): void {
 }
 
 /**
- * Without our patch, a datagram that begins with a byte above 127 ends the process of a DISH (`udp_engine.cpp:520`); a RADIO copies messages
- * of any size to 8192 bytes of memory.
+ * Rejects UDP for RADIO and DISH in an unpatched libzmq. A DISH aborts on a datagram whose first byte is
+ * above 127 (`udp_engine.cpp:520`), and a RADIO copies messages of any size into an 8192-byte buffer.
  *
  * @throws {@link CzmqError} `ENOTSUP`
  */
@@ -200,9 +210,9 @@ function refuseUdpGroups(socket: Pointer, address: string): void {
 }
 
 /**
- * Two sockets of the process that several threads may use lock each other out: each holds its lock while it waits for
- * the other's, for example when one is closed and the other receives. And whoever receives that a DISH joins a group
- * ends the process unless it is a RADIO (`msg.cpp:426`), but inside the process sockets do not ask for their types.
+ * Rejects inproc for thread-safe sockets. Two of them can deadlock, for example if one is closed while the
+ * other receives. Also, inproc does not check that socket types are compatible, and any socket but a RADIO
+ * aborts when it receives a DISH's join command (`msg.cpp:426`).
  *
  * @throws {@link CzmqError} `ENOTSUP`
  */
@@ -217,7 +227,7 @@ function refuseThreadSafeInside(socket: Pointer, address: string): void {
 const LAST_TYPE = 20
 
 /**
- * A socket type that the loaded library can make.
+ * Validates a socket type, and checks that the loaded library supports it.
  *
  * @throws TypeError, RangeError
  * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL`, `ENOTSUP`
@@ -231,8 +241,9 @@ export function socketType(name: string, value: unknown): number {
 }
 
 /**
- * libzmq ends the process when a DGRAM socket sends and is not bound, copies what it sends to 8192 bytes of memory, and
- * binds a taken port for ever. The class `Datagram` of the asynchronous sockets asks first.
+ * Rejects DGRAM sockets. libzmq aborts if one sends before it is bound, copies messages of any size into an
+ * 8192-byte buffer, and retries indefinitely if the port is in use. The asynchronous `Datagram` class checks
+ * for these cases.
  *
  * @throws {@link CzmqError} `ENOTSUP`
  */
@@ -242,7 +253,8 @@ function refuseDatagrams(type: number): void {
 }
 
 /**
- * A libzmq without drafts makes sockets of draft types, and aborts when they meet a peer (`mechanism.cpp:118`).
+ * Rejects draft socket types if libzmq was built without drafts. It would create the socket, but abort when a
+ * peer connects (`mechanism.cpp:118`).
  *
  * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL`
  */
@@ -255,7 +267,8 @@ function refuseMissingDraft(type: number): void {
 }
 
 /**
- * Without our patch, every libzmq aborts after a SOCKS proxy, or the target behind it, has refused a connection (`epoll.cpp:113`).
+ * Rejects a SOCKS proxy in an unpatched libzmq, which aborts if the proxy or its target refuses the
+ * connection (`epoll.cpp:113`).
  *
  * @throws {@link CzmqError} `ENOTSUP`
  */
@@ -279,8 +292,9 @@ function refuseLongAddress(address: string, most: number): void {
 }
 
 /**
- * Without our patch, a WebSocket peer can choose a protocol without a mechanism. It is then not authenticated, and a heartbeat
- * to it aborts the process (`stream_engine_base.cpp`, `pull_and_encode`). Peers that use libzmq never choose it.
+ * Warns that an unpatched libzmq lets a WebSocket peer choose a protocol without a security mechanism. Such a
+ * peer is not authenticated, and sending it a heartbeat aborts the process (`stream_engine_base.cpp`,
+ * `pull_and_encode`). Peers that use libzmq never choose that protocol.
  */
 function warnOfOpenWebSocket(socket: Pointer, address: string): void {
   if (!WEBSOCKET.test(address) || isPatched() || readInteger(socket, MECHANISM) !== NULL) return

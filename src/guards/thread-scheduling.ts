@@ -9,8 +9,8 @@ import { affinityErrno, isSchedulingPolicy, schedulingErrno } from '../raw/syste
 import { hasStarted } from './context-start.ts'
 
 /**
- * How the threads of a context are scheduled. libzmq tells the system when the first socket is made, and ends the process if
- * that is refused: `Operation not permitted (thread.cpp:353)`.
+ * The scheduling options of a context's threads. libzmq applies them when the first socket is created, and
+ * aborts if the system refuses: `Operation not permitted (thread.cpp:353)`.
  */
 
 interface Scheduling {
@@ -22,7 +22,7 @@ interface Scheduling {
 const settings = new WeakMap<object, Scheduling>()
 
 /**
- * Remembers an option of a context.
+ * Records a scheduling option of a context, and ignores other options.
  *
  * @throws TypeError `ERR_INVALID_ARG_VALUE` for a policy that the system does not know.
  */
@@ -39,7 +39,7 @@ export function noteScheduling(context: object, option: number, value: number): 
 }
 
 /**
- * Refuses what the system would refuse to the threads of a context.
+ * Throws if the system would refuse the scheduling options of a context.
  *
  * @throws {@link CzmqError} `EPERM`, `EINVAL`
  */

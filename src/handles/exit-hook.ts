@@ -1,6 +1,6 @@
 /**
- * Cleanup at process exit. After the program's own `exit` listeners, it destroys the C objects that hold more than
- * memory, so that libczmq reports no dangling sockets. The operating system frees everything else.
+ * Cleanup at process exit. After the program's own `exit` listeners, it destroys the C objects that hold more
+ * than memory, so that libczmq reports no dangling sockets. The operating system frees everything else.
  */
 
 import { watchExitCauses } from '../raw/threads/exit-cause.ts'

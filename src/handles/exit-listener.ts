@@ -1,9 +1,10 @@
 import { queueMicrotask } from '../common/timers.ts'
 
 /**
- * An `exit` listener that runs after all others, which may still use their sockets. Node has no such place in the order. So
- * when the program adds a listener, this one is moved behind it, and `process.emit` is wrapped: the process may exit before the
- * move, and a listener that throws or calls `process.exit` keeps Node from calling the rest.
+ * Installs an `exit` listener that runs after all others, because those may still use their sockets. Node has
+ * no API for this, so the listener is moved to the end whenever the program adds another. `process.emit` is
+ * also wrapped, for two cases: the process may exit before the move, and Node skips the remaining listeners
+ * if one throws or calls `process.exit`.
  */
 
 type Emit = (this: unknown, name: string | symbol, ...args: unknown[]) => boolean
@@ -11,7 +12,10 @@ type Emit = (this: unknown, name: string | symbol, ...args: unknown[]) => boolea
 /** `process`, with the undocumented function that `process.exit` calls last. */
 const target = process as unknown as { emit: Emit; reallyExit: (code?: unknown) => never }
 
-/** Marks the listener of each copy of this package, because two copies would move behind each other forever. */
+/**
+ * Marks the listener of each copy of this package. Otherwise two copies would keep moving their listeners
+ * past each other.
+ */
 const MARK = Symbol.for('czmq.exitListener')
 
 /** Calls `finish` once, after the other `exit` listeners. */
@@ -58,7 +62,7 @@ export function afterExitListeners(finish: (code: unknown) => void): void {
   process.on('exit', Object.assign(listener, { [MARK]: true }))
   process.on('newListener' as 'warning', (name: unknown, added: object = {}) => {
     if (name !== 'exit' || MARK in added) return
-    // Packages such as signal-exit may remove the wrapper again
+    // Do not rely on the wrapper alone: packages such as signal-exit may remove it
     queueMicrotask(moveLast)
     if (!wrapper) wrapEmit()
   })

@@ -26,7 +26,8 @@ let stateOf: (value: unknown) => ObjectState | undefined
 let constructHandle: (state: ObjectState, owner: AnyHandle | null) => AnyHandle
 
 /**
- * A JavaScript reference to a C object. The namespaces create handles (`zctx.new()`); you cannot create one with `new`.
+ * A JavaScript reference to a C object. The namespaces create handles (`zctx.new()`); you cannot create one
+ * with `new`.
  *
  * @typeParam Name - The CZMQ class.
  */
@@ -62,7 +63,8 @@ export class Handle<Name extends string = string> {
   /**
    * The C pointer, for use with `C`. It is valid while this handle is alive and not destroyed.
    *
-   * @throws {@link CzmqError} `ERR_CZMQ_DESTROYED` or `ERR_CZMQ_TAKEN` when the object was destroyed or taken.
+   * @throws {@link CzmqError} `ERR_CZMQ_DESTROYED` or `ERR_CZMQ_TAKEN` when the object was destroyed or
+   *   taken.
    */
   get pointer(): Pointer {
     const pointer = livePointer(this.#state)
@@ -78,9 +80,11 @@ export class Handle<Name extends string = string> {
   }
 
   /**
-   * Destroys the C object. Further calls do nothing. If the object is borrowed, only the handle becomes invalid.
+   * Destroys the C object. Further calls do nothing. If the object is borrowed, only the handle becomes
+   * invalid.
    *
-   * @throws {@link CzmqError} `ERR_CZMQ_BORROWED` for an object that belongs to another one, like a frame in a message.
+   * @throws {@link CzmqError} `ERR_CZMQ_BORROWED` for an object that belongs to another one, like a frame in
+   *   a message.
    */
   destroy(): void {
     const state = this.#state
@@ -88,12 +92,12 @@ export class Handle<Name extends string = string> {
     destroyObject(state, 'asked')
   }
 
-  /** {@link destroy}, for `using`. */
+  /** Calls {@link destroy} at the end of a `using` block. */
   [Symbol.dispose](): void {
     this.destroy()
   }
 
-  /** What `console.log` shows. */
+  /** Formats the handle for `console.log` and `util.inspect`. */
   [Symbol.for('nodejs.util.inspect.custom')](): string {
     const { kind, pointer, ownership } = this.#state
     return `${kind.name} { ${pointer === null ? ownership : `0x${pointer.toString(16)}`} }`
@@ -169,7 +173,7 @@ function createHandle<Name extends string>(
   return handle
 }
 
-/** The exit hook of all objects. A closure for each handle would slow down frames. */
+/** The exit hook that all objects share. Creating a closure for each handle would slow down frames. */
 function destroyAtExit(this: ObjectState): void {
   destroyObject(this, 'exit')
 }
@@ -180,15 +184,15 @@ export function abandon(handle: AnyHandle): void {
   if (state) destroyObject(state, 'collected')
 }
 
-/** Objects that have a handle as their property `handle`. */
+/** Objects that have a `handle` property. */
 const handleWrappers = new WeakSet<object>()
 
-/** Records that an object has a property `handle`, so that errors can suggest passing it. */
+/** Records that an object has a `handle` property, so that error messages can suggest passing it. */
 export function markAsHandleWrapper(object: object): void {
   handleWrappers.add(object)
 }
 
-/** Whether an object is a handle, or has one as its property `handle`. */
+/** Whether an object is a handle, or wraps one in its `handle` property. */
 export function holdsCObject(value: object): boolean {
   return stateOf(value) !== undefined || handleWrappers.has(value)
 }
@@ -219,9 +223,10 @@ export function pointerOf<Name extends string>(
 }
 
 /**
- * The libzmq socket of a handle of any socket class, for `zmq_…` functions, `zstr`, `zframe`, `zmsg` and pollers.
+ * Returns the libzmq socket of a handle of any socket class, for `zmq_…` functions, `zstr`, `zframe`, `zmsg`
+ * and pollers.
  *
- * @throws As {@link pointerOf}.
+ * @throws The same errors as {@link pointerOf}.
  */
 export function socketOf(value: unknown, name: string): Pointer {
   const state = stateOf(value)
@@ -294,7 +299,7 @@ export function replacePointer(handle: AnyHandle, pointer: Pointer): Pointer {
   return before
 }
 
-/** Records how much C memory an object has besides the `bytes` of its kind. */
+/** Records how much C memory an object uses in addition to its kind's `bytes`. */
 export function noteContentBytes(handle: AnyHandle, bytes: number): void {
   const state = stateOf(handle)
   if (state) setContentBytes(state, bytes)

@@ -4,7 +4,7 @@ import { ownUrl } from '../raw/library/own-file.ts'
 import { setExitMessage } from '../raw/threads/worker-cleanup.ts'
 import { setFirstExitStep } from './exit-hook.ts'
 
-/** Something that is reported when it still exists at exit. */
+/** An object that is reported if it still exists at exit. */
 interface Reportable {
   readonly kind: { readonly name: string }
   readonly place: string
@@ -14,26 +14,29 @@ interface Reportable {
 export interface HandleReport {
   /** The CZMQ class, for example `'zframe'`. */
   readonly kind: string
-  /** Where they were created: the lines of a stack trace, the innermost call first. */
+  /** The stack trace of their creation, innermost call first. */
   readonly place: string
-  /** How many there are. */
+  /** The number of handles. */
   readonly count: number
 }
 
 /** The result of {@link diagnostics}. */
 export interface Diagnostics {
-  /** Whether `CZMQ_DEBUG=handles` is in the environment; without it `open` and `leaked` are empty. */
+  /** Whether `CZMQ_DEBUG=handles` is set in the environment. If not, `open` and `leaked` are empty. */
   readonly debugging: boolean
   /** How many C objects JavaScript owns in this thread, by CZMQ class. */
   readonly live: Readonly<Record<string, number>>
   /** The handles that are neither destroyed nor taken, largest count first. */
   readonly open: readonly HandleReport[]
-  /** The handles that were garbage-collected without being destroyed since the thread started, largest count first. */
+  /**
+   * The handles that were garbage-collected without being destroyed since the thread started, largest count
+   * first.
+   */
   readonly leaked: readonly HandleReport[]
 }
 
 const isEnabled = (process.env.CZMQ_DEBUG ?? '').split(',').includes('handles')
-/** Lines of the stack that are kept of each handle. */
+/** The number of stack frames that are recorded for each handle. */
 const STACK_DEPTH = 5
 /** The open handles, each with a function that cancels its report for a terminated worker. */
 const openHandles = new Map<Reportable, (() => void) | null>()

@@ -3,8 +3,9 @@ import { cast } from '../raw/types.ts'
 import type { Handle, Kind } from './handle.ts'
 
 /**
- * The classes of messages. Their handles are not garbage-collected: the owner must send them, add them to another message, or
- * destroy them. They are below the namespaces because several namespaces use them.
+ * The handle classes of frames and messages. Garbage collection does not free them: the owner must send them,
+ * add them to another message, or destroy them. They are in a layer below the namespaces because several
+ * namespaces use them.
  */
 
 /** One frame of a message, in C memory. */

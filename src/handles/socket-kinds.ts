@@ -20,7 +20,10 @@ export type Zmonitor = Handle<'zmonitor'>
 /** A node of a gossip network. It is itself a socket, from which you receive its updates. */
 export type Zgossip = Handle<'zgossip'>
 
-/** An actor that runs a function of the program, or one written in C. It is itself a socket, through which you communicate with it. */
+/**
+ * An actor that runs a JavaScript or C function. It is itself a socket, through which you communicate with
+ * it.
+ */
 export type Zactor = Handle<'zactor'>
 
 /** Any handle that can send and receive. */
@@ -35,13 +38,13 @@ export function globalContext(): Pointer {
   return started
 }
 
-/** The `zctx_t` around {@link globalContext}, made once. */
+/** Returns the `zctx_t` that wraps {@link globalContext}, and creates it on first use. */
 export function globalZctx(): Pointer<'zctx_t'> {
   cachedGlobalZctx ??= C.zctx_shadow_zmq_ctx(globalContext())
   return cast<'zctx_t'>(cachedGlobalZctx)
 }
 
-/** Whether a context is {@link globalZctx}, without creating that one. */
+/** Whether a context is {@link globalZctx}. Does not create it. */
 export function isGlobalZctx(context: Pointer | null): boolean {
   return context === cachedGlobalZctx
 }

@@ -1,15 +1,17 @@
-// Finds garbage-collected handles while the program blocks. A FinalizationRegistry reports them only between event loop
-// iterations, but a weak reference of the addon is cleared at once. V8 is told about their C memory, and chooses when to
-// collect. This is only for objects that are nothing but memory: V8 also collects the object of a variable that is still
-// in scope but never read again, such as a bound socket.
+// Finds garbage-collected handles while the program blocks. A FinalizationRegistry reports them only between
+// event loop iterations, but the addon's weak references are cleared immediately. Their C memory is reported
+// to V8, which decides when to collect. Use this only for objects that hold nothing but memory, because V8
+// also collects an object whose variable is still in scope but never read again, such as a bound socket.
 
 import { addon } from '../raw/library/addon.ts'
 
 /** The minimum number of bytes that are allocated between two sweeps. */
 const MIN_BYTES_PER_SWEEP = 4 << 20
-/** The bytes between two sweeps for each surviving object, so that sweeping takes constant time per handle. */
+/**
+ * The allocation between two sweeps per surviving object. It keeps the amortised cost per handle constant.
+ */
 const BYTES_PER_SURVIVOR = 512
-/** Smaller changes are summed up before V8 is told about them. */
+/** Smaller changes are accumulated before they are reported to V8. */
 const MIN_REPORTED_BYTES = 64 << 10
 
 interface Entry {
@@ -17,7 +19,10 @@ interface Entry {
   bytes: number
 }
 
-/** Calls a function with the state of each handle that was garbage-collected. Without the addon, it does nothing. */
+/**
+ * Calls a function with the state of each handle that was garbage-collected. Without the addon, it does
+ * nothing.
+ */
 export class Sweeper<State> {
   readonly #entries = new Map<State, Entry>()
   readonly #onCollected: (state: State) => void

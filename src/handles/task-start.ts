@@ -3,12 +3,13 @@ import type { TaskStart } from '../raw/compat/tasks.ts'
 import { holdsCObject } from './handle.ts'
 
 /**
- * Describes a task that gets handles.
+ * Returns the start parameters of a task that receives handles rather than pointers.
  *
- * @throws TypeError `ERR_INVALID_ARG_VALUE` if `args` contains a handle or a socket, which would arrive as an empty object.
+ * @throws TypeError `ERR_INVALID_ARG_VALUE` if `args` contains a handle or a socket, which would arrive as an
+ *   empty object.
  */
 export function taskStart(task: unknown, args: unknown): TaskStart {
-  // A Set also iterates over the values that are added meanwhile
+  // Iterating over a Set also visits values that are added during the loop
   const values = new Set([args])
   for (const value of values) {
     if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) continue

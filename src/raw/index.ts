@@ -10,8 +10,9 @@ import type { Pointer } from './types.ts'
 /** Every function of libczmq and libzmq, and those of CZMQ 2 and 3 that libczmq 4 dropped. */
 export interface CFunctions extends NativeFunctions, ComposedFunctions, LibcFunctions, DataSymbols {
   /**
-   * C: `zactor_t *zactor_new(zactor_fn task, void *args)`; fresh; blocks until the task has signalled. A JavaScript task is a
-   * function or a URL, as for `zactor.new`, and gets a pointer to its pipe.
+   * C: `zactor_t *zactor_new(zactor_fn task, void *args)`. The caller owns the result. Blocks until the task
+   * has signalled. A JavaScript task is a function or a URL, as for `zactor.new`, and receives a pointer to
+   * its pipe.
    */
   zactor_new<Args = null>(
     task: ((pipe: Pointer<'zsock_t'>, args: Args) => unknown) | URL,
@@ -20,8 +21,8 @@ export interface CFunctions extends NativeFunctions, ComposedFunctions, LibcFunc
   /** Starts an actor written in C, for example `C.zactor_new(C.zproxy, null)`. */
   zactor_new(...args: Parameters<NativeFunctions['zactor_new']>): Pointer<'zactor_t'>
   /**
-   * C: `void zactor_set_destructor(zactor_t *self, zactor_destructor_fn destructor)`; draft. The destructor can be JavaScript
-   * if the task is.
+   * C: `void zactor_set_destructor(zactor_t *self, zactor_destructor_fn destructor)`. Draft API. An actor
+   * with a JavaScript task can have a JavaScript destructor.
    */
   zactor_set_destructor(self: Pointer<'zactor_t'>, destructor: (self: Pointer<'zactor_t'>) => unknown): void
   /** Sets a destructor written in C. */

@@ -38,7 +38,8 @@ export function readString(pointer: Pointer | null): string | null {
 }
 
 /**
- * Returns the pointer that is stored at a `void **`, such as the argument of a container's destructor; null for NULL.
+ * Returns the pointer that is stored at a `void **`, such as the argument of a container's destructor, or
+ * null for NULL.
  *
  * @throws TypeError `ERR_INVALID_ARG_TYPE`.
  */

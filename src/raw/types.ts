@@ -1,8 +1,8 @@
 /**
- * The vocabulary of the raw layer: what a C pointer, an out parameter and a C socket are in TypeScript.
+ * The TypeScript types of C pointers, out parameters and sockets in the raw layer.
  *
- * A pointer is a bigint at run time and carries the name of the C type it points to at compile time, so that a
- * frame cannot be given where a message is wanted. Nothing is checked at run time: that is the raw contract.
+ * A pointer is a bigint at run time. At compile time it carries the name of its C type, so that a frame
+ * cannot be passed where a message is expected. That type is not checked at run time.
  */
 
 declare const pointee: unique symbol
@@ -19,37 +19,42 @@ export type Pointer<Name extends string = string> = bigint & {
  */
 export type Ref<T> = [T | null] | (T | null)[]
 
-/** What C calls `void *socket`: a CZMQ 4 socket, an actor, or a raw libzmq socket. */
+/** A `void *socket` in C: a CZMQ 4 socket, an actor, or a raw libzmq socket. */
 export type RawSocket = Pointer
 
 /**
- * Memory that C reads or writes. Where a function keeps the address, keep a `Uint8Array` alive yourself, or use `C.malloc`;
- * only the `arg` of a handler is kept alive for you.
+ * Memory that C reads or writes. If a function keeps the address, you must keep the `Uint8Array` alive, or
+ * use `C.malloc`. Only the `arg` of a handler is kept alive for you.
  */
 export type Memory = Uint8Array | Pointer
 
-/** Memory that C only reads, or only passes on. A string stands for its UTF-8 bytes and a NUL, like a string constant in C. */
+/**
+ * Memory that C only reads or forwards. A string is passed as its UTF-8 bytes and a NUL, like a string
+ * constant in C.
+ */
 export type ConstMemory = Memory | string
 
 /** `const char *`: a string, or memory that contains a NUL. */
 export type CString = string | Memory
 
-/** `zmq_msg_t`: 64 bytes that libzmq manages; make one with `Buffer.alloc(zmq.MSG_T_SIZE)`. */
+/** A `zmq_msg_t`, which is 64 bytes that libzmq manages. Create one with `Buffer.alloc(zmq.MSG_T_SIZE)`. */
 export type MessageMemory = Uint8Array | Pointer<'zmq_msg_t'>
 
-/** A function of `C`, given where C wants a function pointer: `C.zactor_new(C.zproxy, null)`. */
-// biome-ignore lint/suspicious/noExplicitAny: any function of C will do, whatever its parameters
+/** A function of `C` that is passed as a function pointer, as in `C.zactor_new(C.zproxy, null)`. */
+// biome-ignore lint/suspicious/noExplicitAny: any function of C is accepted, regardless of its parameters
 export type NativeFunction<Result = unknown> = (...args: any[]) => Result
 
-/** `zmq_pollitem_t`; `revents` is written by `C.zmq_poll`. */
+/** A `zmq_pollitem_t`. `C.zmq_poll` writes its `revents`. */
 export interface PollItem {
   /** A socket, or `null` to poll `fd` instead. */
   socket: RawSocket | null
-  /** A file descriptor. If `socket` is set, it is not read, and functions accept an item without it. */
+  /** A file descriptor. It is ignored, and may be omitted, if `socket` is set. */
   fd: number
-  /** What to wait for: `zmq.POLLIN | zmq.POLLOUT | zmq.POLLERR | zmq.POLLPRI`. */
+  /**
+   * The events to wait for: any combination of `zmq.POLLIN`, `zmq.POLLOUT`, `zmq.POLLERR` and `zmq.POLLPRI`.
+   */
   events: number
-  /** What happened. */
+  /** The events that occurred. */
   revents: number
 }
 
@@ -71,7 +76,7 @@ export type Variadic =
 export const MSG_T_SIZE = 64
 
 /**
- * Gives a pointer another type, like a cast in C. It does nothing at run time.
+ * Changes the type of a pointer, like a cast in C. It does nothing at run time.
  *
  * @example
  * ```ts
@@ -82,7 +87,7 @@ export const MSG_T_SIZE = 64
  * ```
  */
 export function cast<Name extends string>(pointer: Pointer): Pointer<Name>
-/** Gives a pointer that may be NULL another type. */
+/** Changes the type of a pointer that may be NULL. */
 export function cast<Name extends string>(pointer: Pointer | null): Pointer<Name> | null
 export function cast(pointer: Pointer | null): Pointer | null {
   return pointer

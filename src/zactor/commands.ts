@@ -5,17 +5,20 @@ import * as zgossip from '../zgossip/index.ts'
 import * as zmonitor from '../zmonitor/index.ts'
 import * as zproxy from '../zproxy/index.ts'
 
-/** A command: its arguments are checked by the function that carries it out. Answers what C's actor would reply. */
+/**
+ * Runs a command, and returns the reply that the C actor would send. The called function validates the
+ * arguments.
+ */
 type Command<Actor> = (self: Actor, args: readonly string[]) => readonly string[] | null
 
 interface Entry<Actor> {
-  /** How many arguments it takes. */
+  /** The minimum and maximum number of arguments. */
   readonly least: number
   readonly most: number
   readonly run: Command<Actor>
 }
 
-/** CZMQ's names of the types of sockets. */
+/** The socket types, by their names in CZMQ. */
 const TYPES: Readonly<Record<string, number>> = {
   PAIR: zmq.PAIR,
   PUB: zmq.PUB,
@@ -102,10 +105,10 @@ const MONITOR: Table<Zmonitor> = {
   START: entry(0, 0, zmonitor.start),
 }
 
-/** Each class of actors and what it can be told. */
+/** The commands of each actor class. */
 export const COMMANDS = { zproxy: PROXY, zgossip: GOSSIP, zmonitor: MONITOR }
 
-/** Carries out a command, when there is such a one that takes so many arguments. */
+/** Runs a command. Throws if it is unknown or has the wrong number of arguments. */
 export function carryOut<Actor>(
   table: Table<Actor>,
   self: Actor,

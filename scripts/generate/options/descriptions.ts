@@ -1,10 +1,13 @@
 import type { OptionName } from '../../../src/raw/io/socket-options.ts'
 
-/** What the generator needs to know about an option, besides its type and limits. */
+/** The documentation and sample value of a socket option. */
 export interface Description {
-  /** What the option is, as a noun phrase, and what its values mean. A third text replaces "Sets" and the phrase. */
+  /**
+   * A noun phrase that names the option, and a description of its values. The optional third string replaces
+   * "Sets <noun phrase>" in the setter's comment.
+   */
   readonly text: readonly [what: string, values: string, setter?: string]
-  /** A type of socket that has the option, and a value that can be set. Tests and `zsockopt_test` use them. */
+  /** A socket type that has the option, and a valid value. Used by tests and `zsockopt_test`. */
   readonly sample: readonly [socketType: string, value?: number | string]
 }
 

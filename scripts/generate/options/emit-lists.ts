@@ -1,4 +1,4 @@
-// The lists that name every option: exports of the namespaces, and sample values.
+// Generates the export lists of the namespaces and the table of sample values.
 
 import * as constants from '../../../src/raw/generated/constants.ts'
 import { descriptions } from './descriptions.ts'
@@ -9,7 +9,10 @@ export function withOptionExports(index: string): string {
   return withExports(index, './options.ts', exportedNames())
 }
 
-/** Replaces the constants that `zmq` exports. It has its own `MSG_T_SIZE`. */
+/**
+ * Replaces the list of constants that `zmq` exports. Omits `MSG_T_SIZE`, which `zmq` exports from another
+ * module.
+ */
 export function withConstantExports(index: string): string {
   const names = Object.keys(constants).filter((name) => name !== 'MSG_T_SIZE')
   return withExports(index, '../raw/generated/constants.ts', names)
@@ -22,7 +25,7 @@ function withExports(index: string, from: string, names: readonly string[]): str
   return `${index.slice(0, start)}export { ${names.join(', ')} ${index.slice(end)}`
 }
 
-/** The text of `src/raw/io/socket-option-samples.ts`. */
+/** Returns the source of `src/raw/io/socket-option-samples.ts`. */
 export function samplesModule(): string {
   const rows = Object.entries(descriptions).map(
     ([

@@ -1,6 +1,6 @@
-// The tables of docs/guide/options.md, from the comments of the options in src/sockets.
+// Generates the tables of docs/guide/options.md from the doc comments of the options in src/sockets.
 
-/** A property whose comment names its option in C, or says `C: none`. */
+/** A property whose doc comment names the corresponding C option, or contains `C: none`. */
 interface Option {
   /** The interface or class that declares it. */
   readonly owner: string
@@ -9,7 +9,7 @@ interface Option {
   readonly meaning: string
 }
 
-/** The section of the page for each interface that many classes have. */
+/** Maps each options interface that many socket classes share to its section of the page. */
 const SECTIONS: Readonly<Record<string, string>> = {
   GeneralOptions: 'All sockets',
   TransportOptions: 'All sockets: TCP and other transports',
@@ -23,7 +23,10 @@ const DECLARATION = /^export (?:interface|class) (\w+)([^{]*)\{(?:\}|.*?^\})/gms
 const MEMBER =
   /\/\*\*((?:(?!\*\/).)*?)\* C: (`ZMQ_[^\n]*|none)(?:(?!\*\/).)*\*\/\s*(readonly |get )?(\w+)(:|\(\):)/gs
 
-/** Replaces the rows of the page's tables. `sources` is the text of all files that declare options or classes of sockets. */
+/**
+ * Replaces the rows of the page's tables. `sources` is the text of all files that declare options or socket
+ * classes.
+ */
 export function withOptionTables(page: string, sources: string): string {
   const options = optionsIn(sources)
   const rowsOf = (section: string): string[] =>
@@ -57,7 +60,7 @@ function plain(comment: string): string {
     .trim()
 }
 
-/** The classes that extend an interface of options; or the class itself. */
+/** Lists the classes that extend the interface `owner`, or `owner` itself if it is a class. */
 function classesWith(owner: string, sources: string): string {
   const heirs = [...sources.matchAll(DECLARATION)]
     .filter(([, , parents = '']) => parents.split(/\W+/).includes(owner))

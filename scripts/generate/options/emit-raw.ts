@@ -7,7 +7,7 @@ import {
 } from '../../../src/raw/io/socket-options.ts'
 import { descriptions } from './descriptions.ts'
 
-/** How C and TypeScript write an option's type: what a getter returns, and what a setter takes. */
+/** The C and TypeScript types of an option's getter and setter. */
 interface Signature {
   returns: string
   takes: string
@@ -30,7 +30,7 @@ const SIGNATURES: Record<OptionType, Signature> = {
 }
 const names = Object.keys(socketOptions) as OptionName[]
 
-/** The module with the interface of the option functions of `C`. */
+/** Returns the source of the interface that declares the option functions of `C`. */
 export function rawInterface(): string {
   return [
     '// Made by `npm run generate` from src/raw/io/socket-options.ts and scripts/generate/options. Do not edit.\n',

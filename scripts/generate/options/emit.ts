@@ -7,7 +7,9 @@ import {
 } from '../../../src/raw/io/socket-options.ts'
 import { descriptions } from './descriptions.ts'
 
-/** A namespace of sockets: how its functions take the socket, and how they find the libzmq socket in it. */
+/**
+ * Describes a socket namespace: the socket parameter of its functions, and how they get its libzmq socket.
+ */
 export interface Namespace {
   name: 'zsocket' | 'zsock'
   type: string
@@ -30,7 +32,7 @@ const MECHANICS: Record<OptionType, { read: string; value: string; argument: str
 const INT_MAX = 2 ** 31 - 1
 const names = Object.keys(socketOptions).sort() as OptionName[]
 
-/** The module with a getter and a setter for every option. */
+/** Returns the source of a module with a getter and a setter for every option. */
 export function optionsModule(namespace: Namespace): string {
   const functions = names.flatMap((name) => accessors(namespace, name))
   return [
@@ -142,7 +144,7 @@ function writeFailures({ sockets, successor, optional }: SocketOption): string {
   return codes.length > 0 ? `@throws {@link CzmqError} ${codes.join('; ')}.` : ''
 }
 
-/** A comment of lines no longer than the formatter's; an empty first line stays, others that are empty do not. */
+/** Formats a doc comment, wrapped at the formatter's line width. Empty tags are omitted. */
 function doc([first = '', blank = '', ...tags]: string[]): string {
   const lines = [
     ...wrap(first, ''),
@@ -162,7 +164,7 @@ function wrap(text: string, indent: string): string[] {
   return lines
 }
 
-/** What the namespace's index lists. */
+/** Returns the names of the option functions that a namespace exports. */
 export function exportedNames(): string[] {
   return names.flatMap((name) => {
     const { access }: SocketOption = socketOptions[name]

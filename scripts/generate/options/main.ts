@@ -1,9 +1,9 @@
 /**
- * Generates everything that lists all socket options: the functions and exports of `zsock`, `zsocket` and `C`, the constants of
- * `zmq`, sample values, and the tables of docs/guide/options.md.
+ * Generates all code and docs that list every socket option: the functions and exports of `zsock`, `zsocket`
+ * and `C`, the constants of `zmq`, the sample values, and the tables of docs/guide/options.md.
  *
- *     node --import tsx scripts/generate/options/main.ts              writes the files
- *     node --import tsx scripts/generate/options/main.ts --check      compares only; exits 1 when they differ
+ *     node --import tsx scripts/generate/options/main.ts            writes the files
+ *     node --import tsx scripts/generate/options/main.ts --check    exits with 1 if they are out of date
  */
 import { spawnSync } from 'node:child_process'
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
@@ -57,7 +57,7 @@ function pointer(self: Zsock): Pointer {
 `,
 }
 
-/** As biome would have it. */
+/** Formats source text with Biome. */
 function formatted(path: string, text: string): string {
   const biome = join(ROOT, 'node_modules/@biomejs/biome/bin/biome')
   const result = spawnSync(

@@ -3,7 +3,7 @@ import { isCallback, koffiPrototype } from './koffi-types.ts'
 import type { Note } from './notes.ts'
 import { method, pascal } from './typescript-types.ts'
 
-/** The files of `src/raw/generated`, by name. */
+/** Returns the contents of `src/raw/generated`, by file name. */
 export function emit(headers: Headers, notes: Record<string, Note>): Map<string, string> {
   const files = new Map<string, string>()
   const byClass = groupByClass(headers.prototypes)
@@ -67,7 +67,7 @@ function imports(body: string): string {
   return lines.join('')
 }
 
-/** The callback parameters of each function, and the JavaScript signature of each callback type. */
+/** Emits the indexes of each function's callback parameters, and the signature of each callback type. */
 function callbacksFile(headers: Headers): string {
   const rows = headers.prototypes.flatMap(({ name, parameters }) => {
     const indexes = parameters.flatMap((each, index) => (isCallback(each.type) ? [index] : []))

@@ -11,7 +11,7 @@ export interface Prototype {
   returns: string
   parameters: Parameter[]
   variadic: boolean
-  /** Declared only when the draft API is switched on. */
+  /** Whether the function is declared only if the draft API is enabled. */
   draft: boolean
 }
 
@@ -20,7 +20,7 @@ export interface Parameter {
   type: string
 }
 
-/** What the headers say: functions, callback types, numeric constants of libzmq. */
+/** The declarations in the headers: functions, callback types and libzmq's numeric constants. */
 export interface Headers {
   prototypes: Prototype[]
   callbacks: Map<string, Omit<Prototype, 'class' | 'draft' | 'variadic'>>
@@ -41,13 +41,16 @@ const DRAFT_ONLY_HEADERS = [
   'ztrie',
 ]
 const DRAFT_FLAGS = ['-DCZMQ_BUILD_DRAFT_API', '-DZMQ_BUILD_DRAFT_API']
-/** libzmq's macros, but not the switch above, and the errno values that it adds to the system's. */
+/** Matches libzmq's macros, except the build flags, and the errno values that libzmq defines. */
 const CONSTANT = /^((?!ZMQ_BUILD_)ZMQ_\w+|EFSM|ENOCOMPATPROTO|ETERM|EMTHREAD)$/
 const EXPORTED = /__attribute__ ?\(\(visibility ?\("default"\)\)\)/g
 const ATTRIBUTE = /__attribute__ ?\(\((?:[^()]|\([^()]*\))*\)\)/g
 const NOT_FUNCTIONS = /\b(typedef|static|inline|__extension__)\b|[{}=]/
 
-/** Reads the headers of CZMQ and libzmq with the C preprocessor: those in `include`, if given, else the installed. */
+/**
+ * Reads the headers of CZMQ and libzmq with the C preprocessor. `include` is their directory; the default is
+ * the installed headers.
+ */
 export function readHeaders(include?: string): Headers {
   const folder = mkdtempSync(join(tmpdir(), 'czmq-headers-'))
   try {
@@ -70,7 +73,7 @@ export function readHeaders(include?: string): Headers {
   }
 }
 
-/** Some headers declare a function twice. */
+/** Removes duplicates, because some headers declare a function twice. */
 function unique(prototypes: Prototype[]): Prototype[] {
   return [...new Map(prototypes.map((each) => [each.name, each])).values()]
 }
@@ -81,7 +84,9 @@ function cpp(folder: string, args: string[]): string {
   return execFileSync('cc', ['-E', ...args, `-I${folder}`, source], { encoding: 'utf8', maxBuffer: 64 << 20 })
 }
 
-/** The preprocessed text of CZMQ's and libzmq's own headers, each declaration with its class in front. */
+/**
+ * Returns the preprocessed headers of CZMQ and libzmq, with each exported declaration prefixed by its class.
+ */
 function preprocess(folder: string, flags: string[]): string {
   let header = ''
   const kept: string[] = []
@@ -119,7 +124,10 @@ function parsePrototype(text: string, draft: boolean): Prototype | null {
   }
 }
 
-/** libzmq's functions are declared by zmq.h and zmq_utils.h; every other header is a class. */
+/**
+ * Returns the class of a function: `zmq` for libzmq's functions (zmq.h and zmq_utils.h), otherwise the
+ * header's name.
+ */
 function classOf(header: string, name: string): string {
   return name.startsWith('zmq_') ? 'zmq' : header
 }
@@ -131,7 +139,9 @@ function parseParameter(text: string, index: number): Parameter {
   return { type: (match[1] ?? '').trim(), name: (match[2] ?? '').replace(/_+$/, '') }
 }
 
-/** Function typedefs such as `typedef int (zloop_fn) (zloop_t *loop, zmq_pollitem_t *item, void *arg)`. */
+/**
+ * Parses function typedefs such as `typedef int (zloop_fn) (zloop_t *loop, zmq_pollitem_t *item, void *arg)`.
+ */
 function callbackTypes(texts: string[]): Headers['callbacks'] {
   const found: Headers['callbacks'] = new Map()
   for (const text of texts) {
@@ -143,7 +153,7 @@ function callbackTypes(texts: string[]): Headers['callbacks'] {
   return found
 }
 
-/** Every `ZMQ_…` macro that is a number, in the order of its name. */
+/** Returns every numeric `ZMQ_…` macro, sorted by name. */
 function readConstants(folder: string, flags: string[]): Map<string, number> {
   const values = new Map<string, string>()
   for (const line of cpp(folder, ['-dM', ...flags, ...DRAFT_FLAGS]).split('\n')) {
@@ -158,7 +168,10 @@ function readConstants(folder: string, flags: string[]): Map<string, number> {
   return constants
 }
 
-/** The value of a macro made of numbers, other macros, `+`, `|` and brackets; null for anything else. */
+/**
+ * Evaluates a macro that consists of numbers, other macros, `+`, `|` and parentheses. Returns null for any
+ * other macro.
+ */
 function evaluate(name: string, values: Map<string, string>, depth = 0): number | null {
   const text = values.get(name)
   if (text === undefined || depth > 8) return null

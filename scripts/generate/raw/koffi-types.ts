@@ -2,7 +2,7 @@ import type { Parameter, Prototype } from './headers.ts'
 import type { Note } from './notes.ts'
 import { tsParameterType } from './typescript-types.ts'
 
-/** C types that koffi does not know, by the one that has the same representation. */
+/** Maps C types that koffi does not know to types with the same representation. */
 export const REPRESENTATION: Record<string, string> = {
   _Bool: 'bool',
   byte: 'uint8_t',
@@ -20,7 +20,7 @@ export function isCallback(type: string): boolean {
   return /_(fn|fct|loader|destructor)( \*)?$/.test(type)
 }
 
-/** The declaration that koffi parses when the function is first used. */
+/** Returns the declaration that koffi parses when the function is first used. */
 export function koffiPrototype(prototype: Prototype, note: Note): string {
   const parameters = prototype.parameters.map((each) => koffiParameter(each, prototype, note))
   if (prototype.variadic) parameters.push('...')
@@ -34,7 +34,7 @@ export function koffiReturn(type: string, note: Note): string {
   return REPRESENTATION[type] ?? type
 }
 
-/** koffi does not read the names: they say what `src/raw/binding/parameters.ts` wants to know. */
+/** koffi ignores parameter names, so prefixes on them carry metadata for `src/raw/binding/parameters.ts`. */
 function koffiParameter(parameter: Parameter, owner: Prototype, note: Note): string {
   const { type, name } = parameter
   const isNullable = note.nullable?.includes(name) ? 'null_' : ''

@@ -1,11 +1,13 @@
 /**
- * Makes `src/raw/generated` from the installed C headers and the reviewed notes: 780 functions written by hand would contain mistakes.
- * The headers are preprocessed with and without the draft API. What they cannot say (who frees a result, what may be NULL, how variable
- * arguments are read, when a callback is called) is in `generate-raw/notes.ts`. A function that returns memory, has variable arguments or
- * takes a callback needs a note there.
+ * Generates `src/raw/generated` from the installed C headers, because 780 handwritten bindings would contain
+ * mistakes. The headers are preprocessed with and without the draft API.
  *
- *     npm run generate              writes the files
- *     npm run generate -- --check   compares only; exits 1 when they differ
+ * `scripts/generate/raw/notes.ts` adds the facts that headers do not express: ownership of results, nullable
+ * parameters, the types of variadic arguments, and when callbacks run. Every function that returns memory, is
+ * variadic or takes a callback needs a note there.
+ *
+ *     npm run generate                                          writes the files
+ *     node --import tsx scripts/generate/raw/main.ts --check    exits with 1 if they are out of date
  */
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,35 +1,35 @@
 /**
- * What a C header cannot say about a function, reviewed by hand: who owns what goes in and comes out, what may be
- * NULL, what blocks, what the variable arguments are. Sources: the man pages of CZMQ 4.2 and experiments with
- * libczmq 4.2.1 and libzmq 4.3.4 (each function called with NULL in each position in a child process).
+ * Hand-reviewed facts about a function that its C header does not express: ownership, nullable parameters,
+ * blocking and variadic arguments. They come from the man pages of CZMQ 4.2, and from experiments with
+ * libczmq 4.2.1 and libzmq 4.3.4 (each function was called with NULL in each position in a child process).
  */
 
 import type { VariadicKind } from '../../../src/raw/binding/declaration.ts'
 
 export interface Note {
   /**
-   * `fresh`: the caller owns what is returned; a fresh string is copied and freed by the binding.
-   * `borrowed`: it belongs to an argument and is valid as long as that is.
+   * `fresh`: the caller owns the result. The binding copies and frees a fresh string.
+   * `borrowed`: the result belongs to an argument, and is valid as long as that argument.
    */
   returns?: 'fresh' | 'borrowed'
-  /** Parameters that the function owns afterwards. */
+  /** Parameters whose ownership passes to the function. */
   takes?: string[]
-  /** Parameters to whose memory C keeps a pointer: give permanent memory. */
+  /** Parameters whose address C keeps, so their memory must stay valid after the call. */
   keeps?: string[]
   /** Parameters that may be NULL. */
   nullable?: string[]
-  /** Parameters that may be strings, although C keeps the pointer: they get the address of a constant. */
+  /** Parameters that accept a string even though C keeps the address. The string is stored as a constant. */
   literals?: string[]
-  /** Prints through CZMQ's log. */
+  /** Whether the function writes to CZMQ's log. */
   logs?: true
-  /** Never returns NULL: it would have ended the process instead. */
+  /** Whether the function never returns NULL, because it aborts the process on failure. */
   neverNull?: true
   variadic?: VariadicKind
-  /** Can wait, for example for a message. */
+  /** Whether the function can block, for example to wait for a message. */
   blocks?: true
-  /** When the JavaScript function that was given is called. */
+  /** When C calls the callback. */
   callback?: 'during the call' | 'until destroyed' | 'foreign thread'
-  /** Why the symbol is not bound as it is, and what `C` has instead. */
+  /** Why the symbol is not bound directly, and what `C` provides instead. */
   unbound?: string
 }
 
@@ -149,7 +149,7 @@ const sockets: Record<string, Note> = {
   zpoller_wait: { returns: 'borrowed', blocks: true },
 }
 
-/** The constructors of sockets accept NULL for a socket without endpoints. */
+/** The socket constructors accept NULL to create a socket without endpoints. */
 const constructors: Record<string, Note> = Object.fromEntries(
   'pub req rep dealer router push pull xpub xsub pair stream server client radio dish gather scatter'
     .split(' ')
@@ -159,7 +159,7 @@ const constructors: Record<string, Note> = Object.fromEntries(
     ]),
 )
 
-/** The getters of text options allocate what they return. */
+/** The getters of string options return newly allocated strings. */
 const textOptions: Record<string, Note> = Object.fromEntries(
   [
     'bindtodevice',
@@ -488,7 +488,9 @@ const zmq: Record<string, Note> = {
   zmq_msg_init_buffer: { nullable: ['buf'] },
 }
 
-/** Every function that has something to say; the rest follows the defaults of `scripts/generate/raw/emit.ts`. */
+/**
+ * The notes by function name. Functions without a note get the defaults of `scripts/generate/raw/emit.ts`.
+ */
 export const notes: Record<string, Note> = {
   ...zactor,
   ...messages,

@@ -4,7 +4,7 @@ import type { Note } from './notes.ts'
 
 type Notes = Readonly<Record<string, Note>>
 
-/** What is wrong with the notes: a typo, a renamed parameter, or something that a header leaves open and they do too. */
+/** Returns the problems in the notes: unknown functions, unknown parameters and missing facts. */
 export function reviewNotes(headers: Headers, reviewed: Notes): string[] {
   const prototypes = new Map(headers.prototypes.map((each) => [each.name, each]))
   return [
@@ -38,12 +38,12 @@ function gaps(prototype: Prototype, note: Note): string[] {
   return problems
 }
 
-/** A pointer to something that may be changed; text that may not is borrowed. */
+/** Whether a function returns a pointer whose ownership needs a note. A `const char *` is always borrowed. */
 function isOwnershipOpen({ name, returns }: Prototype): boolean {
   return returns.endsWith('*') && !returns.startsWith('const char') && !isConstructor(name)
 }
 
-/** `zsock_new_push` and the like: fresh, and null when it fails. */
+/** Matches self-tests, and constructors such as `zsock_new_push`, which return a fresh socket or null. */
 function isConstructor(name: string): boolean {
   return /^zsock_new_\w+$/.test(name) || /_test$/.test(name)
 }

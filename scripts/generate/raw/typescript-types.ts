@@ -2,14 +2,15 @@ import type { Parameter, Prototype } from './headers.ts'
 import { isCallback } from './koffi-types.ts'
 import type { Note } from './notes.ts'
 
-/** `zmsg_t` → `ZmsgT`, as TypeScript names types. */
+/** Converts a C name to PascalCase: `zmsg_t` → `ZmsgT`. */
 export function pascal(name: string): string {
   return name.replaceAll(/(?:^|_)(\w)/g, (_, letter: string) => letter.toUpperCase())
 }
 
 /**
- * The declaration of one function in the TypeScript interface. A callback that can be JavaScript needs a second overload for
- * the functions of `C`, because TypeScript infers no parameters from a union of function types.
+ * Returns the declaration of one function for the TypeScript interface. If a callback can be a JavaScript
+ * function, a second overload accepts functions of `C`, because TypeScript cannot infer parameters from a
+ * union of function types.
  */
 export function method(prototype: Prototype, note: Note): string {
   const parameters = prototype.parameters.map((each) => tsParameter(each, prototype, note))
@@ -61,16 +62,16 @@ function tsParameter(parameter: Parameter, owner: Prototype, note: Note): string
   return `${tsName(parameter.name)}: ${tsParameterType(parameter, owner, note)}${nullable}`
 }
 
-/** What the headers call a `void *` that is a socket or a context. */
+/** The names that the headers use for `void *` parameters that are sockets or contexts. */
 const SOCKETS =
   /^(self|dest|source|s|sock|socket|reader|frontend|backend|capture|control|context|ctx|handle|argument0)$/
 
-/** `new`, `function` and the like cannot be parameter names. */
+/** Appends an underscore to reserved words such as `new` and `function`. */
 function tsName(name: string): string {
   return ['function', 'new', 'delete', 'default', 'in'].includes(name) ? `${name}_` : name
 }
 
-/** The TypeScript type of a parameter that is not NULL. */
+/** Returns the TypeScript type of a parameter, without `| null`. */
 export function tsParameterType({ type, name }: Parameter, owner: Prototype, note: Note): string {
   if (type === 'void *' && SOCKETS.test(name)) return 'RawSocket'
   if (type === 'const char *') return isFormat(name, owner, note) ? 'string' : 'CString'
@@ -83,7 +84,7 @@ export function tsParameterType({ type, name }: Parameter, owner: Prototype, not
       : "PollItem | Omit<PollItem, 'fd'>"
   if (isCallback(type)) return callbackParameter(type, note)
   if (/^(int|size_t) \*$/.test(type)) return 'Ref<number>'
-  // The argument of a container's destructor can be passed on to a function that destroys
+  // A container's destructor can pass its argument straight to a `…_destroy` function
   const passed = owner.parameters.length === 1 && !owner.variadic ? " | Pointer<'void *'>" : ''
   if (/^(const )?char \*\*$/.test(type)) return owner.variadic ? 'Ref<string>' : `Ref<Pointer>${passed}`
   const reference = /^(\w+) \*\*+$/.exec(type)
@@ -105,7 +106,10 @@ function isReadOnly({ type, name }: Parameter, note: Note): boolean {
   return type === 'void *' && (name === 'item' || name === 'arg')
 }
 
-/** A function that another thread calls cannot be JavaScript: it is a function of C (`C.zproxy`) or an address. */
+/**
+ * Returns the type of a callback parameter. A callback that runs on another thread cannot be JavaScript: it
+ * must be a function of `C`, such as `C.zproxy`, or an address.
+ */
 function callbackParameter(type: string, note: Note): string {
   const name = pascal(type.replace(' *', ''))
   return note.callback === 'foreign thread' ? 'NativeFunction | Pointer' : `${name} | Pointer`

@@ -1,4 +1,4 @@
-/** What the libraries export and no header declares, and why `C` does not have it. */
+/** Symbols that the libraries export but no header declares, each with the reason why `C` omits it. */
 const internal = 'an internal function of libczmq, exported by mistake; not for its users'
 export const unbound: Readonly<Record<string, string>> = {
   sha1_init: internal,

@@ -1,4 +1,4 @@
-// The program of an agent's worker thread; see threads/agents.ts.
+// The entry point of an agent's worker thread; see threads/agents.ts.
 
 import { workerData } from 'node:worker_threads'
 import { errnoName } from '../../common/errors.ts'

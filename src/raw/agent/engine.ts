@@ -1,11 +1,11 @@
 import type { PollItem } from '../types.ts'
 
-/** The work that is specific to one kind of agent. None of its methods may block. */
+/** The behaviour that is specific to one kind of agent. None of its methods may block. */
 export interface Engine {
-  /** Carries out a command. `end` closes its sockets. */
+  /** Runs a command. The command `end` closes the engine's sockets. */
   command: (name: string, args: unknown[]) => unknown
-  /** Does the work that is possible without waiting; returns false if there was none. */
+  /** Does any work that is possible without waiting. Returns false if there was none. */
   work: () => boolean
-  /** Returns the items to poll besides the control socket, and the longest wait in milliseconds. */
+  /** Returns the items to poll in addition to the control socket, and the poll timeout in milliseconds. */
   pollRequest: () => { items: PollItem[]; most: number }
 }

@@ -20,7 +20,7 @@ export const MAX_KEY_SIZE = 255
  */
 export const MAX_VALUE_SIZE = 1 << 20
 
-/** The frame of a message. */
+/** Encodes a message as a frame. */
 export function encodeGossip(message: GossipMessage): Buffer {
   const header = Buffer.from([SIGNATURE >> 8, SIGNATURE & 0xff, TYPES.indexOf(message.type), VERSION])
   if (message.type !== 'PUBLISH') return header

@@ -38,7 +38,7 @@ export class GossipEngine implements Engine {
   readonly #tuples = new Map<string, Tuple>()
   #router: Pointer | null = null
   #port = 0
-  /** Peers that have connected to us and said HELLO. */
+  /** Peers that have connected to this node and sent HELLO. */
   readonly #clients = new Map<string, Buffer>()
   readonly #remotes: Pointer[] = []
   #lastPingTime = performance.now()
@@ -185,7 +185,6 @@ export class GossipEngine implements Engine {
     return true
   }
 
-  /** Handles a message from a client. */
   #onClientMessage([client, frame, ...rest]: Buffer[]): void {
     const message = frame && rest.length === 0 ? decodeGossip(frame) : null
     if (!client || !message) return

@@ -39,7 +39,7 @@ export class ProxyEngine implements Engine {
     this.#context = context
   }
 
-  /** Arguments may be secret keys, so only the name of a command is logged. */
+  /** Runs a command. Only its name is logged, because the arguments may contain secret keys. */
   command(name: string, args: unknown[]): unknown {
     if (this.#verbose) C.zsys_info('%s', `zproxy: ${name}`)
     switch (name) {

@@ -23,7 +23,7 @@ export class ProxyLane {
     return this.#pendingSize >= 0
   }
 
-  /** Frees its memory. */
+  /** Frees the lane's message buffers. */
   destroy(): void {
     for (const each of [this.#frame, this.#captureCopy]) {
       C.zmq_msg_close(each)
@@ -32,8 +32,8 @@ export class ProxyLane {
   }
 
   /**
-   * Forwards messages until either socket would block, at most {@link MAX_BATCH}. Returns whether it forwarded
-   * any.
+   * Forwards messages until either socket would block, at most {@link MAX_BATCH}. Returns whether it
+   * forwarded any.
    */
   forward(from: Pointer, to: Pointer, capture: Pointer | null): boolean {
     for (let moved = 0; moved < MAX_BATCH; moved++) if (!this.#forwardOne(from, to, capture)) return moved > 0

@@ -33,7 +33,7 @@ function encodeInt32(value: number): Uint8Array {
   return new Uint8Array(Int32Array.of(value).buffer)
 }
 
-/** Sets one option. */
+/** Sets one option, or throws an `AgentFailure`. */
 export function setOption(socket: Pointer, option: number, value: Uint8Array): void {
   if (C.zmq_setsockopt(socket, option, value, value.length) === -1)
     throw new AgentFailure(lastErrno(), 'zmq_setsockopt')
@@ -50,7 +50,7 @@ export function bindTo(socket: Pointer, address: string): number {
   return port || Number(/:(\d+)$/.exec(C.zsock_last_endpoint(socket) ?? '')?.[1] ?? 0)
 }
 
-/** Connects a socket. */
+/** Connects a socket, or throws an `AgentFailure`. */
 export function connectTo(socket: Pointer, address: string): void {
   withIpv6(socket, address, () => {
     if (C.zmq_connect(socket, address) === -1) throw new AgentFailure(lastErrno(), 'zmq_connect', address)

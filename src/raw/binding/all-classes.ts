@@ -1,4 +1,5 @@
-// A file of its own, so that a program that only uses sockets does not load the prototypes of all classes.
+// This is a separate file so that a program that only uses sockets does not load the prototypes of all
+// classes.
 
 import { classes } from '../generated/index.ts'
 import type { VariadicKind } from './declaration.ts'
@@ -9,7 +10,7 @@ export interface GeneratedClass {
   variadics?: Readonly<Record<string, VariadicKind>>
 }
 
-/** Returns all classes of libczmq, and libzmq. */
+/** Returns the declarations of libzmq and of every libczmq class. */
 export function allClasses(): GeneratedClass[] {
   return Object.values(classes)
 }

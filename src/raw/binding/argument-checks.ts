@@ -18,7 +18,10 @@ export function withArgumentChecks(declaration: Declaration, plain: Callable): C
   }
 }
 
-/** Converts the arguments that koffi would refuse, or would keep only during the call. */
+/**
+ * Converts arguments that koffi would reject, or whose memory it would free after the call although C keeps
+ * it.
+ */
 function withConversions(parameters: readonly Parameter[], call: Callable): Callable {
   if (!parameters.some(({ type, isKept }) => type === FLAG || isKept)) return call
   return (...args) => {

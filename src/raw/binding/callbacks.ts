@@ -4,8 +4,8 @@ import type { Pointer } from '../types.ts'
 import type { Callable } from './declaration.ts'
 
 /**
- * Functions of `C` as function pointers: `C.zactor_new(C.zproxy, null)`. The folder `callbacks` has the
- * JavaScript functions that C calls.
+ * Lets functions of `C` be passed as function pointers, as in `C.zactor_new(C.zproxy, null)`. JavaScript
+ * callbacks are implemented in `src/raw/callbacks`.
  */
 
 const addresses = new WeakMap<Callable, () => Pointer | null>()

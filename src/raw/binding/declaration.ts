@@ -1,4 +1,4 @@
-// biome-ignore lint/suspicious/noExplicitAny: what a function takes and returns, its prototype says
+// biome-ignore lint/suspicious/noExplicitAny: the C prototype determines the actual types
 export type Callable = (...args: any[]) => any
 
 /** The kind of a function's variadic arguments, as named in the generator's notes. */
@@ -13,11 +13,11 @@ export type VariadicKind =
   | 'bsend'
   | 'brecv'
 
-/** How a function is declared. */
+/** The declaration of a function of `C`. */
 export interface Declaration {
   readonly name: string
   readonly prototype: string
-  /** Which parameters are functions that C calls. */
+  /** The indexes of the callback parameters. */
   readonly callbacks: readonly number[]
   /** Whether the arguments go straight to C, so that a `const char *` can also be memory. */
   readonly isNative: boolean

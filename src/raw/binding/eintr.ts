@@ -4,13 +4,13 @@ import { lastErrno, setErrno } from '../library/errno.ts'
 import type { Callable } from './declaration.ts'
 
 /**
- * Retries the non-blocking libzmq calls that a signal has interrupted. (io/interruptible.ts handles blocking
- * calls, and the addon has `addon_interrupted`.)
+ * Retries non-blocking libzmq calls that a signal has interrupted. io/interruptible.ts handles blocking
+ * calls, and the addon has `addon_was_interrupted`.
  *
- * libzmq first processes the socket's commands. If a signal interrupts that, the call fails with `EINTR`:
- * under a profiler, about once in a hundred calls. The call has neither sent nor received anything. But it
- * may have consumed the command that reports a message, and then the descriptor does not report that message
- * again.
+ * libzmq starts each call by processing the socket's commands. If a signal interrupts that, the call fails
+ * with `EINTR`; under a profiler, this affects about one call in a hundred. The call has transferred nothing.
+ * But it may have consumed the notification that a message is ready, and the descriptor will not signal that
+ * message again.
  */
 
 /** Wraps a non-blocking function so that it is retried after `EINTR`. */
@@ -19,7 +19,7 @@ export function retryOnEintr(call: Callable): Callable {
     for (;;) {
       const result: unknown = call(...args)
       if ((result !== -1 && result !== null) || lastErrno() !== system.errno.EINTR) return result
-      // This EINTR may be left over from an earlier call, and hide another cause
+      // Clear errno, so that a stale EINTR cannot hide another cause of failure
       setErrno(0)
     }
   }
@@ -37,7 +37,10 @@ function retryIfNonBlocking(call: Callable, mustNotWait: (last: number) => boole
   }
 }
 
-/** Functions that never wait, besides `…_recv_nowait`. Regular expressions would take 0.5 ms of the start to compile. */
+/**
+ * Functions that never block, in addition to `…_recv_nowait`. A regular expression would add 0.5 ms to
+ * startup.
+ */
 const NON_BLOCKING_FUNCTIONS = [
   'zmq_bind',
   'zmq_unbind',
@@ -50,7 +53,7 @@ const NON_BLOCKING_FUNCTIONS = [
   'zsock_connect',
   'zsock_disconnect',
 ]
-/** Functions that wait unless their flags, which come last, have `ZMQ_DONTWAIT`. */
+/** Functions that block unless their last argument, the flags, includes `ZMQ_DONTWAIT`. */
 const FUNCTIONS_WITH_FLAGS = [
   'zmq_send',
   'zmq_recv',
@@ -60,7 +63,7 @@ const FUNCTIONS_WITH_FLAGS = [
   'zmq_sendmsg',
   'zmq_recvmsg',
 ]
-/** Functions that wait unless their timeout, which comes last, is 0. */
+/** Functions that block unless their last argument, the timeout, is 0. */
 const FUNCTIONS_WITH_TIMEOUT = ['zmq_poll', 'zmq_poller_wait', 'zmq_poller_wait_all']
 
 /**

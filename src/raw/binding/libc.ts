@@ -7,26 +7,32 @@ import type { Callable } from './declaration.ts'
 
 /** The C library's functions for memory, strings and `FILE *`. Each can be passed as a function pointer. */
 export interface LibcFunctions {
-  /** C: `FILE *fopen(const char *path, const char *mode)`; fresh. */
+  /** C: `FILE *fopen(const char *path, const char *mode)`. The caller owns the result. */
   fopen(path: string, mode: string): Pointer<'FILE'> | null
-  /** C: `FILE *fdopen(int fd, const char *mode)`; fresh; takes fd. */
+  /** C: `FILE *fdopen(int fd, const char *mode)`. The caller owns the result. Takes ownership of `fd`. */
   fdopen(fd: number, mode: string): Pointer<'FILE'> | null
-  /** C: `int fclose(FILE *stream)`; takes stream. */
+  /** C: `int fclose(FILE *stream)`. Takes ownership of `stream`. */
   fclose(stream: Pointer<'FILE'>): number
   /** C: `int fflush(FILE *stream)`. */
   fflush(stream: Pointer<'FILE'> | null): number
   /**
-   * C: `int getsockopt(int fd, int level, int option, void *value, socklen_t *size)`; for an operating system
-   * socket, not a ZeroMQ socket.
+   * C: `int getsockopt(int fd, int level, int option, void *value, socklen_t *size)`. Reads an option of an
+   * operating system socket, not of a ZeroMQ socket.
    */
   getsockopt(fd: number, level: number, option: number, value: Memory, size: Ref<number>): number
-  /** C: `void free(void *memory)`; takes memory. */
+  /** C: `void free(void *memory)`. Takes ownership of `memory`. */
   free(memory: Pointer | null): void
-  /** C: `void *malloc(size_t size)`; fresh. */
+  /** C: `void *malloc(size_t size)`. The caller owns the result. */
   malloc(size: number | bigint): Pointer<'void'> | null
-  /** C: `char *strdup(const char *string)`; fresh. Returns the address, not a JavaScript string. */
+  /**
+   * C: `char *strdup(const char *string)`. Returns an address, not a JavaScript string. The caller owns the
+   * result.
+   */
   strdup(string: CString): Pointer<'char'> | null
-  /** C: `void *memcpy(void *dest, const void *src, size_t size)`. With a `Uint8Array` as `dest`, it reads C memory. */
+  /**
+   * C: `void *memcpy(void *dest, const void *src, size_t size)`. With a `Uint8Array` as `dest`, it reads C
+   * memory.
+   */
   memcpy(dest: Memory, src: ConstMemory, size: number | bigint): Pointer<'void'> | null
   /** C: `int strcmp(const char *first, const char *second)`. */
   strcmp(first: CString, second: CString): number
@@ -42,7 +48,9 @@ export interface LibcFunctions {
   fread(dest: Memory, size: number | bigint, count: number | bigint, stream: Pointer<'FILE'>): number
   /** C: `size_t fwrite(const void *data, size_t size, size_t count, FILE *stream)`. */
   fwrite(data: ConstMemory, size: number | bigint, count: number | bigint, stream: Pointer<'FILE'>): number
-  /** C: `int fseek(FILE *stream, long offset, int whence)`. `SEEK_SET` is 0, `SEEK_CUR` 1 and `SEEK_END` 2. */
+  /**
+   * C: `int fseek(FILE *stream, long offset, int whence)`. `SEEK_SET` is 0, `SEEK_CUR` 1 and `SEEK_END` 2.
+   */
   fseek(stream: Pointer<'FILE'>, offset: number | bigint, whence: number): number
 }
 

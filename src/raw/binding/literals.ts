@@ -10,7 +10,7 @@ import { duplicateString, free } from './memory.ts'
 const addressesByText = new Map<string, Pointer>()
 const addresses = new Set<Pointer>()
 
-/** The approximate memory of a constant, besides its text. */
+/** The approximate memory overhead of each constant. */
 const OVERHEAD_BYTES = 150
 const WARNING_BYTES = 16 * 1024 * 1024
 let totalBytes = 0
@@ -31,13 +31,14 @@ export function toLiteral(text: string): Pointer {
 }
 
 /**
- * Calls `use` with the address of a constant. It returns a result, and whether C has kept the address; if
- * not, a new constant is freed again.
+ * Calls `use` with the address of a constant. `use` returns its result, and whether C has kept the address.
+ * If C has not, a newly created constant is freed.
  */
 export function withLiteral<Result>(text: string, use: (pointer: Pointer) => [Result, boolean]): Result {
   const known = addressesByText.get(text)
   if (known) return use(known)[0]
-  // free() of a constant must fail at once, as in C, and not leave a dangling address here
+  // Offset by one byte, so that free() on a constant fails immediately, as in C, instead of leaving a
+  // dangling address
   const block = duplicateString(` ${text}`)
   const pointer = (block + 1n) as Pointer
   const [result, isKept] = use(pointer)
@@ -50,7 +51,10 @@ export function withLiteral<Result>(text: string, use: (pointer: Pointer) => [Re
   return result
 }
 
-/** A program may keep the address of a constant, so none can be freed. One that makes very many is warned once. */
+/**
+ * Warns once if constants use too much memory. They are never freed, because the program may keep their
+ * addresses.
+ */
 function countBytes(bytes: number): void {
   const isFirstExcess = totalBytes <= WARNING_BYTES && totalBytes + bytes > WARNING_BYTES
   totalBytes += bytes

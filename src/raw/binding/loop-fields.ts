@@ -4,8 +4,8 @@ import type { Pointer } from '../types.ts'
 import type { Callable } from './declaration.ts'
 
 /**
- * Fields of `zloop_t` for which CZMQ has no functions. The struct is private, so its layout is verified once
- * with the loaded library.
+ * Accesses fields of `zloop_t` for which CZMQ has no accessors. The struct is private, so its layout is
+ * verified once against the loaded library.
  */
 
 /** The type and the offset of each field, in CZMQ 4 on 64-bit systems. */
@@ -21,19 +21,17 @@ const FIELDS = {
 
 type Field = keyof typeof FIELDS
 
-/** Reads a field. */
 export function readField(loop: Pointer, field: Field): number | bigint {
   return koffi.decode(loop, FIELDS[field][1], FIELDS[field][0]) as number | bigint
 }
 
-/** Writes a field. */
 export function writeField(loop: Pointer, field: Field, value: number | bigint): void {
   koffi.encode(loop, FIELDS[field][1], FIELDS[field][0], value)
 }
 
 let listSize: Callable | undefined
 
-/** Returns the number of a loop's timers, or of those that were ended but not removed yet. */
+/** Returns the number of a loop's timers, or of its zombies: timers that were ended but not yet removed. */
 export function countOf(loop: Pointer, list: 'timers' | 'zombies'): number {
   listSize ??= library().handle.func('size_t zlistx_size(uint64_t)') as Callable
   return Number(listSize(readField(loop, list)))

@@ -4,13 +4,13 @@ import { library } from '../library/library.ts'
 import type { Pointer } from '../types.ts'
 import type { Callable } from './declaration.ts'
 
-/** The pointer that C wrote into a cell; NULL is `null`. */
+/** Returns the pointer that C wrote into a cell, or `null` for NULL. */
 export function readPointer(cell: BigUint64Array): Pointer | null {
   const value = cell[0]
   return value ? (value as unknown as Pointer) : null
 }
 
-/** Copies a fresh NUL-terminated string, and frees the original. */
+/** Copies a NUL-terminated string that the caller owns, and frees the original. */
 export function copyAndFreeString(pointer: Pointer): string {
   const text = koffi.decode(pointer, 'char', -1) as string
   free(pointer)
@@ -27,7 +27,7 @@ export function allocate(size: number): Pointer {
   return heap().allocate(size)
 }
 
-/** Copies a string into fresh C memory, with a NUL at its end. */
+/** Copies a string into newly allocated C memory, and appends a NUL. */
 export function duplicateString(text: string): Pointer {
   const bytes = Buffer.from(`${text}\0`)
   const pointer = allocate(bytes.length)
@@ -73,7 +73,7 @@ function boundMemcpy(): Callable {
   return memcpy
 }
 
-/** Copies `size` bytes of C memory. `koffi.decode` would take 2 µs where this takes 0.2, for 100 bytes. */
+/** Copies `size` bytes of C memory. For 100 bytes this takes 0.2 µs, whereas `koffi.decode` takes 2 µs. */
 export function copyBytes(pointer: Pointer, size: number): Buffer {
   const copy = Buffer.allocUnsafe(size)
   copyBytesInto(copy, pointer, size)

@@ -24,9 +24,9 @@ const SIZE = 8
 export const FLAG = 9
 const LIST = 10
 const COUNTER = 11
-/** Memory that C only reads, so that it can be a string. */
+/** Memory that C only reads, so a string is also accepted. */
 const DATA = 12
-/** A `const char *` that can be memory. */
+/** A `const char *` that also accepts memory. */
 const C_STRING = 13
 /** A flag that is added to a type if the parameter may be NULL. */
 const NULLABLE = 16
@@ -50,7 +50,10 @@ const TYPE_DESCRIPTIONS: Record<number, string> = {
 export interface Parameter {
   readonly name: string
   readonly type: number
-  /** The number of bytes that C reads or writes through this pointer, or {@link SIZE_IN_NEXT_PARAMETER}; 0 if unknown. */
+  /**
+   * The number of bytes that C reads or writes through this pointer, or {@link SIZE_IN_NEXT_PARAMETER}; 0 if
+   * unknown.
+   */
   readonly bytes: number
   /** Whether C keeps the address of a string. */
   readonly isKept: boolean
@@ -233,7 +236,9 @@ function viewSize(view: DataView): number {
   }
 }
 
-/** Throws if a value is not valid for its parameter. `next` is the following argument, which may be its size. */
+/**
+ * Throws if a value is not valid for its parameter. `next` is the following argument, which may be its size.
+ */
 export function checkArgument(parameter: Parameter, value: unknown, next: unknown): void {
   if (!matchesType(parameter.type, value)) throwInvalidArgument(parameter, value)
   if (parameter.bytes !== 0) checkSize(parameter, value, next)

@@ -1,8 +1,9 @@
 import type { Callable } from './declaration.ts'
 
 /**
- * Wraps a function with a parameter like `zframe_t **self_p`, so that koffi gets a reused typed array in place of
- * `[frame]`. koffi takes ten times as long to copy an ordinary array in and out. Other functions are returned unchanged.
+ * Wraps a function with a parameter like `zframe_t **self_p`, so that koffi gets a reused typed array in
+ * place of `[frame]`. koffi takes ten times as long to copy an ordinary array in and out. Other functions are
+ * returned unchanged.
  */
 export function withPointerCell(prototype: string, call: Callable): Callable {
   const parameters = prototype.slice(prototype.indexOf('(') + 1, -1).split(', ')
@@ -28,7 +29,10 @@ export function withPointerCell(prototype: string, call: Callable): Callable {
   }
 }
 
-/** koffi requires the exact number of arguments, and spreading an array of them is slow. */
+/**
+ * Wraps a function with a fixed arity. koffi requires the exact number of arguments, and spreading an array
+ * is slow.
+ */
 function withArity(count: number, call: Callable): Callable {
   if (count === 1) return (first) => call(first)
   return count === 2 ? (first, second) => call(first, second) : call

@@ -25,8 +25,8 @@ function definePollItemType(): TypeObject {
 let isStringTypeDefined = false
 
 /**
- * Rewrites a prototype so that libczmq's C library frees the fresh string that it returns. koffi's `str!`
- * uses koffi's C library, which is a different one on Windows.
+ * Rewrites a prototype so that a returned string is freed by the C runtime that libczmq uses. koffi's `str!`
+ * uses koffi's C runtime, which is a different one on Windows.
  */
 export function withLibraryFreedStrings(prototype: string): string {
   if (!platform.isWindows || !prototype.startsWith('str!')) return prototype

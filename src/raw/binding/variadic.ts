@@ -7,9 +7,9 @@ import { copyAndFreeString, free, readPointer } from './memory.ts'
 import { checkVariadicPairs } from './parameters.ts'
 
 /**
- * Variadic arguments. koffi needs the type of each argument. A printf format or a picture gives the types; a
- * list of strings or pointers ends with NULL. A format that does not match its arguments is refused, and so
- * is `%n`, because both would corrupt memory.
+ * Binds variadic functions. koffi needs the type of each argument. The types come from a printf format or a
+ * picture, or the arguments are a NULL-terminated list of strings or pointers. `%n` and formats that do not
+ * match their arguments are rejected, because both would corrupt memory.
  */
 
 type TypeValuePairs = unknown[]
@@ -88,12 +88,12 @@ const UNSIGNED_TYPES: Record<string, string> = {
   t: 'uint64_t',
 }
 const FLOAT_TYPES: Record<string, string> = { '': 'double', l: 'double' }
-/** The conversions that allow no length modifier, with which C would read wide characters. */
+/** Conversions that must not have a length modifier, because it would make C read wide characters. */
 const TYPES_WITHOUT_MODIFIER: Record<string, string> = { c: 'int', s: 'const char *', p: 'void *' }
 
 /**
- * Derives the types of printf arguments from the format. Refuses `%n`, and a format that does not match its
- * arguments, with which C would read the stack.
+ * Derives the types of printf arguments from the format. Rejects `%n`, and any format that does not match its
+ * arguments, which would make C read arbitrary stack memory.
  */
 function formatPairs(name: string, format: unknown, args: unknown[]): TypeValuePairs {
   if (format === null && args.length === 0) return []

@@ -3,9 +3,9 @@ import type { Pointer } from '../types.ts'
 import { FreeFunctions } from './free-functions.ts'
 import { countUser } from './trampolines.ts'
 
-/** What a program has set for its lists and tables. */
+/** Records the callbacks and settings of each list and hash table. */
 
-/** The purposes for which a container keeps a function. */
+/** The roles that a container's callbacks can have. */
 export type Role =
   | 'destructor'
   | 'duplicator'
@@ -16,7 +16,7 @@ export type Role =
   | 'hasher'
 
 export interface Container {
-  /** The functions as the program has passed them; null if it has removed one. */
+  /** The callbacks as the program passed them; null if the program has removed one. */
   readonly functions: { [role in Role]?: Callable | Pointer | null }
   readonly freeFunctions: FreeFunctions
   isAutofree: boolean

@@ -6,8 +6,9 @@ import { cast, type Pointer } from '../types.ts'
 import { type Container, findContainer } from './container-state.ts'
 
 /**
- * Strings as the items and keys of containers. Whether a container copies them cannot be asked in advance, so
- * it gets an address that would stay valid, and afterwards it is asked what it has stored.
+ * Supports strings as the items and keys of containers. There is no way to ask a container whether it will
+ * copy a string. So it gets an address that can stay valid, and the address that it has stored is checked
+ * afterwards.
  */
 
 /** Returns the address that the container has stored, given the arguments and the result of the function. */
@@ -16,7 +17,7 @@ type Stored = (args: Pointer[], result: Pointer) => Pointer | null
 interface Parameter {
   readonly index: number
   readonly isKey: boolean
-  /** Missing if the container only compares the argument. */
+  /** Absent if the container only compares the argument, and does not store it. */
   readonly stored?: Stored
 }
 
@@ -86,7 +87,9 @@ function converting({ index, isKey, stored }: Parameter, call: Callable): Callab
   }
 }
 
-/** Whether the container is known to read an argument up to a NUL, and to keep only a copy. */
+/**
+ * Whether the container is known to treat an argument as a NUL-terminated string, and to store a copy of it.
+ */
 function copiesAsText(container: Container | undefined, isKey: boolean): boolean {
   if (!isKey) return container?.isAutofree === true
   return !container || !('hasher' in container.functions || 'keyDuplicator' in container.functions)
@@ -96,7 +99,7 @@ function hasDestructor(container: Container | undefined, isKey: boolean): boolea
   return isKey ? container?.functions.keyDestructor !== null : Boolean(container?.functions.destructor)
 }
 
-/** A container that frees what it stores gets a copy of its own. */
+/** Stores a heap copy of a string, for containers that free their items. */
 function withOwnCopy(text: string, store: (pointer: Pointer) => [unknown, boolean]): unknown {
   const pointer = duplicateString(text)
   const [result, isKept] = store(pointer)
@@ -104,7 +107,7 @@ function withOwnCopy(text: string, store: (pointer: Pointer) => [unknown, boolea
   return result
 }
 
-/** Returns the bytes with a NUL, without which C would read past their end. */
+/** Appends a NUL unless the bytes contain one, so that C does not read past their end. */
 function terminated(view: ArrayBufferView): Uint8Array {
   const bytes = new Uint8Array(view.buffer, view.byteOffset, view.byteLength)
   return bytes.includes(0) ? bytes : Buffer.concat([bytes], bytes.length + 1)

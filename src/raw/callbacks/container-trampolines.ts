@@ -9,16 +9,17 @@ import { invalidResult, toHash, toOrder, toPointer, toStatus } from './results.t
 import { type AddressOf, defineTrampoline, hasFailed, ownCallback, rethrowing } from './trampolines.ts'
 
 /**
- * The trampolines of lists and tables. A comparator or a destructor has no argument that identifies it, but C
- * calls it only during a function of its container. So the running function determines what to call.
+ * The trampolines of lists and hash tables. A comparator or destructor has no argument that identifies it,
+ * but C calls it only from within a function of its container. So the current operation determines which
+ * callback to run.
  */
 
-/** A running function of a container. */
+/** A call to a container function that is in progress. */
 export interface Operation {
   readonly name: string
   readonly container: Container | undefined
   readonly key: unknown
-  /** The callback that is an argument of this function. */
+  /** The callback that was passed to this call. */
   readonly callback: Callable | null
   /** The free function that C has called. */
   freedBy: Callable | null
@@ -31,7 +32,7 @@ export interface Operation {
 
 let operation: Operation | null = null
 
-/** Runs a function of a container, and then throws the first exception of its callbacks, if any. */
+/** Runs a container function, and then rethrows the first exception that its callbacks threw, if any. */
 export function perform<Result>(next: Operation, run: () => Result): Result {
   const outer = operation
   operation = next
@@ -57,7 +58,10 @@ const destructor = (role: Role) =>
     if (!isSubstitute) callDestructor(functionFor(role), reference)
   })
 
-/** After a failure, the result -1 neither matches nor swaps any item. */
+/**
+ * Creates a comparator trampoline. After an exception it returns -1, which neither matches nor swaps any
+ * item.
+ */
 const comparator = (find: () => Callable) =>
   defineTrampoline(
     ['int', 'void *', 'void *'],
@@ -65,7 +69,10 @@ const comparator = (find: () => Callable) =>
     () => -1,
   )
 
-/** The functions in which a table copies its items. A table can store NULL; a list aborts the process. */
+/**
+ * The functions in which a hash table copies items. A table can store NULL as the copy, whereas a list would
+ * abort.
+ */
 const TABLE_INSERTIONS = /^zhashx_(insert|update|rename|dup|load|refresh)$/
 
 function duplicator(role: Role): AddressOf {
@@ -76,7 +83,7 @@ function duplicator(role: Role): AddressOf {
     if (copy === null && !allowsNull()) throw invalidResult('duplicator', 'a pointer of C', copy)
     return copy
   }
-  // The function's wrapper removes what C has stored
+  // Returns a placeholder after an exception. discardResult removes it from the container
   const substitute = (item: Pointer | null) => {
     if (!operation) return null
     if (allowsNull()) {
@@ -91,7 +98,7 @@ function duplicator(role: Role): AddressOf {
   return defineTrampoline(['void *', 'void *'], duplicate, substitute)
 }
 
-/** The trampolines of the functions that a container keeps. */
+/** The trampolines of the callbacks that a container stores. */
 export const TRAMPOLINES_BY_ROLE: Readonly<Record<Role, AddressOf>> = {
   destructor: destructor('destructor'),
   keyDestructor: destructor('keyDestructor'),
@@ -121,11 +128,11 @@ function convert(item: Pointer | null): Pointer | null {
   throw invalidResult('serializer', 'a string or a pointer of C', result)
 }
 
-/** C cannot pack NULL. */
+/** Returns a placeholder after an exception. Packing gets an empty string, because C cannot pack NULL. */
 const failedConversion = () => (operation?.name === 'zhashx_pack_own' ? duplicateString('') : null)
 const converter = defineTrampoline(['void *', 'void *'], convert, failedConversion)
 
-/** The trampolines of callbacks that are used only during one call, by the name of that function. */
+/** The trampolines of callbacks that are used only during one call, by the name of the called function. */
 export const TRANSIENT_TRAMPOLINES: Readonly<Record<string, () => Pointer>> = {
   zlist_sort: TRAMPOLINES_BY_ROLE.comparator,
   zhashx_pack_own: converter,

@@ -31,7 +31,7 @@ const ROLES_BY_SETTER: Readonly<Record<string, Role>> = {
   zhashx_set_key_comparator: 'keyComparator',
   zhashx_set_key_hasher: 'hasher',
 }
-/** The functions whose result gets function pointers of its source. */
+/** The functions whose result inherits the callbacks of the source container. */
 const COPYING = /^(zlistx?_dup|zhashx_(dup|keys|values))$/
 const LIST_INSERTIONS = /^zlistx_(add_start|add_end|insert)$/
 const CREATING = /_(new|unpack|unpack_own|dup|dup_v2|keys|values)$/
@@ -66,8 +66,8 @@ function settingAutofree(call: Callable): Callable {
 }
 
 /**
- * Calls a list's JavaScript duplicator before C runs. C aborts the process if it gets no copy, and a callback
- * returns none when its worker is terminated.
+ * Calls a list's JavaScript duplicator before the C function runs. C aborts if the duplicator returns no
+ * copy, which would happen if the worker were terminated during the callback.
  */
 function duplicatingFirst(call: Callable): Callable {
   return (self, item, ...rest) => {
@@ -98,10 +98,13 @@ function settingFreeFunction(name: string, call: Callable): Callable {
   }
 }
 
-/** The number of popped items whose free functions may be kept, besides one for each item in the list. */
+/** The number of stale free functions that are tolerated, in addition to one per item in the list. */
 const MAX_POPPED_COUNT = 64
 
-/** `zlist_pop` does not call an item's free function, and another node may have the same item. */
+/**
+ * Drops the free functions of popped items. `zlist_pop` cannot drop them, because another node may hold the
+ * same item.
+ */
 function forgetPoppedItems(list: Pointer<'zlist_t'>): void {
   const freeFunctions = findContainer(list)?.freeFunctions
   if (!freeFunctions || freeFunctions.size <= 2 * native.zlist_size(list) + MAX_POPPED_COUNT) return
@@ -168,7 +171,7 @@ function operating(name: string, call: Callable): Callable {
   }
 }
 
-/** An update frees the old item, and keeps its free function for the new one. */
+/** Assigns the old item's free function to the new item after an update, as CZMQ does. */
 function keepFreeFunction({ name, container, freedBy }: Operation, self: Pointer, key: string): void {
   if (!freedBy) return
   const item =
@@ -176,7 +179,10 @@ function keepFreeFunction({ name, container, freedBy }: Operation, self: Pointer
   container?.freeFunctions.set(item, key, freedBy)
 }
 
-/** Removes what a function has made although a callback has thrown. The caller never gets the result. */
+/**
+ * Cleans up whatever a function created or stored after a callback threw. The caller never receives the
+ * result.
+ */
 function discardResult(operation: Operation, [self, key, newKey]: Pointer[], result: Pointer): void {
   const { name, uncopiedCount, hasUncopiedKey } = operation
   if (/^(zlistx_dup|zhashx_keys|zhashx_values)$/.test(name)) destroyList(cast(result), uncopiedCount)
@@ -202,7 +208,7 @@ function deleteUncopied(operation: Operation, table: Pointer<'zhashx_t'>, key: P
   if (!container || !(hasUncopiedKey || hasUncopiedItem)) return
   const { keyDestructor = library().address('zstr_free') } = container.functions
   if (hasUncopiedKey) native.zhashx_set_key_destructor(table, null)
-  // A new operation, because comparators are no longer called in one that has failed
+  // Start a new operation, because a failed one no longer calls comparators
   try {
     perform({ ...operation }, () => native.zhashx_delete(table, key))
   } finally {

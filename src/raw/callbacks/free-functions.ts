@@ -3,7 +3,7 @@ import type { Pointer } from '../types.ts'
 
 interface Entry {
   readonly callback: Callable
-  /** The number of the container's nodes that may still call it. */
+  /** The number of nodes in the container that may still call the callback. */
   count: number
 }
 
@@ -14,17 +14,17 @@ interface Entry {
 export class FreeFunctions {
   readonly #entries = new Map<Pointer | null, Map<string | null, Entry>>()
 
-  /** The number of different items. */
+  /** The number of distinct items. */
   get size(): number {
     return this.#entries.size
   }
 
-  /** Forgets the functions of all other items. */
+  /** Drops the functions of all items that are not in `items`. */
   retain(items: ReadonlySet<Pointer | null>): void {
     for (const item of this.#entries.keys()) if (!items.has(item)) this.#entries.delete(item)
   }
 
-  /** Records a function. One for the same item and string key is replaced. */
+  /** Records a function. It replaces any earlier function for the same item and string key. */
   set(item: Pointer | null, key: unknown, callback: Callable): void {
     const byKey = this.#entries.get(item) ?? new Map<string | null, Entry>()
     const name = toName(key)

@@ -8,8 +8,8 @@ import { toStatus } from './results.ts'
 import { countUser, defineTrampoline, hasFailed, rethrowing } from './trampolines.ts'
 
 /**
- * The handlers of `zloop` and `zmq_timers`. C gets a handler's number in place of the program's `arg`, so one
- * trampoline serves all handlers of a type. A handler is forgotten when C can no longer call it.
+ * The handlers of `zloop` and `zmq_timers`. C receives a handler's number in place of the program's `arg`, so
+ * one trampoline serves all handlers of a type. A handler is dropped once C can no longer call it.
  */
 
 type Kind = 'reader' | 'poller' | 'timer' | 'ticket'
@@ -21,7 +21,7 @@ interface Handler {
   /** Keeps the memory of `argument` alive. */
   readonly memory: ArrayBufferView | null
   readonly owner: Owner
-  /** Identifies the handler to the function that ends it. */
+  /** The key by which the `…_end` functions find the handler. */
   readonly key: string
   callsLeft: number
 }
@@ -29,7 +29,7 @@ interface Handler {
 /** A loop, or a set of timers. */
 interface Owner {
   readonly numbersByKey: Map<string, number[]>
-  /** The keys of timers that were ended. CZMQ may call these until the end of the loop's current round. */
+  /** The keys of timers that were ended. CZMQ may still call them until the current loop iteration ends. */
   readonly endedTimers: string[]
 }
 
@@ -38,7 +38,7 @@ const owners = new Map<Pointer, Owner>()
 let lastNumber = 0
 let ticketStopCount = 0
 
-/** Returns how often the handler of a ticket has stopped a loop. */
+/** Returns how many times a ticket handler has stopped a loop. */
 export function countTicketStops(): number {
   return ticketStopCount
 }
@@ -149,7 +149,7 @@ const destroying: Wrap = (call) => (ref: Ref<Pointer>) => {
 
 const running: Wrap = (call) => (self) => rethrowing(() => call(self))
 
-/** Completes the item, which koffi needs with all fields. */
+/** Fills in the missing fields of a poll item, because koffi needs all of them. */
 const withItem =
   (wrap: Wrap): Wrap =>
   (call) => {

@@ -6,8 +6,8 @@ import { HANDLER_FUNCTIONS } from './handlers.ts'
 import { markTracked, withDestructorReference } from './references.ts'
 
 /**
- * JavaScript functions that C calls. A callback that C calls on another thread cannot be JavaScript, and is
- * refused by binding/callbacks.ts.
+ * Lets C call JavaScript functions. Callbacks that run on another thread cannot be JavaScript;
+ * binding/callbacks.ts rejects them.
  */
 
 const CONTAINER_FUNCTION = /^(z(list|hash)x?_|zconfig_execute$)/
@@ -20,7 +20,7 @@ export function withCallbacks(name: string, call: Callable): Callable {
   return withContainerStrings(name, withContainerCallbacks(name, call), find)
 }
 
-/** Prepares a checked function for use as, or in, the callback of a container. */
+/** Prepares a checked function so that it can be passed as a container's callback, or be called from one. */
 export function asCallback(name: string, prototype: string, checked: Callable): Callable {
   const callable = /\(_Inout_ void \*\* \w+\)$/.test(prototype) ? withDestructorReference(checked) : checked
   if (CONTAINER_FUNCTION.test(name) || name in HANDLER_FUNCTIONS) markTracked(callable)

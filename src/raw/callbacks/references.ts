@@ -5,14 +5,14 @@ import { koffi } from '../library/koffi.ts'
 import type { Pointer, Ref } from '../types.ts'
 
 /**
- * The destructor of a container gets a `void **`. As in C, it can pass that on to a function such as
+ * A container's destructor receives a `void **`. As in C, it can pass that pointer to a function such as
  * `zframe_destroy`, which otherwise takes an array.
  */
 
 let runningReference: Pointer | null = null
 const trackedFunctions = new WeakSet<Callable>()
 
-/** Calls a destructor. */
+/** Calls a destructor, and records its argument while it runs. */
 export function callDestructor(destructor: Callable, reference: Pointer): void {
   const outer = runningReference
   runningReference = reference
@@ -23,7 +23,10 @@ export function callDestructor(destructor: Callable, reference: Pointer): void {
   }
 }
 
-/** Wraps a function whose only parameter is a `void **`, so that it accepts the argument of a running destructor. */
+/**
+ * Wraps a function whose only parameter is a `void **`, so that it accepts the argument of a running
+ * destructor.
+ */
 export function withDestructorReference(call: Callable): Callable {
   return (...args) => {
     if (runningReference === null) return call(...args)
@@ -43,7 +46,10 @@ export function withDestructorReference(call: Callable): Callable {
   }
 }
 
-/** Records that C must call a function of `C` through JavaScript, because this package tracks its effects. */
+/**
+ * Marks a function of `C` whose effects this package tracks. As a callback, it must be called through
+ * JavaScript.
+ */
 export function markTracked(callable: Callable): void {
   trackedFunctions.add(callable)
 }

@@ -3,11 +3,16 @@ import { inspect, types } from 'node:util'
 import { isPointer } from '../binding/parameters.ts'
 import type { Pointer } from '../types.ts'
 
-/** Converts the results of callbacks to their C types. koffi would stop calling JavaScript after a wrong one. */
+/**
+ * Converts the results of callbacks to their C types. After an invalid result, koffi would stop calling
+ * JavaScript.
+ */
 
 let hasWarnedOfPromise = false
 
-/** Converts the result of a handler. As in C, booleans are 0 and 1; any other value that is not a number is 0. */
+/**
+ * Converts the result of a handler. As in C, booleans are 0 and 1; any other value that is not a number is 0.
+ */
 export function toStatus(result: unknown): number {
   if (typeof result === 'number') return result | 0
   if (typeof result === 'boolean' || typeof result === 'bigint') return Number(result) | 0
@@ -24,7 +29,10 @@ function warnOfPromise(): void {
   )
 }
 
-/** Converts the result of a comparator. Only its sign is kept, because a fraction or a bigint does not fit an `int`. */
+/**
+ * Converts the result of a comparator. Only its sign is kept, because a fraction or a bigint does not fit an
+ * `int`.
+ */
 export function toOrder(result: unknown): number {
   return Math.sign(Number(toNumeric('comparator', result)))
 }
@@ -48,7 +56,7 @@ export function toPointer(role: string, result: unknown): Pointer | null {
   throw invalidResult(role, 'a pointer of C', result)
 }
 
-/** The error for a result that cannot be converted. */
+/** Creates the error for a result that cannot be converted. */
 export function invalidResult(role: string, expected: string, result: unknown): TypeError {
   const shown = typeof result === 'string' ? 'a string' : inspect(result, { depth: -1 })
   const error = new TypeError(`The ${role} must return ${expected}, but it returned ${shown}`)

@@ -6,13 +6,14 @@ import { koffi } from '../library/koffi.ts'
 import type { Pointer } from '../types.ts'
 
 /**
- * The addresses through which C calls JavaScript. koffi has 8192 for the whole process, and one that is
- * registered during a callback stops working when that callback returns. So each thread has one trampoline for
- * each purpose, and registers all of them before its first callback. Such a trampoline cannot tell which container
- * has called it from another thread. So the first callbacks of the main thread's containers get their own.
+ * Trampolines are the addresses through which C calls JavaScript. koffi allows 8192 per process, and one that
+ * is registered during a callback stops working when that callback returns. So each thread has one shared
+ * trampoline per purpose, and registers them all before its first callback. A shared trampoline cannot
+ * identify the container if C calls it from another thread, so the first container callbacks of the main
+ * thread get dedicated ones.
  *
  * After an exception in a callback, koffi would stop calling JavaScript. So a trampoline stores the exception
- * and returns a failure to C, and the enclosing call throws it.
+ * and returns a failure to C, and the enclosing call rethrows it.
  */
 
 interface Trampoline {
@@ -22,22 +23,25 @@ interface Trampoline {
   address: Pointer | null
 }
 
-/** A running call of C that may call JavaScript. */
+/** A C call in progress that may call back into JavaScript. */
 interface Call {
   failure: { error: unknown } | null
 }
 
 const trampolines: Trampoline[] = []
 let currentCall: Call | null = null
-/** The number of C objects that have the address of a trampoline. */
+/** The number of C objects that hold the address of a trampoline. */
 let userCount = 0
 
-/** The number of further callbacks that can get a trampoline of their own. These are never released. */
+/** The number of dedicated trampolines that can still be created. They are never released. */
 let spareCount = isMainThread ? 256 : 0
-/** The callback of the innermost running trampoline: null if that is shared, and undefined if none is running. */
+/**
+ * The callback of the innermost running trampoline. It is null for a shared trampoline, and undefined if none
+ * is running.
+ */
 let runningCallback: Callable | null | undefined
 
-/** Returns the address of a trampoline; if possible, of one that calls only `callback`. */
+/** Returns the address of a trampoline, preferably one that is dedicated to `callback`. */
 export type AddressOf = (callback?: Callable) => Pointer
 
 /** Returns the callback that the running trampoline belongs to, if any. */
@@ -92,7 +96,9 @@ function registerAll(): void {
   if (!isMainThread) process.once('exit', unregisterUnused)
 }
 
-/** koffi does not release the trampolines of a worker that has ended. */
+/**
+ * Releases this worker's trampolines unless they are in use. koffi does not release them when a worker ends.
+ */
 function unregisterUnused(): void {
   if (userCount > 0 || currentCall) return
   for (const each of trampolines) {
@@ -101,7 +107,7 @@ function unregisterUnused(): void {
   }
 }
 
-/** Records that a C object has begun (1) or ceased (-1) to use trampolines. */
+/** Records that a C object has started (1) or stopped (-1) using trampolines. */
 export function countUser(change: 1 | -1): void {
   userCount += change
 }
@@ -116,7 +122,7 @@ export function hasFailed(): boolean {
   return Boolean(currentCall?.failure)
 }
 
-/** Runs a call of C, and then throws the first exception of its callbacks, if any. */
+/** Runs a C call, and then rethrows the first exception that its callbacks threw, if any. */
 export function rethrowing<Result>(run: () => Result): Result {
   const outer = currentCall
   const call: Call = { failure: null }

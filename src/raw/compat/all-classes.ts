@@ -1,4 +1,5 @@
-// A file of its own, so that a program that only uses sockets does not load the compositions of all classes.
+// This is a separate file so that a program that only uses sockets does not load every compatibility
+// function.
 
 import type { CompatFunction } from './composition.ts'
 import { legacyFunctions } from './legacy-functions.ts'
@@ -29,7 +30,7 @@ const compositions: Record<string, CompatFunction> = {
   ...vaLists,
 }
 
-/** Returns all functions that `C` composes, by name. */
+/** Returns all compatibility functions of `C`, by name. */
 export function allCompositions(): Readonly<Record<string, CompatFunction>> {
   return compositions
 }

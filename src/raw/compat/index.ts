@@ -47,7 +47,7 @@ export function isComposed(name: string): boolean {
   return compositionOf(name) !== null
 }
 
-/** The functions that `C` composes. */
+/** Returns the names of all compatibility functions. */
 export function composedNames(): string[] {
   return Object.keys(allCompositions())
 }

@@ -7,13 +7,13 @@ import { koffi } from '../library/koffi.ts'
 import type { ConstMemory, Pointer } from '../types.ts'
 import type { CompatFunction } from './composition.ts'
 
-/** Functions that CZMQ 4 has removed from classes that it still has. */
+/** Functions that CZMQ 4 has removed from classes that still exist. */
 export interface LegacyFunctions {
-  /** C: `void zmsg_dump(zmsg_t *self)`; writes the first ten frames to stderr, as in CZMQ 2. */
+  /** C: `void zmsg_dump(zmsg_t *self)`. Writes the first ten frames to stderr, as in CZMQ 2. */
   zmsg_dump(self: Pointer<'zmsg_t'> | null): void
   /**
-   * C: `int zhash_foreach(zhash_t *self, zhash_foreach_fn *callback, void *argument)`; calls back during the call, until a
-   * result is not 0, and returns that result. It moves the table's cursor.
+   * C: `int zhash_foreach(zhash_t *self, zhash_foreach_fn *callback, void *argument)`. Calls `callback` for
+   * each item until it returns a non-zero value, and returns that value. Moves the table's cursor.
    */
   zhash_foreach(
     self: Pointer<'zhash_t'>,

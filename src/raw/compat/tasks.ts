@@ -1,4 +1,4 @@
-// `zactor` and `zthread` with a function of the program, for `C` and for the namespaces.
+// Runs JavaScript tasks for `zactor` and `zthread`, both in `C` and in the namespaces.
 
 import { randomUUID } from 'node:crypto'
 import { CzmqError, errnoName } from '../../common/errors.ts'
@@ -15,12 +15,12 @@ import { closeZsock, openZsock } from '../threads/worker-cleanup.ts'
 import { cast, type Pointer } from '../types.ts'
 import { contextOf } from './zctx.ts'
 
-/** A function or a URL, its argument, and whether it gets handles or pointers. */
+/** A task (a function or a URL), its argument, and whether it receives handles or pointers. */
 export interface TaskStart extends Pick<TaskCall, 'args' | 'api'> {
   task: unknown
 }
 
-/** An actor that runs a function of the program. */
+/** An actor that runs a JavaScript task. */
 export interface TaskActor {
   readonly thread: ActorThread
   readonly pipe: Pointer<'zsock_t'>
@@ -35,7 +35,7 @@ const ZACTOR_WORDS = 3
 
 const actors = new Map<Pointer, TaskActor>()
 
-/** Starts an actor, and blocks until it has sent its first signal. Fresh. */
+/** Starts an actor, and blocks until it has sent its first signal. The caller owns the result. */
 export function startActor({ task, ...call }: TaskStart): Pointer<'zactor_t'> {
   const pipe = openZsock(PAIR)
   const self = cast<'zactor_t'>(allocate(8 * ZACTOR_WORDS))
@@ -53,9 +53,9 @@ export function startActor({ task, ...call }: TaskStart): Pointer<'zactor_t'> {
   }
 }
 
-/** Writes a `zactor_t`, so that every function of CZMQ that takes a socket accepts the actor. */
+/** Fills in a `zactor_t`, so that every CZMQ function that takes a socket accepts the actor. */
 function initialiseZactor(self: Pointer, pipe: Pointer): void {
-  // CZMQ requires a destructor, and this function has no effect
+  // CZMQ requires a destructor; zactor_is serves as a no-op
   const destructor = library().address('zactor_is')
   for (const tag of ZACTOR_TAGS) {
     koffi.encode(self, 'uintptr_t', [tag, pipe, destructor], ZACTOR_WORDS)
@@ -69,7 +69,7 @@ export function taskActorAt(self: Pointer): TaskActor | undefined {
   return actors.get(self)
 }
 
-/** Stops and frees an actor of either kind. Takes it. */
+/** Stops and frees an actor, whether its task is JavaScript or C. */
 export function destroyActor(self: Pointer<'zactor_t'>, reason: 'asked' | 'collected' | 'exit'): void {
   const actor = actors.get(self)
   if (!actor) {
@@ -88,7 +88,10 @@ export function destroyActor(self: Pointer<'zactor_t'>, reason: 'asked' | 'colle
   }
 }
 
-/** Starts a thread with a shadow of a context. `pipe`, a new PAIR socket of that context, becomes the caller's end of its pipe. */
+/**
+ * Starts a thread with a shadow of a context. `pipe` is a new PAIR socket in that context, and becomes the
+ * caller's end of the thread's pipe.
+ */
 export function forkThread(self: Pointer, pipe: Pointer, { task, ...call }: TaskStart): void {
   const { underlying, linger, pipehwm, sndhwm, rcvhwm } = contextOf(self)
   // The sockets of a context without a linger keep libzmq's default

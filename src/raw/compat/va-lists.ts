@@ -3,13 +3,13 @@ import type { Callable } from '../binding/declaration.ts'
 import type { Pointer, RawSocket, Variadic } from '../types.ts'
 import type { CompatFunction } from './composition.ts'
 
-/** Functions that take a `va_list`, which only C can make: here it is an array. */
+/** Functions that take a `va_list` in C. JavaScript cannot create one, so they take an array instead. */
 export interface VaListFunctions {
-  /** C: `int zsock_vsend(void *self, const char *picture, va_list argptr)`; can block. */
+  /** C: `int zsock_vsend(void *self, const char *picture, va_list argptr)`. Can block. */
   zsock_vsend(self: RawSocket, picture: string, argptr: Variadic[]): number
-  /** C: `int zsock_vrecv(void *self, const char *picture, va_list argptr)`; can block. */
+  /** C: `int zsock_vrecv(void *self, const char *picture, va_list argptr)`. Can block. */
   zsock_vrecv(self: RawSocket, picture: string, argptr: Variadic[]): number
-  /** C: `char *zsys_vprintf(const char *format, va_list argptr)`; a copy; C's string is freed. */
+  /** C: `char *zsys_vprintf(const char *format, va_list argptr)`. Returns a copy, and frees the C string. */
   zsys_vprintf(format: string, argptr: Variadic[]): string | null
 }
 

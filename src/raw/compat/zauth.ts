@@ -7,35 +7,43 @@ import type { CompatFunction } from './composition.ts'
 import { contextOf, startContext } from './zctx.ts'
 import { formatString } from './zsocket.ts'
 
-/** Authentication of CZMQ 2: one agent per context decides which peers may connect to its sockets. */
+/**
+ * The authentication class of CZMQ 2. One agent per context decides which peers may connect to its sockets.
+ */
 export interface ZauthCompatFunctions {
-  /** C: `zauth_t *zauth_new(zctx_t *ctx)`; fresh. NULL if the context already has an agent. */
+  /**
+   * C: `zauth_t *zauth_new(zctx_t *ctx)`. The caller owns the result. Returns NULL if the context already has
+   * an agent.
+   */
   zauth_new(ctx: Pointer<'zctx_t'>): Pointer<'zauth_t'> | null
   /** C: `void zauth_destroy(zauth_t **self_p)`. */
   zauth_destroy(self_p: Ref<Pointer<'zauth_t'>>): void
-  /** C: `void zauth_allow(zauth_t *self, char *address)`; afterwards only allowed addresses can connect. */
+  /**
+   * C: `void zauth_allow(zauth_t *self, char *address)`. After the first call, only allowed addresses can
+   * connect.
+   */
   zauth_allow(self: Pointer<'zauth_t'>, address: string): void
   /** C: `void zauth_deny(zauth_t *self, char *address)`. */
   zauth_deny(self: Pointer<'zauth_t'>, address: string): void
-  /** C: `void zauth_configure_plain(zauth_t *self, char *domain, char *filename, ...)`; domain is ignored. */
+  /** C: `void zauth_configure_plain(zauth_t *self, char *domain, char *filename, ...)`. Ignores `domain`. */
   zauth_configure_plain(
     self: Pointer<'zauth_t'>,
     domain: string,
     filename: string,
     ...variadic: Variadic[]
   ): void
-  /** C: `void zauth_configure_curve(zauth_t *self, char *domain, char *location, ...)`; domain is ignored. */
+  /** C: `void zauth_configure_curve(zauth_t *self, char *domain, char *location, ...)`. Ignores `domain`. */
   zauth_configure_curve(
     self: Pointer<'zauth_t'>,
     domain: string,
     location: string,
     ...variadic: Variadic[]
   ): void
-  /** C: `void zauth_set_verbose(zauth_t *self, bool verbose)`; writes to CZMQ's log. */
+  /** C: `void zauth_set_verbose(zauth_t *self, bool verbose)`. Verbose output is written to CZMQ's log. */
   zauth_set_verbose(self: Pointer<'zauth_t'>, verbose: boolean): void
 }
 
-/** The state behind a `zauth_t *`. */
+/** The state of a `zauth_t`. */
 interface Authentication {
   readonly agent: ZapAgent
   /** Cancels the cleanup that would run when the context is destroyed. */
@@ -48,7 +56,7 @@ const ALLOW_ANY = '*'
 /** Indexed by the `zauth_t *`, which is the address of a small placeholder allocation. */
 const authentications = new Map<Pointer, Authentication>()
 
-/** The agent behind a `zauth_t *`. */
+/** Returns the agent of a `zauth_t`. */
 export function agentOf(self: Pointer): ZapAgent {
   return authenticationOf(self).agent
 }
@@ -59,7 +67,7 @@ function authenticationOf(self: Pointer): Authentication {
   return found
 }
 
-/** As `zauth_new`, with a link to its agent and its first settings. */
+/** Like `zauth_new`, but `setup` can give the agent a link and initial settings. */
 export function newZauth(ctx: Pointer, setup?: AgentSetup): Pointer<'zauth_t'> | null {
   const context = contextOf(ctx)
   const underlying = startContext(context)
@@ -80,7 +88,7 @@ function destroyZauth(self: Pointer): void {
   agent.close()
 }
 
-/** Ends an authentication without waiting, because the garbage collector must not block the program. */
+/** Destroys a `zauth_t` without waiting, because garbage collection must not block the program. */
 export function abandonZauth(self: Pointer): void {
   const { agent } = unregister(self)
   agent.abandon()
@@ -95,8 +103,8 @@ function unregister(self: Pointer): Authentication {
 }
 
 /**
- * Declares a function that never uses the library's version, because a second authenticator would abort the
- * process there.
+ * Declares a function that never uses the library's version, which aborts the process if a context gets a
+ * second authenticator.
  */
 function alwaysComposed(prototype: string): Pick<CompatFunction, 'prototype' | 'alwaysCompose'> {
   return { prototype, alwaysCompose: true }

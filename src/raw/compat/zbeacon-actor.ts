@@ -13,13 +13,13 @@ import type { Pointer } from '../types.ts'
 import { type ActorContext, newActorContext } from './zbeacon-context.ts'
 
 /**
- * libczmq 4's `zbeacon`, on its own thread. It uses one socket both for commands and for received beacons,
- * and an invalid command aborts the process. So that readers of beacons cannot send commands, that socket is
- * a DEALER with two peers: `control` for commands, and the PULL socket `output` for readers.
+ * A `zbeacon` actor of libczmq 4, on its own thread. It uses one socket both for commands and for received
+ * beacons, and an invalid command aborts the process. To keep readers of beacons from sending commands, that
+ * socket is a DEALER with two peers: `control` for commands, and the PULL socket `output` for readers.
  *
  * A DEALER sends to its peers in turn, but skips a peer whose queue is full. So the queue of `control` is
- * filled before the actor starts, and is never read. If the queue of `output` is full too, beacons are
- * dropped; the pipe of a `zactor` would block the actor and its commands instead.
+ * filled before the actor starts, and is never read. If the queue of `output` is also full, beacons are
+ * dropped, whereas the pipe of a `zactor` would block the actor and its commands.
  *
  * All signals are blocked in the thread, because a signal would stop the actor.
  */
@@ -37,7 +37,7 @@ export interface Actor {
   readonly context: ActorContext
 }
 
-/** The timeout in milliseconds for steps that an actor normally completes at once. */
+/** The timeout for steps that an actor normally completes immediately. */
 const TIMEOUT_MS = 5000
 
 let headroomErrno = 0
@@ -89,9 +89,7 @@ function configure({ output, control }: Actor, port: number): string | null {
 
 const EINTR = 4
 
-/**
- * Retries a receive after `EINTR`. The wait is so short that even a signal with a listener need not end it.
- */
+/** Retries a receive after `EINTR`. The wait is short, so it continues even if the signal has a listener. */
 function receiveWithRetry<Result>(receive: () => Result | null): Result | null {
   let result: Result | null
   do result = receive()
@@ -204,7 +202,7 @@ export function receiveBeacon(socket: Pointer, flags: number): { address: string
   for (;;) {
     const address = receiveText(socket, flags)
     if (address === null) return null
-    // A single frame is the rest of a message that another reader has begun
+    // Skip a lone frame, which is the rest of a message that another reader has started
     if (!hasMoreFrames()) continue
     const data = receiveBytes(socket, flags)
     if (data === null) return null

@@ -23,7 +23,7 @@ export function startFailureErrno(port: number): number {
   return ['0.0.0.0', ...addresses].map((each) => bindErrno(each, port)).find((errno) => errno !== 0) ?? ENODEV
 }
 
-/** The IPv4 addresses of the interface that CZMQ would use. */
+/** Returns the IPv4 addresses of the interface that CZMQ would use. */
 function interfaceAddresses(name: string): string[] {
   if (name === '*') return ['0.0.0.0']
   const found = Object.entries(os.networkInterfaces()).filter(([each]) => name === '' || each === name)
@@ -49,7 +49,7 @@ function bindErrno(address: string, port: number): number {
 
 const AF_INET = 2
 
-/** A `struct sockaddr_in`. */
+/** Encodes a `struct sockaddr_in`. */
 function socketAddress(address: string, port: number): Buffer {
   const name = Buffer.alloc(16)
   if (platform.hasAddressSize) name.set([16, AF_INET])

@@ -5,37 +5,38 @@ import type { CompatFunction } from './composition.ts'
 import { type Actor, hasRoomForActors, sendCommand, startActor, stopActor } from './zbeacon-actor.ts'
 import { contextOf } from './zctx.ts'
 
-/** Beacons of CZMQ 2: UDP broadcasts by which programs in a network find each other. */
+/** The beacon class of CZMQ 2. Programs on a network use its UDP broadcasts to find each other. */
 export interface ZbeaconCompatFunctions {
   /**
-   * C: `zbeacon_t *zbeacon_new(zctx_t *ctx, int port_nbr)`; fresh. NULL if there is no usable interface, or
-   * the port is in use.
+   * C: `zbeacon_t *zbeacon_new(zctx_t *ctx, int port_nbr)`. The caller owns the result. Returns NULL if there
+   * is no usable interface, or the port is in use.
    */
   zbeacon_new(ctx: Pointer<'zctx_t'>, port_nbr: number): Pointer<'zbeacon_t'> | null
   /** C: `void zbeacon_destroy(zbeacon_t **self_p)`. */
   zbeacon_destroy(self_p: Ref<Pointer<'zbeacon_t'>>): void
-  /** C: `char *zbeacon_hostname(zbeacon_t *self)`; borrowed. The address of the interface. */
+  /** C: `char *zbeacon_hostname(zbeacon_t *self)`. Returns the address of the beacon's interface. */
   zbeacon_hostname(self: Pointer<'zbeacon_t'>): string
-  /** C: `void zbeacon_set_interval(zbeacon_t *self, int interval)`; milliseconds. */
+  /** C: `void zbeacon_set_interval(zbeacon_t *self, int interval)`. The interval is in milliseconds. */
   zbeacon_set_interval(self: Pointer<'zbeacon_t'>, interval: number): void
   /** C: `void zbeacon_noecho(zbeacon_t *self)`. */
   zbeacon_noecho(self: Pointer<'zbeacon_t'>): void
-  /** C: `void zbeacon_publish(zbeacon_t *self, byte *transmit, size_t size)`; 1 to 255 bytes. */
+  /** C: `void zbeacon_publish(zbeacon_t *self, byte *transmit, size_t size)`. The size is 1 to 255 bytes. */
   zbeacon_publish(self: Pointer<'zbeacon_t'>, transmit: ConstMemory, size: number): void
   /** C: `void zbeacon_silence(zbeacon_t *self)`. */
   zbeacon_silence(self: Pointer<'zbeacon_t'>): void
-  /** C: `void zbeacon_subscribe(zbeacon_t *self, byte *filter, size_t size)`; 0 to 255 bytes. */
+  /** C: `void zbeacon_subscribe(zbeacon_t *self, byte *filter, size_t size)`. The size is 0 to 255 bytes. */
   zbeacon_subscribe(self: Pointer<'zbeacon_t'>, filter: ConstMemory | null, size: number): void
   /** C: `void zbeacon_unsubscribe(zbeacon_t *self)`. */
   zbeacon_unsubscribe(self: Pointer<'zbeacon_t'>): void
   /**
-   * C: `void *zbeacon_socket(zbeacon_t *self)`; borrowed. Each message has the sender's address and the data.
+   * C: `void *zbeacon_socket(zbeacon_t *self)`. The result is borrowed. Each message on this socket contains
+   * the sender's address and the data.
    */
   zbeacon_socket(self: Pointer<'zbeacon_t'>): Pointer<'void'>
 }
 
 /**
- * The state behind a `zbeacon_t *`. An actor of libczmq 4 drops its own beacons, but CZMQ 2 receives them by
+ * The state of a `zbeacon_t`. An actor of libczmq 4 drops its own beacons, but CZMQ 2 receives them by
  * default. So one actor listens and a second actor publishes, until `zbeacon_noecho` is called.
  */
 interface Beacon {

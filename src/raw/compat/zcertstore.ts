@@ -5,8 +5,8 @@ import type { CompatFunction } from './composition.ts'
 /** Functions that had another name in CZMQ 2. */
 export interface ZcertstoreCompatFunctions {
   /**
-   * C: `void zcertstore_dump(zcertstore_t *self)`; like `zcertstore_print`, writes the certificates to CZMQ's
-   * log, including secret keys.
+   * C: `void zcertstore_dump(zcertstore_t *self)`. Like `zcertstore_print`, it writes the certificates to
+   * CZMQ's log, including their secret keys.
    */
   zcertstore_dump(self: Pointer<'zcertstore_t'>): void
 }

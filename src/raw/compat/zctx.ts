@@ -19,34 +19,54 @@ import type { CompatFunction } from './composition.ts'
 
 /** The context class of CZMQ 2 and 3. */
 export interface ZctxFunctions {
-  /** C: `zctx_t *zctx_new(void)`; fresh. The ZeroMQ context is created with the first socket or shadow. */
+  /**
+   * C: `zctx_t *zctx_new(void)`. The caller owns the result. The ZeroMQ context is created with the first
+   * socket or shadow.
+   */
   zctx_new(): Pointer<'zctx_t'>
-  /** C: `void zctx_destroy(zctx_t **self_p)`; can block while messages linger. Closes the context's sockets. */
+  /**
+   * C: `void zctx_destroy(zctx_t **self_p)`. Closes the context's sockets. Can block while messages linger.
+   */
   zctx_destroy(self_p: Ref<Pointer<'zctx_t'>>): void
   /**
-   * C: `zctx_t *zctx_shadow(zctx_t *self)`; fresh. The shadow shares the ZeroMQ context; NULL if that cannot
-   * be created.
+   * C: `zctx_t *zctx_shadow(zctx_t *self)`. The caller owns the result, which shares the ZeroMQ context of
+   * `self`. Returns NULL if that context cannot be created.
    */
   zctx_shadow(self: Pointer<'zctx_t'>): Pointer<'zctx_t'> | null
-  /** C: `zctx_t *zctx_shadow_zmq_ctx(void *zmqctx)`; fresh. */
+  /** C: `zctx_t *zctx_shadow_zmq_ctx(void *zmqctx)`. The caller owns the result. */
   zctx_shadow_zmq_ctx(zmqctx: Pointer): Pointer<'zctx_t'>
-  /** C: `void zctx_set_iothreads(zctx_t *self, int iothreads)`; without effect after the first socket. */
+  /**
+   * C: `void zctx_set_iothreads(zctx_t *self, int iothreads)`. Has no effect after the first socket is
+   * created.
+   */
   zctx_set_iothreads(self: Pointer<'zctx_t'>, iothreads: number): void
-  /** C: `void zctx_set_linger(zctx_t *self, int linger)`; milliseconds, for each socket when it is closed. */
+  /**
+   * C: `void zctx_set_linger(zctx_t *self, int linger)`. The linger is in milliseconds, and is applied to
+   * each socket when it is closed.
+   */
   zctx_set_linger(self: Pointer<'zctx_t'>, linger: number): void
-  /** C: `void zctx_set_pipehwm(zctx_t *self, int pipehwm)`; a number of messages. */
+  /** C: `void zctx_set_pipehwm(zctx_t *self, int pipehwm)`. The limit is a number of messages. */
   zctx_set_pipehwm(self: Pointer<'zctx_t'>, pipehwm: number): void
-  /** C: `void zctx_set_sndhwm(zctx_t *self, int sndhwm)`; a number of messages, for later sockets. */
+  /**
+   * C: `void zctx_set_sndhwm(zctx_t *self, int sndhwm)`. The limit is a number of messages, and applies to
+   * sockets that are created later.
+   */
   zctx_set_sndhwm(self: Pointer<'zctx_t'>, sndhwm: number): void
-  /** C: `void zctx_set_rcvhwm(zctx_t *self, int rcvhwm)`; a number of messages, for later sockets. */
+  /**
+   * C: `void zctx_set_rcvhwm(zctx_t *self, int rcvhwm)`. The limit is a number of messages, and applies to
+   * sockets that are created later.
+   */
   zctx_set_rcvhwm(self: Pointer<'zctx_t'>, rcvhwm: number): void
-  /** C: `void *zctx_underlying(zctx_t *self)`; borrowed. NULL before the first socket or shadow. */
+  /**
+   * C: `void *zctx_underlying(zctx_t *self)`. The result is borrowed. Returns NULL until the first socket or
+   * shadow is created.
+   */
   zctx_underlying(self: Pointer<'zctx_t'>): Pointer<'void'> | null
   /** C: `int zctx_test(bool verbose)`. */
   zctx_test(verbose: boolean): number
 }
 
-/** The state behind a `zctx_t *`, as in CZMQ 3. */
+/** The state of a `zctx_t`, as in CZMQ 3. */
 export interface Context {
   underlying: Pointer<'void'> | null
   shadow: boolean
@@ -69,7 +89,7 @@ export interface Context {
  */
 const contexts = new Map<Pointer, Context>()
 
-/** Returns the context behind a `zctx_t *`; throws if the pointer is unknown. */
+/** Returns the state of a `zctx_t`. Throws if the pointer is unknown. */
 export function contextOf(self: Pointer): Context {
   const found = contexts.get(self)
   if (!found) throw new TypeError('not a zctx_t of this thread, or already destroyed')
@@ -100,7 +120,7 @@ export function instantiate(context: Context): Pointer<'void'> | null {
   return context.underlying
 }
 
-/** As `zmq_init`, which refuses a negative number. */
+/** Creates the ZeroMQ context. A negative thread count is passed to `zmq_init`, which rejects it. */
 function openWithThreads({ iothreads, linger }: Context): Pointer<'void'> | null {
   const underlying = iothreads < 0 ? native.zmq_init(iothreads) : openContext(linger)
   if (underlying) native.zmq_ctx_set(underlying, ZMQ_IO_THREADS, iothreads)
@@ -171,8 +191,8 @@ function closeAndFree(self: Pointer<'zctx_t'>): UnterminatedContext | null {
 }
 
 /**
- * Terminates a context, and blocks until it has ended. A signal with a listener ends the wait, and
- * so does terminating the worker. A native thread then continues to wait.
+ * Terminates a context, and blocks until it has ended. A signal with a listener ends the wait early, as does
+ * terminating the worker. A native thread then finishes the termination.
  */
 function terminate(underlying: Pointer<'void'>): void {
   // The addon first waits for sockets whose handshakes it watches

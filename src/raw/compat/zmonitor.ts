@@ -13,27 +13,29 @@ import { closeSocket, contextOf, startContext } from './zctx.ts'
 /** The monitor class of CZMQ 3. The library's own `zmonitor` is an actor. */
 export interface ZmonitorCompatFunctions {
   /**
-   * C: `zmonitor_t *zmonitor_new(zctx_t *ctx, void *socket, int events)`; fresh; keeps socket. NULL on
-   * failure.
+   * C: `zmonitor_t *zmonitor_new(zctx_t *ctx, void *socket, int events)`. The caller owns the result. Keeps a
+   * pointer to `socket`. Returns NULL on failure.
    */
   zmonitor_new(ctx: Pointer<'zctx_t'>, socket: Pointer, events: number): Pointer<'zmonitor_t'> | null
   /**
-   * C: `void zmonitor_destroy(zmonitor_t **self_p)`; call it before closing the monitored socket, or after
+   * C: `void zmonitor_destroy(zmonitor_t **self_p)`. Call it before closing the monitored socket, or after
    * destroying the context.
    */
   zmonitor_destroy(self_p: Ref<Pointer<'zmonitor_t'>>): void
   /**
-   * C: `zmsg_t *zmonitor_recv(zmonitor_t *self)`; fresh. Four frames of text: the number of the event, its value, the
-   * endpoint, and a description. NULL when none arrives within 500 ms.
+   * C: `zmsg_t *zmonitor_recv(zmonitor_t *self)`. The caller owns the result, which has four text frames: the
+   * event number, its value, the endpoint and a description. Returns NULL if no event arrives within 500 ms.
    */
   zmonitor_recv(self: Pointer<'zmonitor_t'>): Pointer<'zmsg_t'> | null
-  /** C: `void *zmonitor_socket(zmonitor_t *self)`; borrowed. For polling. */
+  /** C: `void *zmonitor_socket(zmonitor_t *self)`. Returns a borrowed socket, for polling. */
   zmonitor_socket(self: Pointer<'zmonitor_t'>): Pointer<'void'>
-  /** C: `void zmonitor_set_verbose(zmonitor_t *self, bool verbose)`; writes to CZMQ's log. */
+  /**
+   * C: `void zmonitor_set_verbose(zmonitor_t *self, bool verbose)`. Verbose output is written to CZMQ's log.
+   */
   zmonitor_set_verbose(self: Pointer<'zmonitor_t'>, verbose: boolean): void
 }
 
-/** The state behind a `zmonitor_t *`. */
+/** The state of a `zmonitor_t`. */
 interface Monitor {
   readonly context: Pointer
   readonly socket: Pointer

@@ -5,18 +5,19 @@ import { cast, type Pointer, type Ref } from '../types.ts'
 import type { CompatFunction } from './composition.ts'
 import { contextOf, startContext } from './zctx.ts'
 
-/** The proxy class of CZMQ 3: it works in a thread of its own. The library's own `zproxy` is an actor. */
+/** The proxy class of CZMQ 3, which runs on its own thread. The library's own `zproxy` is an actor. */
 export interface ZproxyCompatFunctions {
   /**
-   * C: `zproxy_t *zproxy_new(zctx_t *ctx, void *frontend, void *backend)`; fresh; takes frontend, backend. NULL when it
-   * cannot be started; then the sockets stay the caller's.
+   * C: `zproxy_t *zproxy_new(zctx_t *ctx, void *frontend, void *backend)`. The caller owns the result. Takes
+   * ownership of both sockets. If the proxy cannot be started, returns NULL, and the caller keeps the
+   * sockets.
    */
   zproxy_new(ctx: Pointer<'zctx_t'>, frontend: Pointer, backend: Pointer): Pointer<'zproxy_t'> | null
-  /** C: `void zproxy_destroy(zproxy_t **self_p)`; closes both sockets. */
+  /** C: `void zproxy_destroy(zproxy_t **self_p)`. Closes both sockets. */
   zproxy_destroy(self_p: Ref<Pointer<'zproxy_t'>>): void
   /**
-   * C: `void zproxy_capture(zproxy_t *self, const char *endpoint)`; copies messages to a PULL socket that is
-   * bound to the endpoint.
+   * C: `void zproxy_capture(zproxy_t *self, const char *endpoint)`. Copies all messages to a PULL socket that
+   * is bound to the endpoint.
    */
   zproxy_capture(self: Pointer<'zproxy_t'>, endpoint: string): void
   /** C: `void zproxy_pause(zproxy_t *self)`. */
@@ -25,7 +26,7 @@ export interface ZproxyCompatFunctions {
   zproxy_resume(self: Pointer<'zproxy_t'>): void
 }
 
-/** For each proxy, the function that cancels its cleanup by the context. */
+/** For each proxy, the function that cancels the cleanup that would run when its context is destroyed. */
 const cleanupCancellers = new Map<Pointer, () => void>()
 
 function create(ctx: Pointer, frontend: Pointer, backend: Pointer): Pointer<'zproxy_t'> | null {

@@ -8,7 +8,7 @@ import type { Memory, Pointer } from '../types.ts'
 import type { CompatFunction } from './composition.ts'
 import type { ZsocketOptionFunctions } from './zsocket-option-functions.ts'
 
-/** The options that have a setter for 32 bytes besides the one for text. */
+/** The options that have a `…_bin` setter for 32 bytes, in addition to their string setter. */
 export const binaryOptions = ['connect_rid', 'curve_publickey', 'curve_secretkey', 'curve_serverkey'] as const
 
 const STRING_TYPES: readonly string[] = ['text', 'bytes', 'key']
@@ -96,7 +96,7 @@ function optionError(name: OptionName, syscall: string): CzmqError {
   return new CzmqError(code, `${code}: ${native.zmq_strerror(errno)}, ${syscall} ${name}`, { errno, syscall })
 }
 
-/** The error for an option of libzmq 2 that libzmq 4 does not have. */
+/** Creates the error for an option of libzmq 2 that libzmq 4 does not have. */
 export function removedOptionError(name: OptionName): CzmqError {
   const { successor }: SocketOption = socketOptions[name]
   return new CzmqError('ENOTSUP', `libzmq has no ${name} since version 3; use ${successor}`)

@@ -14,14 +14,14 @@ import { closeSocket, contextOf, startContext } from './zctx.ts'
 /** The socket class of CZMQ 2 and 3: a libzmq socket that a `zctx_t` closes. */
 export interface ZsocketFunctions {
   /**
-   * C: `void *zsocket_new(zctx_t *self, int type)`; fresh. NULL if the type is invalid, or too many sockets
-   * are open.
+   * C: `void *zsocket_new(zctx_t *self, int type)`. The caller owns the result. Returns NULL if the type is
+   * invalid, or too many sockets are open.
    */
   zsocket_new(self: Pointer<'zctx_t'>, type: number): Pointer<'void'>
-  /** C: `void zsocket_destroy(zctx_t *self, void *socket)`; takes socket. */
+  /** C: `void zsocket_destroy(zctx_t *self, void *socket)`. Takes ownership of `socket`. */
   zsocket_destroy(self: Pointer<'zctx_t'>, socket: Pointer | null): void
   /**
-   * C: `int zsocket_bind(void *socket, const char *format, ...)`; returns the port, 0 for a transport without
+   * C: `int zsocket_bind(void *socket, const char *format, ...)`. Returns the port, 0 for a transport without
    * ports, or -1 on failure.
    */
   zsocket_bind(socket: Pointer, format: string, ...variadic: Variadic[]): number
@@ -31,15 +31,15 @@ export interface ZsocketFunctions {
   zsocket_connect(socket: Pointer, format: string, ...variadic: Variadic[]): number
   /** C: `int zsocket_disconnect(void *socket, const char *format, ...)`. */
   zsocket_disconnect(socket: Pointer, format: string, ...variadic: Variadic[]): number
-  /** C: `bool zsocket_poll(void *socket, int msecs)`; can block. */
+  /** C: `bool zsocket_poll(void *socket, int msecs)`. Can block. */
   zsocket_poll(socket: Pointer, msecs: number): boolean
-  /** C: `const char *zsocket_type_str(void *socket)`; `UNKNOWN` for a type without a name. */
+  /** C: `const char *zsocket_type_str(void *socket)`. Returns `UNKNOWN` for a type without a name. */
   zsocket_type_str(socket: Pointer): string
-  /** C: `int zsocket_sendmem(void *socket, const void *data, size_t size, int flags)`; can block. */
+  /** C: `int zsocket_sendmem(void *socket, const void *data, size_t size, int flags)`. Can block. */
   zsocket_sendmem(socket: Pointer, data: ConstMemory | null, size: number, flags: number): number
-  /** C: `int zsocket_signal(void *socket)`; can block. Sends an empty frame. */
+  /** C: `int zsocket_signal(void *socket)`. Sends an empty frame. Can block. */
   zsocket_signal(socket: Pointer): number
-  /** C: `int zsocket_wait(void *socket)`; can block. Receives a frame. */
+  /** C: `int zsocket_wait(void *socket)`. Receives and discards a frame. Can block. */
   zsocket_wait(socket: Pointer): number
 }
 
@@ -75,7 +75,7 @@ const FRAME_DONTWAIT = 4
 
 /** Formats like `printf`. A format without arguments and without `%` is returned unchanged. */
 export function formatString(format: string, args: Variadic[]): string {
-  // The namespaces always pass '%s', so this shortcut spares them loading the format parser
+  // The namespaces always pass '%s', so this shortcut avoids loading the format parser for them
   if (format === '%s' && args.length === 1 && typeof args[0] === 'string') return args[0]
   return args.length === 0 && !format.includes('%') ? format : (native.zsys_sprintf(format, ...args) ?? '')
 }

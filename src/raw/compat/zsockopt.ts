@@ -9,8 +9,8 @@ import { readOption, writeOption } from './zsocket-options.ts'
 /** The self-test of the socket options of CZMQ 2 and 3. */
 export interface ZsockoptFunctions {
   /**
-   * C: `int zsockopt_test(bool verbose)`; sets every option, and throws if reading it returns a different
-   * value.
+   * C: `int zsockopt_test(bool verbose)`. Sets every option, and throws if reading it back returns a
+   * different value.
    */
   zsockopt_test(verbose: boolean): number
 }
@@ -39,7 +39,7 @@ function withTemporarySocket(type: number, use: (socket: Pointer) => boolean): b
   }
 }
 
-/** Whether libzmq has the option. */
+/** Sets an option and reads it back. Returns false if libzmq does not have the option. */
 function tryOption(socket: Pointer, name: OptionName): boolean {
   const option: SocketOption = socketOptions[name]
   if (option.number === null && !option.replacedBy) return false

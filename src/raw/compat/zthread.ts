@@ -11,13 +11,16 @@ import type { CompatFunction } from './composition.ts'
 import { destroyActor, forkThread, startActor, startThread, type TaskStart, taskActorAt } from './tasks.ts'
 import { zsocket } from './zsocket.ts'
 
-/** The threads of CZMQ 2 and 3. A task is a function or a URL, as for `zactor.new`, and gets pointers. */
+/**
+ * The thread class of CZMQ 2 and 3. A task is a function or a URL, as for `zactor.new`, and receives
+ * pointers.
+ */
 export interface ZthreadFunctions {
-  /** C: `int zthread_new(zthread_detached_fn *thread_fn, void *args)`; blocks until the task is loaded. */
+  /** C: `int zthread_new(zthread_detached_fn *thread_fn, void *args)`. Blocks until the task is loaded. */
   zthread_new<Args = null>(thread_fn: ((args: Args) => unknown) | URL, args: Args): number
   /**
-   * C: `void *zthread_fork(zctx_t *ctx, zthread_attached_fn *thread_fn, void *args)`; blocks until the task is loaded.
-   * Returns the caller's end of the pipe, which belongs to `ctx`.
+   * C: `void *zthread_fork(zctx_t *ctx, zthread_attached_fn *thread_fn, void *args)`. Blocks until the task
+   * is loaded. Returns the caller's end of the pipe, which belongs to `ctx`.
    */
   zthread_fork<Args = null>(
     ctx: Pointer<'zctx_t'>,
@@ -85,7 +88,7 @@ function takingTask(prototype: string, compose: Callable): CompatFunction {
   return { prototype, compose, alwaysCompose: true, checksArguments: true }
 }
 
-/** `zthread`, and the functions of `zactor` that differ for a function of the program. */
+/** The `zthread` functions, and the `zactor` functions that must handle JavaScript tasks. */
 export const zthread: Record<string, CompatFunction> = {
   zthread_new: takingTask('int zthread_new(void * thread_fn, void * null_args)', newThread),
   zthread_fork: takingTask('void * zthread_fork(void * ctx, void * thread_fn, void * null_args)', fork),

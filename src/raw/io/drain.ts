@@ -6,7 +6,7 @@ import { library } from '../library/library.ts'
 import { MSG_T_SIZE, type Pointer } from '../types.ts'
 import { bindReceive } from './receive.ts'
 
-/** The memory into which {@link drainFrames} puts frames, in the same layout as the addon. */
+/** The buffers that {@link drainFrames} fills, in the same layout as the addon uses. */
 export interface FrameBuffers {
   slab: Buffer
   offset: number
@@ -18,10 +18,10 @@ const DONTWAIT = 1
 const FRAME_MORE = 1
 const FRAME_LARGE = 2
 const MAX_SMALL_FRAME_SIZE = 4096
-/** A drain stops after this many bytes of large frames, like `LARGE_BUDGET` in `native/io/receive.c`. */
+/** A drain stops after this many bytes of large frames, like `MAX_DRAIN_BYTES` in `native/io/receive.c`. */
 const MAX_LARGE_BYTES_PER_DRAIN = 1 << 20
 
-/** A message above this size is freed at once instead of when the next one is received. */
+/** A message above this size is freed immediately, instead of at the next receive. */
 const MAX_RETAINED_SIZE = 1 << 16
 
 interface BoundFunctions {
@@ -64,7 +64,7 @@ export function bindDrain(): void {
 }
 
 /**
- * The addon's `drain`, implemented with koffi. Returns the number of frames, or -errno.
+ * Implements the addon's `drain` with koffi. Returns the number of frames, or -errno.
  *
  * @param properties - The connection properties whose values are appended to each message as frames.
  */
@@ -129,8 +129,8 @@ function freeIfLarge(size: number): void {
 }
 
 /**
- * The addon's `receiveInto`, implemented with koffi. Receives a frame into `room` if it fits and is the last
- * of its message; otherwise into a new buffer.
+ * Implements the addon's `receiveInto` with koffi. Receives a frame into `room` if it fits and ends its
+ * message; otherwise into a new buffer.
  */
 export function receiveInto(socket: Pointer, room: Uint8Array, more: Int32Array): number | Buffer {
   const { receive, more: follows, copy, data, message } = cFunctions()

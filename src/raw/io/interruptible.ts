@@ -14,11 +14,11 @@ import { noteFrame } from './partial-messages.ts'
 import { isCtrlCPending, isSignalled } from './signals.ts'
 
 /**
- * Blocking calls in worker threads. Node cannot end a worker during a C call, and both `worker.terminate()`
- * and the main thread's `process.exit()` wait for the worker. A worker blocked in C would hang the whole
- * process, so workers wait in time slices. The main thread needs no slices, because a signal interrupts its
- * calls. On Windows nothing interrupts them, so there the main thread also waits in slices, and checks for
- * Ctrl-C between them.
+ * Makes blocking calls interruptible. Node cannot stop a worker during a C call, and both
+ * `worker.terminate()` and the main thread's `process.exit()` wait for the worker. A worker blocked in C
+ * would hang the whole process, so workers wait in time slices. The main thread needs no slices, because
+ * signals interrupt its calls. On Windows they do not, so there the main thread also waits in slices, and
+ * checks for Ctrl-C between them.
  *
  * Signals without a listener also interrupt calls: a profiler sends a thousand per second, and a child
  * process sends one when it exits. The call is then retried. A socket's timeout restarts at the first such
@@ -34,7 +34,10 @@ export const isInterruptible: boolean = isMainThread && !platform.isWindows
 const MAX_BLOCKING_MS = isInterruptible ? Number.POSITIVE_INFINITY : TIME_SLICE_MS
 const { EAGAIN, EINTR } = system.errno
 
-/** Whether the next wait may be a single C call. After an interrupt that the program has not seen, it ends at once. */
+/**
+ * Whether the next wait may be a single blocking C call. It may not if an interrupt is pending, which must
+ * end the wait immediately.
+ */
 export function mayBlock(): boolean {
   return isInterruptible && !hasUnseenInterrupt()
 }
@@ -86,7 +89,9 @@ export function interruptible(call: Callable, socketAt: number, option: number):
   }
 }
 
-/** Records a frame before it is sent. Returns whether a blocking send may first be tried with `ZMQ_DONTWAIT`. */
+/**
+ * Records a frame before it is sent. Returns whether a blocking send may first be tried with `ZMQ_DONTWAIT`.
+ */
 export function prepareSend(socket: Pointer, hasMore: boolean): boolean {
   return isInterruptible || noteFrame(socket, hasMore)
 }
@@ -111,8 +116,8 @@ export const MUST_WAIT: unique symbol = Symbol('must wait')
 let cachedAddon: Addon | null | undefined
 
 /**
- * Makes a blocking call with a timeout of 1 ms, which is enough for most. The addon changes the timeout five
- * times as fast as {@link callInSlices} does.
+ * Makes a blocking call with a timeout of 1 ms, which is enough for most calls. It uses the addon, which
+ * changes the timeout five times as fast as {@link callInSlices} does.
  */
 export function callBriefly<Result>(
   call: () => Result,
@@ -136,7 +141,7 @@ export function callBriefly<Result>(
 }
 
 /**
- * Runs a wait that takes a timeout so that it can be interrupted.
+ * Runs a wait in such a way that it can be interrupted.
  *
  * @param milliseconds - The total timeout; -1 waits indefinitely.
  * @param wait - Waits for at most the given number of milliseconds.

@@ -21,9 +21,9 @@ interface Handler {
 
 let handler: Handler | null = null
 let catcherCount = 0
-/** The handler's count when the program last learnt of a signal. */
+/** The handler's count when the program last noticed a signal. */
 let seenCount = 0
-/** The handler's count that the listener has accounted for. */
+/** The number of handled signals for which the JavaScript listener has already run. */
 let listenedCount = 0
 
 /** Returns the addon, unless `CZMQ_EVENT_LOOP` excludes it. */
@@ -31,7 +31,7 @@ export function signalAddon(): Addon | null {
   return process.env.CZMQ_EVENT_LOOP === 'poll' ? null : addon()
 }
 
-/** Starts to catch SIGINT and SIGTERM. Returns a function that undoes this call. */
+/** Starts catching SIGINT and SIGTERM. Returns a function that undoes this call. */
 export function catchInterrupts(): () => void {
   let isCatching = isMainThread
   if (isCatching && catcherCount++ === 0) install()
@@ -81,29 +81,38 @@ function installCzmqHandler(): Handler | null {
 
 const flags = dataSymbols.map(interruptProperty)
 
-/** Sets the flags, unless the handler has done so: the program may have cleared them since. */
+/**
+ * Sets the interrupt flags, unless the native handler already has. In that case the program may have cleared
+ * them since.
+ */
 function onInterrupt(): void {
   if (handler && listenedCount < handler.count()) listenedCount++
   else for (const each of flags) each.set?.(1)
   markInterruptSeen()
 }
 
-/** Whether a signal listener is the one that {@link catchInterrupts} has added, and has nothing to do. */
+/**
+ * Whether a signal listener is the one from {@link catchInterrupts}, and a native handler already does its
+ * work.
+ */
 export function isIdleInterruptListener(listener: unknown): boolean {
   return listener === onInterrupt && handler !== null
 }
 
-/** Whether a signal has set the flags, and has neither ended a wait nor been seen in a flag by the program. */
+/**
+ * Whether a signal has set the interrupt flags that the program has not noticed yet, either by reading a flag
+ * or through an interrupted wait.
+ */
 export function hasUnseenInterrupt(): boolean {
   return handler !== null && handler.count() > seenCount
 }
 
-/** Records that the program knows of all signals so far. */
+/** Records that the program has noticed all signals so far. */
 export function markInterruptSeen(): void {
   seenCount = handler?.count() ?? 0
 }
 
-/** Returns the property of `C` for an interrupt flag. */
+/** Returns the descriptor of an interrupt flag's property on `C`. */
 export function interruptProperty(name: keyof DataSymbols): PropertyDescriptor {
   const { get, set } = dataProperty(name)
   return {

@@ -26,14 +26,14 @@ interface DiscardedFrame {
 }
 
 /**
- * For network peers: the ZMTP 3 command PONG, which may be sent at any time. The flag is `command` of
- * libzmq's `msg_t`.
+ * The final frame for network peers is a ZMTP 3 PONG command, which may be sent at any time. The flag is
+ * `command` in libzmq's `msg_t`.
  */
 const PONG: DiscardedFrame = { flags: 2, content: '\x04PONG' }
 /**
- * For `inproc://` peers, which would receive a command as a message. Sockets skip a frame with the flag
- * `credential`, and `routing_id` keeps it from counting as a message. Closing a network connection after such
- * a frame would abort the process.
+ * The final frame for `inproc://` peers, which would receive a command as a message. Sockets skip a frame
+ * with the `credential` flag, and the `routing_id` flag keeps it from counting as a message. It cannot be
+ * used for network peers, because closing their connection after such a frame would abort the process.
  */
 const SKIPPED_FRAME: DiscardedFrame = { flags: 32 | 64, content: '' }
 

@@ -11,18 +11,21 @@ import type { FrameBuffers } from './drain.ts'
 import { bindReceive } from './receive.ts'
 
 /**
- * Messages of draft sockets. Each has one frame and a separate label: a peer's routing id, or a group. This
- * module treats the label as a frame, which comes before the content when sending and after it when
- * receiving.
+ * Sends and receives the messages of draft sockets. Each has one frame and a separate label, which is a
+ * routing id or a group. This module treats the label as an extra frame: the first when sending, and the last
+ * when receiving.
  *
  * It also sends the messages of DGRAM sockets, because `zmq_send` aborts the process if such a socket is not
  * bound.
  */
 
-/** The kind of a message's label. An address is a separate frame in libzmq, too. */
+/** The kind of a message's label. Only an address is also a separate frame in libzmq. */
 export type Label = 'routingId' | 'group' | 'address'
 
-/** The largest datagram: libzmq copies it to memory of this size unchecked (`udp_engine.cpp`). */
+/**
+ * The maximum datagram size. libzmq copies datagrams into a buffer of this size without a bounds check
+ * (`udp_engine.cpp`).
+ */
 export const MAX_DATAGRAM_SIZE = 8192
 
 const DONTWAIT = 1
@@ -157,7 +160,10 @@ function idOf(value: Uint8Array): number {
   return Buffer.from(value).readUInt32LE()
 }
 
-/** The first frame is sent only if there is memory for both. */
+/**
+ * Sends a datagram. Both frames are allocated first, so that running out of memory cannot leave half a
+ * message.
+ */
 function sendDatagram(socket: Pointer, address: Uint8Array, content: Uint8Array): number | undefined {
   if (sizeOf(content) > MAX_DATAGRAM_SIZE) return EMSGSIZE
   const first = messageOf(address)
@@ -184,15 +190,15 @@ function sendMessage(socket: Pointer, message: Buffer, flags: number): number | 
 }
 
 /**
- * Closes a message after a failure, and returns errno. An unbound DGRAM socket has already closed the message
- * without reporting why, which gives `ENOTCONN`.
+ * Closes a message after a failure, and returns errno. Returns `ENOTCONN` if libzmq has already closed the
+ * message, which an unbound DGRAM socket does without setting errno.
  */
 function closeAfterFailure(message: Buffer): number {
   const errno = lastErrno()
   return cFunctions().close(message) === 0 ? errno : ENOTCONN
 }
 
-/** Joins or leaves a group: 0, or -1. */
+/** Joins or leaves a group. Returns 0, or -1 on failure. */
 export function changeGroup(socket: Pointer, group: Uint8Array, action: 'join' | 'leave'): number {
   return cFunctions()[action](socket, nulTerminated(group)) as number
 }

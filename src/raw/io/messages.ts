@@ -17,7 +17,7 @@ import { bindReceive } from './receive.ts'
  * use the frame's size instead. `benchmark/` compares their cost with C.
  */
 
-/** A message above this size is freed at once instead of when the next one is received. */
+/** A message above this size is freed immediately, instead of at the next receive. */
 const MAX_RETAINED_SIZE = 1 << 16
 
 interface BoundFunctions {
@@ -68,19 +68,19 @@ export function bindMessages(): void {
   cFunctions()
 }
 
-/** Sends one frame; -1 when it failed. `text` must not contain NUL. */
+/** Sends a string as one frame. Returns -1 on failure. `text` must not contain NUL. */
 export function sendText(socket: Pointer, text: string, flags: number): number {
   const { sendText, sendString } = cFunctions()
   if (flags === 0 && sendString) return callInterruptibly(() => sendString(socket, text), socket, SNDTIMEO)
   return sendText(socket, text, Buffer.byteLength(text), flags)
 }
 
-/** Sends one frame of `size` bytes; -1 when it failed. */
+/** Sends `size` bytes as one frame. Returns -1 on failure. */
 export function sendBytes(socket: Pointer, data: Uint8Array, size: number, flags: number): number {
   return cFunctions().send(socket, data, size, flags)
 }
 
-/** Sends one frame, text or bytes: undefined, or errno. */
+/** Sends a string or bytes as one frame. Returns undefined on success, or errno. */
 export function sendFrame(socket: Pointer, frame: Uint8Array | string, flags: number): number | undefined {
   const result =
     typeof frame === 'string'
@@ -90,9 +90,10 @@ export function sendFrame(socket: Pointer, frame: Uint8Array | string, flags: nu
 }
 
 /**
- * Receives one frame as text; null when it failed.
+ * Receives one frame as a string. Returns null on failure.
  *
- * @throws {@link CzmqError} `EMSGSIZE` for a frame that no string can hold; the frame is in its `frames`.
+ * @throws {@link CzmqError} `EMSGSIZE` if the frame is too long for a string; the error's `frames` contains
+ *   it.
  */
 export function receiveText(socket: Pointer, flags: number): string | null {
   const { receive, data } = cFunctions()
@@ -106,14 +107,14 @@ export function receiveText(socket: Pointer, flags: number): string | null {
   return text
 }
 
-/** The error for a frame that no string can hold. */
+/** Creates the error for a frame that is too long for a string. */
 export function frameTooLongError(frame: Buffer): CzmqError {
   return new CzmqError('EMSGSIZE', `A frame of ${frame.length} bytes does not fit into a string`, {
     frames: [frame],
   })
 }
 
-/** Receives one frame as a copy; null when it failed. */
+/** Receives one frame, and returns a copy of it, or null on failure. */
 export function receiveBytes(socket: Pointer, flags: number): Buffer | null {
   const { receive, data } = cFunctions()
   const size = receive(message, socket, flags) as number
@@ -124,7 +125,7 @@ export function receiveBytes(socket: Pointer, flags: number): Buffer | null {
   return copy
 }
 
-/** Whether more frames of the same message follow the one received last. */
+/** Whether the last received frame is followed by more frames of the same message. */
 export function hasMoreFrames(): boolean {
   return savedMoreFlag ?? cFunctions().more(message) !== 0
 }

@@ -13,9 +13,9 @@ const ITEM_SIZE = platform.isWindows ? 24 : 16
 const PROTOTYPE = 'int zmq_poll(void * items, int nitems, long timeout)'
 let zmqPoll: Callable | undefined
 
-/** The items as C reads them. One buffer is enough, because `zmq_poll` calls no JavaScript. */
+/** The poll items in C's layout. One buffer is enough, because `zmq_poll` calls no JavaScript. */
 let bytes = new Uint8Array(0)
-/** For JavaScript only: Deno cannot pass a DataView to C. */
+/** A view for filling in `bytes`. C receives `bytes` itself, because Deno cannot pass a DataView. */
 let memory = new DataView(bytes.buffer)
 
 /**
@@ -37,7 +37,9 @@ export function poll(items: readonly PollItem[], timeout: number): number {
 
 const { RLIMIT_NOFILE } = platform.constants
 
-/** The number of descriptors that the process may have open now; more items cannot be polled. */
+/**
+ * Returns the process's current limit on open descriptors, which is also the maximum number of poll items.
+ */
 export function openFilesLimit(): number {
   if (platform.isWindows) return Number.POSITIVE_INFINITY
   const limits = new BigUint64Array(2)

@@ -1,4 +1,5 @@
-// The message of `zsock_signal`: one frame of 8 bytes in the byte order of the machine. The lowest byte is the status.
+// Encodes and decodes the message of `zsock_signal`. It is one 8-byte frame in host byte order, whose lowest
+// byte is the status.
 
 const MAGIC = 0x7766554433221100n
 

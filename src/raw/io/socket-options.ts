@@ -7,12 +7,13 @@ import * as zmq from '../generated/constants.ts'
  * narrower limits, which are those of Linux, on every system.
  */
 
-/** The largest number of seconds, and of probes, that Linux takes for TCP keepalive. */
+/** The maximum values that Linux accepts for the TCP keepalive options. */
 const MAX_KEEPALIVE_SECONDS = 32_767
 const MAX_KEEPALIVE_PROBES = 127
 /**
- * The range of a heartbeat's time to live. The value is sent in steps of 100 ms, and the receiving libzmq
- * stores it as 16-bit milliseconds. So 65.6 s would overflow to 64 ms, and the peer would disconnect.
+ * The range of a heartbeat's time to live in milliseconds. The value is sent in steps of 100 ms, and the
+ * receiving libzmq stores it as 16-bit milliseconds. So 65.6 s would overflow to 64 ms, and the peer would
+ * disconnect.
  */
 const TIME_TO_LIVE_RANGE = { least: 100, most: 65_535 } as const
 /** The range of IP packet sizes: from the size that every IPv4 network must carry to the largest possible. */
@@ -45,13 +46,13 @@ export interface SocketOption {
   readonly number: number | null
   readonly type: OptionType
   readonly access: 'r' | 'w' | 'rw'
-  /** The socket types that it can be set for; all when absent. */
+  /** The socket types for which the option can be set. If absent, it can be set for all types. */
   readonly sockets?: readonly string[]
-  /** The lowest number, or the fewest bytes. */
+  /** The minimum value, or the minimum length in bytes. */
   readonly least?: number
-  /** The highest number, or the most bytes. */
+  /** The maximum value, or the maximum length in bytes. */
   readonly most?: number
-  /** An allowed value below `least` with a special meaning, such as "never" or "use the system's setting". */
+  /** An allowed value below `min` with a special meaning, such as "never" or "use the system's setting". */
   readonly special?: number
   /**
    * Whether some builds of libzmq 4 lack the option, because it is recent, a draft, or needs another library.
@@ -59,9 +60,9 @@ export interface SocketOption {
   readonly optional?: true
   /** Whether CZMQ has a getter although libzmq cannot read the option. */
   readonly unreadable?: true
-  /** For an option that libzmq 4 does not have: the options that are used in its place. */
+  /** The options that are set instead, if libzmq 4 does not have this one. */
   readonly replacedBy?: readonly ['sndhwm', 'rcvhwm']
-  /** For an option that libzmq 4 does not have: the alternative that the error message suggests. */
+  /** The alternative that the error message suggests, if libzmq 4 does not have this option. */
   readonly successor?: string
 }
 
@@ -319,7 +320,7 @@ export const socketOptions = {
 /** The name of a socket option, as in C. */
 export type OptionName = keyof typeof socketOptions
 
-/** The options of certain types that can be read or set. */
+/** The names of the options that have the given type and access. */
 export type OptionsOf<Type extends OptionType, Access extends 'r' | 'w'> = {
   [Name in OptionName]: (typeof socketOptions)[Name] extends { type: Type; access: Access | 'rw' }
     ? Name

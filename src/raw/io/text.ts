@@ -32,7 +32,10 @@ const MAX_CACHED_SOCKETS = 256
  */
 const functionsBySocket = new Map<Pointer, SocketFunctions>()
 
-/** The socket of the previous call in one direction. Many programs receive from one socket and send to another. */
+/**
+ * Caches the last socket that was used. There is one cache per direction, because many programs receive from
+ * one socket and send to another.
+ */
 interface LastUsed {
   socket: Pointer | undefined
   functions: SocketFunctions | null
@@ -62,12 +65,15 @@ function createFunctions(socket: Pointer): SocketFunctions | null {
   return made
 }
 
-/** Workers and Windows must wait in time slices (interruptible.ts), so the addon must not block there. */
+/**
+ * Returns `DONTWAIT` if this thread must wait in time slices (interruptible.ts), so that the addon does not
+ * block.
+ */
 function blockingFlags(): number {
   return mayBlock() ? 0 : DONTWAIT
 }
 
-/** Sends one frame; -1 when it failed, and errno says why. `text` must not contain NUL. */
+/** Sends a string as one frame. Returns -1 with errno set on failure. `text` must not contain NUL. */
 export function sendText(socket: Pointer, text: string, flags: number): number {
   const line = functionsFor(socket, lastSender)
   if (line === null) return sendByKoffi(socket, text, flags)
@@ -97,9 +103,10 @@ function sendLastFrame(line: SocketFunctions, socket: Pointer, text: string): nu
 }
 
 /**
- * Receives one frame as text; null when it failed, and errno says why.
+ * Receives one frame as a string. Returns null with errno set on failure.
  *
- * @throws {@link CzmqError} `EMSGSIZE` for a frame that no string can hold; the frame is in its `frames`.
+ * @throws {@link CzmqError} `EMSGSIZE` if the frame is too long for a string; the error's `frames` contains
+ *   it.
  */
 export function receiveText(socket: Pointer, flags: number): string | null {
   const how = flags | blockingFlags()

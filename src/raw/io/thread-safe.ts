@@ -58,7 +58,7 @@ export function createCommandSignal(socket: Pointer): CommandSignal | null {
   const pointer = create() as Pointer
   const poller = spareCells.pop() ?? allocate(8)
   koffi.encode(poller, 'void *', pointer)
-  // A SOCKET of Windows has 8 bytes, of which the first four are enough
+  // A Windows SOCKET takes 8 bytes, but its value fits in the first four
   const number = new Int32Array(2)
   if (add(pointer, socket, null, POLLIN) !== 0 || descriptor(pointer, number) !== 0) {
     const errno = lastErrno()

@@ -1,6 +1,6 @@
-/** What the files in `native/` export. */
+/** The exports of the addon, whose sources are in `native/`. */
 export interface Addon {
-  /** The version of these exports: `INTERFACE` in `native/module.c`. */
+  /** The version of these exports: `INTERFACE_VERSION` in `native/module.c`. */
   interface: number
   configure: (addresses: BigUint64Array) => void
   watch: (descriptor: number, onReady: () => void) => object
@@ -9,13 +9,13 @@ export interface Addon {
   reference: (watcher: object) => void
   unreference: (watcher: object) => void
   close: (watcher: object) => void
-  /** Lets other threads run. Returns false, without doing so, if the event loop has events to handle. */
+  /** Yields the CPU and returns true, or returns false if the event loop has pending events. */
   yieldCore: () => boolean
   /** Returns a weak reference, which `deleteWeak` frees. */
   createWeak: (object: object) => bigint
   isWeakCleared: (reference: bigint) => boolean
   deleteWeak: (reference: bigint) => void
-  /** Tells V8 by how many bytes the C memory that depends on its objects has changed. */
+  /** Reports a change in external memory use to V8. */
   adjustMemory: (bytes: number) => void
   drain: (
     socket: bigint,
@@ -25,7 +25,10 @@ export interface Addon {
     large: Buffer[],
     most: number,
   ) => number
-  /** Frees large frames that were garbage-collected; to be called some time after a drain with large frames. */
+  /**
+   * Frees large frames that were garbage-collected. Call it some time after a drain that returned large
+   * frames.
+   */
   freeCollected: () => void
   /**
    * Receives a frame. Returns its size if it fits into `target` and is the last of its message; otherwise the
@@ -33,20 +36,23 @@ export interface Addon {
    */
   receiveInto: (socket: bigint, target: Uint8Array, more: Int32Array) => number | Buffer
   /**
-   * Returns a socket's function that sends a frame, by default with `ZMQ_DONTWAIT`, and returns undefined or
-   * errno.
+   * Returns a function that sends a frame on this socket, by default with `ZMQ_DONTWAIT`. The function
+   * returns undefined on success, or errno.
    */
   sender: (socket: bigint) => (frame: Uint8Array | string, flags?: number) => number | undefined
   /**
-   * Returns a socket's function that sends a whole message, and returns undefined, errno, or -errno if a
-   * frame in the middle was refused.
+   * Returns a function that sends a whole message on this socket. The function returns undefined on success,
+   * or errno, which is negated if a frame in the middle failed.
    */
   partsSender: (socket: bigint) => (...frames: (Uint8Array | string)[]) => number | undefined
-  /** Returns a socket's function that sends a string without flags, and returns undefined or errno. */
+  /**
+   * Returns a function that sends a string on this socket without flags. The function returns undefined on
+   * success, or errno.
+   */
   textSender: (socket: bigint) => (text: string) => number | undefined
   /**
-   * Returns a socket's function that receives a frame as a string. It returns -errno, or a Buffer if the
-   * frame is too long.
+   * Returns a function that receives a frame from this socket as a string. The function returns a Buffer if
+   * the frame is too long, or -errno on failure.
    */
   receiver: (socket: bigint) => (flags: number) => string | number | Buffer
   /**
@@ -54,8 +60,8 @@ export interface Addon {
    */
   checkHeadroom: (descriptors: number, threads: number) => number
   /**
-   * Opens a socket and tracks it: it is closed when this worker ends, with its context's linger if that has
-   * one. Returns the socket, or -errno. For CZMQ's own context, `context` is 0n.
+   * Opens a socket that is closed when this worker ends, using `linger` unless that is null. Returns the
+   * socket, or -errno. For CZMQ's own context, `context` is 0n.
    */
   openSocket: (kind: TrackedKind, context: bigint, type: number, linger: number | null) => bigint | number
   /** Closes a tracked socket; returns false for any other. */
@@ -64,10 +70,14 @@ export interface Addon {
   keepSocket: (socket: bigint, poller: bigint | null) => void
   /** Tracks, in place of a socket, the `zlist_t **` whose destruction closes that socket. */
   keepLent: (socket: bigint, list: bigint) => void
-  /** Creates a context, which is terminated when this worker ends, after its sockets are closed. Returns it, or -errno. */
+  /**
+   * Creates a context, which is terminated when this worker ends, after its sockets are closed. Returns it,
+   * or -errno.
+   */
   openContext: (linger: number | null) => bigint | number
   /**
-   * Tracks the context whose address is in this memory when the worker ends, if any. It needs no `configure`.
+   * Tracks the context, if any, whose address is in this array when the worker ends. Works without
+   * `configure`.
    */
   keepShared: (address: BigUint64Array) => void
   /** Changes the linger of a tracked socket or context. */
@@ -83,31 +93,41 @@ export interface Addon {
   endAtExit: (context: bigint, linger: number | null) => void
   /** Limits how long process exit waits for sockets with the default linger. */
   limitExit: () => void
-  /** Records a linger that the program has set, which that limit does not shorten. */
+  /** Records a linger that the program has set, which {@link limitExit} does not shorten. */
   noteLinger: (milliseconds: number) => void
   /** Waits up to `milliseconds` for the context to terminate; returns whether it did. */
   hasEnded: (ending: number, milliseconds: number) => boolean
   /**
-   * Starts the thread of an actor, which then ends with this worker. The addresses are its context, its function, the argument,
-   * and three sockets. Returns the thread, or 0n. Call {@link forget} before ending it in another way.
+   * Starts an actor's thread, which is stopped when this worker ends. `addresses` holds the actor's context,
+   * function, argument and three sockets. Returns the thread, or 0n on failure. Call {@link forget} before
+   * stopping the actor yourself.
    */
   startActor: (addresses: BigUint64Array) => bigint
-  /** Takes the PAIR of a monitor, and closes it after its last event. */
+  /** Takes ownership of a monitor's PAIR socket, and closes it after the last event. */
   discardEvents: (pair: bigint) => void
   /**
-   * Like {@link discardEvents}, and reports failed handshakes. `socket` is 0n if it is closed. `context`, unless it is 0n, is
-   * not terminated while the closed socket lingers. A warning that is not taken within `delay` ms is written to stderr.
-   * With a `pair` of 0n, it only delays the socket's close.
+   * Like {@link discardEvents}, but also reports failed handshakes. `socket` is 0n if it is closed.
+   * `context`, unless it is 0n, is not terminated while the closed socket lingers. A warning that is not
+   * taken within `delay` ms is written to stderr. If `pair` is 0n, the call only delays the socket's close.
    */
   watchEvents: (pair: bigint, socket: bigint, context: bigint, role: WatchRole, delay: number) => void
-  /** Waits briefly for the handshakes of a socket that is to be closed; with `mayTake` 1, may take the socket and return true. */
+  /**
+   * Waits briefly for a socket's handshakes before it is closed. If `mayTake` is 1, the addon may instead
+   * close the socket later, and then returns true.
+   */
   closeWatched: (socket: bigint, mayTake: number, hasOnePeer: number) => boolean
-  /** Waits for the closed, watched sockets of a context, or with 0n for all such servers; returns whether they have ended. */
+  /**
+   * Waits for the closed, watched sockets of a context, or with 0n for all closed servers. Returns false on
+   * timeout.
+   */
   awaitWatched: (context: bigint, milliseconds: number) => boolean
   /** Sets the function that is called when there are warnings. With null, they are written to stderr. */
   onWarning: (listener: (() => void) | null) => void
   takeWarning: () => string | undefined
-  /** Records the linger and type of a socket that is about to be closed, for one of its endpoints. Windows lacks it. */
+  /**
+   * Records the linger and type of a socket that is about to be closed, for one of its endpoints. Not
+   * available on Windows.
+   */
   noteClosed: (endpoint: string, linger: number, type: number) => void
   /** Writes a message to stderr when this worker ends. The caller chooses the id. */
   setExitMessage: (id: number, text: string) => void
@@ -130,27 +150,28 @@ export interface Addon {
    * Bit N of `wanted` selects signal N.
    */
   signalled: (wanted: number) => boolean
-  /** Sets the two C variables at these addresses in the handlers of SIGINT and SIGTERM; null undoes that. */
+  /** Sets the two C variables at these addresses on SIGINT and SIGTERM. null turns this off. */
   catchInterrupts: (flags: BigUint64Array | null) => void
-  /** Returns how often the handlers have set the variables of {@link catchInterrupts}. */
+  /** Returns the number of signals that {@link catchInterrupts} has caught. */
   interruptCount: () => number
   /**
-   * Sets a socket's `RCVTIMEO` or `SNDTIMEO` to 1 ms, unless it is 0, and returns the former value. Returns
-   * undefined, without a change, if the socket is invalid or thread-safe. It resolves a `zsock_t` or an actor.
+   * Sets a socket's `RCVTIMEO` or `SNDTIMEO` to 1 ms, unless it is 0, and returns the previous value. Does
+   * nothing and returns undefined if the socket is invalid or thread-safe. `socket` may also be a `zsock_t`
+   * or an actor.
    */
   shortenTimeout: (socket: bigint, option: number) => number | undefined
   /** Undoes the last {@link shortenTimeout}. */
   restoreTimeout: () => void
   /** Whether a listener for SIGINT or SIGTERM has received its signal. */
   wasAskedToEnd: () => boolean
-  /** Lets SIGHUP, SIGINT and SIGTERM end the process, even if it is the first one of a container. */
+  /** Lets SIGHUP, SIGINT and SIGTERM kill the process, even if it is PID 1 in a container. */
   resetSignals: () => void
 }
 
 /**
  * The kinds of tracked sockets. `plain` is a libzmq socket of any context. `counted` is a libzmq socket of
- * CZMQ's own context, which counts its sockets. `zsock` is a `zsock_t` of that context. `monitor` is a plain socket
- * that receives a monitor's events.
+ * CZMQ's own context, which counts its sockets. `zsock` is a `zsock_t` of that context. `monitor` is a plain
+ * socket that receives a monitor's events.
  */
 export const TRACKED_KIND = { plain: 0, counted: 1, zsock: 2, monitor: 3 } as const
 export type TrackedKind = (typeof TRACKED_KIND)[keyof typeof TRACKED_KIND]

@@ -3,9 +3,11 @@ import { library } from './library.ts'
 
 /** Variables of libczmq. */
 export interface DataSymbols {
-  /** C: `volatile int zsys_interrupted`; a non-zero value makes `zpoller_wait` and `zloop_start` return. */
+  /** C: `volatile int zsys_interrupted`. A non-zero value makes `zpoller_wait` and `zloop_start` return. */
   zsys_interrupted: number
-  /** C: `volatile int zctx_interrupted`; the old name of `zsys_interrupted`, but a separate variable. */
+  /**
+   * C: `volatile int zctx_interrupted`. This is the old name of `zsys_interrupted`, but a separate variable.
+   */
   zctx_interrupted: number
 }
 

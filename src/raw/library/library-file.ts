@@ -10,7 +10,7 @@ import { library } from './library.ts'
 export function libraryFile(): string {
   const { path, address } = library()
   if (platform.isWindows) return path
-  // Dl_info begins with the file's name.
+  // The first field of Dl_info is the file name
   const found = new BigUint64Array(4)
   const dladdr = koffi.load(null).func('int dladdr(void *, void *)') as (
     at: Pointer,

@@ -36,8 +36,8 @@ export function incompatibilityOf(has: (name: string) => boolean): string | null
 }
 
 /**
- * The error for a library that could not be loaded. It lists every path tried, and the command that installs
- * the library.
+ * Creates the error for a library that could not be loaded. It lists every path tried, and the command that
+ * installs the library.
  */
 export function libraryNotFoundError(
   failures: readonly LoadFailure[],

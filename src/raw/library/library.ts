@@ -8,7 +8,9 @@ import { incompatibilityOf, type LoadFailure, libraryNotFoundError } from './lib
 import { pin, symbolAddress } from './loader.ts'
 import { fileBuiltAtInstall, packageName, platformPackageFile } from './platform-package.ts'
 
-/** Where the library was found: named by `CZMQ_LIBRARY`, in the package for the platform, or on the system. */
+/**
+ * Where the library was found: named by `CZMQ_LIBRARY`, in the package for the platform, or on the system.
+ */
 export type LibraryOrigin = 'CZMQ_LIBRARY' | 'package' | 'system'
 
 interface Candidate {
@@ -16,7 +18,7 @@ interface Candidate {
   origin: LibraryOrigin
 }
 
-/** The library that was loaded; a koffi handle never leaves `src/raw`. */
+/** The loaded library. Its koffi handles must not be used outside `src/raw`. */
 export interface Library {
   path: string
   origin: LibraryOrigin
@@ -89,7 +91,9 @@ function load({ path, origin }: Candidate): Library {
   return found
 }
 
-/** The files to try, in order. A missing package for the platform is added to `failures`. */
+/**
+ * Yields the files to try, in order. Adds an entry to `failures` if the platform's package is not installed.
+ */
 function* candidates(failures: LoadFailure[]): Generator<Candidate> {
   const inPackage = platformPackageFile()
   if (inPackage === null) failures.push({ path: packageName, reason: 'not installed' })

@@ -5,7 +5,7 @@ import { ownUrl } from './own-file.ts'
 const DOCS_HINT =
   'The section "Bundlers" of node_modules/czmq/docs/guide/installing.md lists what a bundle needs.'
 
-/** The error for a file of this package that is missing beside a bundled program. */
+/** Creates the error for a file of this package that is missing next to a bundled program. */
 export function missingFileError(name: string): CzmqError {
   const path = fileURLToPath(new URL(name, ownUrl))
   const advice = `Copy node_modules/czmq/dist/${name} there.`
@@ -15,7 +15,7 @@ export function missingFileError(name: string): CzmqError {
   )
 }
 
-/** The error for a package with native files that cannot be found from a bundle, or is not installed at all. */
+/** Creates the error for a native package that is not installed, or cannot be found from a bundle. */
 export function missingPackageError(name: string, cause: unknown): CzmqError {
   const advice = `Install it for ${fileURLToPath(ownUrl)}.`
   return new CzmqError('ERR_CZMQ_BUNDLE', `The package ${name} is missing. ${advice} ${DOCS_HINT}`, { cause })

@@ -11,8 +11,9 @@ export function hasLibuv(): boolean {
 }
 
 /**
- * Returns the exports of a `.node` file, given its real path. `require` would resolve that path again, which takes longer than
- * loading the file. The module is in the cache of `require`, so that a thread initialises it only once.
+ * Returns the exports of a `.node` file, given its real path. `require` would resolve the path again, which
+ * takes longer than loading the file. The module is added to `require.cache`, so that each thread initialises
+ * it only once.
  */
 export function loadNativeModule(path: string): unknown {
   if (!hasLibuv() || 'pnp' in process.versions) return ownRequire(path)

@@ -2,9 +2,9 @@ import { existsSync, realpathSync } from 'node:fs'
 import { dirname, sep } from 'node:path'
 
 /**
- * Returns the real path of `name` in the nearest `node_modules` above a file, or null. At start-up, Node's
- * resolver takes ten times as long. Fall back to that resolver if the result is null, because only it
- * supports `NODE_PATH` and Yarn's Plug'n'Play.
+ * Returns the real path of `name` in the nearest `node_modules` above a file, or null. At startup, this is
+ * ten times as fast as Node's resolver. If the result is null, callers must fall back to Node's resolver,
+ * which also supports `NODE_PATH` and Yarn's Plug'n'Play.
  */
 export function findInNodeModules(name: string, from: string): string | null {
   if ('pnp' in process.versions) return null

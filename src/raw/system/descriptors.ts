@@ -5,7 +5,7 @@ import { koffi } from '../library/koffi.ts'
 
 /** The system calls for waiting on descriptors without the addon. */
 export interface DescriptorCalls {
-  /** Two descriptors: what is written to the second can be read from the first. Neither blocks. */
+  /** Creates a non-blocking pipe, and returns its read end and write end. */
   pipe: () => [number, number]
   /** Writes one byte, unless the pipe is full. */
   writeByte: (descriptor: number) => void
@@ -17,12 +17,12 @@ export interface DescriptorCalls {
   poll: (descriptors: readonly number[], milliseconds: number, done: (ready: boolean[]) => void) => void
   /** Returns for each descriptor whether it is readable, without waiting. */
   pollNow: (descriptors: readonly number[]) => boolean[]
-  /** Lets other threads run; returns whether that worked. */
+  /** Yields the CPU. Returns true on success. */
   yieldCore: () => boolean
 }
 
 const POLLIN = 1
-/** `struct pollfd`: an int and two shorts. */
+/** The size of a `struct pollfd`, which has an int and two shorts. */
 const POLLFD_SIZE = 8
 const { O_NONBLOCK } = constants
 const F_SETFL = 4

@@ -16,8 +16,8 @@ import { join, runJoinable } from './native-threads.ts'
  */
 
 /**
- * The descriptors of a context, its reaper and one socket. A mailbox needs two without eventfd, and a poll
- * set needs one.
+ * The number of descriptors that a context, its reaper and one socket need. Each mailbox needs two without
+ * eventfd, and a poll set needs one.
  */
 const CONTEXT_DESCRIPTORS = 7
 const IO_THREAD_DESCRIPTORS = 3
@@ -62,7 +62,7 @@ export function hasRoomForContext(iothreads: number): boolean {
   return hasRoom(CONTEXT_DESCRIPTORS + IO_THREAD_DESCRIPTORS * iothreads, iothreads + 1)
 }
 
-/** The most descriptors or threads that the addon can check: `MOST_PROBES` in `native/system/headroom.c`. */
+/** The maximum number of descriptors or threads that the addon can check; see `native/system/headroom.c`. */
 const MAX_PROBES = 256
 
 /**
@@ -83,8 +83,8 @@ function succeeded(errno: number): boolean {
 }
 
 /**
- * A worker thread needs fewer resources than this many I/O threads. Without them, Node would abort the
- * process or fail to start the worker.
+ * An upper bound for the resources of a worker thread, expressed in I/O threads. If they are not available,
+ * Node aborts or fails to start the worker.
  */
 const WORKER_COST_IN_IO_THREADS = 8
 

@@ -11,7 +11,9 @@ const NI_NUMERICHOST = isLinux ? 1 : 2
 
 let resolve: ((host: string, family: number) => string | null) | undefined
 
-/** The first address of a host, or null if it has none in this version of IP. Blocks while the resolver waits. */
+/**
+ * Returns the first address of a host, or null if it has none for this IP version. Blocks during the lookup.
+ */
 export function addressOfHost(host: string, version: 4 | 6): string | null {
   resolve ??= bindResolver()
   return resolve(host, version === 4 ? AF_INET : platform.constants.AF_INET6)
@@ -24,7 +26,8 @@ function bindResolver(): (host: string, family: number) => string | null {
     'int getnameinfo(void *, unsigned int, void *, unsigned int, void *, unsigned int, int)',
   )
   const freeaddrinfo = libc.func('void freeaddrinfo(void *)')
-  // `struct addrinfo` has four ints, the size of the address, and then two pointers in the system's own order
+  // `struct addrinfo` has four ints, the address size, and then two pointers whose order depends on the
+  // system
   const word = koffi.sizeof('void *')
   const addressOffset = 16 + (isLinux ? word : 2 * word)
   return (host, family) => {

@@ -5,7 +5,10 @@ import type { Pointer } from '../types.ts'
 import { bindObservedCalls, type ObservedCall, observedCall } from './observed-call.ts'
 import { windowsThreads } from './windows-threads.ts'
 
-/** Enough for a `pthread_attr_t` and a `pthread_t` on every platform (56 and 8 bytes on Linux x64, 64 on macOS). */
+/**
+ * Enough for a `pthread_attr_t` and a `pthread_t` on every platform (56 and 8 bytes on Linux x64, 64 on
+ * macOS).
+ */
 const PTHREAD_BYTES = 128
 const { PTHREAD_CREATE_DETACHED, PTHREAD_CREATE_JOINABLE } = platform.constants
 
@@ -44,7 +47,7 @@ export function runDetached(name: string, argument: Pointer): boolean {
   return thread !== null
 }
 
-/** Waits until the thread has ended, no longer than `milliseconds`; false when it has not. */
+/** Waits up to `milliseconds` for a thread to end. Returns false on timeout. */
 export function joinWithin(thread: bigint, milliseconds: number): boolean {
   if (platform.isWindows) return windowsThreads().join(thread, milliseconds)
   const call = observedCalls.get(thread)
@@ -73,7 +76,6 @@ export function bindThreads(): void {
   if (!hasTimedJoin) bindObservedCalls()
 }
 
-/** CLOCK_MONOTONIC. */
 const CLOCK_MONOTONIC = 1
 
 /** Binds a timed join that uses the monotonic clock; null with musl, or with glibc before 2.31. */
@@ -81,7 +83,7 @@ function monotonicJoin(): TimedJoin | null {
   try {
     const { handle } = library()
     const call = handle.func('int pthread_clockjoin_np(size_t, void *, int, void *)')
-    // Only in Node does `process.hrtime` use this clock
+    // `process.hrtime` cannot be used, because only Node bases it on this clock
     const time = handle.func('int clock_gettime(int, void *)')
     return (thread, milliseconds) => {
       const at = new BigInt64Array(2)

@@ -4,16 +4,17 @@ import { library } from '../library/library.ts'
 import type { Pointer } from '../types.ts'
 
 /**
- * A call on a native thread that can be waited for with a timeout, which `pthread_join` of macOS cannot do. A thread runs only one C
- * function. Here that is `zlist_purge`, which calls a function for each item: first the wanted one, then one that increments a counter.
+ * A call on a native thread that can be waited for with a timeout, because macOS has no timed `pthread_join`.
+ * A thread can run only one C function, so it runs `zlist_purge`, which calls a function for each list item.
+ * The first item is the actual call, and the second increments a counter.
  */
 export interface ObservedCall {
-  /** The C function for the thread. */
+  /** The name of the C function that the thread must run. */
   readonly name: string
   readonly argument: Pointer
-  /** Blocks until the call has returned, at most `milliseconds`; false if it has not. */
+  /** Waits up to `milliseconds` for the call to return. Returns false on timeout. */
   returnsWithin: (milliseconds: number) => boolean
-  /** Frees its memory, after the thread has been joined or has failed to start. */
+  /** Frees the call's memory. Call it after the thread has been joined or has failed to start. */
   destroy: () => void
 }
 
@@ -32,7 +33,7 @@ type BoundFunctions = Record<keyof typeof PROTOTYPES, Callable>
 
 let boundFunctions: BoundFunctions | undefined
 
-/** Binds what {@link observedCall} needs. */
+/** Binds the C functions that {@link createObservedCall} needs. */
 export function bindObservedCalls(): BoundFunctions {
   boundFunctions ??= Object.fromEntries(
     Object.entries(PROTOTYPES).map(([name, prototype]) => [

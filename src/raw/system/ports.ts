@@ -39,7 +39,7 @@ function cFunctions(): BoundFunctions {
   return boundFunctions
 }
 
-/** Windows' functions for sockets have error numbers of their own, whose names begin with WSA. */
+/** Returns a function that converts Winsock's last error (`WSA…`) to the corresponding errno. */
 function errnoOfWinsock(library: LibraryHandle): () => number {
   const last = library.func('int WSAGetLastError()')
   const numbers: Record<string, number> = constants.errno
@@ -50,7 +50,7 @@ function errnoOfWinsock(library: LibraryHandle): () => number {
   }
 }
 
-/** The settings of the socket that tries an address. */
+/** The settings of the probe socket. */
 export interface ProbeOptions {
   type: keyof typeof SOCKET_TYPES
   /** Whether to use `SO_REUSEADDR`, with which only a listening socket counts as a conflict. */
@@ -98,7 +98,7 @@ function portOf(descriptor: number, name: Buffer): number {
     : -cFunctions().errno()
 }
 
-/** The beginning of a `struct sockaddr`. */
+/** Allocates a `struct sockaddr`, and fills in its family and port. */
 function sockaddrHeader(size: number, family: number, port: number): Buffer {
   const name = Buffer.alloc(size)
   if (platform.hasAddressSize) name.set([size, family])
@@ -107,14 +107,14 @@ function sockaddrHeader(size: number, family: number, port: number): Buffer {
   return name
 }
 
-/** A `struct sockaddr_in`. */
+/** Encodes a `struct sockaddr_in`. */
 function ipv4Address(address: string, port: number): Buffer {
   const name = sockaddrHeader(16, AF_INET, port)
   name.set(address.split('.').map(Number), 4)
   return name
 }
 
-/** A `struct sockaddr_in6`. */
+/** Encodes a `struct sockaddr_in6`. */
 function ipv6Address(address: string, port: number): Buffer {
   const name = sockaddrHeader(28, AF_INET6, port)
   const [plain = '', zone] = address.split('%')

@@ -2,7 +2,10 @@ import { platform } from '../../common/platform.ts'
 import { koffi } from '../library/koffi.ts'
 import type { Pointer } from '../types.ts'
 
-/** Keys for thread-specific values. When a thread ends, the system calls the key's destructor with the value of that thread. */
+/**
+ * Keys for thread-specific values. When a thread ends, the system calls the key's destructor with that
+ * thread's value.
+ */
 interface ThreadKeys {
   /** Returns null if the process has no key left. */
   create: (destructor: Pointer | null) => number | null
@@ -11,7 +14,7 @@ interface ThreadKeys {
   set: (key: number, value: Pointer) => boolean
 }
 
-/** A `pthread_key_t` has 4 bytes on Linux and 8 on macOS. */
+/** The pthread implementation. A `pthread_key_t` has 4 bytes on Linux and 8 on macOS. */
 const posixKeys: ThreadKeys = {
   create: (destructor) => {
     const key = new BigUint64Array(1)
@@ -22,7 +25,9 @@ const posixKeys: ThreadKeys = {
   set: (key, value) => koffi.load(null).func('int pthread_setspecific(size_t, void *)')(key, value) === 0,
 }
 
-/** Fiber-local storage, because thread-local storage has no destructors. */
+/**
+ * The Windows implementation. It uses fiber-local storage, because thread-local storage has no destructors.
+ */
 const windowsKeys: ThreadKeys = {
   create: (destructor) => {
     const key = koffi.load('kernel32.dll').func('int FlsAlloc(void *)')(destructor) as number

@@ -24,7 +24,10 @@ export function countUdpSockets(address: string, port: number): number | null {
 const ERROR_INSUFFICIENT_BUFFER = 122
 let getTable: Callable | undefined
 
-/** A `MIB_UDPTABLE` has the number of rows, and then 8 bytes for each: address and port, in network byte order. */
+/**
+ * Counts the matching rows of a `MIB_UDPTABLE`. The table starts with the row count, and each 8-byte row
+ * holds an address and a port in network byte order.
+ */
 function countOnWindows(address: number, port: number, size = 4096): number | null {
   getTable ??= koffi.load('iphlpapi.dll').func('int GetUdpTable(void *, void *, int)') as Callable
   const table = Buffer.alloc(size)

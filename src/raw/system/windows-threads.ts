@@ -4,11 +4,14 @@ import type { Pointer } from '../types.ts'
 
 /** Native threads on Windows, where a thread is a handle. */
 export interface WindowsThreads {
-  /** Calls a C function of one pointer on a new thread; returns null if the system refuses. */
+  /**
+   * Calls a C function with one pointer argument on a new thread. Returns null if the thread cannot be
+   * started.
+   */
   start: (address: Pointer | null, argument: Pointer) => bigint | null
   /** Blocks until the thread has ended, by default indefinitely; returns false after the timeout. */
   join: (thread: bigint, milliseconds?: number) => boolean
-  /** Lets the thread run on its own. */
+  /** Closes the thread's handle, and leaves the thread running. */
   detach: (thread: bigint) => void
 }
 

@@ -1,4 +1,5 @@
-// What the thread that starts an actor shares with the actor's thread. Neither side needs an event loop for it.
+// The state that an actor's thread shares with the thread that started it. Neither side needs an event loop
+// to use it.
 
 import { writeSync } from 'node:fs'
 import type { MessagePort } from 'node:worker_threads'
@@ -29,11 +30,13 @@ export interface ActorData extends TaskCall {
   isCzmqActor: true
   /** The source of the function, or the URL of its module, with the name of the export as the fragment. */
   task: { source: string } | { url: string }
-  /** The flags of {@link FLAG}. */
+  /** The actor's flags, indexed by {@link FLAG}. */
   flags: Int32Array
-  /** The number of failures that no call has thrown. Actors share it with the actors that they start. */
+  /**
+   * The number of actor failures that have not been thrown to the program. Nested actors share this counter.
+   */
   unthrownFailures: Int32Array
-  /** Carries the description of the error that has ended the actor. */
+  /** The port on which the actor sends the description of a fatal error. */
   port: MessagePort
 }
 
@@ -41,14 +44,17 @@ export interface ActorData extends TaskCall {
 export const FLAG = {
   /** The task is about to be called. */
   loaded: 0,
-  /** Set by the caller when the actor has started, and by the actor when it fails. The second to set it prints the error. */
+  /**
+   * Set by the caller once the actor has started, and by the actor when it fails. The side that sets it
+   * second prints the error.
+   */
   settled: 1,
   failed: 2,
   /** The actor has closed its sockets. */
   ended: 3,
 } as const
 
-/** The status of the last signal of an actor that has failed. */
+/** The status of a failed actor's final signal. */
 export const FAILURE_STATUS = 255
 
 /** Sets a flag. Returns false if it was already set. */
@@ -68,7 +74,10 @@ export function printFailure(description: string): void {
 
 const sleepCell = new Int32Array(new SharedArrayBuffer(4))
 
-/** Writes to stdout or stderr without an event loop. Blocks while a pipe is full. Like `console`, it ignores other errors. */
+/**
+ * Writes to stdout or stderr without an event loop. Blocks while a pipe is full. Like `console`, it ignores
+ * other errors.
+ */
 export function writeFully(descriptor: number, bytes: Uint8Array): void {
   for (let offset = 0; offset < bytes.length; ) {
     try {

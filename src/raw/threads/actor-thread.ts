@@ -1,5 +1,4 @@
-// A function of the program that runs in a worker thread, as the thread that started it sees it. The other side is
-// src/actor-program.
+// Starts and controls a JavaScript task in a worker thread. The worker's side is in src/actor-program.
 
 import { constants as system } from 'node:os'
 import { inspect } from 'node:util'
@@ -26,14 +25,17 @@ import {
 import { receiveMultipart, sendMultipart } from './agent-link.ts'
 import { ProgramThread } from './launch.ts'
 
-/** The time after which a wait prints a warning and can be interrupted. Process exit waits this long for all actors together. */
+/**
+ * The delay after which a wait prints a warning and becomes interruptible. It is also the total time that
+ * process exit waits for all actors.
+ */
 const WARNING_DELAY_MS = 3000
-/** The same for the start of a thread, which is slow on a busy machine. */
+/** The warning delay while a thread is starting, which is slow on a busy machine. */
 const LOADING_WARNING_DELAY_MS = 15_000
-/** The interval at which a wait reads the flags, before the warning. */
+/** The interval at which a wait checks the flags, until the warning is printed. */
 const FLAG_INTERVAL_MS = 2
 
-/** The data of this thread, if it is an actor itself. */
+/** This thread's `workerData` if it is an actor itself; otherwise null. */
 const ownData = (workerData as Partial<ActorData> | null)?.isCzmqActor ? (workerData as ActorData) : null
 const unthrownFailures = ownData?.unthrownFailures ?? new Int32Array(new SharedArrayBuffer(4))
 let isWatchingExit = false
@@ -60,7 +62,8 @@ export class ActorThread {
   /**
    * Starts the thread. Blocks until the task is loaded, and with `pipe` until the task has sent a signal.
    *
-   * @throws {@link CzmqError} `ERR_CZMQ_ACTOR` if the task fails before that, `EAGAIN` if no thread can start, `EINTR`.
+   * @throws {@link CzmqError} `ERR_CZMQ_ACTOR` if the task fails before that, `EAGAIN` if no thread can
+   *   start, `EINTR`.
    */
   constructor(task: unknown, call: TaskCall, pipe?: Pointer) {
     const { port1, port2: port } = new MessageChannel()
@@ -73,7 +76,9 @@ export class ActorThread {
     if (!setFlag(this.#flags, FLAG.settled)) printFailure(this.#readFailure())
   }
 
-  /** Sends "$TERM". Unless the actor was garbage-collected, blocks until it has ended and closed its sockets. */
+  /**
+   * Sends "$TERM". Unless the actor was garbage-collected, blocks until it has ended and closed its sockets.
+   */
   stop(pipe: Pointer, reason: 'asked' | 'collected' | 'exit'): void {
     let isSent = sendMultipart(pipe, ['$TERM'])
     if (reason === 'collected') return
@@ -98,7 +103,11 @@ export class ActorThread {
     this.#wait({ problem: 'its destructor has not stopped', isDone: () => discardMessage(pipe), pipe })
   }
 
-  /** @throws {@link CzmqError} `ERR_CZMQ_ACTOR`, once, if the actor has failed. */
+  /**
+   * Reports a failure of the actor, at most once.
+   *
+   * @throws {@link CzmqError} `ERR_CZMQ_ACTOR` if the actor has failed.
+   */
   throwIfFailed(): void {
     if (this.#hasThrown || !hasFlag(this.#flags, FLAG.failed)) return
     this.#hasThrown = true
@@ -111,7 +120,7 @@ export class ActorThread {
     return this.#wait({ problem: 'has not loaded its task', isDone, warningDelay: LOADING_WARNING_DELAY_MS })
   }
 
-  /** Discards the messages before the signal, as CZMQ does. */
+  /** Waits for the actor's first signal. Like CZMQ, it discards any earlier messages. */
   #waitForSignal(pipe: Pointer): boolean {
     const isDone = () => {
       const frames = receiveMultipart(pipe)
@@ -130,7 +139,10 @@ export class ActorThread {
     })
   }
 
-  /** Returns the last result of `isDone`. It is false if the actor has ended, at the deadline, and after a signal. */
+  /**
+   * Waits until `isDone` returns true. Returns false if the actor ends first, the deadline passes, or a
+   * signal interrupts the wait.
+   */
   #wait({ problem, isDone, pipe, warningDelay = WARNING_DELAY_MS, deadline = Infinity }: Wait): boolean {
     const items = pipe ? [{ socket: pipe, fd: 0, events: POLLIN, revents: 0 }] : []
     const warningTime = monotonicTime() + warningDelay
@@ -141,7 +153,8 @@ export class ActorThread {
       if (hasEnded && ready <= 0) return isDone()
       isInterrupted ||= ready === -1
       const now = monotonicTime()
-      // isSignalled consumes an interrupt, so an early one is left for the program's next wait
+      // isSignalled consumes the interrupt, so call it only after the warning. An earlier interrupt is left
+      // for the program's next wait
       if (now >= deadline || (isLate && ((isInterrupted && isSignalled()) || isCtrlCPending()))) return false
       if (isLate || now < warningTime) continue
       isLate = true
@@ -187,7 +200,7 @@ function launch(data: ActorData): ProgramThread {
       "An actor's module starts actors when it is imported. Start them only if isMainThread is true",
     )
   if (!hasRoomForWorker()) throw new CzmqError('EAGAIN', 'EAGAIN: no thread can be started for an actor')
-  // A module may need the loaders of this process. But with --input-type, Node cannot run a file
+  // A module may need this process's loaders. But Node cannot run a file if it inherits --input-type
   const inheritsOptions =
     'url' in data.task && !process.execArgv.some((each) => each.startsWith('--input-type'))
   try {
@@ -199,7 +212,7 @@ function launch(data: ActorData): ProgramThread {
   }
 }
 
-/** Always returns false, so that a wait continues. */
+/** Discards one message. Always returns false, so that a wait continues. */
 function discardMessage(pipe: Pointer): false {
   receiveMultipart(pipe)
   return false
@@ -214,7 +227,7 @@ function watchExit(): void {
   isWatchingExit = true
 }
 
-/** Makes the exit code 1 if an actor has failed, and no call has thrown its error. */
+/** Sets the exit code to 1 if an actor has failed and its error was never thrown. */
 function failProcess(): void {
   if (!ownData && !Number(process.exitCode) && Atomics.load(unthrownFailures, 0) > 0) process.exitCode = 1
 }

@@ -3,8 +3,8 @@ import { hasMoreFrames, receiveBytes, sendBytes } from '../io/messages.ts'
 import type { Pointer } from '../types.ts'
 
 /**
- * The link between a thread of the program and an agent: text messages on a PAIR socket. Both sides use this
- * module.
+ * The protocol between an agent and the thread that started it, which exchange text messages on a PAIR
+ * socket. Both sides use this module.
  */
 
 /** The `workerData` of an agent. */
@@ -35,7 +35,7 @@ export class AgentFailure extends Error {
   }
 }
 
-/** Sends a message; false when it failed. Does not block. */
+/** Sends a message without blocking. Returns false on failure. */
 export function sendMultipart(socket: Pointer, frames: readonly (string | Buffer)[]): boolean {
   return frames.every((each, index) => {
     const frame = Buffer.from(each)
@@ -44,7 +44,7 @@ export function sendMultipart(socket: Pointer, frames: readonly (string | Buffer
   })
 }
 
-/** Receives a whole message; null when there is none, or it failed. Does not block. */
+/** Receives a whole message without blocking. Returns null if none is available, or on failure. */
 export function receiveMultipart(socket: Pointer): Buffer[] | null {
   const frames: Buffer[] = []
   do {

@@ -28,7 +28,7 @@ import {
  * keep the process alive, and never waits for a peer.
  */
 
-/** One agent, as the thread that started it sees it. */
+/** The sockets and thread of an agent, held by the thread that started it. */
 export interface Agent {
   /** The socket for commands and their replies. */
   readonly control: Pointer<'void'>
@@ -39,7 +39,7 @@ export interface Agent {
 }
 
 /**
- * The timeout in milliseconds for an agent to start or reply. It normally needs a few, but longer on a busy
+ * How long to wait for an agent to start or reply. It normally takes a few milliseconds, but longer on a busy
  * machine.
  */
 const REPLY_TIMEOUT_MS = 30_000
@@ -50,7 +50,7 @@ const agents = new Map<Pointer, Agent>()
 const czmqSockets = new Set<Pointer>()
 let lastId = 0
 
-/** The agent with this control socket. */
+/** Returns the agent with this control socket. */
 export function agentOf(control: Pointer): Agent {
   const found = agents.get(control)
   if (!found) throw new TypeError('not an agent of this thread, or already ended')
@@ -60,8 +60,8 @@ export function agentOf(control: Pointer): Agent {
 /**
  * Starts an agent in a ZeroMQ context, and blocks until it is ready.
  *
- * @throws {@link CzmqError} `EMFILE`, `EAGAIN` when no thread can be started, `ETERM`, `ETIMEDOUT`; `EPIPE` when the
- *   thread has ended.
+ * @throws {@link CzmqError} `EMFILE`, `EAGAIN` when no thread can be started, `ETERM`, `ETIMEDOUT`; `EPIPE`
+ *   when the thread has ended.
  */
 export function startAgent(kind: AgentData['agent'], context: Pointer): Agent {
   // Bind them now: koffi aborts the process if it binds a function while a worker is being terminated
@@ -125,7 +125,7 @@ function launch(data: AgentData): ProgramThread {
 }
 
 /**
- * Sends a command to an agent, and blocks until it can return the result.
+ * Sends a command to an agent, waits for the reply, and returns its result.
  *
  * @throws {@link CzmqError} The agent's own error; `ETERM`; `ETIMEDOUT` if the agent does not reply; `EPIPE`
  *   if its thread has ended.
@@ -136,7 +136,10 @@ export function request(control: Pointer, command: string, ...args: readonly unk
   return unwrapReply(waitForReply(id, agentOf(control), REPLY_TIMEOUT_MS))
 }
 
-/** The control socket has no high-water mark, so `EAGAIN` means that the agent's socket is closed. */
+/**
+ * Creates the error for a failed send. The control socket has no high-water mark, so `EAGAIN` means that the
+ * agent's socket is closed.
+ */
 function sendError(errno: number, command: string): CzmqError {
   return errnoName(errno) === 'EAGAIN' ? endedError() : agentError(errno, command)
 }
@@ -146,8 +149,8 @@ function endedError(): CzmqError {
 }
 
 /**
- * Waits for the reply with this id. Late replies to earlier requests are skipped. A wait counts as one time slice at most,
- * because the whole process may have been stopped during it.
+ * Waits for the reply with this id, and skips late replies to earlier requests. Each poll counts as at most
+ * one time slice towards the timeout, because the whole process may have been suspended during it.
  */
 function waitForReply(id: string, { control, thread }: Omit<Agent, 'updates'>, milliseconds: number): Reply {
   let ended = false

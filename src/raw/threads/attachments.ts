@@ -6,13 +6,13 @@ import { addon } from '../library/addon.ts'
 import { library } from '../library/library.ts'
 import type { Pointer } from '../types.ts'
 
-/** What has to be done before a socket that was bound, connected or monitored is closed. */
+/** Tracks sockets that were bound, connected or monitored, and prepares them for closing. */
 
-/** What is known about an open socket of this thread. */
+/** The recorded state of an open socket in this thread. */
 export interface Attachment {
-  /** Its ports and IPC paths, as `native/threads/delivery-inference.c` writes them. */
+  /** The socket's ports and IPC paths, in the format of `native/threads/delivery-inference.c`. */
   readonly endpoints: Set<string>
-  /** The number of endpoints that it was ever bound or connected to. */
+  /** The total number of times that the socket has been bound or connected. */
   count: number
   hasConnected: boolean
   usesInproc: boolean
@@ -66,8 +66,8 @@ function infersLinger(): boolean {
 }
 
 /**
- * Call it just before a socket is closed. It may wait briefly for a handshake; with `'defer'`, the addon takes the socket
- * instead. Returns false if the addon has taken it.
+ * Must be called just before a socket is closed. It may wait briefly for a handshake. With `'defer'`, the
+ * addon closes the socket later instead, and this function returns false.
  */
 export function prepareClose(socket: Pointer, handshake: 'defer' | 'wait'): boolean {
   const attachment = attachments.get(socket)
@@ -79,7 +79,10 @@ export function prepareClose(socket: Pointer, handshake: 'defer' | 'wait'): bool
   return !addon()?.closeWatched(socket, Number(handshake === 'defer'), Number(hasOnePeer(attachment)))
 }
 
-/** Whether a socket has only ever connected to one endpoint. If that has rejected it, it has nothing to deliver. */
+/**
+ * Whether a socket has only ever connected to one endpoint. If that peer rejects it, the socket has nothing
+ * to deliver.
+ */
 export function hasOnePeer({ count, hasConnected }: Attachment): boolean {
   return count === 1 && hasConnected
 }
@@ -89,7 +92,7 @@ function prepareDelivery(socket: Pointer, { endpoints, hasConnected }: Attachmen
   if (type === -1 || TYPES_WITHOUT_DELIVERY.includes(type)) return
   const linger = readInteger(socket, LINGER) ?? 0
   for (const each of endpoints) addon()?.noteClosed(each, linger, type)
-  // Otherwise the socket would linger for a connection that libzmq has given up
+  // Otherwise the socket would linger for a connection that libzmq has abandoned
   if (hasConnected && linger !== 0) processCommands(socket)
 }
 

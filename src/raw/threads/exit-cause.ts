@@ -3,11 +3,14 @@ import { isMainThread } from 'node:worker_threads'
 import { unconfiguredAddon } from '../library/addon.ts'
 
 /**
- * Why the process exits. Signals are noticed without a listener of our own: that would keep them from killing the
- * process, and packages such as signal-exit count the listeners.
+ * Determines why the process is exiting. It detects signals without adding a listener, because a listener
+ * would keep them from killing the process, and packages such as signal-exit count the listeners.
  */
 
-/** Bun and Deno do not listen to signals with libuv, and may exit without the handlers of the C library. */
+/**
+ * Whether the runtime is Node. Bun and Deno do not handle signals with libuv, and may skip the C library's
+ * exit handlers.
+ */
 export const isNode: boolean = !process.versions.bun && !process.versions.deno
 
 let isWatching = false
@@ -15,11 +18,12 @@ let hasTerminationSignal = false
 let fatalError: { readonly error: unknown } | null = null
 let isAbnormal = false
 
-/** Starts to note terminating signals and uncaught errors, in the main thread. */
+/** Starts recording terminating signals and uncaught errors. Does nothing in a worker. */
 export function watchExitCauses(): void {
   if (isWatching || !isMainThread) return
   isWatching = true
-  // Node forgets a signal together with its last listener, as after `process.once`
+  // Check now, because Node discards a signal's state when its last listener is removed, as after
+  // `process.once`
   process.prependListener('removeListener' as 'warning', (name: unknown) => {
     if (name === 'SIGINT' || name === 'SIGTERM') noteSignals()
   })
@@ -38,7 +42,7 @@ function isInSignalListener(): boolean {
   return (executionAsyncResource() as object | undefined)?.constructor?.name === 'Signal'
 }
 
-/** Called by the `exit` listener, before anything is closed. */
+/** Records whether the exit is abnormal. The `exit` listener calls it before anything is closed. */
 export function noteExit(code: unknown): void {
   if (!isMainThread) return
   if (process.listenerCount('SIGINT') + process.listenerCount('SIGTERM') > 0) noteSignals()
@@ -57,7 +61,7 @@ const STACK_FRAMES = 50
 function isForcedByNode(): boolean {
   const { stackTraceLimit, prepareStackTrace } = Error
   Reflect.set(Error, 'stackTraceLimit', STACK_FRAMES)
-  // The program's own function may use another format, or throw
+  // The program's own prepareStackTrace may use another format, or throw
   Reflect.set(Error, 'prepareStackTrace', undefined)
   const { stack } = new Error()
   Reflect.set(Error, 'prepareStackTrace', prepareStackTrace)
@@ -70,7 +74,7 @@ export function isAbnormalExit(): boolean {
   return isAbnormal
 }
 
-/** Returns, once, the uncaught error that Node prints only after the `exit` listeners. */
+/** Returns and clears the uncaught error, which Node prints only after the `exit` listeners have run. */
 export function takeFatalError(): { readonly error: unknown } | null {
   const taken = fatalError
   fatalError = null

@@ -13,9 +13,10 @@ import { startTerminating } from './context-end.ts'
 import { isAbnormalExit, isNode, noteExit, takeFatalError } from './exit-cause.ts'
 
 /**
- * How process exit waits for queued messages. A normal exit waits here, as long as `linger` says. After a failure or a
- * signal, the wait for sockets with the default `linger` is limited, and the addon does it (`native/threads/context-end.c`,
- * which has the same numbers): it runs after Node has printed an uncaught error, and can see whether a peer is reading.
+ * Makes process exit wait for queued messages. A normal exit waits here, for the linger time. After a failure
+ * or a signal, the wait for sockets with the default linger is limited. The addon performs that wait, because
+ * it runs after Node has printed an uncaught error and can detect whether a peer is reading.
+ * `native/threads/context-end.c` uses the same constants.
  */
 
 /** How long an abnormal exit waits for an absent peer, in milliseconds. */
@@ -31,7 +32,7 @@ const DISCARDED_MESSAGE =
 
 /** The open sockets of this thread for which the program has chosen to wait indefinitely. */
 const infiniteLingerSockets = new Set<Pointer>()
-/** The longest linger that this thread has set, if it is above the limit. */
+/** The longest linger that this thread has set; 0 unless it exceeds `ABNORMAL_EXIT_TIMEOUT_MS`. */
 let longestLinger = 0
 let exitStart = 0
 let hasWarned = false
@@ -40,7 +41,7 @@ let hasConnectingServers = false
 /** CZMQ's own context, if the addon has watched one of its sockets. */
 let czmqContext: Pointer | null = null
 
-/** Notes that the program has set the linger of a socket. */
+/** Records that the program has set the linger of a socket. */
 export function noteLinger(socket: Pointer): void {
   const linger = readInteger(socket, LINGER) ?? 0
   if (linger < 0) infiniteLingerSockets.add(socket)
@@ -50,15 +51,16 @@ export function noteLinger(socket: Pointer): void {
 }
 
 /**
- * Called before a socket is closed. libzmq only reports when a whole context has ended. So if other sockets may wait beyond
- * the limit, libzmq itself has to apply the limit to this one.
+ * Limits a socket's default linger during an abnormal exit; call it before closing the socket. libzmq only
+ * reports when a whole context has ended, so if other sockets may linger longer, the limit must be set on
+ * this socket itself.
  */
 export function beforeClose(socket: Pointer): void {
   if (infiniteLingerSockets.delete(socket) || longestLinger === 0 || !isAbnormalExit()) return
   if (readInteger(socket, LINGER) === -1) writeInteger(socket, LINGER, ABNORMAL_EXIT_TIMEOUT_MS)
 }
 
-/** Called by the `exit` listener, before anything is closed. */
+/** Starts the exit sequence. The `exit` listener calls it before anything is closed. */
 export function beginExit(code: unknown): void {
   noteExit(code)
   exitStart = monotonicTime()
@@ -71,30 +73,39 @@ export function isExiting(): boolean {
   return exitStart > 0
 }
 
-/** Notes that the addon watches a socket. If that is in CZMQ's own context, pass the context. */
+/** Records that the addon watches a socket. Pass the context if it is CZMQ's own, otherwise null. */
 export function noteWatch(context: Pointer | null): void {
   hasWatches = true
   czmqContext ??= context
 }
 
-/** Notes that a server has connected. It needs its authenticator to deliver messages to a peer that appears later. */
+/**
+ * Records that a server socket has connected. It needs its authenticator to deliver messages to a peer that
+ * starts later.
+ */
 export function noteConnectingServer(): void {
   hasConnectingServers = true
 }
 
-/** Whether exit has to close the sockets, and call {@link waitForServers}, before it ends anything else. */
+/** Whether exit must close the sockets and call {@link waitForServers} before it destroys anything else. */
 export function waitsForServers(): boolean {
   return hasConnectingServers && addon() !== null
 }
 
-/** Waits for the messages of closed servers that connect. A worker, or an abnormal exit, waits only for a moment. */
+/**
+ * Waits for closed server sockets that connect to deliver their messages. In a worker or an abnormal exit, it
+ * waits only briefly.
+ */
 export function waitForServers(): void {
   const hasEnded = (milliseconds: number): boolean => addon()?.awaitWatched(0n, milliseconds) !== false
   if (isMainThread && !isAbnormalExit()) waitUntil(hasEnded, null)
   else hasEnded(WARNING_DELAY_MS)
 }
 
-/** Called last. libczmq's exit handler would stop the monitors of its closed sockets, and then wait for the same sockets. */
+/**
+ * Waits for the watched sockets of CZMQ's own context, as the last step of exit. Otherwise libczmq's exit
+ * handler would stop their monitors before it waits for them.
+ */
 export function finishExit(): void {
   const context = czmqContext
   if (context && isMainThread)
@@ -149,7 +160,7 @@ function restoreDefaultSignals(): void {
   if (!isMainThread) return
   for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM'] as const) process.removeAllListeners(signal)
   if (process.pid !== 1 || platform.isWindows) return
-  // The first process of a container gets only the signals that it handles
+  // PID 1, as in a container, ignores signals that have no handler
   const found = addon()
   if (found) found.resetSignals()
   else exitOnSignals()

@@ -15,7 +15,7 @@ export function disown(socket: Pointer): void {
   addon()?.disown(socket)
 }
 
-/** Whether another thread has the socket. */
+/** Whether another thread owns the socket. */
 export function isOwnedByOtherThread(socket: Pointer): boolean {
   return addon()?.isElsewhere(socket) === true
 }

@@ -150,7 +150,7 @@ function newCallList(...calls: [name: string, value: Pointer][]): Pointer {
   return list
 }
 
-/** A `zlist_t **`. */
+/** Stores a list in a cell, and returns the cell as a `zlist_t **`. */
 function cellOf(list: Pointer): Pointer {
   const cell = spareCells.pop() ?? allocate(8)
   koffi.encode(cell, 'void *', list)
@@ -199,7 +199,10 @@ export interface LentSocket {
   readonly cell: Pointer
 }
 
-/** Lends a socket from `openSocket` to a thread that will end first. The socket is closed when the lending thread ends. */
+/**
+ * Lends a socket from `openSocket` to a thread that will end first. The socket is closed when the lending
+ * thread ends.
+ */
 export function lend(socket: Pointer): LentSocket {
   const list = newCallList(['zmq_close', socket])
   const cell = cellOf(list)
@@ -219,7 +222,9 @@ export function closeLent({ list }: LentSocket): void {
   cFunctions().purgeList(list)
 }
 
-/** Closes a socket that this thread has lent, if it is still open. The other thread must not use it any more. */
+/**
+ * Closes a socket that this thread has lent, if it is still open. The other thread must not use it any more.
+ */
 export function reclaimAndClose({ cell }: LentSocket): void {
   const keeper = isMainThread ? null : addon()
   if (keeper) keeper.closeSocket(cell)

@@ -32,7 +32,10 @@ export function openSocket(context: Pointer, type: number, linger: number | null
     : pointerOrNull(opened)
 }
 
-/** Like {@link openSocket}, for a monitor's events. When the worker ends, this PAIR stays open until its last event. */
+/**
+ * Like {@link openSocket}, for a monitor's events. When the worker ends, this PAIR stays open until its last
+ * event.
+ */
 export function openMonitorPair(context: Pointer): Pointer | null {
   const opened = workerAddon()?.openSocket(TRACKED_KIND.monitor, context, PAIR, null)
   return opened === undefined ? native.zmq_socket(context, PAIR) : pointerOrNull(opened)
@@ -52,7 +55,7 @@ export function openCzmqSocket(type: number): Pointer<'void'> | null {
   return opened === undefined ? native.zsys_socket(type, null, 0) : pointerOrNull(opened)
 }
 
-/** Closes a socket of {@link openCzmqSocket}. */
+/** Closes a socket from {@link openCzmqSocket}. */
 export function closeCzmqSocket(socket: Pointer): void {
   prepareClose(socket, 'wait')
   if (!workerAddon()?.closeSocket(socket)) native.zsys_close(socket, null, 0)
@@ -82,12 +85,15 @@ function pointerOrNull(opened: bigint | number): Pointer<'void'> | null {
   return null
 }
 
-/** Whether sockets of {@link openCzmqSocket} are closed when this thread ends. */
+/** Whether sockets from {@link openCzmqSocket} are closed when this thread ends. */
 export function closesCzmqSocketsAtExit(): boolean {
   return isMainThread || hasWorkerCleanup()
 }
 
-/** Creates a ZeroMQ context, which in a worker is terminated when the thread ends. On failure, returns null and sets errno. */
+/**
+ * Creates a ZeroMQ context, which in a worker is terminated when the thread ends. On failure, returns null
+ * and sets errno.
+ */
 export function openContext(linger: number | null): Pointer<'void'> | null {
   const opened = workerAddon()?.openContext(linger)
   return opened === undefined ? (native.zmq_ctx_new() as Pointer<'void'> | null) : pointerOrNull(opened)
@@ -140,8 +146,8 @@ export interface TrackedActor {
 }
 
 /**
- * Runs a C function with the actor's pipe on a new thread; returns null if none can start. In a worker, the actor is stopped
- * when the worker ends. Call {@link untrackActor} before stopping it yourself.
+ * Runs a C function with the actor's pipe on a new thread; returns null if none can start. In a worker, the
+ * actor is stopped when the worker ends. Call {@link untrackActor} before stopping it yourself.
  */
 export function runActor(name: string, { context, pipe, sockets }: TrackedActor): bigint | null {
   const found = workerAddon()

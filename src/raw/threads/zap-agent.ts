@@ -63,7 +63,7 @@ const EPIPE = 32
 let agentWorker: AgentWorker | undefined
 let lastAgentId = 0
 
-/** The worker thread. */
+/** Sends commands to the worker thread that runs all agents. */
 class AgentWorker {
   readonly #thread = new ProgramThread('zap-agent')
   #reply: Int32Array<SharedArrayBuffer> = newReply()
@@ -73,7 +73,7 @@ class AgentWorker {
 
   constructor() {
     this.#thread.worker.on('message', ({ warning }: AgentWarning) => warnOfAuthentication(warning))
-    // Listening to messages would keep the process alive
+    // Unref again, because adding a message listener makes the worker keep the process alive
     this.#thread.worker.unref()
     this.#thread.worker.on('error', (error) => this.#onThreadEnd(error))
     this.#thread.worker.on('exit', (code) => this.#onThreadEnd(new Error(`exit code ${code}`)))
@@ -83,13 +83,16 @@ class AgentWorker {
       this.post(0, { do: 'role', server, role })
   }
 
-  /** Waits for a new role to apply, because the socket's first request could overtake it. */
+  /**
+   * Sends a server's role, and waits until a new role has been applied. Otherwise the socket's first request
+   * could arrive before it.
+   */
   #sendRole(server: string, role: ServerRole | null): void {
     try {
       if (role === null) this.post(0, { do: 'role', server, role })
       else if (!this.ended) this.execute(0, { do: 'role', server, role })
     } catch {
-      // A thread that has ended is reported by its own warning, and accepts no client
+      // If the thread has ended, it accepts no clients, and #onThreadEnd warns about that
     }
   }
 
@@ -171,7 +174,7 @@ function newReply(): Int32Array<SharedArrayBuffer> {
 
 /** The agent of one context, until it is closed. */
 export class ZapAgent {
-  /** Is called when {@link execute} has set the CURVE clients of a domain. */
+  /** Called when {@link execute} has set the CURVE clients of a domain. */
   onKeys: ((domain: string, source: KeySource) => void) | null = null
   readonly #worker: AgentWorker
   readonly #id: number
@@ -221,7 +224,7 @@ export class ZapAgent {
     }
   }
 
-  /** {@link close}, without waiting for it. */
+  /** Like {@link close}, but does not wait. */
   abandon(): void {
     if (this.#closed) return
     this.#closed = true

@@ -23,12 +23,12 @@ export type KeySource =
 
 /** A command for an agent. */
 export type AgentCommand =
-  /** The settings apply before the first request is decided. */
+  /** Opens an agent. Its settings are applied before it handles the first request. */
   | { do: 'open'; lent: LentSocket; link: AgentLink | null; settings: readonly AgentSetting[] }
   /** The event loop iteration that opened the agent has ended. */
   | { do: 'started' }
   | { do: 'close' }
-  /** For all agents of the worker: a server of `zap-servers.ts` has a new role. */
+  /** Notifies all agents of the worker that a server has a new role; see `zap-servers.ts`. */
   | { do: 'role'; server: string; role: ServerRole | null }
   | AgentSetting
 
@@ -43,13 +43,16 @@ export type AgentSetting =
    * milliseconds; null stops forwarding.
    */
   | { do: 'ask'; timeout: number | null }
-  /** Announces the domain of a `curveServer`, before its keys. `timeout` is as for `ask`, for its handler. */
+  /**
+   * Announces the domain of a `curveServer` before its keys are set. `timeout` limits the wait for its
+   * handler, as in `ask`.
+   */
   | { do: 'server'; domain: string; timeout: number | null }
   /** Removes the CURVE settings of a private domain whose socket was closed. */
   | { do: 'retire'; domain: string }
   | { do: 'limit'; pending: number; rate: number }
 
-/** What an agent starts with. */
+/** The initial configuration of an agent. */
 export interface AgentSetup {
   readonly link: AgentLink | null
   readonly settings: readonly AgentSetting[]

@@ -9,8 +9,8 @@ import { ZAP_ENDPOINT } from './zap-address.ts'
 
 /**
  * The ZAP endpoint of one context. The thread that opens an agent creates it, and the agent's thread uses it.
- * If the agent's thread ends, the endpoint stays bound: libzmq accepts every client if there is no endpoint,
- * but no client if the endpoint does not reply.
+ * The endpoint stays bound even if the agent's thread ends. Without an endpoint, libzmq would accept every
+ * client, whereas with an endpoint that does not reply, it accepts none.
  */
 export class ZapEndpoint {
   /** The socket, as it is passed to the agent's thread. */

@@ -12,11 +12,12 @@ import { readBytes, readInteger } from '../io/socket-option-access.ts'
 import type { Pointer } from '../types.ts'
 
 /**
- * The sockets of this thread that authenticate their peers, and whether they bind or connect. A ZAP request
- * does not reveal that, and the agent may close a connection only if its server has accepted it.
+ * Tracks the sockets of this thread that authenticate their peers, and whether they bind or connect. A ZAP
+ * request does not include that, but the agent needs it, because it may close only connections that a server
+ * has accepted.
  */
 
-/** All that a ZAP request reveals about its socket. */
+/** The properties of a socket that a ZAP request includes. */
 export interface ZapServer {
   readonly mechanism: string
   readonly domain: string
@@ -25,7 +26,7 @@ export interface ZapServer {
 /** `'connects'` if any socket with this mechanism and domain has ever connected. */
 export type ServerRole = 'binds' | 'connects'
 
-/** Is called with a {@link serverName} and its new role; null if the server is forgotten. */
+/** Receives a {@link serverName} and its new role, which is null if the server was removed. */
 export type RoleListener = (server: string, role: ServerRole | null) => void
 
 /** The name of each mechanism, and the option that makes a socket its server. */
@@ -35,11 +36,14 @@ const MECHANISMS: Readonly<Record<number, { name: string; option: number }>> = {
   [GSSAPI]: { name: 'GSSAPI', option: GSSAPI_SERVER },
 }
 
-/** A role outlives its socket, because a closed socket still connects while it lingers. */
+/**
+ * The roles by server name. A role outlives its socket, because a closed socket still connects while it
+ * lingers.
+ */
 const roles = new Map<string, ServerRole>()
 let listener: RoleListener | undefined
 
-/** Whether the socket is the end that authenticates its peers. Without a mechanism, both ends do. */
+/** Whether the socket is the side that authenticates its peers. With the NULL mechanism, both sides do. */
 export function isServer(socket: Pointer): boolean {
   const mechanism = MECHANISMS[readInteger(socket, MECHANISM) ?? 0]
   return mechanism === undefined || readInteger(socket, mechanism.option) !== 0
@@ -83,7 +87,7 @@ export function watchRoles(next: RoleListener): ReadonlyMap<string, ServerRole> 
   return roles
 }
 
-/** Whether an agent follows the roles, which it does only with an unpatched libzmq. */
+/** Whether an agent is watching the roles, which it does only with an unpatched libzmq. */
 export function areRolesWatched(): boolean {
   return listener !== undefined
 }

@@ -8,8 +8,8 @@ import { library } from '../library/library.ts'
 import type { Pointer } from '../types.ts'
 
 /**
- * The fast path of threads that wait in time slices. Most calls need not wait, and a non-blocking attempt costs
- * half as much as a call with a shortened timeout.
+ * The fast path of threads that wait in time slices. Most calls need not wait, and a non-blocking attempt
+ * costs half as much as a call with a shortened timeout.
  */
 
 /** Returns the result of the function, or `MUST_WAIT` if the attempt has done nothing. */
@@ -18,7 +18,7 @@ type Attempt = (call: Callable, args: unknown[]) => unknown
 export const ZFRAME_DONTWAIT = 4
 const ZFRAME_MORE = 1
 
-/** Adds a flag to the last argument. */
+/** Calls a function with the non-blocking flag added to its last argument. */
 function withFlag(call: Callable, args: unknown[], dontwait: number): unknown {
   const last = args.length - 1
   const flags = Number(args[last])
@@ -38,7 +38,10 @@ function sendWithFlags(socketAt: number, more: number, dontwait: number): Attemp
   }
 }
 
-/** After any failure, the real function is called. It knows the routing id that a SERVER socket needs. */
+/**
+ * Tries to send a string through the addon. On failure the real function is called, which also handles the
+ * routing id of a SERVER socket.
+ */
 function sendString(flags: number): Attempt {
   return (_, [dest, text]) => {
     const socket = dest as Pointer
@@ -50,7 +53,10 @@ function sendString(flags: number): Attempt {
 
 let hasRoutingIds: boolean | undefined
 
-/** Unlike `zstr_recv`, the non-blocking function does not store the routing id of a SERVER socket. */
+/**
+ * Tries `zstr_recv_nowait`. SERVER sockets are skipped, because unlike `zstr_recv` it does not store the
+ * routing id.
+ */
 const receiveString: Attempt = (_, [source]) => {
   const socket = source as Pointer<'zsock_t'>
   hasRoutingIds ??= library().has('zsock_routing_id')
@@ -58,7 +64,7 @@ const receiveString: Attempt = (_, [source]) => {
   return native.zstr_recv_nowait(socket) ?? MUST_WAIT
 }
 
-/** For a function that has no non-blocking form, and only records the "more" flag of its last frame. */
+/** Only records the "more" flag of the last frame, for a function that has no non-blocking form. */
 function noAttempt(socketAt: number, hasMore: boolean): Attempt {
   return (_, args) => {
     noteFrame(args[socketAt] as Pointer, hasMore)

@@ -24,7 +24,10 @@ const blockingSignals: Wrap =
   (...args) =>
     withNodeSignalsBlocked(() => call(...args))
 
-/** libzmq's proxy loses its state and the current message at any signal, and cannot wait in time slices. */
+/**
+ * Wraps a proxy function. libzmq's proxy loses its state and the current message on any signal, and cannot
+ * wait in time slices.
+ */
 const proxy = (inSlices: Callable): Wrap => (isInterruptible ? blockingSignals : () => inSlices)
 
 const terminateContext: Wrap = (call) => (context: Pointer) => {

@@ -10,10 +10,10 @@ import { library } from '../library/library.ts'
 import type { Pointer } from '../types.ts'
 
 /**
- * `zloop_start` returns at any signal, and has no timeout. So it is started again after a signal without a
- * listener, and in a worker a timer ends it after each time slice. Neither may be visible to the program: the
- * timer takes no id and does not count for the limit, and a loop that has returned is no longer marked as
- * terminated, which would change `zloop_timer_end`.
+ * `zloop_start` returns on any signal, and has no timeout. So it is restarted after a signal without a
+ * listener, and in a worker a timer stops it after each time slice. The program must not notice either. The
+ * timer uses up no id and does not count towards the timer limit. The loop's `terminated` flag is restored,
+ * because it changes the behaviour of `zloop_timer_end`.
  */
 
 const SLICE_TIMER_ID = -2

@@ -10,8 +10,8 @@ import { MSG_T_SIZE, type Pointer, type PollItem } from '../types.ts'
 import { waitAsInC } from './timeouts.ts'
 
 /**
- * `zmq_proxy` and `zmq_proxy_steerable` for threads that wait in time slices. Nothing can end libzmq's own
- * proxy from outside, so a worker that ran it could not be terminated.
+ * Implements `zmq_proxy` and `zmq_proxy_steerable` for threads that wait in time slices. libzmq's own proxy
+ * cannot be stopped from outside, so a worker that ran it could not be terminated.
  */
 
 /** The maximum number of messages that are forwarded in one direction before the other gets its turn. */
@@ -31,7 +31,10 @@ interface Counter {
 
 type Message = Pointer<'zmq_msg_t'>
 
-/** Forwards messages until the command `TERMINATE`, and then returns 0. After a failure, returns -1 and sets errno. */
+/**
+ * Forwards messages until the command `TERMINATE`, and then returns 0. After a failure, returns -1 and sets
+ * errno.
+ */
 export function proxyInSlices(
   frontend: Pointer,
   backend: Pointer,
@@ -46,7 +49,7 @@ export function proxyInSlices(
   }
 }
 
-/** The methods that return a boolean return false after a failure. */
+/** A proxy that waits in time slices. Its boolean methods return false on failure. */
 class SlicedProxy {
   readonly #front: Side
   readonly #back: Side
@@ -75,7 +78,7 @@ class SlicedProxy {
     }
   }
 
-  /** Waits for a message that can be forwarded, for room in a socket that had none, or for a command. */
+  /** Waits until a message can be forwarded, a full socket becomes writable, or a command arrives. */
   #wait(): boolean {
     const [front, back] = [this.#front, this.#back]
     const isSingle = front.socket === back.socket
@@ -179,7 +182,10 @@ function isWritable(socket: Pointer): boolean {
   return (eventsOf(socket) & zmq.POLLOUT) !== 0
 }
 
-/** Only the first frame of a message can wait. With `ZMQ_DONTWAIT`, a later one would fail if the peer has disconnected. */
+/**
+ * Sends a frame. Only the first frame of a message can block. Later frames are sent without `ZMQ_DONTWAIT`,
+ * which would make them fail if the peer has disconnected.
+ */
 function sendFrame(frame: Message, socket: Pointer, flags: number, index: number): boolean {
   const result = native.zmq_msg_send(frame, socket, index === 0 ? flags | zmq.DONTWAIT : flags)
   if (result !== -1) return true

@@ -18,13 +18,13 @@ import { ZFRAME_DONTWAIT } from './first-attempts.ts'
 import { waitAsInC } from './timeouts.ts'
 
 /**
- * The functions of `C` that wait for one socket. All of them can be repeated after a failure, because only
- * the first frame of a message waits.
+ * Wraps the functions of `C` that wait for one socket. All of them can be retried after a failure, because
+ * only the first frame of a message blocks.
  */
 
 type Wrap = (call: Callable) => Callable
 
-/** The types whose receive functions can fail at once, although a poll would wait. */
+/** The socket types for which a receive can fail immediately, whereas a poll would wait. */
 const FAILING_RECEIVERS: readonly number[] = [zmq.REQ, zmq.REP, zmq.PUB, zmq.PUSH, zmq.RADIO, zmq.SCATTER, -1]
 
 const THREAD_SAFE_TYPES: readonly number[] = [
@@ -38,7 +38,7 @@ const THREAD_SAFE_TYPES: readonly number[] = [
   zmq.CHANNEL,
 ]
 
-/** Waits until a message has arrived, and then calls once. */
+/** Polls until a message has arrived, and then calls `attempt` once. */
 function receiveAfterPoll(attempt: () => unknown, socket: Pointer, failure: unknown): unknown {
   if (FAILING_RECEIVERS.includes(typeOf(socket))) return callInSlices(attempt, socket, zmq.RCVTIMEO)
   const items = [{ socket, fd: 0, events: zmq.POLLIN, revents: 0 }]
@@ -49,7 +49,7 @@ function receiveAfterPoll(attempt: () => unknown, socket: Pointer, failure: unkn
   return failure
 }
 
-/** Repeats a call while signals without a listener interrupt it. */
+/** Retries a call as long as it is interrupted by signals without a listener. */
 function repeat(attempt: () => unknown): unknown {
   for (;;) {
     const result = attempt()
@@ -65,8 +65,8 @@ interface Options {
   /** The function's result after a failure. */
   failure?: -1 | null
   /**
-   * Whether the function can also fail after it has received a message, such as a signal. errno is then left
-   * over from earlier calls, so it cannot show whether the call may be repeated.
+   * Whether the function parses the message, and so can fail after receiving one. errno is then left over
+   * from earlier calls, so it does not show whether the call may be retried.
    */
   parses?: boolean
 }
@@ -127,7 +127,7 @@ const NAMES_BY_WRAP: readonly [Wrap, string][] = [
   [sender({ dontwait: ZFRAME_DONTWAIT, socketAt: 1 }), 'zframe_send'],
 ]
 
-/** The wrappers, by the name of the function. */
+/** The wrappers, by function name. */
 export const SOCKET_WAITS: Readonly<Record<string, Wrap>> = Object.fromEntries(
   NAMES_BY_WRAP.flatMap(([wrap, names]) => names.split(' ').map((name) => [name, wrap])),
 )

@@ -10,7 +10,7 @@ import type { Pointer, PollItem } from '../types.ts'
 
 /** The functions of `C` that wait for a given time. */
 
-/** The longest single wait in milliseconds: C takes an `int`. */
+/** The maximum duration of a single wait, because C takes an `int`. */
 const MAX_WAIT_MS = 2 ** 31 - 1
 
 /** Like {@link waitInterruptibly}, but as in C, a signal that arrived before the call does not end it. */
@@ -39,9 +39,10 @@ export function withTimeout(
 }
 
 /**
- * `zmq_poll`. Writes `revents` into the program's own items.
+ * Implements `zmq_poll`, and writes `revents` into the program's own items.
  *
- * @throws RangeError `ERR_OUT_OF_RANGE` if `nitems` exceeds the number of items, which C would trust.
+ * @throws RangeError `ERR_OUT_OF_RANGE` if `nitems` exceeds the number of items, because C would read past
+ *   them.
  */
 export function pollItems(items: PollItem[] | PollItem | null, nitems: number, timeout: number): number {
   const all = Array.isArray(items) ? items : items ? [items] : []
@@ -55,7 +56,7 @@ export function pollItems(items: PollItem[] | PollItem | null, nitems: number, t
   return waitAsInC(Number(timeout), wait, (count) => count === 0)
 }
 
-/** `zclock_sleep`. */
+/** Implements `zclock_sleep`. */
 export function sleep(milliseconds: number): void {
   const wait = (slice: number) => {
     native.zclock_sleep(Math.min(slice, MAX_WAIT_MS))

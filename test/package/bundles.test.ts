@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
+import { spawnSync } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 
 const PACKAGES = join(import.meta.dirname, '../../packages')
 
@@ -26,3 +27,37 @@ for (const name of ['remote', 'engine', 'device'])
       assert.deepEqual(files.sort(), scripts.flatMap((file) => [file, `${file}.map`]).sort())
     })
   })
+
+describe('the start of @czmq/remote', () => {
+  /** Returns the files that an entry imports statically, and the names of the packages that those import. */
+  function listImports(entry: string): Set<string> {
+    const found = new Set([join(PACKAGES, 'remote/dist', entry)])
+    for (const file of found) {
+      if (!file.endsWith('.js')) continue
+      const imports = readFileSync(file, 'utf8').matchAll(
+        /^(?:import |(?:import|export|\}).* from )["'](.+)["']/gm,
+      )
+      for (const [, name = ''] of imports) found.add(name.startsWith('.') ? join(dirname(file), name) : name)
+    }
+    return found
+  }
+  const listPackages = (entry: string): string[] =>
+    [...listImports(entry)].filter((each) => !each.endsWith('.js')).sort()
+
+  it('loads re2js only for a regular expression, and czmq only for a command that runs', () => {
+    assert.ok(listPackages('index.js').includes('czmq'))
+    assert.ok(!listPackages('index.js').includes('re2js'))
+    assert.deepEqual(listPackages('cli/main.js'), ['commander', 'czmq/text'])
+  })
+
+  it('loads no module of Node that only rare parts need', () => {
+    const program = "await import('@czmq/remote'); console.log(process.moduleLoadList.join('\\n'))"
+    const options = { cwd: PACKAGES, encoding: 'utf8' } as const
+    const { stdout } = spawnSync(process.execPath, ['--input-type=module', '-e', program], options)
+    assert.match(stdout, /^NativeModule diagnostics_channel$/m)
+    assert.equal(
+      stdout.match(/^NativeModule (https?|http2|tls|zlib|child_process|dns|dgram)\b.*/gm),
+      null,
+    )
+  })
+})

@@ -31,8 +31,8 @@ export const builtins = {
   },
 }
 
-/** These take 6 ms together, so they are loaded by the first call. Their classes cannot be extended. */
-const SLOW_TO_LOAD = ['node:crypto', 'node:dgram', 'node:net']
+/** These take a millisecond or more each, so they are loaded by the first call. Their classes cannot be extended. */
+const SLOW_TO_LOAD = ['node:crypto', 'node:dgram', 'node:dns/promises', 'node:net', 'node:zlib']
 
 /**
  * @param {string} path

@@ -10,7 +10,7 @@ export async function execute(args: readonly string[], streams: Streams): Promis
   } catch (error) {
     // What fails because the command was told to end is no failure
     if (streams.signal.aborted) return 0
-    const { code, message } = judged(error)
+    const { code, message } = await judged(error)
     if (message !== null) note(streams, message)
     return code
   }

@@ -1,5 +1,4 @@
 #!/usr/bin/env node
-import { context } from 'czmq'
 import { execute } from './execute.ts'
 
 /** The command `czmq-remote`; nothing imports this file. */
@@ -18,7 +17,8 @@ function interrupt(name: NodeJS.Signals): void {
   ended.abort(new Error(name))
 }
 
-function allowManySockets(): void {
+async function allowManySockets(): Promise<void> {
+  const { context } = await import('czmq')
   try {
     context.maxSockets = Math.min(GATEWAY_SOCKETS, context.maxSocketsLimit)
   } catch {
@@ -31,7 +31,7 @@ process.stdout.on('error', (error) => ended.abort(error))
 
 const { stdin, stdout, stderr, env } = process
 const args = process.argv.slice(2)
-if (args[0] === 'http') allowManySockets()
+if (args[0] === 'http') await allowManySockets()
 const code = await execute(args, { stdin, stdout, stderr, env, signal: ended.signal })
 for (const each of SIGNALS) process.removeListener(each, interrupt)
 if (caught !== null && !SERVES.includes(args[0] ?? '')) process.kill(process.pid, caught)

@@ -1,10 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { Command } from 'commander'
-import { callMethod } from './call.ts'
-import { keygen, withCertificate } from './keys.ts'
-import * as names from './names.ts'
 import { duration, several, withSettings } from './options.ts'
-import { echo, http, ns, pyro, run } from './serving.ts'
 import {
   type Effective,
   effective,
@@ -16,7 +12,14 @@ import {
 import { printLine, printRows, type Streams } from './streams.ts'
 
 type Flags = Record<string, unknown>
+type NscAction = 'list' | 'lookup' | 'register' | 'remove' | 'metadata' | 'watch' | 'stat'
 type Action = (args: string[], settings: Settings, flags: Flags, streams: Streams) => Promise<void>
+
+// The code of a command is loaded when it runs, so that --help is quick
+const loadCall = () => import('./call.ts')
+const loadKeys = () => import('./keys.ts')
+const loadNames = () => import('./names.ts')
+const loadServing = () => import('./serving.ts')
 
 const CLIENT: SettingName[] = [
   'nameserver',
@@ -100,6 +103,7 @@ function command(
   withSettings(made, settings)
   return made.action(async () => {
     const flags: Flags = made.opts()
+    const { withCertificate } = await loadKeys()
     await action(made.args, await withCertificate(effective(flags, streams.env).settings), flags, streams)
   })
 }
@@ -116,16 +120,19 @@ function nsCommand(streams: Streams): Command {
     'announce',
   ]
   const example = 'czmq-remote ns --store names.journal'
-  return command(streams, 'ns', 'Run a nameserver.', example, settings, (_, all) => ns(all, streams))
+  return command(streams, 'ns', 'Run a nameserver.', example, settings, async (_, all) =>
+    (await loadServing()).ns(all, streams),
+  )
 }
 
 function nscCommand(streams: Streams): Command {
   const nsc = new Command('nsc').description('List, register, change and remove services at a nameserver.')
-  const add = (usage: string, sentence: string, action: names.NamesAction): Command => {
+  const add = (usage: string, sentence: string, action: NscAction): Command => {
     const example = `czmq-remote nsc ${usage.replace(/[<>[\]]|\.\.\./g, '')}`
-    const made = command(streams, usage, sentence, example, CLIENT, (args, settings, flags) =>
-      names.asks(action)(args, settings, flags, streams),
-    )
+    const made = command(streams, usage, sentence, example, CLIENT, async (args, settings, flags) => {
+      const names = await loadNames()
+      await names.asks(names[action])(args, settings, flags, streams)
+    })
     nsc.addCommand(made)
     return made
   }
@@ -134,18 +141,18 @@ function nscCommand(streams: Streams): Command {
       .option('--regex <expression>', 'only services whose names match')
       .option('--interface <name>', 'only services that provide this interface')
   const json = '-j, --json'
-  filtered(add('list [prefix]', 'Print services.', names.list))
+  filtered(add('list [prefix]', 'Print services.', 'list'))
     .option('--tag <tag>', 'only services with this tag (can be repeated: with all of them)', several)
     .option('--any-tag <tag>', 'only services with at least one of these tags (can be repeated)', several)
     .option(json, 'print a line of JSON for each')
-  add('lookup <name>', 'Print a service, or all services that provide an interface.', names.lookup).option(
+  add('lookup <name>', 'Print a service, or all services that provide an interface.', 'lookup').option(
     json,
     'as JSON',
   )
   add(
     'register <service> <address> <interfaces...>',
     'Register a service that does not do so itself.',
-    names.register,
+    'register',
   )
     .option('--tag <tag>', 'a tag by which it is found (can be repeated)', several)
     .option('--lease <time>', 'how long the registration is valid, at most a day (default: 24h)', duration)
@@ -154,15 +161,15 @@ function nscCommand(streams: Streams): Command {
     add(
       'remove [service]',
       'Remove a service, or all that match. A service that is running registers again.',
-      names.remove,
+      'remove',
     ),
   ).option('--prefix <text>', 'only services whose names begin with this')
-  add('metadata <service> [tags...]', 'Print the tags of a service, or set them.', names.metadata)
-  filtered(add('watch [prefix]', 'Print services, and then all changes.', names.watch)).option(
+  add('metadata <service> [tags...]', 'Print the tags of a service, or set them.', 'metadata')
+  filtered(add('watch [prefix]', 'Print services, and then all changes.', 'watch')).option(
     json,
     'print a line of JSON for each',
   )
-  add('stat', 'Print statistics of the nameserver.', names.stat)
+  add('stat', 'Print statistics of the nameserver.', 'stat')
   return nsc
 }
 
@@ -175,7 +182,7 @@ function services(streams: Streams): Command[] {
       'Provide the exports of modules: classes with @provides, or interfaces = { name: object }.',
       'czmq-remote run ./stock.js --service /com/foo/stock/1',
       settings,
-      (modules, all, flags) => run(modules, all, flags, streams),
+      async (modules, all, flags) => (await loadServing()).run(modules, all, flags, streams),
     ).option('-v, --verbose', 'log each call on stderr, as JSON'),
     command(
       streams,
@@ -183,7 +190,7 @@ function services(streams: Streams): Command[] {
       'Run a service for experiments: org.czmq.echo and org.pycom.demo.',
       'czmq-remote echo -n tcp://127.0.0.1:2012',
       settings,
-      (_, all, flags) => echo(all, flags, streams),
+      async (_, all, flags) => (await loadServing()).echo(all, flags, streams),
     )
       .option('-v, --verbose', 'log each call on stderr, as JSON')
       .option('--shutdown', 'allow callers to shut it down'),
@@ -193,7 +200,7 @@ function services(streams: Streams): Command[] {
       'Run the HTTP gateway, with a dashboard of the services.',
       'czmq-remote http --http-port 8080',
       [...CLIENT, ...GATEWAY],
-      (_, all) => http(all, streams),
+      async (_, all) => (await loadServing()).http(all, streams),
     ),
     command(
       streams,
@@ -201,7 +208,7 @@ function services(streams: Streams): Command[] {
       'Run the gateway through which Python programs call services with Pyro5.',
       'czmq-remote pyro --pyro-port 9090',
       [...CLIENT, ...PYRO],
-      (_, all) => pyro(all, streams),
+      async (_, all) => (await loadServing()).pyro(all, streams),
     ),
   ]
 }
@@ -214,7 +221,7 @@ function clients(streams: Streams): Command[] {
       'Call a method of an interface or a URI, also one of Pyro5. Arguments are JSON or text; @file is the content of a file. A stream prints a line for each item. Without a method, print the methods; with --at alone, the interfaces.',
       'czmq-remote call com.foo.stock price ZMQ',
       [...CLIENT, 'pyroKey'],
-      (args, settings, flags) => callMethod(args, settings, flags, streams),
+      async (args, settings, flags) => (await loadCall()).callMethod(args, settings, flags, streams),
     )
       .option('--at <address>', 'the address of the service; no nameserver is asked then')
       .option('--named', 'arguments have the form name=value')
@@ -229,7 +236,9 @@ function clients(streams: Streams): Command[] {
       )
       .argument('<file>')
       .option('--meta <name=value>', 'metadata of the certificate (can be repeated)', several)
-      .action((file: string, flags: { meta?: string[] }) => keygen(file, flags, streams)),
+      .action(async (file: string, flags: { meta?: string[] }) =>
+        (await loadKeys()).keygen(file, flags, streams),
+      ),
     configCommand(streams),
   ]
 }

@@ -3,7 +3,6 @@ import { createRequire } from 'node:module'
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { Context } from '../client/context.ts'
-import { HttpGateway } from '../http/gateway.ts'
 import type { User } from '../interface/call-context.ts'
 import { classOptionsOf, ownClassOptions } from '../interface/declarations.ts'
 import { membersOf } from '../interface/expose.ts'
@@ -226,6 +225,7 @@ function log(daemon: Daemon, { stderr }: Streams): void {
 export async function http(settings: Settings, streams: Streams): Promise<void> {
   const { httpHost: host, httpPort: port, httpKey: key, httpCors: cors, timeout, grace } = settings
   const names = patternOf('--http-names', settings.httpNames)
+  const { HttpGateway } = await import('../http/gateway.ts')
   const context = clientOf(settings)
   try {
     const gateway = await HttpGateway.start({

@@ -1,4 +1,4 @@
-import { RE2JS } from 're2js'
+import type { RE2JS } from 're2js'
 import { BadRequest } from './errors.ts'
 
 const LONGEST = 200
@@ -18,10 +18,15 @@ export class LinearRegExp {
   #spent = 0
 
   /** @throws {@link BadRequest} for what is no expression, too large, or not known to RE2. */
-  constructor(source: string) {
+  static async compile(source: string): Promise<LinearRegExp> {
     if (source.length > LONGEST) fail(`is longer than ${LONGEST} characters`)
-    this.#compiled = compile(source)
-    if (this.#compiled.programSize() > LARGEST) fail('is too large')
+    const compiled = await compile(source)
+    if (compiled.programSize() > LARGEST) fail('is too large')
+    return new LinearRegExp(compiled)
+  }
+
+  private constructor(compiled: RE2JS) {
+    this.#compiled = compiled
   }
 
   /** @throws {@link BadRequest} when it has taken too much time, for many texts in one turn of the event loop. */
@@ -38,7 +43,9 @@ export class LinearRegExp {
   }
 }
 
-function compile(source: string): RE2JS {
+async function compile(source: string): Promise<RE2JS> {
+  // re2js is large, and most programs never need it
+  const { RE2JS } = await import('re2js')
   try {
     return RE2JS.compile(source)
   } catch (error) {

@@ -47,18 +47,23 @@ function isJson(value: unknown, depth: number = 0): boolean {
 }
 
 /** What matches the beginning of a text, as PyCOM has it; everything if absent. */
-export function anchored(source: string | null | undefined, end: '' | '$' = ''): (text: string) => boolean {
+export async function anchored(
+  source: string | null | undefined,
+  end: '' | '$' = '',
+): Promise<(text: string) => boolean> {
   if (source === null || source === undefined) return () => true
   // By itself first: it must not end the group that it is put into
-  new LinearRegExp(String(source))
-  const expression = new LinearRegExp(`^(?:${source})${end}`)
+  await LinearRegExp.compile(String(source))
+  const expression = await LinearRegExp.compile(`^(?:${source})${end}`)
   return (text) => expression.test(text)
 }
 
 /** Whether a record is meant. */
-export function filtering(filter: NameFilter | undefined | null): (record: NameRecord) => boolean {
+export async function filtering(
+  filter: NameFilter | undefined | null,
+): Promise<(record: NameRecord) => boolean> {
   const { prefix = '', regex, interface: name } = filter ?? {}
-  const isWhole = anchored(regex, '$')
+  const isWhole = await anchored(regex, '$')
   return ({ service, interfaces }) =>
     service.startsWith(prefix) && isWhole(service) && (name === undefined || interfaces.includes(name))
 }

@@ -168,7 +168,7 @@ export class NamesService implements Answering {
 
   @method({ args: ['interface?', 'service?'], idempotent: true })
   async list_services(interfaceName?: string | null, service?: string | null): Promise<Brief[]> {
-    const [byInterface, byService] = [anchored(interfaceName), anchored(service)]
+    const [byInterface, byService] = [await anchored(interfaceName), await anchored(service)]
     const records = await this.#visible(
       (each) => byService(each.service) && each.interfaces.some(byInterface),
     )
@@ -187,7 +187,7 @@ export class NamesService implements Answering {
 
   @method({ args: ['filter'], idempotent: true })
   async remove(filter: NameFilter): Promise<string[]> {
-    const matches = filtering(demanded(filter))
+    const matches = await filtering(demanded(filter))
     const asker = this.#whoAsks()
     const removed: string[] = []
     for (const { service } of await this.list(filter)) {
@@ -255,7 +255,7 @@ export class NamesService implements Answering {
 
   @method({ args: ['filter?'], idempotent: true })
   async list(filter?: NameFilter): Promise<NameRecord[]> {
-    return this.#visible(filtering(filter), () => this.#candidates(filter))
+    return this.#visible(await filtering(filter), () => this.#candidates(filter))
   }
 
   /** The records among which are those that a filter means. */
@@ -285,8 +285,8 @@ export class NamesService implements Answering {
   }
 
   @method({ args: ['filter?'] })
-  watch(filter?: NameFilter): AsyncIterableIterator<NameChange> {
-    const pick = this.#picking(filter)
+  async watch(filter?: NameFilter): Promise<AsyncIterableIterator<NameChange>> {
+    const pick = this.#picking(filter, await filtering(filter))
     const first = pick.records().map((record) => ({ type: 'registered' as const, record }))
     const { changes } = this.#registry
     return new ChangeLogReader(
@@ -301,9 +301,9 @@ export class NamesService implements Answering {
   }
 
   @method({ args: ['filter?', 'after?'] })
-  follow(filter?: NameFilter | null, after?: string): AsyncIterableIterator<NameNews> {
+  async follow(filter?: NameFilter | null, after?: string): Promise<AsyncIterableIterator<NameNews>> {
     const { changes, id } = this.#registry
-    const pick = this.#picking(filter)
+    const pick = this.#picking(filter, await filtering(filter))
     const at = (position: number): string => `${id}/${position}`
     const all = (): NameNews => ({ type: 'all', records: pick.records(), at: at(changes.end) })
     const from = after?.startsWith(`${id}/`) ? Number(after.slice(id.length + 1)) : Number.NaN
@@ -322,11 +322,13 @@ export class NamesService implements Answering {
   }
 
   /** What the caller may see of what it has asked for. */
-  #picking(filter: NameFilter | undefined | null): {
+  #picking(
+    filter: NameFilter | undefined | null,
+    matches: Matches,
+  ): {
     records: () => NameRecord[]
     changes: (items: readonly NameChange[]) => NameChange[]
   } {
-    const matches = filtering(filter)
     const asker = this.#whoAsks()
     return {
       records: () => this.#shown(asker, this.#candidates(filter), matches),

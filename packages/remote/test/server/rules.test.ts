@@ -86,7 +86,7 @@ describe('rules', () => {
 })
 
 describe('expressions', () => {
-  it('match what those of JavaScript match', () => {
+  it('match what those of JavaScript match', async () => {
     const texts = [
       '',
       'a',
@@ -147,13 +147,13 @@ describe('expressions', () => {
     for (const source of sources)
       for (const text of texts)
         assert.equal(
-          new LinearRegExp(source).test(text),
+          (await LinearRegExp.compile(source)).test(text),
           new RegExp(source).test(text),
           `${source} ${JSON.stringify(text)}`,
         )
   })
 
-  it('are refused when they are wrong, or not known here', () => {
+  it('are refused when they are wrong, or not known here', async () => {
     for (const source of [
       '(',
       ')',
@@ -172,11 +172,11 @@ describe('expressions', () => {
       '[a-\\d]',
       '{1}',
     ])
-      assert.throws(() => new LinearRegExp(source), BadRequest, source)
-    assert.throws(() => anchored('a)|(b'), BadRequest)
+      await assert.rejects(LinearRegExp.compile(source), BadRequest, source)
+    await assert.rejects(anchored('a)|(b'), BadRequest)
   })
 
-  it('take time in proportion to the text', () => {
+  it('take time in proportion to the text', async () => {
     const text = `${'a'.repeat(250)}!`
     for (const source of [
       '^(a+)+$',
@@ -188,10 +188,10 @@ describe('expressions', () => {
       '^((a*)*)*$',
       '^(){200}b',
     ])
-      assert.equal(new LinearRegExp(source).test(text), false, source)
-    assert.throws(() => new LinearRegExp('(ab{0,9}){99}'), /too large/)
-    assert.throws(() => new LinearRegExp('(a{99}){99}'), /repeat count/)
-    const slow = new LinearRegExp('^(a{1,20}){20}$')
+      assert.equal((await LinearRegExp.compile(source)).test(text), false, source)
+    await assert.rejects(LinearRegExp.compile('(ab{0,9}){99}'), /too large/)
+    await assert.rejects(LinearRegExp.compile('(a{99}){99}'), /repeat count/)
+    const slow = await LinearRegExp.compile('^(a{1,20}){20}$')
     assert.throws(() => {
       for (let each = 0; each < 10_000_000; each++) slow.test(text)
     }, /takes too much time/)

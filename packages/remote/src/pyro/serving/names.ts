@@ -89,8 +89,12 @@ async function lookup(options: NamesOptions, name: unknown, withTags: unknown): 
 type Filter = (name: string, tags: Tags) => boolean
 
 /** The filter is made after the check of the key, so that only callers with it can have a regex compiled. */
-async function listed(options: NamesOptions, filter: () => Filter, withTags: unknown): Promise<unknown> {
-  const [all, matches, found] = [await entries(options), filter(), new Map<string, unknown>()]
+async function listed(
+  options: NamesOptions,
+  filter: () => Filter | Promise<Filter>,
+  withTags: unknown,
+): Promise<unknown> {
+  const [all, matches, found] = [await entries(options), await filter(), new Map<string, unknown>()]
   for (const [name, tags] of all) {
     const uri = uriAt(name, options.location)
     if (matches(name, tags)) found.set(name, withTags ? new Tuple([uri, new Set(tags.flat())]) : uri)
@@ -99,12 +103,12 @@ async function listed(options: NamesOptions, filter: () => Filter, withTags: unk
 }
 
 /** A regex matches at the start, as with Python's `re.match`. */
-function byName(prefix: unknown, regex: unknown): Filter {
+async function byName(prefix: unknown, regex: unknown): Promise<Filter> {
   if (prefix && regex) throw new RangeError('Filter by prefix or by regex, not by both')
   const text = prefix || regex || ''
   if (typeof text !== 'string') throw new TypeError('The filter must be a string')
   try {
-    const expression = regex ? new LinearRegExp(`^(?:${text})`) : null
+    const expression = regex ? await LinearRegExp.compile(`^(?:${text})`) : null
     return (name) => expression?.test(name) ?? name.startsWith(text)
   } catch (cause) {
     throw new ServiceNotFound((cause as Error).message, { cause })

@@ -7,14 +7,14 @@ const SHORTEST_KEY = 16
 export class GatewayKey {
   readonly #digest: Buffer
 
-  /** @throws {@link ConfigurationError} for a short key. */
+  /** @throws {@link ConfigurationError} if the key is too short. */
   constructor(key: string) {
     if (key.length < SHORTEST_KEY)
       throw new ConfigurationError(`The key of a gateway must have at least ${SHORTEST_KEY} characters`)
     this.#digest = sha256(key)
   }
 
-  /** Compares in constant time. */
+  /** Compares `given` with the key in constant time. */
   matches(given: unknown): boolean {
     return typeof given === 'string' && timingSafeEqual(sha256(given), this.#digest)
   }
@@ -24,7 +24,9 @@ function sha256(text: string): Buffer {
   return createHash('sha256').update(text).digest()
 }
 
-/** Whether a host, with or without a port, is this machine's own; null if it is not a host. */
+/**
+ * Returns whether a host, with or without a port, is a loopback address. Returns null for an invalid host.
+ */
 export function isLoopback(host: string): boolean | null {
   if (/[\s/?#@\\]/.test(host) || !URL.canParse(`http://${host}`)) return null
   const name = new URL(`http://${host}`).hostname.replace(/\.$/, '')
@@ -36,7 +38,7 @@ export function isPublic(host: string): boolean {
   return isLoopback(host.replace(/^[^[]*:.*$/, '[$&]')) !== true
 }
 
-/** @throws {@link ConfigurationError} */
+/** @throws {@link ConfigurationError} if the port is not an integer from 0 to 65535. */
 export function checkPort(port: number): void {
   if (!Number.isInteger(port) || port < 0 || port > 65_535)
     throw new ConfigurationError(`${port} is not a port number`)

@@ -1,11 +1,10 @@
-/** Values by name that are remembered for a limited time, and not too many of them. */
+/** A cache whose entries expire. When it is full, it evicts the oldest entry. */
 export class Recent<Value> {
   readonly #most: number
   readonly #time: number
-  /** The oldest first. */
+  /** Ordered from oldest to newest. */
   readonly #values = new Map<string, { value: Value; until: number }>()
 
-  /** @param options - At most so many values are kept, for so many milliseconds. */
   constructor({ most, time }: { most: number; time: number }) {
     this.#most = most
     this.#time = time

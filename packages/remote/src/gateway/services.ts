@@ -13,38 +13,38 @@ import { digest } from '../services/authenticator.ts'
 import { Exposure } from './exposure.ts'
 import { Recent } from './recent.ts'
 
-/** An interface that was located. */
+/** The proxy and the description of an interface. */
 export interface Located {
   readonly proxy: object
   readonly about: Introspection
 }
 
-/** An interface, and who provides it. */
+/** An interface, and the services that provide it. */
 export interface ListedInterface {
   interface: string
   services: string[]
 }
 
-/** What a request says about a call, apart from the interface. */
+/** The instance and the token that a request specifies for a call. */
 export interface Choice {
-  /** The name of the one instance that is to be called. */
+  /** The name of the instance to call. By default, any instance is used. */
   readonly service?: string | undefined
   readonly token?: string | undefined
 }
 
-/** So many interfaces are remembered for so many milliseconds: those that were found, and those that nobody provides. */
+/** The limits of the caches for interfaces that were found, and for those that no service provides. */
 const [FOUND, MISSING] = [
   { most: 10_000, time: 10_000 },
   { most: 1000, time: 1000 },
 ]
 
-/** The interfaces that a gateway shows. */
+/** Finds and caches the interfaces that a gateway exposes. */
 export class Services {
   readonly exposure: Exposure
   readonly #context: Context
   readonly #located = new Recent<Located>(FOUND)
   readonly #missing = new Recent<ServiceNotFound>(MISSING)
-  /** Requests for the same interface wait for the same answer. */
+  /** Lookups in progress. Concurrent requests for the same interface share one. */
   readonly #looking = new Map<string, Promise<Located>>()
 
   constructor(context: Context, names: RegExp | undefined) {
@@ -57,7 +57,7 @@ export class Services {
     return this.exposure.has(name)
   }
 
-  /** All interfaces that are shown. */
+  /** Lists all exposed interfaces. */
   async list(): Promise<ListedInterface[]> {
     const listed = new Map<string, string[]>()
     for (const { service, interfaces } of await this.#context.list())
@@ -70,8 +70,8 @@ export class Services {
   }
 
   /**
-   * An interface; what was found is used for a while, and what was not found is not looked for again at once. A description
-   * that needs a token is remembered for that token alone.
+   * Locates an interface. Both successful and failed lookups are cached. A description that requires a token
+   * is cached for that token only.
    */
   async find(name: string, { service, token }: Choice = {}): Promise<Located> {
     if (!isInterfaceName(name) || !this.shows(name))
@@ -110,7 +110,9 @@ export class Services {
     }
   }
 
-  /** A call has failed: who is not there any more is looked for again. */
+  /**
+   * Evicts an interface from the cache if a call failed because its instance is unreachable or has restarted.
+   */
   failed(name: string, choice: Choice, error: unknown): void {
     if (![ServiceNotAvailable, ConnectionLost, SessionExpired].some((each) => error instanceof each)) return
     this.#located.delete(idOf(name, choice))

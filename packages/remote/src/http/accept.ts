@@ -1,8 +1,9 @@
 /**
- * Which of several media types a client prefers (RFC 9110, 12.5.1).
+ * Returns the media type that the client prefers (RFC 9110, 12.5.1).
  *
- * @param accept - The header; undefined if the client accepts everything.
- * @param types - What can be sent. If the client does not say what it prefers, a type that it names comes first, then the first one.
+ * @param accept - The Accept header; undefined if the client accepts any type.
+ * @param types - The available types. On a tie, a type that the client names explicitly wins, then the first
+ *   type.
  */
 export function preferred(accept: string | undefined, types: readonly [string, ...string[]]): string {
   const ranges = (accept ?? '').toLowerCase().split(',').map(rangeOf)
@@ -22,7 +23,7 @@ function rangeOf(text: string): Range {
   return { type, quality: weight === undefined ? 1 : Number(weight) || 0 }
 }
 
-/** The most precise range counts: the type itself, `text/*`, then everything. */
+/** Rates a type by the most specific range that matches: the exact type, then `text/*`, then any type. */
 function rating(type: string, ranges: readonly Range[]): { quality: number; precision: number } {
   const precise = ['*/*', type.replace(/\/.*/, '/*'), type]
   for (let precision = precise.length - 1; precision >= 0; precision--) {

@@ -3,25 +3,25 @@ import { after } from '../common/timer.ts'
 import { codingsOf, decodeBody, tooLarge } from './codings.ts'
 import { HttpFailure } from './failure.ts'
 
-/** How bodies are received. */
+/** The limits for reading request bodies. */
 export interface BodyOptions {
-  /** Most bytes of a body. */
+  /** The maximum size of one body, in bytes. */
   readonly largest: number
-  /** Most bytes of all bodies that are not complete. */
+  /** The maximum total size of all incomplete bodies, in bytes. */
   readonly all: number
-  /** Milliseconds without a byte after which a body is given up. */
+  /** The maximum pause within a body, in milliseconds. */
   readonly timeout: number
 }
 
-/** So many bytes must arrive each second on average, or a client could keep a body open with a byte now and then. */
+/** The minimum average rate of a body. Otherwise a client could keep a request open by trickling bytes. */
 const SLOWEST = 1024
-/** The rest of a refused body is discarded for at most so many milliseconds, and for at most so many after its last byte. */
+/** Discarding a rejected body stops after a total time, or after a time without data. */
 const [DISCARD, QUIET] = [30_000, 2000]
 
-/** Receives the bodies of requests. */
+/** Reads request bodies, and limits the memory that they use. */
 export class Bodies {
   readonly #options: BodyOptions
-  /** Bytes of bodies that are not complete. */
+  /** The total size of all incomplete bodies. */
   #held = 0
 
   constructor(options: BodyOptions) {
@@ -29,7 +29,7 @@ export class Bodies {
   }
 
   /**
-   * The body of a request, without its content codings.
+   * Reads and decompresses the body of a request.
    *
    * @throws {@link HttpFailure} (rejects with) 400, 408, 413, 415; 503 if all clients together send too much.
    */
@@ -76,7 +76,7 @@ export class Bodies {
   }
 }
 
-/** How long a body may take. */
+/** Fails a request whose body pauses for too long or arrives too slowly. */
 class Patience {
   readonly #timeout: number
   readonly #begin = performance.now()
@@ -89,7 +89,7 @@ class Patience {
     this.#timer = after(timeout, this.#late)
   }
 
-  /** So many bytes have arrived. */
+  /** Restarts the timer. `size` is the number of bytes received so far. */
   extend(size: number): void {
     const left = this.#begin + this.#timeout + (size / SLOWEST) * 1000 - performance.now()
     clearTimeout(this.#timer)
@@ -107,8 +107,8 @@ export function hasMore({ headers, complete }: IncomingMessage): boolean {
 }
 
 /**
- * Discards the rest of a body. A client that is still sending would not see the response if the connection were closed at once: the
- * system answers what arrives afterwards with a reset.
+ * Reads and discards the rest of a body. If the connection were closed at once, the OS would reset it when
+ * more data arrives, and a client that is still sending would miss the response.
  */
 export function discard(request: IncomingMessage): Promise<void> {
   return new Promise((resolve) => {

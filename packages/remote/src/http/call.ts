@@ -13,18 +13,18 @@ import { type Given, valuesOf } from './request.ts'
 import { sendResult } from './response.ts'
 import { percentDecoded } from './target.ts'
 
-/** A call that a request asks for. */
+/** The remote call that an HTTP request specifies. */
 export interface Asked {
   readonly name: string
   readonly method: string
   readonly given: Given
-  /** Aborted when the client has gone. */
+  /** Aborted when the client disconnects. */
   readonly signal: AbortSignal
-  /** Milliseconds for the result, or the beginning of a stream. */
+  /** The timeout in milliseconds for the result, or for the start of a stream. */
   readonly timeout: number | undefined
 }
 
-/** Makes a call, and answers with its result. */
+/** Performs a call, and sends its result as the response. */
 export async function answerCall(
   request: IncomingMessage,
   response: ServerResponse,
@@ -57,14 +57,14 @@ export async function answerCall(
   }
 }
 
-/** The first names, percent-encoded, so that the header stays small. */
+/** Formats the header `x-czmq-ignored`. The list and its names are truncated to keep the header small. */
 function ignoredText(names: readonly string[]): string {
   const shown = names.slice(0, 10).map((each) => encodeURIComponent([...each].slice(0, 32).join('')))
   return shown.join(', ')
 }
 
 /**
- * The instance and the token that a request names.
+ * Reads the instance name and the token from the headers.
  *
  * @throws {@link HttpFailure} 400.
  */
@@ -75,12 +75,15 @@ export function choiceOf({ 'x-czmq-service': service, 'x-czmq-token': token }: I
   }
 }
 
-/** Whether a name is one that methods can have; the wire's own marks for attributes are none. */
+/** Whether a name is a valid method name. The protocol's special names for attribute access are not. */
 export function isMember(name: string): boolean {
   return /^[\p{ID_Start}$][\p{ID_Continue}$]*$/u.test(name)
 }
 
-/** Links, pictures and whoever fetches something beforehand must change nothing. */
+/**
+ * Rejects GET and HEAD for methods that are not idempotent: links, images and prefetching must have no side
+ * effects.
+ */
 function checkSafe({ name, methods, attributes }: Introspection, method: string): void {
   if (attributes.includes(method) || method === 'introspect') return
   if (!Object.hasOwn(methods, method)) {

@@ -6,7 +6,10 @@ import { HttpFailure } from './failure.ts'
 type Decode = (body: Buffer, options: { maxOutputLength: number }) => Promise<Buffer>
 
 const [wrapped, bare] = [promisify(inflate), promisify(inflateRaw)]
-/** The method of compression in the first byte of zlib's format, which some clients leave out. */
+/**
+ * The first byte of a zlib header names the compression method. Some clients omit the header and send raw
+ * deflate data.
+ */
 const [METHOD, DEFLATE] = [0x0f, 8]
 
 const DECODE: Readonly<Record<string, Decode>> = {
@@ -17,11 +20,11 @@ const DECODE: Readonly<Record<string, Decode>> = {
   br: promisify(brotliDecompress),
 }
 const SUPPORTED = 'gzip, deflate, br'
-/** More codings of the same body make no sense, but work. */
+/** Each coding costs a pass over the body, and real clients use only one. */
 const MOST = 3
 
 /**
- * The content codings of a body, in the order in which they are removed.
+ * Parses Content-Encoding, and returns the codings in decoding order.
  *
  * @throws {@link HttpFailure} 415 for a coding that is not supported.
  */
@@ -37,9 +40,10 @@ export function codingsOf(header: string = ''): string[] {
 }
 
 /**
- * Removes content codings.
+ * Decompresses a body.
  *
- * @throws {@link HttpFailure} (rejects with) 400 for a damaged body, 413 for one that becomes larger than `largest` bytes.
+ * @throws {@link HttpFailure} (rejects with) 400 if the body is corrupt, 413 if the result exceeds
+ *   `maxBytes`.
  */
 export async function decodeBody(body: Buffer, codings: readonly string[], largest: number): Promise<Buffer> {
   const maxOutputLength = Math.min(Math.max(largest, 1), constants.MAX_LENGTH)
@@ -55,7 +59,7 @@ export async function decodeBody(body: Buffer, codings: readonly string[], large
   return decoded
 }
 
-/** The failure for a body that has too many bytes. */
+/** Creates the error for a body that is too large. */
 export function tooLarge(largest: number): HttpFailure {
   return new HttpFailure(413, `The body has more than ${largest} bytes`)
 }

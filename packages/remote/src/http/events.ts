@@ -13,12 +13,15 @@ import { preferred } from './accept.ts'
 import { failureText, HttpFailure } from './failure.ts'
 
 /**
- * How the items of a stream are written: a line of JSON each, or server-sent events.
+ * The encoding of a stream: one line of JSON for each item, or server-sent events.
  *
- * A browser connects again whenever a stream of events ends, whatever the reason, and repeats the last `id` that it was sent. So the event
- * that ends a stream has one, and a request that repeats it is answered with 204, which tells the browser to stop. Any other status than
- * 200 would stop it, too. So if a stream breaks, its last event has another `id`, and until the service is available again a request that
- * repeats that gets a stream with nothing but the failure.
+ * A browser reconnects whenever an event stream ends, and sends the last event `id` that it received. The
+ * final event of a complete stream has the id `end`. A request with that id gets status 204, which stops the
+ * browser.
+ *
+ * The final event of a broken stream has the id `broken`. Any status other than 200 would stop the browser,
+ * so until the service is available again, a request with that id gets a stream that contains only the
+ * failure.
  */
 export interface StreamFormat {
   readonly type: string
@@ -29,7 +32,7 @@ export interface StreamFormat {
 
 const [LINES_TYPE, EVENTS_TYPE] = ['application/x-ndjson', 'text/event-stream'] as const
 const [ENDED, BROKEN] = ['end', 'broken']
-/** What calls fail with until the service is available again. */
+/** The errors that calls fail with while a service is temporarily unavailable. */
 const TEMPORARY = [
   Busy,
   ConnectionLost,
@@ -56,7 +59,7 @@ const LINES: StreamFormat = {
   failure: (error) => `{"$failure":${failureText(error)}}\n`,
 }
 
-/** Events for clients that ask for them, else lines. */
+/** Selects server-sent events if the client prefers them, and lines of JSON otherwise. */
 export function formatFor({ headers }: IncomingMessage): StreamFormat {
   return preferred(headers.accept, [LINES_TYPE, EVENTS_TYPE]) === EVENTS_TYPE ? EVENTS : LINES
 }
@@ -66,13 +69,13 @@ function isTemporary(error: unknown): boolean {
   return TEMPORARY.some((each) => error instanceof each)
 }
 
-/** Whether a browser is to try again, because its stream broke, and cannot go on yet. */
+/** Whether a browser is resuming a broken stream that is still unavailable, and should keep retrying. */
 export function isToRetry(request: IncomingMessage, error: unknown): boolean {
   const { 'last-event-id': id } = request.headers
   return id === BROKEN && isTemporary(error) && formatFor(request) === EVENTS
 }
 
-/** Whether a browser asks for a stream again that has ended. */
+/** Whether a browser is reconnecting to a stream that has already ended. */
 export function hasEnded(request: IncomingMessage): boolean {
   return request.headers['last-event-id'] === ENDED && formatFor(request) === EVENTS
 }

@@ -1,7 +1,7 @@
 import { CODES, RemoteError } from '../common/errors.ts'
 import { jsonOf } from './plain-json.ts'
 
-/** A request that is answered with a status other than 200. */
+/** An error that determines the status and headers of the response. */
 export class HttpFailure extends Error {
   readonly status: number
   readonly headers: Readonly<Record<string, string>>
@@ -13,13 +13,13 @@ export class HttpFailure extends Error {
   }
 }
 
-/** A failure as clients are told: never a stack. */
+/** The JSON body of an error response. It never contains a stack trace. */
 export interface FailureJson {
   code: number
   type: string
   error: string
   data?: unknown
-  /** What the error has besides, such as `status`. */
+  /** The error's additional properties, such as `status`. */
   fields?: Readonly<Record<string, unknown>>
 }
 
@@ -43,14 +43,14 @@ const BY_NAME: Readonly<Record<string, number>> = {
   NotPlain: 501,
 }
 
-/** The status that a failure has. */
+/** Returns the HTTP status for an error. */
 export function statusOf(error: unknown): number {
   if (error instanceof HttpFailure) return error.status
   if (!(error instanceof RemoteError)) return 500
   return BY_NAME[error.name] ?? STATUS[error.code] ?? 500
 }
 
-/** The JSON of a failure: without its data if these have no JSON. */
+/** Serialises an error as JSON. Its `data` is omitted if JSON cannot represent it. */
 export function failureText(error: unknown): string {
   const { data, ...others } = failureJson(error)
   try {

@@ -20,7 +20,7 @@ import { Routes } from './routes.ts'
 export interface HttpGatewayOptions extends GuardOptions {
   /** The client that makes the calls. All users of the gateway share its identity. It is not closed with the gateway. */
   context: Context
-  /** A free one by default. */
+  /** The port to listen on. Default: a free port. */
   port?: number
   /** The names of the interfaces to expose. Default: all except nameservers and authenticators. */
   names?: RegExp
@@ -100,7 +100,8 @@ export class HttpGateway {
     this.#server = createServer((request, response) => void this.#handle(request, response))
     answerHalfClosed(this.#server)
     this.#server.on('checkContinue', (request: IncomingMessage, response: ServerResponse) => {
-      // The client may still send its body, or not, when it is refused: nobody could tell it from the next request
+      // After a rejection, the client may or may not send its body, which could be mistaken for the next
+      // request
       response.shouldKeepAlive = false
       void this.#handle(request, response)
     })
@@ -113,8 +114,8 @@ export class HttpGateway {
   /**
    * Starts a gateway.
    *
-   * @throws `ConfigurationError` (rejects with) when other machines would reach it and there is no key; the errors of
-   *   `listen` in Node.
+   * @throws `ConfigurationError` (rejects with) if other machines could reach the gateway and there is no
+   *   key. Also rejects with the errors of Node's `server.listen`.
    */
   static async start(given: HttpGatewayOptions): Promise<HttpGateway> {
     const options = checkOptions('A gateway', given, OPTIONS)
@@ -127,13 +128,13 @@ export class HttpGateway {
     return gateway
   }
 
-  /** Where it is: `http://127.0.0.1:8080/`. */
+  /** The base URL of the gateway, such as `http://127.0.0.1:8080/`. */
   get url(): string {
     const { address, port, family } = this.#server.address() as AddressInfo
     return `http://${family === 'IPv6' ? `[${address}]` : address}:${port}/`
   }
 
-  /** Never rejects. */
+  /** Handles a request. Never rejects. */
   async #handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
     this.#requests.begin(response)
     const left = new AbortController()
@@ -153,7 +154,7 @@ export class HttpGateway {
     this.#answers.set(statusCode, (this.#answers.get(statusCode) ?? 0) + 1)
   }
 
-  /** Ends a failure, of which the client has everything already, when the client has sent all. */
+  /** Ends an error response, which is already written in full, once the client has finished sending. */
   async #end(request: IncomingMessage, response: ServerResponse): Promise<void> {
     if (hasMore(request)) {
       this.#requests.end(response)
@@ -164,8 +165,8 @@ export class HttpGateway {
   }
 
   /**
-   * Stops accepting connections, gives requests in progress the time of `grace` to finish, and then aborts them. Further calls
-   * wait for the same shutdown.
+   * Stops accepting connections, waits up to `grace` milliseconds for requests in progress, and then aborts
+   * them. Further calls wait for the same shutdown.
    */
   close(): Promise<void> {
     this.#closed ??= this.#close()
@@ -180,7 +181,7 @@ export class HttpGateway {
     await Promise.all([closed, this.#dashboard.close()])
   }
 
-  /** {@link close}, for `await using`. */
+  /** Calls {@link close}, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close()
   }

@@ -17,14 +17,14 @@ export interface GuardOptions {
   cors?: readonly string[]
 }
 
-/** Lets requests in, or not. */
+/** Checks the origin and the key of requests. */
 export class Guard {
   readonly #key: GatewayKey | null
   readonly #cors: readonly string[]
 
   /**
-   * @throws {@link ConfigurationError} for a short key, for none where other machines or all web pages come, and for what is not an
-   *   origin.
+   * @throws {@link ConfigurationError} if the key is too short, if an origin is invalid, or if there is no
+   *   key although other machines or all origins are allowed.
    */
   constructor({ host = '127.0.0.1', key, cors = [] }: GuardOptions) {
     this.#key = key === undefined ? null : new GatewayKey(key)
@@ -42,16 +42,17 @@ export class Guard {
   }
 
   /**
-   * Checks where a request comes from, before anything is done for it.
+   * Checks the host and the origin of a request. This must precede any other processing.
    *
-   * @param host - The host that it is for.
+   * @param host - The host that the request is addressed to.
    * @throws {@link HttpFailure} 400, 403, 421.
    */
   checkOrigin({ headers }: IncomingMessage, host: string | undefined): void {
-    // A page of another site whose name is made to mean this machine sends the name of that site; pages do not use HTTP/1.0, which needs none
+    // In DNS rebinding, Host is the attacker's domain. Only HTTP/1.0 may omit Host, and browsers do not use
+    // it
     if (!this.#key && host !== undefined) checkHost(host)
     const { origin, 'sec-fetch-site': site } = headers
-    // A reverse proxy may replace Host. Without a key, Host is all that stops a page whose name was made to mean the proxy
+    // A reverse proxy may rewrite Host. Without a key, only Host protects against DNS rebinding to the proxy
     if (this.#key && site === 'same-origin') return
     if (origin !== undefined ? !this.#allows(origin, host) : this.#isForeign(site))
       throw new HttpFailure(403, 'Pages from this origin may not use this gateway, unless cors names it')
@@ -78,7 +79,7 @@ export class Guard {
     throw new HttpFailure(401, 'The key is missing or wrong', { 'www-authenticate': 'Bearer' })
   }
 
-  /** What tells browsers which pages may read the answer. */
+  /** Returns the CORS headers that let an allowed origin read the response. */
   corsHeaders({ headers: { origin } }: IncomingMessage): Record<string, string> {
     if (origin === undefined || !this.#isAllowed(origin)) return {}
     return {

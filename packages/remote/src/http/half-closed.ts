@@ -1,15 +1,16 @@
 import type { Server } from 'node:http'
 import type { Socket } from 'node:net'
 
-/** Milliseconds between two looks at whether a client still reads. */
+/** The interval for checking whether a half-closed connection is still in use. */
 const INTERVAL = 1000
 
 /**
- * Answers clients that close their side of the connection once they have sent their request, as `nc -N` does. A client that has
- * disconnected looks the same until something is sent to it, so one that gets nothing for a second is taken for disconnected.
+ * Supports clients that half-close the connection after sending their request, as `nc -N` does. They cannot
+ * be distinguished from disconnected clients without writing, so the connection is closed after a second if
+ * no output is pending.
  */
 export function answerHalfClosed(server: Server): void {
-  // Node.js has this property, but does not document it; without it such clients get no response
+  // This property of Node.js is undocumented. Without it, half-closed clients get no response
   Object.assign(server, { httpAllowHalfOpen: true })
   server.on('connection', (socket: Socket) => {
     socket.once('end', () => {

@@ -1,11 +1,10 @@
-// A CURVE handshake takes milliseconds of libzmq's one I/O thread. If hundreds begin together, all of them outlast the
-// timeout of a probe, and healthy instances count as silent.
+// A CURVE handshake occupies libzmq's single I/O thread for milliseconds. If hundreds start together, they
+// all exceed the probe timeout, and healthy instances appear to be down.
 
 import type { NameRecord } from '../services/nameserver-api.ts'
 
-/** The most handshakes at a time. */
 export const MOST_HANDSHAKES = 25
-/** Milliseconds after which a silent instance makes room for the next one. */
+/** After this time, an unresponsive instance releases its slot to the next one. */
 export const LONGEST_TURN = 1000
 
 /** Paces the first requests to instances with CURVE. */
@@ -13,7 +12,7 @@ export class HandshakeQueue {
   readonly #waiting: (() => void)[] = []
   #running = 0
 
-  /** Calls `request` when there is room; at once if the instance has no key. */
+  /** Calls `request` when a slot is free, or immediately if the instance has no key. */
   async run<Result>({ key }: Pick<NameRecord, 'key'>, request: () => Promise<Result>): Promise<Result> {
     if (key === null) return request()
     if (this.#running < MOST_HANDSHAKES) this.#running++

@@ -2,10 +2,13 @@ import type { Context } from '../client/context.ts'
 import { call } from '../client/proxy.ts'
 import { PROBE_TIMEOUT } from './probe.ts'
 
-/** Milliseconds for which a result is used again: `/health` needs no key, so its callers must not load the nameservers. */
+/**
+ * Results are cached because `/health` needs no key, and its callers must not be able to overload the
+ * nameservers.
+ */
 const FRESH = 500
 
-/** Whether a gateway reaches a nameserver. */
+/** Checks whether the gateway can reach a nameserver. */
 export class Health {
   readonly #context: Context
   #result: Promise<boolean> = Promise.resolve(false)
@@ -15,7 +18,7 @@ export class Health {
     this.#context = context
   }
 
-  /** Resolves to true as soon as one nameserver replies, and does not reject the gateway. Never rejects. */
+  /** Resolves to true as soon as one nameserver accepts the gateway's request. Never rejects. */
   check(): Promise<boolean> {
     if (performance.now() < this.#until) return this.#result
     this.#until = Number.POSITIVE_INFINITY

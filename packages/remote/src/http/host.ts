@@ -1,19 +1,19 @@
 /**
- * Hosts and origins, compared as browsers and HTTP do: letter case, a default port, a dot at the end and the spelling of an IP address make
- * no difference.
+ * Compares hosts and origins as browsers do: letter case, default ports and the notation of an IP address are
+ * ignored.
  */
 
-/** Whether a page is of the same host that a request is for. */
+/** Whether an origin has the host that the request is addressed to. */
 export function isSameOrigin(origin: string, host: string): boolean {
   const page = /^https?:/i.test(origin) ? parsed(origin) : null
   return page !== null && parsed(`${page.protocol}//${host}`)?.origin === page.origin
 }
 
-/** An origin as browsers send it; undefined for what none can send. */
+/** Normalises an origin to the form that browsers send. Returns undefined for an invalid origin. */
 export function originOf(text: string): string | undefined {
   if (text === '*' || text === 'null') return text
   const url = parsed(text)
-  // Extensions of browsers have schemes of their own
+  // Browser extensions have their own schemes
   if (!/^https?:/i.test(text)) return url !== null && /^[\w+.-]+:\/\/./.test(text) ? text : undefined
   return url?.pathname === '/' && url.search === '' ? url.origin : undefined
 }

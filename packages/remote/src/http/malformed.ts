@@ -11,7 +11,7 @@ const FAILURES: Readonly<Record<string, readonly [status: string, message: strin
   ],
 }
 
-/** Answers what Node.js cannot read as a request. */
+/** Responds to input that Node.js cannot parse as an HTTP request. */
 export function answerMalformed(error: NodeJS.ErrnoException, socket: Duplex): void {
   if (error.code === 'ECONNRESET' || !socket.writable) {
     socket.destroy()

@@ -10,7 +10,10 @@ import { type Probed, Prober } from './probe.ts'
 export class Scraper {
   readonly #context: Context
   readonly #exposure: Exposure
-  /** The instances of the latest complete scrape. They need no handshake, so silent ones among them delay no others. */
+  /**
+   * The instances of the last complete scrape. They bypass the handshake queue, so unresponsive ones cannot
+   * delay others.
+   */
   #asked: ReadonlySet<string> = new Set()
 
   constructor(context: Context, exposure: Exposure) {
@@ -18,7 +21,7 @@ export class Scraper {
     this.#exposure = exposure
   }
 
-  /** @param answers - How many requests the gateway has answered with each status. */
+  /** @param statusCounts - The number of responses that the gateway has sent with each status. */
   async text(answers: ReadonlyMap<number, number>): Promise<string> {
     return [
       prometheusText(await this.#scrape()),
@@ -30,7 +33,7 @@ export class Scraper {
 
   async #scrape(): Promise<ServiceMetrics[]> {
     const exposure = this.#exposure
-    // If the interface of the metrics is exposed, its callers can read all of them anyway
+    // If the metrics interface is exposed, callers can read all metrics anyway
     const hasAll = exposure.has(METRICS)
     const records = (await this.#context.list()).filter(
       (each) => exposure.hasInstance(each) || (hasAll && each.interfaces.includes(METRICS)),

@@ -44,25 +44,25 @@ export const COMMON_PARAMETERS: readonly object[] = ['service', 'token'].map((na
   $ref: `#/components/parameters/${name}`,
 }))
 
-/** The responses of a call. Without a schema, its result may also be bytes or a stream. */
+/** Returns the `responses` of an operation. Without a schema, the result may also be bytes or a stream. */
 export function resultOf(schema: JsonSchema | null): object {
   const others = { 'application/octet-stream': {}, 'application/x-ndjson': {}, 'text/event-stream': {} }
   const content = schema ? { 'application/json': { schema } } : { 'application/json': {}, ...others }
   return { 200: { description: 'The result.', content }, default: { $ref: '#/components/responses/Failure' } }
 }
 
-/** Keywords whose values are data, in which `$ref` means nothing. */
+/** Keywords whose values are plain data, in which `$ref` has no special meaning. */
 const DATA: ReadonlySet<string> = new Set(['const', 'default', 'enum', 'examples'])
-/** Keywords whose values have schemas under names that the user chose. */
+/** Keywords whose values map user-defined names to schemas. */
 const NAMED: ReadonlySet<string> = new Set(['dependentSchemas', 'patternProperties', 'properties'])
 const DEFINITIONS: ReadonlySet<string> = new Set(['$defs', 'definitions'])
 
-/** A schema in which references begin: one with an `$id`. */
+/** A schema against which references are resolved: the root schema, or one with an `$id`. */
 interface Resource {
   readonly root: unknown
-  /** The name of its component, and the beginning of the names of its parts. */
+  /** The component name of the schema, and the prefix of its subschemas' names. */
   readonly name: string
-  /** The components that its references lead to. */
+  /** Maps each referenced subschema to the `$ref` of its component. */
   readonly components: Map<unknown, string>
 }
 
@@ -71,8 +71,8 @@ export class Schemas {
   readonly all: Record<string, unknown> = { Failure: FAILURE }
 
   /**
-   * Returns a schema as an operation can use it. Whatever a reference in it leads to becomes a component of its own, because
-   * generators of clients cannot follow references into a component.
+   * Rewrites a schema for use in an operation. Each referenced subschema becomes a separate component,
+   * because client generators cannot follow references into a component.
    */
   embed(name: string, schema: JsonSchema): JsonSchema {
     return this.#rewrite(schema, { root: schema, name, components: new Map() }) as JsonSchema
@@ -95,7 +95,7 @@ export class Schemas {
     })
   }
 
-  /** Returns the reference to the component for a part of a schema. */
+  /** Creates or reuses the component for a subschema, and returns its `$ref`. */
   #componentOf(keys: readonly string[], resource: Resource): string {
     const part = keys.reduce(fieldOf, resource.root)
     if (part === undefined) throw new Error(`A schema refers to #/${keys.join('/')}, which it does not have`)
@@ -104,7 +104,7 @@ export class Schemas {
     let name = [resource.name, ...keys.slice(-1)].join('.').replace(/[^\w.-]/g, '_')
     while (Object.hasOwn(this.all, name)) name += '_'
     const reference = `#/components/schemas/${name}`
-    // Both come first, because the part can refer to itself
+    // Register the component before rewriting it, because the subschema may be recursive
     resource.components.set(part, reference)
     this.all[name] = {}
     this.all[name] = typeof part === 'object' && part !== null ? this.#rewriteKeywords(part, resource) : part

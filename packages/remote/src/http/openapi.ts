@@ -1,4 +1,5 @@
-// Describes the calls of a gateway in OpenAPI 3.1, whose schemas are JSON Schema 2020-12, as those of methods are.
+// Describes the calls of a gateway in OpenAPI 3.1. Both OpenAPI 3.1 and method schemas use JSON Schema
+// 2020-12.
 
 import { setTimeout } from 'node:timers/promises'
 import type { Services } from '../gateway/services.ts'
@@ -16,7 +17,7 @@ import { messageOf, PROBE_TIMEOUT } from './probe.ts'
 type Paths = Record<string, object>
 
 /**
- * The document for all exposed interfaces. It names those that could not be described.
+ * Builds the document for all exposed interfaces. The document lists any that could not be described.
  *
  * @param options - The caller's token, and whether the gateway has a key.
  */
@@ -106,7 +107,7 @@ function operationsOf(id: string, method: MethodDescription, schemas: Schemas): 
   const beside = upload ? args.filter(({ name }) => name !== upload) : []
   const post = {
     operationId: id,
-    // They are not required here, because a JSON body can have them
+    // The query parameters are optional, because a JSON body can supply them instead
     ...(beside.length > 0 && { parameters: beside.map((each) => parameterOf({ ...each, optional: true })) }),
     requestBody: { required: required.length > 0, content },
     responses,
@@ -117,7 +118,10 @@ function operationsOf(id: string, method: MethodDescription, schemas: Schemas): 
 
 const ANY_ARGUMENTS: JsonSchema = { type: ['object', 'array'] }
 
-/** The argument that can be the bytes of an upload: the declared attachment, or else the first one if it has no type of JSON. */
+/**
+ * Returns the parameter that can receive an upload: the declared attachment, or else the first one if it is
+ * untyped.
+ */
 function uploadOf({ attachments }: MethodDescription, [first]: readonly Parameter[]): string | undefined {
   return attachments?.incoming ?? (first && Object.keys(first.type).length === 0 ? first.name : undefined)
 }
@@ -129,7 +133,10 @@ function isNested(schema: unknown): boolean {
   )
 }
 
-/** Objects and lists in a query are JSON. The simple items of a rest parameter repeat its name. */
+/**
+ * Describes a query parameter. Objects and arrays are sent as JSON. A rest parameter of scalars repeats its
+ * name.
+ */
 function parameterOf({ name, type: schema, optional, rest }: Parameter): object {
   const isJson = isNested(rest ? schema.items : schema)
   const form = isJson ? { content: { 'application/json': { schema } } } : { schema }

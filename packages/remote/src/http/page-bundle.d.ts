@@ -1,4 +1,6 @@
-/** The bundled sources of `packages/remote/page`. The field `imports` of package.json says where the build puts them. */
+/**
+ * The bundle of `packages/remote/page`. The `imports` field of package.json maps this name to the built file.
+ */
 declare module '#page' {
   export const script: string
   export const style: string

@@ -5,7 +5,10 @@ import { script, style } from '#page'
 
 const sha256 = (text: string): string => `'sha256-${createHash('sha256').update(text).digest('base64')}'`
 
-/** The page: it has nothing of the services in it, but asks for that with the key that its reader enters. */
+/**
+ * The HTML of the page. It contains no data about services; the script fetches that with the key that the
+ * user enters.
+ */
 export const PAGE: string = `<!doctype html>
 <html lang="en">
 <head>
@@ -30,13 +33,13 @@ const POLICY = [
   "base-uri 'none'",
   "form-action 'none'",
   "frame-ancestors 'none'",
-  // No string can become HTML, not even by a mistake in the page or in a library
+  // Prevents any string from being parsed as HTML, even through a bug in the page or a library
   "require-trusted-types-for 'script'",
 ].join('; ')
 
 export const PAGE_TYPE = 'text/html; charset=utf-8'
 
-/** Nothing but what is in the page itself is run. */
+/** The policy allows only the page's own inline script and style. */
 export const PAGE_HEADERS: Readonly<Record<string, string>> = {
   'content-security-policy': POLICY,
 }

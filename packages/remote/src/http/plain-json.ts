@@ -4,7 +4,7 @@ import { RemoteError } from '../common/errors.ts'
 import { isError } from '../common/realms.ts'
 import { Sealed } from '../protocol/sealed.ts'
 
-/** A value has something in it that plain JSON cannot have: an object by reference, or a stream. */
+/** The error for a value that JSON cannot represent, because it contains a remote object or a stream. */
 export class NotPlain extends RemoteError {}
 
 /** Whether a result is a stream. */
@@ -13,7 +13,7 @@ export function isStream(value: unknown): value is AsyncIterable<unknown> {
 }
 
 /**
- * A value as plain JSON can have it: what it has no word for becomes text or a list, bytes become base 64.
+ * Serialises a value as plain JSON. Types that JSON lacks become strings or arrays, and bytes become Base64.
  *
  * @throws {@link NotPlain}
  */
@@ -23,7 +23,10 @@ export function jsonOf(value: unknown): string {
   })
 }
 
-/** `value` is what there was, `plain` what its own toJSON has made of it. */
+/**
+ * The replacer for `JSON.stringify`. `value` is the original value, and `plain` is the result of its
+ * `toJSON`.
+ */
 function replaced(value: unknown, plain: unknown): unknown {
   if (value instanceof Sealed) return replaced(plain, ownJson(plain))
   if (typeof value === 'bigint') return value.toString()
@@ -38,7 +41,7 @@ function replaced(value: unknown, plain: unknown): unknown {
   return isError(value) ? { name: value.name, message: value.message } : plain
 }
 
-/** What was sealed is no property of anything, so its own toJSON was not asked. */
+/** Applies `toJSON` to the content of a sealed value, which `JSON.stringify` does not do itself. */
 function ownJson(value: unknown): unknown {
   const { toJSON } = (value ?? {}) as { toJSON?: unknown }
   return typeof toJSON === 'function' ? Reflect.apply(toJSON, value, []) : value

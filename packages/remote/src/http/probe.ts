@@ -1,4 +1,5 @@
-// Asks one instance whether it is alive, and for its metrics. Replies come from other programs, so they are checked.
+// Checks whether an instance is alive, and reads its metrics. Replies are untrusted input, so they are
+// validated.
 
 import { performance } from 'node:perf_hooks'
 import type { Context } from '../client/context.ts'
@@ -10,23 +11,26 @@ import { LATENCY_BUCKETS, METRICS, type MethodMetrics } from '../services/metric
 import type { NameRecord } from '../services/nameserver-api.ts'
 import { FULL } from '../transport/client-socket.ts'
 
-/** What an instance has replied. */
+/** The result of probing an instance. */
 export interface Probed {
-  /** Null if the gateway cannot find out. */
+  /** Null if the gateway cannot determine the state. */
   readonly up: boolean | null
-  /** Null if there are none. */
+  /** Null if the instance has no metrics, or they could not be read. */
   readonly methods: readonly MethodMetrics[] | null
-  /** Why it is not up, or why the metrics that it has could not be read. */
+  /** Why the instance is not up, or why its metrics could not be read. */
   readonly reason?: string
 }
 
-/** Milliseconds after which an instance counts as silent. */
+/** An instance that does not reply within this time is considered down. */
 export const PROBE_TIMEOUT = 2000
 const MOST_METHODS = 10_000
-/** The message with which older daemons refuse a listener. */
+/** The message with which daemons of early 0.1.0 builds reject a listener. */
 const TAKES_NO_LISTENER = `Method 'read' takes at most 0 arguments, got 1`
 
-/** A proxy of an interface of this very instance. Its calls are made once, and do not wait for a lost connection. */
+/**
+ * Returns a proxy that is bound to this instance. Its calls are not retried, and do not wait for a
+ * reconnection.
+ */
 export async function proxyAt<T extends object>(
   context: Context,
   record: NameRecord,
@@ -42,7 +46,7 @@ interface MetricsApi {
   read(onFailures?: () => void): unknown
 }
 
-/** Asks the instance of a record. It keeps its proxy while there are replies; after a failure, it chooses an address again. */
+/** Probes one instance. The proxy is reused until a probe fails; the next probe selects an address again. */
 export class Prober {
   readonly #context: Context
   readonly #record: NameRecord
@@ -56,11 +60,12 @@ export class Prober {
     this.#onFailures = onFailures
   }
 
-  /** Never rejects. */
+  /** Probes the instance. Never rejects. */
   async probe(): Promise<Probed> {
     const before = performance.eventLoopUtilization()
     const probed = await this.#ask()
-    // If this thread was busy, the reply may only be unread: for example, while it replaced many broken connections
+    // Retry if this thread was busy, for example with many reconnections: the reply may have been waiting
+    // unread
     const isDoubtful =
       probed.up === false && performance.eventLoopUtilization(before).active > PROBE_TIMEOUT / 2
     return isDoubtful ? this.#ask() : probed
@@ -93,7 +98,7 @@ export class Prober {
   }
 }
 
-/** The message of whatever was thrown. */
+/** Returns the message of any thrown value. */
 export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error)
 }

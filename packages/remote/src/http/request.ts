@@ -10,20 +10,20 @@ import { contentTypeOf, fieldsOf, textOf, unsupported } from './text.ts'
 /** The arguments in a body: JSON, the fields of a form, or the bytes of an upload. */
 export type Body = Arguments | URLSearchParams | Buffer
 
-/** The arguments of a call as they came: what texts of a query or a form stand for depends on the method. */
+/** The unconverted arguments of a request. How query and form strings are converted depends on the method. */
 export interface Given {
   readonly body: Body | null
-  /** Not yet decoded. */
+  /** The query string, still percent-encoded. */
   readonly query: string
 }
 
 type Named = Readonly<Record<string, unknown>>
 
 /**
- * The arguments that a body has.
+ * Parses a body into arguments.
  *
- * @param type - Its media type; JSON if absent.
- * @returns Null for an empty body, except an empty attachment: then the query has the arguments.
+ * @param header - The Content-Type header. Default: JSON.
+ * @returns Null for an empty body that is not an upload. The arguments are then taken from the query.
  * @throws {@link HttpFailure} 400, 415.
  */
 export function argumentsIn(body: Buffer, header: string = 'application/json'): Body | null {
@@ -36,8 +36,8 @@ export function argumentsIn(body: Buffer, header: string = 'application/json'): 
 }
 
 /**
- * The arguments of a request. Beside a body, a field of the query is an argument only if the method has one of that name;
- * `ignored` has the others, such as a cache buster.
+ * Converts a request into the arguments of a call. If there is a body, a query field is used only if the
+ * method has a parameter of that name. Other fields, such as cache busters, are returned in `ignored`.
  *
  * @throws {@link HttpFailure} 400; {@link BadRequest} for an argument that is given twice.
  */
@@ -58,7 +58,10 @@ export function valuesOf(
   return { args: checked(merge(name, inBody, named)), ignored }
 }
 
-/** Fields that are not arguments are not decoded strictly, so they cannot make the request fail. */
+/**
+ * Separates arguments from other query fields. The others are decoded leniently, so they cannot fail the
+ * request.
+ */
 function splitQuery(
   query: string,
   parameters: readonly Parameter[],
@@ -72,7 +75,10 @@ function splitQuery(
   return { used: fieldsOf(used.join('&'), 'query'), ignored: [...ignored] }
 }
 
-/** The bytes are the method's incoming attachment, or else its first argument that the query does not name. */
+/**
+ * Passes an upload as the method's incoming attachment, or else as the first argument that the query does not
+ * set.
+ */
 function uploadOf(bytes: Buffer, method: MethodDescription | undefined, named: Named): Arguments {
   const names = method ? parametersOf(method).map((each) => each.name) : []
   const incoming = names.find((each) => each === method?.attachments?.incoming)
@@ -94,7 +100,10 @@ function checked(args: Arguments): Arguments {
   )
 }
 
-/** What looks like JSON is JSON, unless the method wants a text there; anything else is text. */
+/**
+ * Converts fields to values. Valid JSON is parsed, unless the parameter is a string. Anything else stays a
+ * string.
+ */
 function namedValues(given: URLSearchParams, parameters: readonly Parameter[]): Named {
   const types = new Map(parameters.map(({ name, type }) => [name, type]))
   const texts = new Map<string, string[]>()

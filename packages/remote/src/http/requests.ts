@@ -3,12 +3,12 @@ import type { Duplex } from 'node:stream'
 import { after } from '../common/timer.ts'
 import { HttpFailure } from './failure.ts'
 
-/** The requests of a gateway: how many it serves at once, and when all are answered. */
+/** Tracks a gateway's requests, to limit concurrency and to wait for them at shutdown. */
 export class Requests {
   readonly #most: number
-  /** All that are not answered. */
+  /** All unfinished responses. */
   readonly #open = new Set<ServerResponse>()
-  /** Those that are complete, so that the gateway works for them. */
+  /** The responses whose requests were received in full. Only these count towards the limit. */
   readonly #served = new Set<ServerResponse>()
   #answered: (() => void) | undefined
 
@@ -16,7 +16,7 @@ export class Requests {
     this.#most = most
   }
 
-  /** A request has arrived, perhaps without its body. */
+  /** Registers a new request, whose body may still be arriving. */
   begin(response: ServerResponse): void {
     this.#open.add(response)
     if (this.#answered) response.shouldKeepAlive = false
@@ -24,16 +24,16 @@ export class Requests {
   }
 
   /**
-   * The request is complete, and counts until it is answered.
+   * Counts a fully received request towards the limit, until its response ends.
    *
-   * @throws {@link HttpFailure} 503 if too many are.
+   * @throws {@link HttpFailure} 503 if the limit is reached.
    */
   serve(response: ServerResponse): void {
     this.checkRoom()
     if (this.#open.has(response)) this.#served.add(response)
   }
 
-  /** @throws {@link HttpFailure} as {@link serve}. */
+  /** @throws {@link HttpFailure} 503 if the limit is reached. */
   checkRoom(): void {
     if (this.#served.size >= this.#most)
       throw new HttpFailure(503, 'Too many requests are in progress. Try again later')
@@ -44,13 +44,13 @@ export class Requests {
     return [...this.#open].some((each) => each.socket === socket && each.headersSent)
   }
 
-  /** The response is written. */
+  /** Removes a request whose response has been written. */
   end(response: ServerResponse): void {
     this.#served.delete(response)
     if (this.#open.delete(response) && this.#open.size === 0) this.#answered?.()
   }
 
-  /** Resolves when all are answered, or after so many milliseconds. Their connections are not used again. */
+  /** Disables keep-alive, and resolves when all responses have ended or after `grace` milliseconds. */
   async finish(grace: number): Promise<void> {
     for (const each of this.#open) if (!each.headersSent) each.shouldKeepAlive = false
     await new Promise<void>((resolve) => {

@@ -8,7 +8,7 @@ import { isStream, jsonOf } from './plain-json.ts'
 
 export const JSON_TYPE = 'application/json; charset=utf-8'
 
-/** Answers with the result of a call, whatever it is. */
+/** Sends the result of a call as bytes, a stream or JSON. */
 export async function sendResult(
   request: IncomingMessage,
   response: ServerResponse,
@@ -23,18 +23,18 @@ export async function sendResult(
   else sendJson(response, value)
 }
 
-/** Answers with JSON. */
 export function sendJson(response: ServerResponse, value: unknown): void {
   sendWhole(response, JSON_TYPE, jsonOf(value))
 }
 
-/** Answers with content that is complete. A response to HEAD has the same headers, and Node.js leaves out the content. */
+/** Sends a complete body with status 200. For HEAD, Node.js sends the same headers and omits the body. */
 export function sendWhole(response: ServerResponse, type: string, content: string | Uint8Array): void {
   response.writeHead(200, { 'content-type': type, 'content-length': Buffer.byteLength(content) }).end(content)
 }
 
 /**
- * Writes a failure; the caller ends the response. A response that has begun cannot become a failure, so its connection is closed.
+ * Writes an error response, which the caller must end. If the headers were already sent, closes the
+ * connection instead.
  */
 export function writeFailure(request: IncomingMessage, response: ServerResponse, error: unknown): void {
   if (response.headersSent) {
@@ -65,7 +65,7 @@ async function sendStream(
   stream: AsyncIterable<unknown>,
 ): Promise<void> {
   const format = formatFor(request)
-  // nginx would hold items back until its buffer is full
+  // Without x-accel-buffering, nginx holds items back until its buffer is full
   response.writeHead(200, {
     'content-type': format.type,
     'cache-control': 'no-store',
@@ -73,7 +73,7 @@ async function sendStream(
   })
   response.flushHeaders()
   const items = stream[Symbol.asyncIterator]()
-  // The next item may never come, by which it would be noticed that the reader has gone
+  // End the stream as soon as the client disconnects, because the next item may never arrive
   finished(response, () => void items.return?.())
   if (request.method === 'HEAD') {
     response.end()
@@ -90,7 +90,7 @@ async function sendStream(
   }
 }
 
-/** Who reads slowly gets no more than fits; who has gone needs nothing. */
+/** Waits until the response can take more data, or the client disconnects. */
 async function drained(response: ServerResponse): Promise<void> {
   const stop = new AbortController()
   const { signal } = stop

@@ -16,7 +16,7 @@ import { JSON_TYPE, sendJson, sendWhole } from './response.ts'
 import { type Target, targetOf } from './target.ts'
 import { fieldsOf } from './text.ts'
 
-/** What {@link Routes} need of their gateway. */
+/** The parts of the gateway that {@link Routes} uses. */
 export interface RoutesOptions {
   readonly context: Context
   readonly guard: Guard
@@ -25,9 +25,9 @@ export interface RoutesOptions {
   readonly services: Services
   readonly requests: Requests
   readonly bodies: BodyOptions
-  /** Milliseconds for a result. */
+  /** The timeout of a call, in milliseconds. */
   readonly timeout: number | undefined
-  /** How many requests were answered with each status. */
+  /** The number of responses sent with each status. */
   readonly answers: ReadonlyMap<number, number>
 }
 
@@ -38,7 +38,7 @@ const ALLOWED = 'GET, HEAD, POST, OPTIONS'
 const ALLOWED_HEADERS =
   'authorization, baggage, content-encoding, content-type, last-event-id, traceparent, tracestate, x-correlation-id, x-czmq-key, x-czmq-options, x-czmq-service, x-czmq-token'
 
-/** What the gateway does for a method and a path. */
+/** Dispatches requests by method and path. */
 export class Routes {
   readonly #options: RoutesOptions
   readonly #bodies: Bodies
@@ -51,10 +51,10 @@ export class Routes {
   }
 
   /**
-   * Answers a request.
+   * Handles a request.
    *
-   * @param signal - Aborted when the client has gone.
-   * @throws Whatever the client is to be told: a {@link HttpFailure}, or an error of the call.
+   * @param signal - Aborted when the client disconnects.
+   * @throws The error to send to the client: an {@link HttpFailure}, or the error of the call.
    */
   async answer(request: IncomingMessage, response: ServerResponse, signal: AbortSignal): Promise<void> {
     const { guard, health, requests } = this.#options
@@ -73,7 +73,7 @@ export class Routes {
       response.writeHead(204, optionsHeaders(allow)).end()
       return
     }
-    // Probes of load balancers have no key, and a gateway that is busy is still healthy
+    // Load balancers probe without a key, and a busy gateway is still healthy
     if (target.path.join('/') === 'health' && SAFE.includes(method)) {
       if (!(await health.check()))
         throw new HttpFailure(503, 'No nameserver responds and accepts this gateway')
@@ -84,7 +84,7 @@ export class Routes {
     if (isPage || !(SAFE.includes(method) || method === 'POST'))
       throw new HttpFailure(405, `${method} is not supported here: use ${allow}`, { allow })
     const [first, view = '', ...more] = target.path
-    // The dashboard is needed most when the gateway is full
+    // The dashboard bypasses the request limit, because it is needed most under overload
     if (first === 'dashboard' && more.length === 0) {
       const reply = await this.#options.dashboard.reply(view, fieldsOf(target.query, 'query'))
       sendWhole(response, JSON_TYPE, JSON.stringify(reply))
@@ -114,7 +114,7 @@ export class Routes {
     await this.#describe(request, response, target.path.join('/'))
   }
 
-  /** The routes that describe all services. */
+  /** Handles `/services`, `/metrics` and `/openapi.json`. */
   async #describe(request: IncomingMessage, response: ServerResponse, path: string): Promise<void> {
     const { services, guard, answers } = this.#options
     if (path === 'services') sendJson(response, await services.list())
@@ -132,7 +132,7 @@ export class Routes {
   }
 }
 
-/** What may be done with a path; pages of other origins ask by it whether they may. */
+/** Returns the headers of a response to OPTIONS, including a CORS preflight. */
 function optionsHeaders(allow: string): Record<string, string> {
   return {
     allow,

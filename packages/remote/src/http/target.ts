@@ -1,13 +1,13 @@
 import type { IncomingMessage } from 'node:http'
 import { HttpFailure } from './failure.ts'
 
-/** What a request is for. */
+/** The parsed target of a request. */
 export interface Target {
-  /** The parts of the path, decoded: `['call', 'com.foo.stock', 'price']`. */
+  /** The decoded path segments, such as `['call', 'com.foo.stock', 'price']`. */
   readonly path: readonly string[]
-  /** As it was sent, without the question mark. */
+  /** The raw query string, without the question mark. */
   readonly query: string
-  /** The host that the client wants to reach; a client of HTTP/1.0 need not say. */
+  /** The host that the request is addressed to. HTTP/1.0 clients may omit it. */
   readonly host: string | undefined
 }
 
@@ -21,7 +21,7 @@ export function targetOf({ url: text = '/', headers, headersDistinct }: Incoming
     throw new HttpFailure(400, 'The request has several Host headers')
   const { host } = headers
   if (text === '*') return { path: [text], query: '', host }
-  // A path can begin with //, which would be a host for the class URL
+  // A path can begin with //, which `URL` would parse as a host
   const isPath = text.startsWith('/')
   const url = URL.canParse(isPath ? `http://gateway${text}` : text)
     ? new URL(isPath ? `http://gateway${text}` : text)
@@ -36,7 +36,7 @@ export function targetOf({ url: text = '/', headers, headersDistinct }: Incoming
   return { path, query: url.search.slice(1), host: isPath ? host : url.host }
 }
 
-/** @throws {@link HttpFailure} 400, which names `what` the text is. */
+/** @throws {@link HttpFailure} 400. Its message calls the input `what`. */
 export function percentDecoded(part: string, what: string): string {
   try {
     return decodeURIComponent(part)

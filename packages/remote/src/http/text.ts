@@ -1,13 +1,13 @@
 import { MIMEType, TextDecoder } from 'node:util'
 import { HttpFailure } from './failure.ts'
 
-/** A media type without its parameters, and the character encoding that it names. */
+/** A media type without parameters, and its charset. */
 export interface ContentType {
   readonly type: string
   readonly charset: string | undefined
 }
 
-/** @throws {@link HttpFailure} 415 for a header that names no media type. */
+/** @throws {@link HttpFailure} 415 if the header is not a valid media type. */
 export function contentTypeOf(header: string): ContentType {
   try {
     const { essence, params } = new MIMEType(header)
@@ -17,7 +17,7 @@ export function contentTypeOf(header: string): ContentType {
   }
 }
 
-/** The failure for a body of a media type that is not read. */
+/** Creates the error for an unsupported media type. */
 export function unsupported(type: string): HttpFailure {
   const accept = 'application/json, application/x-www-form-urlencoded, application/octet-stream'
   return new HttpFailure(415, `A body of ${type.slice(0, 80)} is not supported: use ${accept}`, { accept })
@@ -30,9 +30,9 @@ const MARKS: readonly (readonly [encoding: string, mark: readonly number[]])[] =
 ]
 
 /**
- * The text of a body. A byte order mark takes precedence over the charset that the client names, and is no part of the text.
+ * Decodes a body. A byte order mark overrides `charset`, and is removed.
  *
- * @throws {@link HttpFailure} 415 for an unknown encoding, 400 for bytes that are not text in it.
+ * @throws {@link HttpFailure} 415 for an unknown charset, 400 for bytes that are invalid in the charset.
  */
 export function textOf(body: Buffer, charset: string = 'utf-8'): string {
   const marked = MARKS.find(([, mark]) => mark.every((each, index) => body[index] === each))
@@ -40,10 +40,10 @@ export function textOf(body: Buffer, charset: string = 'utf-8'): string {
 }
 
 /**
- * The fields of a query or a form.
+ * Parses the fields of a query or a form.
  *
- * @param charset - What the percent-encoded bytes are; UTF-8 if absent, as browsers send them.
- * @throws {@link HttpFailure} as {@link textOf}.
+ * @param charset - The encoding of the percent-encoded bytes. Default: UTF-8, as browsers send.
+ * @throws {@link HttpFailure} as {@link decodeBodyText}.
  */
 export function fieldsOf(text: string, what: 'query' | 'form', charset: string = 'utf-8'): URLSearchParams {
   const decoder = decoderOf(charset)
@@ -58,7 +58,7 @@ export function fieldsOf(text: string, what: 'query' | 'form', charset: string =
   )
 }
 
-/** What percent-encoding stands for; a `%` before anything else is one. */
+/** Decodes percent-encoding to bytes. A `%` without two hex digits is kept literally. */
 function bytesOf(text: string): Buffer {
   const bytes = Buffer.from(text, 'utf8').toString('latin1')
   const one = (_: string, hex: string): string => String.fromCharCode(Number.parseInt(hex, 16))

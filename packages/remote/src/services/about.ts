@@ -5,11 +5,11 @@ export const DAEMON = 'org.czmq.daemon'
 
 /** The methods by which a daemon describes itself. */
 export interface DaemonApi {
-  /** The name of its service, and the interfaces that it provides. */
+  /** Returns the name of the daemon's service, and the interfaces that it provides. */
   about(): { service: string; interfaces: string[] }
 }
 
-/** Answers who asks a daemon what there is. */
+/** Implements the interface by which clients list a daemon's interfaces. */
 @provides(DAEMON)
 export class About implements DaemonApi {
   readonly #daemon: { readonly service: string; readonly interfaces: readonly string[] }

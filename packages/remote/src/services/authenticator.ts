@@ -4,7 +4,7 @@ import { checkKnownOptions, FUNCTION, type OptionNames, TIME } from '../common/o
 import type { User } from '../interface/call-context.ts'
 import { method, provides } from '../interface/expose.ts'
 
-/** The interface of every authenticator; also of PyCOM's. */
+/** The interface name of all authenticators, including PyCOM's. */
 export const AUTHENTICATOR = 'org.pycom.authenticator'
 
 /** The methods of an authenticator. */
@@ -87,7 +87,7 @@ export class TokenAuthenticator implements AuthenticatorApi {
     return this.#tokens.delete(digest(String(token)))
   }
 
-  /** The oldest come first. */
+  /** Evicts expired tokens, and the oldest ones if the limit is reached. The map is ordered by age. */
   #forget(): void {
     for (const [id, { until }] of this.#tokens) {
       if (until > Date.now() && this.#tokens.size < MOST_TOKENS) return
@@ -96,7 +96,7 @@ export class TokenAuthenticator implements AuthenticatorApi {
   }
 }
 
-/** What is kept of a token. */
+/** Returns the digest that is stored instead of a token. */
 export function digest(token: string): string {
   return createHash('sha256').update(token).digest('base64')
 }

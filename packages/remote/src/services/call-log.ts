@@ -2,27 +2,30 @@ import { isError } from '../common/realms.ts'
 import type { Hook } from '../interface/invocation.ts'
 import { textOf } from '../protocol/error-codec.ts'
 
-/** A call that has ended, for a log. */
+/** The log entry for a completed call. */
 export interface CallLogEntry {
-  /** When it began: ISO 8601. */
+  /** The start time, in ISO 8601 format. */
   readonly time: string
   /** The id shared by all calls that result from the same original call, on any machine. */
   readonly correlationId: string
-  /** The `traceparent` that arrived with it. */
+  /** The `traceparent` that was sent with the call. */
   readonly trace?: string
-  /** Null for an object or function by reference. */
+  /** Null if the target is an object or function that was passed by reference. */
   readonly interface: string | null
   readonly method: string
   /** The user name of the caller's token, or else its public key. */
   readonly caller: string | null
   readonly milliseconds: number
-  /** What went wrong. */
+  /** The error, if the call failed. */
   readonly error?: string
   /** The stacks of the error and its causes. They are logged even if callers do not receive them. */
   readonly stack?: string
 }
 
-/** Writes when no call waits any more that could fail with what `write` throws, and which must not end the process. */
+/**
+ * Writes an entry after the call has returned. An exception from `write` would be uncaught here, so it
+ * becomes a warning.
+ */
 function writeAside(write: (entry: CallLogEntry) => void, entry: CallLogEntry): void {
   try {
     write(entry)
@@ -31,10 +34,10 @@ function writeAside(write: (entry: CallLogEntry) => void, entry: CallLogEntry): 
   }
 }
 
-/** How many causes are written down: an error may be its own cause. */
+/** The limit is needed because a chain of causes can be circular. */
 const MOST_CAUSES = 8
 
-/** Never throws, whatever was thrown. */
+/** Joins the stacks of an error and its causes. Never throws. */
 function stackOf(thrown: unknown): string | undefined {
   try {
     const stacks: string[] = []

@@ -15,7 +15,7 @@ import { method, provides } from '../interface/expose.ts'
  */
 @provides('org.pycom.demo')
 export class Demo {
-  /** What was sent, as it was sent: by position or by name. */
+  /** Returns its arguments as they were sent: an array if positional, an object if named. */
   @method({ raw: true, idempotent: true, doc: 'Returns its arguments.' })
   echo(args: unknown): unknown {
     return args
@@ -58,7 +58,7 @@ export class Echo {
     this.#shutdown = shutdown
   }
 
-  /** The value that was sent, of whatever type. */
+  /** Returns the value unchanged. */
   @method({ args: ['value?'], idempotent: true, doc: 'Returns the value.' })
   echo(value: unknown): unknown {
     return value
@@ -96,7 +96,7 @@ export class Echo {
     return 'finally'
   }
 
-  /** A stream. */
+  /** Streams the numbers from 0 to `count - 1`. */
   @method({ args: ['count?', 'pause?'], idempotent: true, doc: 'Streams the numbers from 0.' })
   async *generator(count: number = 10, milliseconds: number = 0): AsyncGenerator<number> {
     for (let each = 0; each < count; each++) {
@@ -105,13 +105,13 @@ export class Echo {
     }
   }
 
-  /** A number that JSON does not have. */
+  /** Returns NaN, which JSON cannot represent. */
   @method({ args: [], idempotent: true, doc: 'Answers NaN.' })
   nan(): number {
     return Number.NaN
   }
 
-  /** Another one. */
+  /** Returns Infinity, which JSON cannot represent. */
   @method({ args: [], idempotent: true, doc: 'Answers Infinity.' })
   inf(): number {
     return Number.POSITIVE_INFINITY
@@ -141,7 +141,7 @@ export class Echo {
   }
 }
 
-/** Waits; rejects with the reason of the signal. */
+/** Waits for a delay. Rejects with the signal's reason if it is aborted. */
 function pause(milliseconds: number, signal: AbortSignal): Promise<void> {
   return new Promise((resolve, reject) => {
     const stop = (): void => {

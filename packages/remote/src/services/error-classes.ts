@@ -4,9 +4,12 @@ import { CODES, RemoteError } from '../common/errors.ts'
 
 /** The number of a method's errors with one class and code. */
 export interface ErrorClassCount {
-  /** The name of the class, such as `TypeError`; `(other)` for those beyond the limit, and for values that are not errors. */
+  /**
+   * The class name, such as `TypeError`. It is `(other)` for classes beyond the limit, and for values that
+   * are not errors.
+   */
   name: string
-  /** Such as `ECONNREFUSED`, of the error or else of its cause; empty if there is none. */
+  /** The code of the error or else of its cause, such as `ECONNREFUSED`; empty if there is none. */
   code: string
   count: number
 }
@@ -14,7 +17,7 @@ export interface ErrorClassCount {
 /** The maximum number of entries for a method, besides `(other)`. */
 export const MOST_ERROR_CLASSES = 20
 const OTHER = '(other)'
-/** Anything else may be a sentence or a path. */
+/** Only identifiers are kept as labels. Any other string might be a sentence or a path. */
 const LABEL = /^[\w$.-]{1,64}$/
 const KNOWN_CODES: ReadonlySet<unknown> = new Set(Object.values(CODES))
 
@@ -41,10 +44,10 @@ function labelsOf(error: unknown): [name: string, code: string] {
 }
 
 function codeOf(error: unknown): string {
-  // The name of a DOMException says more than its number
+  // A DOMException's name is more informative than its numeric code
   if (error instanceof DOMException) return ''
   const { code } = Object(error) as { code?: unknown }
-  // The codes of the protocol have a class each
+  // Each protocol code has its own class, so the code would be redundant
   return error instanceof RemoteError && error.constructor !== RemoteError && KNOWN_CODES.has(code)
     ? ''
     : labelOf(code)

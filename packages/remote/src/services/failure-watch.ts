@@ -4,13 +4,13 @@ import { detached } from '../common/async-scope.ts'
 import type { CallContext } from '../interface/call-context.ts'
 import { warnOfDelivery } from '../protocol/delivery-warning.ts'
 
-/** From this share of failed calls on, an instance counts as failing. */
+/** An instance is considered failing if at least this fraction of its calls fail. */
 export const FAILING = 0.05
 
 const NOT_NOTIFIED =
   'A reader of the metrics could not be notified that calls fail, and will see it when it reads them again'
 
-/** A listener, with the counts at the time of its reading. */
+/** A listener, and the counts at the time when it was added. */
 interface Waiting {
   readonly listener: () => unknown
   readonly calls: number
@@ -19,18 +19,23 @@ interface Waiting {
 
 /** A session that has passed a listener. It is disposed of when the session ends. */
 interface Reader extends Disposable {
-  /** Its latest listener, also after it was called; null after the session has ended. A listener that is collected costs a message. */
+  /**
+   * The latest listener; null after the session has ended. It is kept after being called, because releasing a
+   * remote function costs a message.
+   */
   latest: Waiting | null
 }
 
-/** Keeps one listener for each session, until it has been called, is replaced, or the session ends. */
+/** Keeps one listener for each session, until it is called or replaced, or the session ends. */
 export class FailureWatch {
   readonly #waiting = new Map<Reader, Waiting>()
   readonly #sessions = new WeakMap<object, Reader>()
   #calls = 0
   #failed = 0
 
-  /** Calls the listener once, as soon as {@link FAILING} of the calls from now on have failed. */
+  /**
+   * Calls the listener once, as soon as the failure ratio of subsequent calls reaches {@link FAILING_RATIO}.
+   */
   add(call: CallContext, listener: () => unknown): void {
     const reader: Reader = this.#sessions.get(call.session) ?? {
       latest: null,
@@ -55,9 +60,9 @@ export class FailureWatch {
     for (const [reader, waiting] of this.#waiting) {
       if (this.#failed - waiting.failed < FAILING * (this.#calls - waiting.calls)) continue
       this.#waiting.delete(reader)
-      // It must not inherit the deadline, token or trace of the failed call
+      // The listener must not inherit the deadline, token or trace of the failed call
       detached(async () => waiting.listener()).catch((error: unknown) => {
-        // A reader that has left, or has read the metrics again, has missed nothing
+        // No warning is needed if the reader has disconnected, or has read the metrics again
         if (reader.latest === waiting) warnOfDelivery(this, NOT_NOTIFIED, error)
       })
     }

@@ -21,15 +21,20 @@ export interface MethodMetrics {
   method: string
   /** Completed calls, including failed ones and those that were refused for overload. */
   calls: number
-  /** How many have failed, by code. */
+  /** The number of failed calls, by code. */
   errors: Record<number, number>
-  /** The same failures by class and code: at most 20 entries, and one for all others. Absent until a call fails, and from older daemons. */
+  /**
+   * The failures by class and code: at most 20 entries, plus one for all others. Absent until a call fails,
+   * and in early builds of 0.1.0.
+   */
   errorClasses?: ErrorClassCount[]
-  /** True if these are not calls of a method, but work that {@link Daemon.workMetrics} counts. */
+  /** True if this entry counts work from {@link Daemon.workMetrics} instead of calls to a method. */
   isWork?: true
-  /** Calls that run. */
+  /** The number of calls in progress. */
   inFlight: number
-  /** How long all calls together took, in seconds: until the reply, or until a stream began. */
+  /**
+   * The total duration of all calls, in seconds. A call lasts until its reply, or the start of its stream.
+   */
   seconds: number
   /** A histogram of call durations; see {@link LATENCY_BUCKETS}. */
   buckets: number[]
@@ -37,18 +42,18 @@ export interface MethodMetrics {
 
 /** Counts work that is not a call, such as a task that arrives in a stream. It is shown like the calls of a method. */
 export interface WorkMetrics {
-  /** Changes the number of pieces of work that run now. */
+  /** Adds `change` to the number of work items in progress. */
   addInFlight(change: number): void
-  /** Counts `count` pieces that have succeeded, by default one. `seconds` is the time of each. */
+  /** Counts `count` successful items, by default one. `seconds` is the duration of each. */
   succeeded(seconds: number, count?: number): void
-  /** Counts a piece that has failed. Only the `name` and `code` of the error are kept. */
+  /** Counts a failed item. Only the `name` and `code` of the error are kept. */
   failed(seconds: number, error: unknown): void
 }
 
-/** The maximum number of names of work. Further names share one entry for each interface. */
+/** Work names beyond this limit share one entry for each interface. */
 const MOST_WORK_NAMES = 100
 
-/** Counts what a daemon does. */
+/** Collects the call metrics of a daemon. */
 @provides(METRICS)
 export class Metrics {
   readonly #methods = new Map<string, MethodMetrics>()
@@ -61,10 +66,10 @@ export class Metrics {
   }
 
   /**
-   * What was counted, for peers and for {@link Daemon.metrics}.
+   * Returns a copy of all metrics, for peers and for {@link Daemon.metrics}.
    *
-   * @param onFailures - Is called once, as soon as 5% of the calls after this one have failed. It replaces the earlier function of
-   *   the same session.
+   * @param onFailures - Called once, as soon as 5% of subsequent calls have failed. It replaces the session's
+   *   previous listener.
    */
   @method({ args: ['onFailures?'], idempotent: true })
   read(onFailures?: () => unknown): MethodMetrics[] {
@@ -115,7 +120,7 @@ export class Metrics {
     }
   }
 
-  /** Counts a call that was refused before the hooks, after it had waited so many milliseconds. @internal */
+  /** Counts a call that was rejected before the hooks ran. `waited` is in milliseconds. @internal */
   readonly refused = (header: Header, error: Error, waited: number): void => {
     const name = (header.object ?? header.on) === undefined ? textOf(header.interface) : null
     const counted = this.#of({ interface: name, method: textOf(header.method) })
@@ -147,7 +152,10 @@ export class Metrics {
     if (counted.interface !== METRICS) this.#failures.countFailure()
   }
 
-  /** Callers make up names of methods: those share an entry. */
+  /**
+   * Returns the entry for a method. Unknown methods share one entry, because callers can send arbitrary
+   * names.
+   */
   #of({ interface: name, method: called }: Pick<Invocation, 'interface' | 'method'>): MethodMetrics {
     const known = name !== null && this.#isKnown(name, called)
     const labels = known ? [name, called] : [name === null ? '(object)' : '(unknown)', '']
@@ -160,7 +168,7 @@ export class Metrics {
   }
 }
 
-/** Notes that a call no longer runs, and returns its seconds. */
+/** Decrements the calls in flight, and returns the duration of the call in seconds. */
 function ended(counted: MethodMetrics, begin: number): number {
   counted.inFlight--
   return (performance.now() - begin) / 1000
@@ -183,7 +191,10 @@ function newMetrics([name = '', called = '']: readonly string[]): MethodMetrics 
   return { interface: name, method: called, calls: 0, errors: {}, inFlight: 0, seconds: 0, buckets }
 }
 
-/** Users' codes are theirs, and there may be many. */
+/**
+ * Returns the code to count. Codes above 1000 count as unknown, because applications may define any number of
+ * them.
+ */
 function codeOf(error: unknown): number {
   const { code } = Object(error) as { code?: unknown }
   return typeof code === 'number' && code > 0 && code <= 1000 ? code : CODES.UNKNOWN

@@ -1,7 +1,7 @@
-/** The interface of every nameserver; also of PyCOM's. */
+/** The interface name of all nameservers, including PyCOM's. */
 export const NAMESERVER = 'org.pycom.nameserver'
 
-/** So many milliseconds a name is kept that is not renewed, if nothing else is said, and at most. */
+/** The default lease: how long a name is kept unless it is renewed. */
 export const LEASE = 60_000
 export const LONGEST_LEASE: number = 24 * 3_600_000
 
@@ -13,14 +13,14 @@ export interface NameRecord {
   service: string
   /** The addresses of the service, in order of preference. */
   address: string[]
-  /** Where clients of ZeroJSON 1.0 reach it, if that is somewhere else. */
+  /** The address for ZeroJSON 1.0 clients, if it differs. */
   legacyAddress?: string
   interfaces: string[]
-  /** Tags, by which it can be found. */
+  /** Tags by which clients can find the service. */
   metadata: string[]
   /** Further data about the service, as JSON. */
   data?: NameData
-  /** Its public key. */
+  /** The public key of the service. */
   key: string | null
   /** Distinguishes the service from an earlier one with the same name. */
   boot: string
@@ -28,7 +28,7 @@ export interface NameRecord {
   expires: number
   /** How long the record lasts after a renewal, in milliseconds. */
   lease: number
-  /** Whether its tags were set at the nameserver, so that renewing does not overwrite them. */
+  /** Whether the tags were set at the nameserver. If so, renewals do not overwrite them. */
   tagged?: boolean
   /** Orders the versions of this record across nameservers. */
   version: NameVersion
@@ -36,7 +36,7 @@ export interface NameRecord {
 
 /** The data with which a service registers. */
 export interface Registering {
-  /** Where clients of ZeroJSON 1.0 reach it, if that is somewhere else. */
+  /** The address for ZeroJSON 1.0 clients, if it differs. */
   legacyAddress?: string | undefined
   metadata?: string[]
   /** At most 16 KiB of JSON. */
@@ -46,7 +46,7 @@ export interface Registering {
   boot?: string
   /** How long the record lasts, in milliseconds. Default: 60 000. */
   lease?: number
-  /** Refuses with {@link NameTaken} when another owner has the name, instead of {@link AccessDenied}. */
+  /** If another owner has the name, fails with {@link NameTaken} instead of {@link AccessDenied}. */
   safe?: boolean
   /**
    * With CURVE, also refuses the name to another process (`boot`) with the same key, which could otherwise take it over. This
@@ -66,23 +66,29 @@ export type NameNews = { at: string } & (NameChange | { type: 'all'; records: Na
 
 /** Selects services. An empty filter selects all. */
 export interface NameFilter {
-  /** The beginning of the service's name. */
+  /** A prefix of the service's name. */
   prefix?: string
   /** A regular expression for the whole name. */
   regex?: string
-  /** An interface that it provides. */
+  /** An interface that the service must provide. */
   interface?: string
 }
 
 /** The methods of a nameserver. Those with `_` in their names are PyCOM's. */
 export interface NameserverApi {
-  /** `peers` are other nameservers, `heard` those of them with which there is a connection. */
+  /**
+   * Returns statistics. `peers` is the number of other nameservers, and `heard` is how many of them are
+   * connected.
+   */
   stat(): { services: number; interfaces: number; uptime: number; peers: number; heard: number }
   /** Stores the addresses and interfaces of a service under its name. */
   register(address: string | string[], interfaces: string[], service: string, options?: Registering): object
-  /** One service that provides an interface, chosen at random. Fails with {@link ServiceNotFound} if there is none. */
+  /**
+   * Returns a random service that provides the interface. Fails with {@link ServiceNotFound} if there is
+   * none.
+   */
   locate(interfaceName: string, service?: string): { address: string; service: string; interfaces: string[] }
-  /** The services whose interfaces and names match the two patterns. */
+  /** Returns the services whose interfaces and names match the two patterns. */
   list_services(
     interfaceName?: string,
     service?: string,
@@ -91,13 +97,13 @@ export interface NameserverApi {
   unregister(service: string, boot?: string): boolean
   /** Removes all matching services, except those of other owners, and returns their names. */
   remove(filter: NameFilter): string[]
-  /** The services that provide an interface, or have that name. */
+  /** Returns the services that provide the interface `name`, or are called `name`. */
   lookup(name: string): NameRecord[]
-  /** The interface or service whose name is most similar; null if none is close. */
+  /** Returns the most similar name of an interface or service, or null if none is close. */
   nearest(name: string): string | null
-  /** The records that match the filter, or all records. */
+  /** Returns the records that match the filter, or all records. */
   list(filter?: NameFilter): NameRecord[]
-  /** The records that have all tags of `all`, and at least one of `any`. */
+  /** Returns the records that have all tags in `all`, and at least one tag in `any`. */
   yplookup(tags: { all?: readonly string[]; any?: readonly string[] }): NameRecord[]
   /** Sets the tags of a service, and its data if they are given. */
   set_metadata(service: string, metadata: string[], data?: NameData): NameRecord
@@ -105,7 +111,7 @@ export interface NameserverApi {
   watch(filter?: NameFilter): AsyncIterable<NameChange>
   /** Yields the changes since `after`, the `at` of an earlier item. If they are no longer available, it starts with a snapshot. */
   follow(filter?: NameFilter | null, after?: string): AsyncIterable<NameNews>
-  /** The number of services that the caller may see. */
+  /** Returns the number of services that the caller may see. */
   count(): number
 }
 
@@ -114,9 +120,9 @@ export interface NameserverApi {
  * `origin` breaks ties.
  */
 export interface NameVersion {
-  /** When the name was taken, by `Date.now()` of the nameserver that was asked. */
+  /** The time at which the current owner took the name, by the clock of the nameserver that registered it. */
   epoch: number
-  /** How often it was renewed or changed since. */
+  /** The number of renewals and changes in this epoch. */
   count: number
   /** The nameserver that wrote this version. */
   origin: string

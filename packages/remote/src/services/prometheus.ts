@@ -4,7 +4,7 @@ import { LATENCY_BUCKETS, type MethodMetrics } from './metrics.ts'
 export interface ServiceMetrics {
   readonly service: string
   readonly methods: readonly MethodMetrics[]
-  /** Whether it has replied, for `czmq_remote_up`. */
+  /** Whether the service has replied. It is exported as `czmq_remote_up`. */
   readonly up?: boolean
 }
 

@@ -1,6 +1,6 @@
 /**
- * The entry in a daemon's `data` that names the interface whose method `tables` describes the service. The dashboard of
- * the HTTP gateway shows these tables.
+ * The key in a daemon's `data` that names an interface with a `tables` method. The dashboard of the HTTP
+ * gateway shows the tables that this method returns.
  *
  * @example
  * ```ts
@@ -15,16 +15,19 @@ export interface Table {
   /** Tables with the same title are shown as one, whichever instances offer them. */
   title: string
   /**
-   * The names of the fields are the headings of the columns. A string in the field `problem` marks its row, and the
-   * instance.
+   * The field names are the column headings. A string in the field `problem` marks the row and its instance
+   * as having a problem.
    */
   rows: readonly Readonly<Record<string, unknown>>[]
   /** The units of the columns whose numbers are not plain counts. */
   units?: Readonly<Record<string, 'bytes' | 'seconds'>>
 }
 
-/** What the interface that {@link TABLES} names must have. */
+/** The methods that the interface named by {@link TABLES} must have. */
 export interface TablesApi {
-  /** Called every few seconds while the dashboard is open, so it should only report what the service already knows. */
+  /**
+   * Returns the tables. It is called every few seconds while the dashboard is open, so it should return only
+   * data that is already at hand.
+   */
   tables(): Table[] | Promise<Table[]>
 }

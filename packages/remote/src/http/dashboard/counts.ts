@@ -2,7 +2,7 @@
 
 import { LATENCY_BUCKETS, type MethodMetrics } from '../../services/metrics.ts'
 
-/** The counters of some methods together. */
+/** The summed counters of several methods. */
 export interface Counts {
   readonly calls: number
   readonly failed: number
@@ -26,7 +26,7 @@ export function sumOf(methods: readonly MethodMetrics[]): Counts {
   return sum
 }
 
-/** What was counted between two readings. */
+/** Returns the increase of the counters between two readings. */
 export function difference(now: Counts, before: Counts): Counts {
   return {
     calls: now.calls - before.calls,
@@ -37,8 +37,8 @@ export function difference(now: Counts, before: Counts): Counts {
 }
 
 /**
- * Estimates the 95th percentile in seconds as Prometheus does: linearly within its bucket, and as the highest bound if it
- * is above all bounds. Null without calls.
+ * Estimates the 95th percentile in seconds as Prometheus does, by linear interpolation within a bucket. The
+ * result is at most the highest bucket bound. Returns null if there were no calls.
  */
 export function p95Of({ buckets }: Counts): number | null {
   const rank = 0.95 * buckets.reduce((sum, count) => sum + count, 0)

@@ -9,7 +9,10 @@ import type { Reply, Views } from './views.ts'
 
 type View<Name extends keyof Views> = (query: URLSearchParams) => Views[Name]
 
-/** The routes below `/dashboard`, which the page polls. They reply with what is known, and wait for no service. */
+/**
+ * The routes under `/dashboard`, which the page polls. They respond from cached data, and never wait for a
+ * service.
+ */
 export class Dashboard {
   readonly #monitor: Monitor
   readonly #views: { [Name in keyof Views]: View<Name> }

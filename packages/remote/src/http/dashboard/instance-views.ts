@@ -21,15 +21,15 @@ import {
   type Summary,
 } from './views.ts'
 
-/** The most points of a small chart, and of a large one. */
+/** The maximum number of points in a small chart, and in a large one. */
 const [SMALL, LARGE] = [60, 300]
-/** Milliseconds between two requests to an instance that a viewer has opened, and to one in the rows of an overview. */
+/** The polling intervals for an instance whose page is open, and for one that is visible in the overview. */
 const [OPENED, LISTED] = [1000, 5000]
 const CODE_NAMES: ReadonlyMap<string, string> = new Map(
   Object.entries(CODES).map(([name, code]) => [String(code), name]),
 )
 
-/** What the gateway knows at one moment. */
+/** A snapshot of the monitored instances and nameservers. */
 export interface Known {
   readonly instances: readonly Instance[]
   readonly nameservers: readonly NameserverRow[]
@@ -59,8 +59,8 @@ export function summaryOf({ instances, nameservers, hasNameserver }: Known): Sum
 }
 
 /**
- * The overview: by state, or by the measure that the query names in `sort`, highest first; then in the given order. With
- * `group=interface`, an instance has a row under each of its interfaces.
+ * Builds the overview. Rows are sorted by state, or in descending order of the measure in the query's `sort`.
+ * With `group=interface`, an instance has a row under each of its interfaces.
  */
 export function overview(
   { instances, nameservers }: Known,
@@ -91,7 +91,7 @@ interface Listed {
   readonly group?: Group
 }
 
-/** Groups are in the order of their first rows' ranks, and then of their names. */
+/** Groups rows by interface. Groups are sorted by the rank of their first row, then by name. */
 function grouped(ranked: readonly Listed[], exposure: Exposure): Listed[] {
   const groups = new Map<string, { group: Group; rank: number; members: Listed[] }>()
   for (const { instance, rank } of ranked) {
@@ -142,7 +142,9 @@ function rowOf(instance: Instance, exposure: Exposure, points: number): Instance
   }
 }
 
-/** One instance with its methods and tables. From now on, its methods have charts. */
+/**
+ * Builds the view of one instance, with its methods and tables. Also starts recording charts for its methods.
+ */
 export function instanceView(instance: Instance, exposure: Exposure): InstanceView {
   instance.wantWithin(OPENED)
   instance.detailedUntil = performance.now() + HISTORY

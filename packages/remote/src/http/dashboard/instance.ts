@@ -13,24 +13,30 @@ import { Outage } from './outage.ts'
 import { Series } from './series.ts'
 import type { DownSince, State } from './views.ts'
 
-/** Milliseconds between two requests for tables: at least, and for each of their rows. */
+/**
+ * The minimum interval for polling tables, and the interval per row, so that large tables are polled less
+ * often.
+ */
 const [TABLES_INTERVAL, ROW_INTERVAL] = [2000, 1]
 
-/** What the dashboard knows about one instance. */
+/** The state, metrics and tables of one monitored instance. */
 export class Instance {
   readonly series: Series = new Series()
-  /** The counters of its exposed methods, as last read. */
+  /** The latest counters of the exposed methods. */
   methods: readonly MethodMetrics[] = []
-  /** As last read; they are out of date while there is a {@link tablesProblem}. */
+  /** The latest tables. They are stale while {@link tablesProblem} is set. */
   tables: readonly OfferedTable[] = []
   tablesProblem: string | null = null
-  /** When it left the nameserver; null while it is registered. */
+  /** The time at which the instance was removed from the nameserver; null while it is registered. */
   goneAt: number | null = null
-  /** When it was last asked; infinite while its reply is awaited. */
+  /** The time of the last poll; Infinity while a poll is in progress, and -Infinity before the first one. */
   askedAt: number = Number.NEGATIVE_INFINITY
-  /** When it should be asked, even if it is not its turn. */
+  /** The time by which the instance should be polled, even out of turn. */
   wantedAt: number = Number.POSITIVE_INFINITY
-  /** Until when there is a series for each method. For all of very many instances, these would cost too much. */
+  /**
+   * Series for individual methods are recorded until this time. Recording them for all instances would be too
+   * expensive.
+   */
   detailedUntil = 0
   readonly #exposure: Exposure
   readonly #methodSeries = new Map<string, Series>()
@@ -40,7 +46,7 @@ export class Instance {
   #prober: Prober | null = null
   #probed: Probed | null = null
   #tablesDue = 0
-  /** Counts pauses and restarts, after which earlier replies are ignored. */
+  /** Incremented on each pause and restart. Replies to requests from an earlier epoch are ignored. */
   #epoch = 0
 
   constructor(record: NameRecord, exposure: Exposure) {
@@ -52,7 +58,7 @@ export class Instance {
     return this.#record
   }
 
-  /** Its record has changed, or was registered again. */
+  /** Applies a changed or newly registered record. */
   update(record: NameRecord): void {
     if (record.boot !== this.#record.boot || this.goneAt !== null) this.pause()
     if (record.boot !== this.#record.boot) {
@@ -66,14 +72,14 @@ export class Instance {
     this.goneAt = null
   }
 
-  /** It is not asked for a while, so its state is not known. */
+  /** Resets the state to unknown, because polling is suspended. */
   pause(): void {
     this.#interrupt()
     this.#probed = null
     this.#outage.note(null, 0)
   }
 
-  /** It has left the nameserver. */
+  /** Marks the instance as removed from the nameserver. */
   leave(): void {
     this.#interrupt()
     this.goneAt = performance.now()
@@ -93,12 +99,12 @@ export class Instance {
     return [this.series, ...this.#methodSeries.values()]
   }
 
-  /** Has it asked again at the latest so many milliseconds after the last time, if the schedule has room. */
+  /** Requests the next poll at most `time` milliseconds after the last one, if the schedule has room. */
   wantWithin(time: number): void {
     if (Number.isFinite(this.askedAt)) this.wantedAt = Math.min(this.wantedAt, this.askedAt + time)
   }
 
-  /** Asks for its metrics, and for its tables if they are due. Never rejects. */
+  /** Polls the metrics, and the tables if they are due. Never rejects. */
   ask(context: Context, handshakes: HandshakeQueue): Promise<void> {
     const epoch = this.#epoch
     this.askedAt = Number.POSITIVE_INFINITY
@@ -138,13 +144,16 @@ export class Instance {
     }
   }
 
-  /** The dashboard's own calls are no load, and a service that refuses them is not failing. */
+  /**
+   * Detects the dashboard's own calls. They are not real load, and a service that rejects them is not
+   * failing.
+   */
   #isOwnCall({ interface: name, method }: MethodMetrics): boolean {
     if (name === METRICS || method === 'introspect') return true
     return method === 'tables' && name === this.#record.data?.[TABLES]
   }
 
-  /** The series of a method; an empty one if it has none. */
+  /** Returns the series of a method, or a new, empty series. */
   seriesOf(method: MethodMetrics): Series {
     return this.#methodSeries.get(idOf(method)) ?? new Series()
   }
@@ -181,12 +190,12 @@ export class Instance {
     return this.#outage.since
   }
 
-  /** The class and code of the error because of which it is failing, if that is known. */
+  /** The class and code of the most frequent error while the instance is failing; otherwise empty. */
   get cause(): string {
     return this.state === 'failing' ? shortened(this.#mainError.label) : ''
   }
 
-  /** Explains its state, or why it has no figures. */
+  /** A sentence that explains the state, or why there are no metrics. */
   get note(): string {
     const { state } = this
     if (this.goneAt !== null)
@@ -206,7 +215,7 @@ export class Instance {
   }
 }
 
-/** What a {@link Prober} depends on. */
+/** Serialises the fields of a record that a {@link Prober} depends on. */
 function routeOf({ address, key, interfaces }: NameRecord): string {
   return JSON.stringify([address, key, interfaces])
 }

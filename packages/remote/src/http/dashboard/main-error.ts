@@ -5,9 +5,9 @@ type Totals = ReadonlyMap<string, number>
 
 /** Finds the most frequent error of the period that an instance's figures cover. */
 export class MainError {
-  /** Its class and code; empty if none is known. */
+  /** The class and code of the error; empty if none is known. */
   label = ''
-  /** The readings of the window; the first may be older. */
+  /** The readings within the window. The first one may precede it. */
   #window: { time: number; totals: Totals }[] = []
 
   read(time: number, methods: readonly MethodMetrics[]): void {
@@ -22,7 +22,7 @@ export class MainError {
     }
   }
 
-  /** The counters begin at zero again. */
+  /** Resets the history, because the instance's counters have restarted from zero. */
   restart(): void {
     this.label = ''
     this.#window = []

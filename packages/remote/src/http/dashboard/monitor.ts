@@ -13,45 +13,51 @@ import { HISTORY } from './series.ts'
 import { compareNames } from './slices.ts'
 import type { NameserverRow } from './views.ts'
 
-/** Milliseconds without a request after which there is no viewer any more. The page asks every second. */
+/** Polling stops after this time without a request from the page, which sends one every second. */
 const IDLE = 4000
-/** Milliseconds that the first viewer waits for the records. A watch does not report that there are none. */
+/** How long the first viewer waits for records. A watch sends nothing if the nameserver is empty. */
 const FIRST_RECORDS = 1000
-/** With up to so many instances, all have charts for each method. With more, only those that a viewer opens. */
+/** Up to this number of instances, all have charts for each method. Above it, only opened instances do. */
 const FEW = 50
-/** So many instances that have left the nameserver are still shown. */
+/** The maximum number of unregistered instances that remain in the list. */
 const MOST_GONE = 1000
-/** The requests find silent peers, so heartbeats can be rare. */
+/** Polling detects unresponsive peers, so heartbeats can be infrequent. */
 const HEARTBEAT = { interval: 20_000, timeout: 60_000 }
-/** Milliseconds between two heartbeats of a daemon. At one a second, they would take half of the gateway's CPU time. */
+/**
+ * The heartbeat interval requested from daemons. One heartbeat a second would take half of the gateway's CPU
+ * time.
+ */
 const PEER_INTERVAL = 5000
 
-/** What exists only while there are viewers. */
+/** The resources that exist only while the dashboard has viewers. */
 interface Run {
-  /** Has its own connections, so that these can be closed. */
+  /** A separate client, so that its connections can be closed when polling stops. */
   readonly client: Context
   readonly stopped: AbortController
   readonly timer: NodeJS.Timeout
   readonly ready: Promise<unknown>
-  /** Whether the records have arrived, or it is certain that there are none. */
+  /** Whether the records have arrived, or the nameserver is known to be empty. */
   isListed: boolean
 }
 
-/** Follows the nameserver and polls all instances: once for all viewers, and only while there are some. */
+/**
+ * Watches the nameserver and polls all instances while the dashboard has viewers. All viewers share the
+ * results.
+ */
 export class Monitor {
-  /** Whether a nameserver replied when it was last asked. */
+  /** Whether a nameserver replied to the last health check. */
   hasNameserver = true
   readonly #context: Context
   readonly #exposure: Exposure
   readonly #health: Health
   readonly #nameservers: NameserverRows
   readonly #byName = new Map<string, Instance>()
-  /** Null after a change of `#byName`. */
+  /** A sorted cache of `#byName`; null after a change. */
   #sorted: readonly Instance[] | null = null
   readonly #handshakes = new HandshakeQueue()
-  /** The endpoints whose connections have broken since the last tick. */
+  /** The endpoints whose connections were lost since the last tick. */
   readonly #lost = new Set<string>()
-  /** The instances of the run before, whose charts continue if they are still registered. */
+  /** The instances of the previous run. Their charts continue if they are still registered. */
   #earlier = new Map<string, Instance>()
   #run: Run | null = null
   #viewedAt = 0
@@ -69,7 +75,7 @@ export class Monitor {
     return this.#nameservers.rows
   }
 
-  /** In the order of their names. */
+  /** All instances, sorted by name. */
   get instances(): readonly Instance[] {
     this.#sorted ??= [...this.#byName.values()].sort((one, other) =>
       compareNames(one.record.service, other.record.service),
@@ -82,9 +88,10 @@ export class Monitor {
   }
 
   /**
-   * Notes that there is a viewer. Resolves when the instances are known, or no nameserver replies.
+   * Starts or prolongs polling for a viewer. Resolves when the instances are known, or if no nameserver
+   * replies.
    *
-   * @throws {@link HttpFailure} (rejects with) 503 while a nameserver replies, but has not sent its records.
+   * @throws {@link HttpFailure} (rejects with) 503 if a nameserver replies, but has not sent its records yet.
    */
   async view(): Promise<void> {
     this.#viewedAt = performance.now()
@@ -94,7 +101,7 @@ export class Monitor {
     if (run && !run.isListed && this.hasNameserver) await this.#checkEmpty(run)
   }
 
-  /** The records may only be late, and then an empty list would be false. */
+  /** Confirms that the nameserver is empty. If its records are merely late, an empty list would be wrong. */
   async #checkEmpty(run: Run): Promise<void> {
     const problem = await this.#context.list().then(
       (records) => (records.length > 0 ? 'The list of instances has not arrived yet' : null),
@@ -115,7 +122,7 @@ export class Monitor {
     const first = new Promise<void>((resolve) => void this.#follow(stopped.signal, resolve))
     // The records of a watch arrive together, and are all read before the next event loop iteration
     const ready = Promise.race([first.then(() => setImmediate()), this.#withoutRecords(first)])
-    // The first viewer gets its reply before the connections are opened
+    // Respond to the first viewer before opening the connections
     void ready.then(() => setImmediate()).then(() => stopped.signal.aborted || this.#tick(client))
     const run = {
       client,
@@ -128,7 +135,7 @@ export class Monitor {
     return run
   }
 
-  /** An empty list must not be shown before it is known whether a nameserver replies. */
+  /** Waits for the health check and for the first records, so that an empty list is not shown prematurely. */
   async #withoutRecords(first: Promise<void>): Promise<void> {
     await Promise.all([
       this.#checkNameserver(),
@@ -186,7 +193,7 @@ export class Monitor {
     }
   }
 
-  /** Instances whose connections have broken do not wait for their turn. */
+  /** Returns the instances whose connections were lost. They are polled out of turn. */
   #takeLost(instances: readonly Instance[]): Instance[] {
     if (this.#lost.size === 0) return []
     const lost = instances.filter(

@@ -28,7 +28,7 @@ export class NameserverRows {
     })
   }
 
-  /** Asks all nameservers, unless replies are still awaited. Never rejects. */
+  /** Polls all nameservers, unless a poll is in progress. Never rejects. */
   async ask(): Promise<void> {
     if (this.#isAsking) return
     this.#isAsking = true
@@ -45,7 +45,7 @@ export class NameserverRows {
     }
   }
 
-  /** They are not asked for a while, so their states are not known. */
+  /** Resets all states to unknown, because polling is suspended. */
   pause(): void {
     this.#known = new Map()
   }
@@ -54,7 +54,7 @@ export class NameserverRows {
 function statusOf(result: PromiseSettledResult<unknown>): Status {
   if (result.status === 'rejected')
     return { ...CHECKING, state: 'down', note: shortened(messageOf(result.reason)) }
-  // PyCOM's nameserver reports none of these
+  // PyCOM's nameserver does not report these fields
   const { uptime, peers: total, heard } = Object(result.value) as Record<string, unknown>
   const peers = typeof total === 'number' && typeof heard === 'number' ? { total, connected: heard } : null
   const isSplit = peers !== null && peers.connected < peers.total

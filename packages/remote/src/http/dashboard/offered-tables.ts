@@ -7,7 +7,7 @@ import type { Cell, Column } from './views.ts'
 export interface OfferedRow {
   readonly cells: ReadonlyMap<string, Cell>
   readonly problem: string | null
-  /** All of its text in lower case, for the filter. */
+  /** The row's text in lower case, for filtering. */
   readonly text: string
 }
 
@@ -20,13 +20,17 @@ export interface OfferedTable {
 
 /** The limits for one instance. */
 const [MOST_TABLES, MOST_ROWS, MOST_COLUMNS] = [20, 20_000, 50]
-/** Longer texts, and objects with more fields, are cut off with an ellipsis. */
+/** Longer strings, and objects with more fields, are truncated with an ellipsis. */
 const [LONGEST_TEXT, MOST_FIELDS] = [500, 50]
 
 const isObject = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 
-/** @throws Error that says what is wrong with the reply. */
+/**
+ * Validates and converts the result of `tables()`.
+ *
+ * @throws Error if the result is malformed or exceeds a limit.
+ */
 export function offeredTables(reply: unknown): OfferedTable[] {
   if (!Array.isArray(reply) || !reply.every(isTable))
     throw new Error('tables() must return a list of { title, rows }, with an object for each row')
@@ -80,7 +84,10 @@ function textOf(value: unknown): string {
   return shortened(jsonOf(value).replace(/^"(.*)"$/, '$1'))
 }
 
-/** At most {@link LONGEST_TEXT} characters, and no half of a surrogate pair, which could not be part of a URL. */
+/**
+ * Truncates a string to {@link MAX_TEXT_LENGTH}, and replaces lone surrogates, which cannot be encoded in a
+ * URL.
+ */
 export function shortened(text: string): string {
   const cut = text.length > LONGEST_TEXT ? `${text.slice(0, LONGEST_TEXT)}…` : text
   return cut.replace(/\p{Surrogate}/gu, '\ufffd')

@@ -1,11 +1,11 @@
 import type { DownSince } from './views.ts'
 
-/** Remembers since when a peer has not replied. */
+/** Tracks the time at which a peer stopped replying. */
 export class Outage {
   #wasUp = false
   #begin: { at: number; isExact: boolean } | null = null
 
-  /** @param askedAt - When the request was sent, by `Date.now()`. */
+  /** @param polledAt - The `Date.now()` at which the request was sent. */
   note(isUp: boolean | null, askedAt: number): void {
     if (isUp === false) this.#begin ??= { at: askedAt, isExact: this.#wasUp }
     else this.#begin = null

@@ -1,20 +1,23 @@
-// Chooses the instances to ask next. The number of requests a second is limited, however many instances there are.
+// Selects the instances to poll next. The request rate is bounded, regardless of the number of instances.
 
 import type { Instance } from './instance.ts'
 
-/** Milliseconds between two batches of requests. Requests that are sent together take less CPU time. */
+/** The interval between batches of requests. Batching saves CPU time. */
 export const TICK = 500
-/** The least number of milliseconds between two requests to an instance. */
+/** The minimum interval between two polls of the same instance. */
 export const SHORTEST_ROUND = 1000
-/** The requests of a batch, and how many of them may be sent out of turn. */
+/** The size of a batch, and how many of its requests may be out of turn. */
 const [BATCH, MOST_EARLY] = [25, 20]
-/** Instances without a state are asked in addition; only so many, so that calls through the gateway do not wait long. */
+/**
+ * New instances are polled in addition to the batch. The limit keeps calls through the gateway from waiting
+ * long.
+ */
 const MOST_NEW = 150
 
-/** What the schedule depends on. */
+/** The fields of an instance that the schedule uses. */
 export type Scheduled = Pick<Instance, 'askedAt' | 'wantedAt'>
 
-/** The next batch: new instances, those that are wanted before their turn, and those that have waited longest. */
+/** Returns the next batch: new instances, those requested out of turn, and those that have waited longest. */
 export function dueOf<Each extends Scheduled>(instances: readonly Each[], now: number): Each[] {
   const soon = now + TICK / 2
   const fresh = instances.filter(({ askedAt }) => askedAt === Number.NEGATIVE_INFINITY).slice(0, MOST_NEW)

@@ -1,9 +1,9 @@
 import { type Counts, difference, p95Of } from './counts.ts'
 import type { Figures, Point } from './views.ts'
 
-/** Milliseconds that figures are averaged over. */
+/** The period over which figures are averaged. */
 export const WINDOW = 10_000
-/** Milliseconds that charts show. */
+/** The period that charts show. */
 export const HISTORY = 300_000
 
 interface Reading {
@@ -11,12 +11,12 @@ interface Reading {
   readonly counts: Counts
 }
 
-/** Like a {@link Point}, with a time in the place of its age. */
+/** A {@link Point} with a timestamp instead of an age. */
 type Moment = Point
 
-/** Turns the readings of counters into figures and charts. Times are those of `performance.now()`. */
+/** Turns counter readings into figures and charts. Times are values of `performance.now()`. */
 export class Series {
-  /** The readings of the window; the first may be older. */
+  /** The readings within the window. The first one may precede it. */
   #window: Reading[] = []
   #last: Counts | undefined
   /** The latest window that had calls. */
@@ -29,7 +29,7 @@ export class Series {
     return this.#figures
   }
 
-  /** Takes a reading, and returns the new figures. */
+  /** Adds a reading, and returns the new figures. */
   add(time: number, counts: Counts): Figures {
     if (this.#last && counts.calls < this.#last.calls) this.restart(time)
     while ((this.#window[1]?.time ?? time) <= time - WINDOW) this.#window.shift()
@@ -65,14 +65,14 @@ export class Series {
     return figures
   }
 
-  /** There are no readings for a while, which leaves a gap in charts. */
+  /** Records a gap in the charts, for a period without readings. */
   interrupt(time: number): void {
     if (this.#window.length > 0) this.#record([time])
     this.#window = []
     this.#figures = null
   }
 
-  /** The counters begin at zero again. */
+  /** Resets the baseline, because the counters have restarted from zero. */
   restart(time: number): void {
     this.interrupt(time)
     this.#last = undefined
@@ -84,7 +84,7 @@ export class Series {
     while ((this.#moments[0] ?? moment)[0] < moment[0] - HISTORY) this.#moments.shift()
   }
 
-  /** The last five minutes, oldest first, thinned out to about `most` points. */
+  /** Returns the last five minutes, oldest first, downsampled to about `maxPoints`. */
   history(now: number, most: number): Point[] {
     const moments = this.#moments.filter(([time]) => time >= now - HISTORY)
     const span = now - (moments[0]?.[0] ?? now)

@@ -2,16 +2,15 @@
 
 import type { Slice } from './views.ts'
 
-/** The rows of a page. */
 const LIMIT = 50
 
-/** Returns a test for texts in lower case: they must contain each word of the query's `filter`. */
+/** Returns a predicate that tests whether a lower-case string contains every word of the query's `filter`. */
 export function filterOf(query: URLSearchParams): (text: string) => boolean {
   const words = (query.get('filter') ?? '').toLowerCase().split(/\s+/)
   return (text) => words.every((each) => text.includes(each))
 }
 
-/** The page that contains the query's `offset`; the last one if the list has become shorter. */
+/** Returns the page that contains the query's `offset`, or the last page if the list has shrunk. */
 export function sliceOf<Item, Row>(
   items: readonly Item[],
   query: URLSearchParams,
@@ -24,5 +23,5 @@ export function sliceOf<Item, Row>(
 
 const collator = new Intl.Collator('en', { numeric: true })
 
-/** Orders names as people do: `worker/2` before `worker/10`. */
+/** Compares names in natural order: `worker/2` before `worker/10`. */
 export const compareNames: (one: string, other: string) => number = collator.compare

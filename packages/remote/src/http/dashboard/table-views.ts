@@ -14,7 +14,10 @@ export function titlesOf(instances: readonly Instance[]): Summary['tables'] {
     .sort((one, other) => compareNames(one.title, other.title))
 }
 
-/** The rows of all tables with a title, those with problems first; null if there is no such table. */
+/**
+ * Merges all tables with this title, and puts rows with problems first. Returns null if there is no such
+ * table.
+ */
 export function tableView(
   instances: readonly Instance[],
   title: string,

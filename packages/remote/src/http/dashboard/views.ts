@@ -11,31 +11,37 @@ export const PROBLEMS: readonly State[] = ['down', 'failing', 'warning']
 export const MEASURES = ['rate', 'inFlight', 'errors', 'p95'] as const
 export type Measure = (typeof MEASURES)[number]
 
-/** How busy an instance or a method is. Null stands for what is not known yet. */
+/** The load of an instance or a method. Null means not known yet. */
 export interface Figures {
-  /** Calls a second. */
+  /** Calls per second. */
   rate: number | null
   inFlight: number
   /** The share of failed calls in the period, from 0 to 1. */
   errors: number | null
   /** The 95th percentile of the period, in seconds. */
   p95: number | null
-  /** The calls of the period. */
+  /** The number of calls in the period. */
   calls: number
   failed: number
-  /** The last seconds; if they had no calls, the latest ones that had; or else the time since the instance started. */
+  /**
+   * `recent` is the last ten seconds. If they had no calls, `earlier` is the latest window that had some.
+   * Otherwise, `start` is the time since the instance started.
+   */
   period: 'recent' | 'earlier' | 'start'
 }
 
-/** A moment in a chart, `age` seconds ago. `failures` are failed calls a second. A point without values is a gap. */
+/**
+ * A point in a chart, `age` seconds ago. `failures` is failed calls per second. A point without values marks
+ * a gap.
+ */
 export type Point = [age: number, rate?: number, failures?: number, inFlight?: number, p95?: number | null]
 
-/** The begin of an outage. */
+/** The start of an outage. */
 export interface DownSince {
-  /** By the gateway's `Date.now()`. */
+  /** A value of the gateway's `Date.now()`. */
   at: number
   seconds: number
-  /** False if the peer was already down when the gateway began to ask. */
+  /** False if the peer was already down when the gateway started polling. */
   isExact: boolean
 }
 
@@ -59,13 +65,13 @@ export interface Group {
 /** A row of the overview. */
 export interface InstanceRow {
   name: string
-  /** Whether its name was generated, so that only its interfaces say what it is. */
+  /** Whether the name was generated. Only the interfaces then identify the instance. */
   isUnnamed: boolean
   interfaces: string[]
   addresses: string[]
   tags: string[]
   state: State
-  /** Why it is in that state, or why it has no figures. */
+  /** A sentence that explains the state, or why there are no figures. */
   note: string
   down: DownSince | null
   /** The class and code of its most frequent recent error while it is failing; otherwise empty. */
@@ -80,18 +86,18 @@ export interface OverviewView extends Slice<InstanceRow & { group?: Group }> {
   nameservers: NameserverRow[]
 }
 
-/** A part of a long list. */
+/** One page of a long list. */
 export interface Slice<Row> {
   rows: Row[]
-  /** The index of the first of `rows`. */
+  /** The index of the first row in the whole list. */
   offset: number
-  /** The most rows that a slice has. */
+  /** The page size. */
   limit: number
   /** How many rows match the filter. */
   total: number
 }
 
-/** What every view shows. */
+/** The totals that are shown in every view. */
 export interface Summary {
   /** Whether a nameserver replies. */
   hasNameserver: boolean
@@ -107,13 +113,13 @@ export interface Summary {
 export interface MethodRow {
   interface: string
   method: string
-  /** Whether it counts work, which cannot be called. */
+  /** Whether the row counts work (see `WorkMetrics`) instead of calls to a method. */
   isWork: boolean
   figures: Figures
   history: Point[]
   /** Calls since the instance started. */
   total: number
-  /** Failed calls since then, by class and code. An older daemon reports no class. */
+  /** Failed calls since the instance started, by class and code. Early builds of 0.1.0 report no class. */
   errors: { name: string; code: string; count: number }[]
 }
 
@@ -122,7 +128,7 @@ export interface InstanceView extends InstanceRow {
   tables: TableView[]
 }
 
-/** A value in a table. The fields of an object are pairs of a name and a text. */
+/** A table cell. An object is represented as pairs of field name and text. */
 export type Cell = string | number | boolean | null | [name: string, text: string][]
 
 export interface Column {
@@ -132,7 +138,7 @@ export interface Column {
 
 export interface TableRow {
   instance: string
-  /** One for each column. */
+  /** One cell for each column. */
   cells: Cell[]
   problem: string | null
 }
@@ -140,11 +146,14 @@ export interface TableRow {
 export interface TableView extends Slice<TableRow> {
   title: string
   columns: Column[]
-  /** Instances that offer this table, but whose rows are missing. */
+  /** Instances that offer this table, but whose rows could not be read. */
   missing: { instance: string; reason: string }[]
 }
 
-/** The view of each route below `/dashboard`. Null if there is no instance or table of that name. */
+/**
+ * The response type of each route under `/dashboard`. Null means that no instance or table has the requested
+ * name.
+ */
 export interface Views {
   summary: null
   instances: OverviewView

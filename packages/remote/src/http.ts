@@ -1,5 +1,5 @@
 /**
- * Services by HTTP: `@czmq/remote/http`.
+ * The HTTP gateway for services: `@czmq/remote/http`.
  *
  * @packageDocumentation
  */

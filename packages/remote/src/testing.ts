@@ -19,9 +19,9 @@ import type { NameChange, NameRecord } from './services/nameserver-api.ts'
 
 /** Options of a {@link TestBed}. */
 export interface TestBedOptions {
-  /** Options of its first daemon. */
+  /** The options of the first daemon. */
   daemon?: Partial<DaemonOptions>
-  /** Options of its client. */
+  /** The options of the client. */
   context?: ContextOptions
 }
 
@@ -29,8 +29,8 @@ const OPTIONS: OptionNames<TestBedOptions> = { context: OBJECT, daemon: OBJECT }
 const GRACE = 1000
 
 /**
- * A daemon, a nameserver and a client in one process, without ports or files. All values are encoded and decoded as they are
- * between machines.
+ * A daemon, a nameserver and a client in one process, without ports or files. All values are encoded and
+ * decoded as they are between machines.
  *
  * @example
  * ```ts
@@ -70,7 +70,7 @@ export class TestBed {
     this.context = parts.context
   }
 
-  /** Starts all of it. */
+  /** Starts the nameserver, the daemon and the client. */
   static async start(options: TestBedOptions = {}): Promise<TestBed> {
     checkKnownOptions('A test bed', options, OPTIONS)
     const context = new SocketContext()
@@ -88,7 +88,7 @@ export class TestBed {
     }
   }
 
-  /** A further daemon. */
+  /** Starts another daemon. */
   async start(options: Partial<DaemonOptions> = {}): Promise<Daemon> {
     const common = { nameserver: this.nameserver.address, context: this.#sockets, grace: GRACE }
     const daemon = await Daemon.start({ address: inside(), ...common, ...options })
@@ -96,12 +96,12 @@ export class TestBed {
     return daemon
   }
 
-  /** A proxy of what the first daemon provides. */
+  /** Returns a proxy of an interface that the first daemon provides. */
   connect<T extends object>(name: string): Remote<T> {
     return this.context.connect<T>(this.daemon.address, name)
   }
 
-  /** A proxy of what the nameserver knows; all daemons are registered before it is asked. */
+  /** Waits until all daemons are registered, and then locates an interface through the nameserver. */
   async locate<T extends object>(name: string, options?: LocateOptions): Promise<Remote<T>> {
     await Promise.all(this.#daemons.map((each) => each.registered))
     return this.context.locate<T>(name, options)
@@ -120,7 +120,7 @@ export class TestBed {
     this.#sockets.close()
   }
 
-  /** {@link close}, for `await using`. */
+  /** Calls {@link close}, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close()
   }
@@ -130,10 +130,10 @@ function inside(): string {
   return `inproc://test-bed-${randomUUID()}`
 }
 
-/** So long the clock of the machine lets a record be. */
+/** The lease on the real clock, long enough that only the simulated clock expires records. */
 const REAL_LEASE = 24 * 3_600_000
 
-/** Records whose leases end by a clock of their own. */
+/** A store whose leases expire on a simulated clock. */
 class ClockStore implements Store {
   readonly #records = new MemoryStore()
   readonly #ends = new Map<string, number>()

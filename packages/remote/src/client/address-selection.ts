@@ -2,26 +2,29 @@ import { existsSync } from 'node:fs'
 import { pause } from '../common/waiting.ts'
 import type { Channel } from './channel.ts'
 
-/** After so many milliseconds without an answer the next address is tried, too. */
+/** The time without a reply after which the next address is tried, too. */
 const HEAD_START = 250
-/** So long an answer is waited for: other services may be there, which wait for that. */
+/** How long to wait for a reply. It is short, because the lookup of all other instances waits for it. */
 const PATIENCE = 1000
 
-/** The addresses that can be those of a service from here: sockets of ipc that are there, and inproc only without others. */
+/**
+ * Returns the addresses of a service that may be reachable from here. IPC addresses whose socket file is
+ * missing, and inproc addresses, are returned only if there are no others.
+ */
 export function usable(addresses: readonly string[]): readonly string[] {
   const outside = addresses.filter((each) => !each.startsWith('inproc:'))
   const there = outside.filter((each) => !each.startsWith('ipc://') || isThere(each.slice('ipc://'.length)))
   return [there, outside].find((each) => each.length > 0) ?? addresses
 }
 
-/** Names that begin with `@` are in no folder. */
+/** Whether an IPC path exists. Abstract names, which begin with `@`, have no file to check. */
 function isThere(path: string): boolean {
   return path.startsWith('@') || existsSync(path)
 }
 
 /**
- * The first of the channels that answers: each is asked when those before it have failed, or have not answered for a while.
- * When none does, it is the first.
+ * Resolves to the first channel that responds, or to the first in the list if none does. Each channel is
+ * pinged when the previous one has failed, or has been silent for a while.
  */
 export async function firstToAnswer(channels: readonly Channel[]): Promise<Channel | undefined> {
   const [first, ...others] = channels
@@ -43,7 +46,7 @@ export async function firstToAnswer(channels: readonly Channel[]): Promise<Chann
     .finally(() => found.abort())
 }
 
-/** Resolves when a promise is rejected, and never else. */
+/** Resolves if the promise rejects, and stays pending otherwise. */
 function failed(promise: Promise<unknown>): Promise<void> {
   return new Promise((resolve) => {
     promise.catch(() => resolve())

@@ -1,11 +1,12 @@
-// Records calls of a proxy, sends them in one message, and returns their results. `session/batch.ts` executes them at the peer.
+// Records calls of a proxy, sends them in one message, and returns their results. `session/batch.ts` executes
+// them at the peer.
 
 import { thrownFromJson } from '../protocol/error-codec.ts'
 import { sendBatch } from '../session/traced-calls.ts'
 import { boundOf, oneways, recorder } from './proxy.ts'
 import type { Overloaded, Received, Signatures } from './remote-types.ts'
 
-/** What calls in a batch answer: what stands for their results in the list. */
+/** The recorder of a batch. Its methods return placeholders for their results. */
 type Recorded<T> = {
   [Name in keyof T]: T[Name] extends (...args: never) => unknown ? RecordedCall<Signatures<T[Name]>> : never
 }
@@ -20,7 +21,7 @@ type Results<List extends readonly { readonly result: unknown }[]> = {
   -readonly [Index in keyof List]: Received<List[Index]['result']>
 }
 
-/** One of the results of {@link batchSettled}. */
+/** The outcome of one call in {@link batchSettled}. */
 export type Settled = PromiseSettledResult<unknown>
 
 interface Entry {
@@ -29,8 +30,8 @@ interface Entry {
 }
 
 /**
- * Sends many calls in one message. They are executed in order. Resolves to the results of the calls in the array that the
- * function returns.
+ * Sends many calls in one message. They are executed in order. Resolves to the results of the calls in the
+ * array that the function returns.
  *
  * @example
  * ```ts
@@ -38,8 +39,9 @@ interface Entry {
  * ```
  * With `oneway(stock)`, no results are reported: the batch resolves when the service has received it.
  *
- * @throws {@link RemoteError} (rejects with) the error of the first call that fails, even if it is not in the array; later
- *   calls are skipped. TypeError, before anything is sent, if the array contains anything other than calls of this batch.
+ * @throws {@link RemoteError} (rejects with) the error of the first call that fails, even if it is not in the
+ *   array; later calls are skipped. TypeError, before anything is sent, if the array contains anything other
+ *   than calls of this batch.
  */
 export async function batch<T extends object, const List extends readonly { readonly result: unknown }[]>(
   proxy: T,
@@ -65,7 +67,10 @@ function settled(entry: Entry): Settled {
   return { status: 'fulfilled', value: entry.value }
 }
 
-/** How all calls have ended, and which of them are listed. */
+/**
+ * Records and sends a batch. Resolves to the outcomes of all calls, and the indexes of the calls that
+ * `record` has returned.
+ */
 async function send(
   proxy: object,
   record: (recorder: object) => unknown,
@@ -85,7 +90,7 @@ async function send(
   const listed = indexesIn(list, indexes)
   if (calls.length === 0) return { entries: [], listed }
   const answers = await sendBatch(route, { calls, stop }, oneway ? { ...options, oneway: true } : options)
-  // Calls that were not made have no entry
+  // Calls that were skipped have no entry
   const entryOf = (index: number): Entry => (answers as readonly Entry[])[index] ?? { failure: null }
   return { entries: calls.map((_, index) => (oneway ? {} : entryOf(index))), listed }
 }

@@ -9,10 +9,10 @@ import { Channel } from './channel.ts'
 import type { ChannelOptions } from './channel-options.ts'
 import type { ContextOptions } from './context-options.ts'
 
-/** The number of channels beyond which those without a connection are forgotten. Peers can name any number of addresses. */
+/** The number of channels at which idle ones are removed. Peers can name any number of addresses. */
 const MOST_IDLE = 1000
 
-/** What a {@link ChannelTable} needs of its context. */
+/** The parts of a context that a {@link ChannelTable} uses. */
 interface Owner extends Pick<ChannelOptions, 'token' | 'introductions' | 'outbox'> {
   /** Throws if the context is closed. */
   checkOpen(): void
@@ -36,7 +36,10 @@ export class ChannelTable {
     return this.#channels.values()
   }
 
-  /** Returns the channel to an endpoint, and creates it if necessary. Throws `AccessDenied` if the endpoint is out of the context's reach. */
+  /**
+   * Returns the channel to an endpoint, and creates it if necessary. Throws `AccessDenied` if the endpoint is
+   * out of the context's reach.
+   */
   get(endpoint: string, key: string | undefined): Channel {
     return this.#channels.get(idOf(endpoint, key)) ?? this.#create(endpoint, key)
   }
@@ -58,7 +61,10 @@ export class ChannelTable {
     return this.#channels.get(idOf(endpoint, key))?.failing === true
   }
 
-  /** A daemon resumes a session only for the key that began it, so the default key pair lasts as long as the context. */
+  /**
+   * Returns the client's certificate for a daemon with this key. A daemon resumes a session only for the
+   * client key that began it, so a generated key pair lasts as long as the context.
+   */
   certificateFor(key: string | undefined): Identity | undefined {
     if (key !== undefined) this.#certificate ??= this.#options.certificate ?? Certificate.generate()
     return this.#certificate
@@ -105,7 +111,7 @@ export class ChannelTable {
     for (const [id, each] of this.#channels) if (each.isIdle && !each.isDraining) this.#channels.delete(id)
   }
 
-  /** Adds a channel again that was forgotten, and is used after all. */
+  /** Adds a channel again if it was removed as idle, but a proxy still uses it. */
   #keep(id: string, channel: Channel): void {
     this.#owner.checkOpen()
     const known = this.#channels.get(id)

@@ -6,37 +6,41 @@ import { FULL } from '../transport/client-socket.ts'
 import type { ChannelOptions } from './channel-options.ts'
 import { ClientSession } from './client-session.ts'
 
-/** What a {@link Channel} reports to its context. */
+/** The events that a {@link Channel} reports to its context. */
 export interface ChannelEvents {
-  /** Is called before there is a connection that must be closed; throws if there may be none. */
+  /**
+   * Called before a connection is opened, so that the context can close it later. Throws if the context is
+   * closed.
+   */
   opening: (channel: Channel) => void
-  /** The connection broke, or the daemon ends. */
+  /** Called when the connection breaks, or the daemon shuts down. */
   lost?: (() => void) | undefined
 }
 
-/** What a daemon has told about an interface. */
+/** The properties of an interface that a daemon reports in its welcome. */
 export interface Meta {
   idempotent: ReadonlySet<string>
   session: boolean
 }
 
-/** Milliseconds after which a process that could open no more sockets may have closed some. */
+/** How long to avoid new connections after the process has run out of sockets. */
 const FULL_FOR = 1000
 let fullUntil = 0
 
 /**
- * The way to an address, which all proxies share. The first call begins a session. When the daemon shuts down, that session finishes its calls, and
- * new calls begin another one: with the daemon's successor, if one listens at the address.
+ * A client's connection to one address, shared by all proxies. The first call begins a session. When the
+ * daemon shuts down, that session finishes its calls. New calls begin another session with the daemon's
+ * successor, if one listens at the address.
  */
 export class Channel {
-  /** Changes whenever the state that the daemon kept for this client is lost. */
+  /** Incremented whenever the state that the daemon kept for this client is lost. */
   session = 0
   readonly #options: ChannelOptions & ChannelEvents
   #current: ClientSession | null = null
   /** Sessions with daemons that are shutting down. */
   readonly #retired = new Set<ClientSession>()
   readonly #meta = new Map<string, Meta>()
-  /** The daemons that nameservers have reported at this address. */
+  /** The boot ids of the daemons that nameservers have reported at this address. */
   readonly #told = new Set<string>()
   #failing = false
   #closed = false
@@ -49,17 +53,19 @@ export class Channel {
     return this.#options.endpoint
   }
 
-  /** Whether connecting has failed, or would for want of descriptors, so that others are better. */
+  /**
+   * Whether connecting has failed, or would fail for lack of descriptors. Other channels are then preferred.
+   */
   get failing(): boolean {
     return this.#failing || (this.#current === null && performance.now() < fullUntil)
   }
 
-  /** Whether the daemon has answered. */
+  /** Whether the daemon has replied to HELLO. */
   get connected(): boolean {
     return this.#current?.isConnected === true
   }
 
-  /** Whether calls are sent at once. */
+  /** Whether calls are sent immediately. */
   get isUsable(): boolean {
     return this.#current?.isUsable === true
   }
@@ -69,17 +75,20 @@ export class Channel {
     return this.#retired.size > 0
   }
 
-  /** Whether it has no session that takes calls. */
+  /** Whether the channel has no session that accepts calls. */
   get isIdle(): boolean {
     return this.#current === null
   }
 
-  /** How many calls are in flight. */
+  /** The number of calls in flight. */
   get pending(): number {
     return this.#current?.link.pending ?? 0
   }
 
-  /** A nameserver reports a daemon at the address: a new one is worth a try. */
+  /**
+   * Records a daemon that a nameserver reports at this address. If it is a new one, a failing channel
+   * reconnects immediately.
+   */
   told(boot: string): void {
     if (this.#told.has(boot)) return
     this.#told.add(boot)
@@ -87,7 +96,7 @@ export class Channel {
     this.#failing = false
   }
 
-  /** The link, with a connection under way. */
+  /** The link of the current session. Reading it starts to connect if necessary. */
   get link(): Link {
     if (this.#current?.isUsable) return this.#current.link
     if (this.#closed) throw connectionClosed()
@@ -99,7 +108,7 @@ export class Channel {
     }
   }
 
-  /** What is known of an interface, once the daemon has answered. */
+  /** Returns the properties of an interface; undefined until the daemon has reported any. */
   meta(name: string): Meta | undefined {
     return this.#meta.get(name)
   }
@@ -113,7 +122,8 @@ export class Channel {
 
   #newSession(): ClientSession {
     const session: ClientSession = new ClientSession(this.#options, {
-      // Only a first connection to a fixed address saves the round trip. With CURVE, a daemon cannot stop listening
+      // Only a first connection to a fixed address saves the round trip. With CURVE, a daemon that shuts down
+      // cannot stop listening
       isWary: () =>
         this.#failing || this.session > 0 || this.#told.size > 0 || this.#options.key !== undefined,
       isDraining: () => this.isDraining,
@@ -143,14 +153,17 @@ export class Channel {
   }
 
   #forget(session: ClientSession): void {
-    // Now the successor can have the address
+    // The old daemon has ended, so its successor may be listening now
     if (this.#retired.delete(session) && !this.#closed) this.#current?.hasten()
     if (session !== this.#current) return
     this.#current = null
     if (session.hasBegun) this.session++
   }
 
-  /** When the process can open nothing else, daemons with which there are connections serve for a while. */
+  /**
+   * Returns the error for a socket that could not be opened. If the process has run out of sockets, channels
+   * that are already connected are preferred for a while.
+   */
   #notOpened(cause: unknown): unknown {
     const { code } = (cause ?? {}) as { code?: unknown }
     if (!FULL.has(code)) return cause
@@ -163,9 +176,9 @@ export class Channel {
     return this.#current ? [this.#current, ...this.#retired] : [...this.#retired]
   }
 
-  /** Has the outbox wait until the one-way calls that were sent have arrived. */
+  /** Makes the outbox wait until the one-way calls that were sent have arrived. */
   confirmCasts(): void {
-    // A daemon that drains has read everything before it ends the session
+    // A daemon that drains reads everything before it ends the session
     const { link, isUsable } = this.#current ?? {}
     if (!link?.hasUnconfirmedCasts) return
     const reply = isUsable
@@ -176,7 +189,7 @@ export class Channel {
     )
   }
 
-  /** Ends the connections; calls in flight are lost. Again, it does nothing. */
+  /** Closes the connections; calls in flight are lost. Further calls do nothing. */
   close(): void {
     this.#closed = true
     for (const each of this.#sessions) each.close()

@@ -8,7 +8,10 @@ import { scopeOf } from '../transport/network-scope.ts'
 import type { ChannelOptions } from './channel-options.ts'
 import { stubsWith } from './stubs.ts'
 
-/** A client answers only calls of what it has sent by reference. */
+/**
+ * A client provides no interfaces. It serves only calls of the functions and objects that it has sent by
+ * reference.
+ */
 const HOST: Host = {
   invoke: () => {
     throw new AccessDenied('A client provides no interfaces')
@@ -20,10 +23,10 @@ const HOST: Host = {
   draining: new Draining(),
   stacks: true,
 }
-/** As at a daemon, other machines see no paths and no code. */
+/** The host for peers on other machines. Like a daemon, a client does not reveal paths and code to them. */
 const HOST_WITHOUT_STACKS: Host = { ...HOST, stacks: false }
 
-/** A client's end of a session. */
+/** Creates the client's end of a session. */
 export function clientLink(
   { key, token, introductions, outbox, endpoint, pythonTypes = false }: ChannelOptions,
   send: Send,

@@ -10,30 +10,36 @@ import type { ChannelOptions } from './channel-options.ts'
 import { clientLink } from './client-link.ts'
 import { ConnectionWait } from './connection-wait.ts'
 
-/** What a {@link ClientSession} reports to its channel, and asks it. */
+/** The callbacks from a {@link ClientSession} to its channel. */
 export interface SessionOwner {
-  /** Whether the daemon may be shutting down. Then no call is sent before its welcome, because it could not be told whether the call was made. */
+  /**
+   * Whether no call may be sent before the daemon's welcome. That applies if the daemon may be shutting down,
+   * because the client could not find out whether the call was executed.
+   */
   isWary(): boolean
   /** Whether an earlier daemon at this address is still finishing calls. */
   isDraining(): boolean
   failing(): void
-  /** The daemon has answered HELLO. */
+  /** Called when the daemon has replied to HELLO. */
   welcomed(): void
-  /** The daemon has told what is special about interfaces. */
+  /** Called when the daemon reports which methods are idempotent and which interfaces have sessions. */
   described(meta: unknown): void
-  /** Another daemon has taken the session's place, and has none of its state. */
+  /** Called when the session was replaced by a new one, so that its state is lost. */
   restarted(): void
-  /** The connection broke, or the daemon has ended. */
+  /** Called when the connection breaks, or the daemon has shut down. */
   lost(): void
-  /** The daemon is shutting down: the session takes no new calls. */
+  /** Called when the daemon starts to shut down. The session then accepts no new calls. */
   retired(): void
   ended(): void
 }
 
-/** Node keeps random bits for many of them ready; to ask for bytes takes 70 µs. */
+/** Uses `randomUUID`, for which Node caches random data. `randomBytes` takes 70 µs. */
 const newSessionId = (): string => randomUUID().replaceAll('-', '')
 
-/** A client's session with one daemon. It restores its connection when that breaks. Once it has ended, it is not used again. */
+/**
+ * A client's session with one daemon. It reconnects when its connection breaks. A session that has ended is
+ * not reused.
+ */
 export class ClientSession {
   /** Whether anything was sent. */
   hasBegun = false
@@ -42,7 +48,7 @@ export class ClientSession {
   readonly #connector: Connector
   readonly #wait: ConnectionWait
   #link: Link | undefined
-  /** Made here, so that a session can be resumed even when the daemon's welcome was lost. */
+  /** The client chooses the id, so that it can resume the session even if the daemon's welcome was lost. */
   #id = newSessionId()
   #boot: string | null = null
   /** Whether the daemon may know the session. */
@@ -50,7 +56,7 @@ export class ClientSession {
   #isUsable = false
   #isWelcome = false
   #refusal: RemoteError | undefined
-  /** For `patience` and `linger`, while a connection is being restored. */
+  /** The timers for `patience` and `linger`, which run while the session reconnects. */
   #timers: NodeJS.Timeout[] = []
 
   constructor(options: ChannelOptions, owner: SessionOwner) {
@@ -72,32 +78,38 @@ export class ClientSession {
     })
   }
 
-  /** Made when it is first needed, which is while the daemon accepts the connection. */
+  /**
+   * The link is created on first use, which overlaps with the time that the daemon takes to accept the
+   * connection.
+   */
   get link(): Link {
     if (this.#link) return this.#link
     this.#link = clientLink(this.#options, (frames) => this.#isUsable && this.#connector.send(frames))
-    // Assigned directly, the function would keep the session until a full garbage collection
+    // If the function were assigned directly, it would keep the session alive until a full garbage collection
     const reason = (): Error | undefined => this.#connector.reason
     this.#link.calls.reason = reason
     return this.#link
   }
 
-  /** Whether calls are sent at once. */
+  /** Whether calls are sent immediately. */
   get isUsable(): boolean {
     return this.#isUsable
   }
 
-  /** Whether the daemon has answered. */
+  /** Whether the daemon has replied to HELLO on the current connection. */
   get isConnected(): boolean {
     return this.#isUsable && this.#isWelcome
   }
 
-  /** Whether it is connected, or trying to connect. */
+  /** Whether the session is connected, or trying to connect. */
   get isActive(): boolean {
     return this.#connector.isActive
   }
 
-  /** A call needs a connection. Throws if no socket can be opened, or if the session is refused at once. */
+  /**
+   * Starts to connect for a call. Throws if no socket can be opened, or if the session is refused
+   * immediately.
+   */
   connect(): void {
     try {
       if (!this.#connector.isActive) this.#connector.start()
@@ -105,12 +117,12 @@ export class ClientSession {
       this.end()
       throw error
     }
-    // Inside the process, a connection is usable or refused at once
+    // An inproc connection is usable or refused immediately
     if (this.#refusal) throw this.#refusal
     if (!this.#isUsable && this.#connector.isActive) this.#wait.begin()
   }
 
-  /** A daemon has probably started at the address: connects now, and not after the pause. */
+  /** Reconnects without waiting for the retry delay, because a daemon has probably started at the address. */
   hasten(): void {
     if (this.#isUsable || !this.#connector.isActive) return
     this.#wait.end()
@@ -163,7 +175,7 @@ export class ClientSession {
     send()
   }
 
-  /** The socket had connected to itself. */
+  /** Marks all calls as unsent and retries, after the socket has connected to itself. */
   #takeBack(): void {
     if (this.#isUsable) {
       this.link.calls.notDoneAfter(0)
@@ -187,7 +199,7 @@ export class ClientSession {
     this.#wait.failed()
   }
 
-  /** The connection broke: it is made again, with the same session. */
+  /** Handles a broken connection by reconnecting with the same session. */
   #lost(): void {
     if (this.link.calls.isRetired) {
       this.end()
@@ -217,7 +229,7 @@ export class ClientSession {
     try {
       this.#dispatch(unpack(splitAddress(frames)?.body ?? []))
     } catch {
-      // No correct daemon sends it, and a reply cannot be answered
+      // Ignore malformed messages. No correct daemon sends them, and a reply cannot be replied to
     }
   }
 
@@ -238,7 +250,7 @@ export class ClientSession {
     this.#owner.retired()
   }
 
-  /** HELLO was answered. */
+  /** Handles the daemon's reply to HELLO. */
   #answered(packet: Packet): void {
     const { handshake, endpoint, key } = this.#options
     const { resumed, boot, draining } = packet.header
@@ -249,7 +261,8 @@ export class ClientSession {
       return
     }
     if (handshake && resumed === true && !isKnown) {
-      // The answer to our handshake was lost, or there was none: only a new session has one
+      // Only the welcome to a new session carries the handshake's reply, and we have not seen it. So begin a
+      // new session
       this.#id = newSessionId()
       this.#lost()
       return
@@ -300,7 +313,7 @@ export class ClientSession {
     this.end(unsent, sent)
   }
 
-  /** The daemon has ended in good order. */
+  /** Handles the BYE of a daemon that has shut down gracefully. */
   #farewell({ latest }: Header): void {
     const { link } = this
     link.lost()
@@ -317,13 +330,13 @@ export class ClientSession {
     this.#owner.lost()
   }
 
-  /** The daemon does not know the session, so it has done nothing. */
+  /** Handles a call that the daemon has not executed because it does not know the session. */
   #unknown({ id }: Header): void {
     this.link.calls.notDone(id)
     this.#lost()
   }
 
-  /** Ends the session, and tells the daemon so. */
+  /** Sends BYE to the daemon, and ends the session. */
   close(): void {
     this.link.calls.isRetired = false
     this.link.end()
@@ -331,7 +344,7 @@ export class ClientSession {
     this.end()
   }
 
-  /** Ends the session; the errors are for the calls that wait. */
+  /** Ends the session. Pending calls fail with `unsent` or `sent`, depending on whether they were sent. */
   end(unsent?: RemoteError, sent?: RemoteError): void {
     const error = unsent ?? (this.link.pending > 0 ? this.#unreachable() : undefined)
     this.#connector.stop()

@@ -3,10 +3,13 @@ import { AUTHENTICATOR } from '../services/authenticator.ts'
 import { NAMESERVER } from '../services/nameserver-api.ts'
 import type { Target } from '../session/outgoing-call.ts'
 
-/** The token that is sent with the calls of a client. It belongs to the context, so it is also sent with calls of objects by reference. */
+/**
+ * The token that is sent with a client's calls. It belongs to the context, so it is also sent with calls of
+ * objects by reference.
+ */
 export class ClientToken {
   readonly #delegates: boolean
-  /** The client's own. */
+  /** The client's own token. */
   own: string | undefined
 
   constructor(delegates: boolean) {
@@ -14,8 +17,9 @@ export class ClientToken {
   }
 
   /**
-   * The token for a call. Nameservers and authenticators need none. A client that acts for others has no token of its own in
-   * a call, also when the caller has none: or else anybody could act as the service.
+   * Returns the token for a call. Nameservers and authenticators need none. During an incoming call, a client
+   * that delegates never uses its own token, even if the caller has none. Otherwise any caller could act as
+   * the service.
    */
   for(target: Target): string | undefined {
     const outer = this.#delegates ? currentOrNone() : undefined

@@ -2,29 +2,31 @@ import type { RemoteError } from '../common/errors.ts'
 import { after } from '../common/timer.ts'
 import type { PendingCalls } from '../session/pending-calls.ts'
 
-/** Milliseconds between two checks of the calls that wait. */
+/** The interval at which waiting calls are checked. */
 const TICK = 50
-/** Milliseconds after which a connection that is not usable yet counts as failing. */
+/** The time after which a connection that is not usable yet counts as failing. */
 const SOON = 1000
 
-/** What a {@link ConnectionWait} needs of its session. */
+/** The parts of a session that a {@link ConnectionWait} uses. */
 interface WaitOptions {
   calls(): PendingCalls
   connectTimeout: number
-  /** The error for a call that has waited in vain. */
+  /** Returns the error for a call that did not get a connection in time. */
   error(): RemoteError
-  /** Other instances are better. */
+  /** Marks the channel as failing, so that other instances are preferred. */
   failing(): void
-  /** No call has waited for `connectTimeout`. */
+  /** Called when no call has needed the connection for `connectTimeout`. */
   idle(): void
 }
 
 /** Limits how long calls wait for a usable connection. Each call has its own `connectTimeout`. */
 export class ConnectionWait {
-  /** Whether a daemon has accepted the connection. It may be busy, so only the timeouts of the calls apply. */
+  /**
+   * Whether a daemon has accepted the connection. It may be busy, so only the timeouts of the calls apply.
+   */
   isAccepted = false
   readonly #options: WaitOptions
-  /** Since when there is no usable connection, and when the last call began to wait. */
+  /** The time since which there has been no usable connection. */
   #since: number | null = null
   #asked = 0
   #hasFailed = false
@@ -34,7 +36,7 @@ export class ConnectionWait {
     this.#options = options
   }
 
-  /** A call needs a connection, or the connection was lost. */
+  /** Starts waiting, because a call needs a connection or the connection was lost. */
   begin(): void {
     this.#asked = performance.now()
     this.#since ??= this.#asked
@@ -45,7 +47,7 @@ export class ConnectionWait {
     return after(Math.min(TICK, this.#options.connectTimeout), () => this.#check())
   }
 
-  /** An attempt has failed: calls that others can answer do not wait. */
+  /** Handles a failed attempt. Calls that another instance can serve stop waiting. */
   failed(): void {
     this.#hasFailed = true
     this.#options.failing()
@@ -70,7 +72,7 @@ export class ConnectionWait {
     this.#timer = undefined
   }
 
-  /** The connection is usable, or no longer needed. */
+  /** Stops waiting, because the connection is usable or no longer needed. */
   end(): void {
     this.#stopTimer()
     this.#since = null

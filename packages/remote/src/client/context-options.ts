@@ -24,50 +24,71 @@ import type { Balance } from './load-balancing.ts'
 /** Options of a {@link Context}. Times are in milliseconds. */
 export interface ContextOptions {
   /**
-   * The address of the nameserver, with its public key if it has one: `tcp://10.0.0.2:2012#<key>`. The path of its
-   * public certificate can stand for the key. Several addresses are tried in turn.
-   * `lan#<key>` discovers the nameserver with that key in the local network, and `lan` one without CURVE.
+   * The address of the nameserver, with its public key if it has one: `tcp://10.0.0.2:2012#<key>`. The path
+   * of its public certificate can stand for the key. Several addresses are tried in turn. `lan#<key>`
+   * discovers the nameserver with that key in the local network, and `lan` one without CURVE.
    */
   nameserver?: string | readonly string[]
-  /** Where nameservers announce themselves. */
+  /** The options for discovering nameservers in the local network. */
   discovery?: DiscoveryOptions
-  /** The client's certificate, with its secret key; or the path of its files. Default: a new key pair for each context. */
+  /**
+   * The client's certificate, with its secret key; or the path of its files. Default: a new key pair for each
+   * context.
+   */
   certificate?: Identity | undefined
   /** How long to wait for a reply. Here and for the other times, `Infinity` means no limit. Default: 5000. */
   timeout?: number
   /** How long to wait for a connection. Default: 5000. */
   connectTimeout?: number
-  /** The reconnect grace period: how long calls that are not idempotent wait for a lost connection. Default: 1000. */
+  /**
+   * The reconnect grace period: how long calls that are not idempotent wait for a lost connection. Default:
+   * 1000.
+   */
   patience?: number
   /** How long a session survives without a connection. Default: 30 000. */
   linger?: number
   /**
-   * How calls are distributed among instances. By default, of two random instances, the one with fewer calls in flight is
-   * chosen.
+   * How calls are distributed among instances. By default, of two random instances, the one with fewer calls
+   * in flight is chosen.
    */
   balance?: Balance
   /** How long the results of name lookups are cached. Default: 5000. */
   cache?: number
-  /** Whether calls made during an incoming call use its caller's token. If that caller has no token, they have none. */
+  /**
+   * Whether calls made during an incoming call use its caller's token. If that caller has no token, they have
+   * none.
+   */
   delegate?: boolean
-  /** The data to send to each service on connecting, and a check of its reply. This also applies to nameservers. */
+  /**
+   * The data to send to each service on connecting, and a check of its reply. This also applies to
+   * nameservers.
+   */
   handshake?: ClientHandshake
   /** The heartbeat settings. A field that is left out keeps its default. */
   heartbeat?: Partial<Heartbeat>
   /**
-   * How many **microseconds** a call busy-waits for its reply before the thread sleeps, at most 10 000. It shortens calls that are
-   * made one after the other, and costs CPU time. Default: 0, which turns it off.
+   * How many **microseconds** a call busy-waits for its reply before the thread sleeps, at most 10 000. It
+   * speeds up sequential calls, and costs CPU time. Default: 0, which turns it off.
    */
   spin?: number
-  /** The context of the sockets. If it is set, all connections use libzmq, also those that could be direct. */
+  /**
+   * The context of the sockets. If it is set, all connections use libzmq, even those that could be direct.
+   */
   context?: SocketContext
-  /** Where those are who name the services: it connects to none that they would not reach. @internal */
+  /**
+   * The location of the peers that supply the addresses. The context connects only to addresses that they
+   * could reach. @internal
+   */
   reach?: NetworkScope
-  /** The interval at which daemons are asked to send their heartbeats, if theirs is shorter. @internal */
+  /**
+   * The interval at which daemons are asked to send heartbeats, if their own interval is shorter. @internal
+   */
   peerInterval?: number
-  /** Whether results keep the marks of `float` and `tuple`, because they are forwarded to Python. @internal */
+  /**
+   * Whether results keep the marks of `float` and `tuple`, because they are forwarded to Python. @internal
+   */
   pythonTypes?: boolean
-  /** Is told when a connection broke, and when a service has ended. @internal */
+  /** Called when a connection breaks, or a service shuts down. @internal */
   lost?: (endpoint: string) => void
 }
 
@@ -75,14 +96,14 @@ const DURATION: Kind = {
   is: 'a number of milliseconds that is not negative',
   accepts: (value) => typeof value === 'number' && value >= 0,
 }
-/** Those of a heartbeat. */
+/** The schema of the option `heartbeat`. */
 export const HEARTBEAT_OPTIONS = withFields({ interval: DURATION, timeout: DURATION })
-/** The range of the option of czmq's sockets. */
+/** The range that czmq's sockets accept for `spin`. */
 export const SPIN: Kind = {
   is: 'a whole number of microseconds from 0 to 10000',
   accepts: (value) => typeof value === 'number' && Number.isInteger(value) && value >= 0 && value <= 10_000,
 }
-/** Those of discovery. */
+/** The schema of the option `discovery`. */
 export const DISCOVERY = withFields({
   interval: TIME,
   timeout: TIME,
@@ -95,7 +116,7 @@ const BALANCE = either(oneOf('leastPending', 'latency', 'random', 'roundRobin'),
   is: '{ sticky: key }',
 })
 
-/** The names of those of a context. */
+/** The schema of a context's options. */
 export const CONTEXT_OPTIONS: OptionNames<ContextOptions> = {
   balance: BALANCE,
   cache: TIME,
@@ -119,21 +140,21 @@ export const CONTEXT_OPTIONS: OptionNames<ContextOptions> = {
 
 /** Options of {@link Context.connect}. */
 export interface ConnectOptions {
-  /** `'1.0'` for a service of PyCOM; it gets plain JSON, one call at a time. */
+  /** Use `'1.0'` for a PyCOM service, which takes plain JSON and one call at a time. */
   version?: '1.0' | '2.0'
-  /** The public key of the service; the address can have it, too. */
+  /** The public key of the service. It can also be part of the address. */
   key?: string
   /** The required version of the interface, such as `1` or `1.4`. Calls are refused if it does not match. */
   wants?: string
-  /** Whether the caller has others to call, and so does not wait for a lost connection. @internal */
+  /** Whether the caller has other services to call, and so does not wait for a lost connection. @internal */
   elsewhere?: boolean
 }
 
 /** Options of {@link Context.locate}. */
 export interface LocateOptions {
-  /** Only this service. */
+  /** Use only the service with this name. */
   service?: string
-  /** Only services with all these tags. */
+  /** Use only services that have all these tags. */
   tags?: readonly string[]
   balance?: Balance
   /** The required version of the interface, such as `1` or `1.4`. Calls are refused if it does not match. */
@@ -142,7 +163,7 @@ export interface LocateOptions {
   lookupDelay?: number
 }
 
-/** The names of those of `connect`. */
+/** The schema of the options of `connect`. */
 export const CONNECT_OPTIONS: OptionNames<ConnectOptions> = {
   elsewhere: FLAG,
   key: TEXT,
@@ -150,7 +171,7 @@ export const CONNECT_OPTIONS: OptionNames<ConnectOptions> = {
   wants: TEXT,
 }
 
-/** The names of those of `locate`. */
+/** The schema of the options of `locate`. */
 export const LOCATE_OPTIONS: OptionNames<LocateOptions> = {
   balance: BALANCE,
   lookupDelay: TIME,

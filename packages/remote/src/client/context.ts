@@ -38,7 +38,8 @@ import { ZeroJson10Route } from './zerojson10-route.ts'
 const ADDRESS = /^(tcp:\/\/.+:\d+|(ipc|inproc):\/\/.+)$/s
 
 /**
- * A client: connects to services, by address or by name. It keeps the process alive while it is connected, so close it.
+ * A client, which connects to services by address or by name. It keeps the process alive while it is
+ * connected, so close it.
  *
  * @example
  * ```ts
@@ -85,8 +86,8 @@ export class Context {
   }
 
   /**
-   * A context with the same options, token and hooks, and with its own connections and sessions. It looks up names over the
-   * connections of this one. @internal
+   * Creates a context with the same options, token and hooks, but with its own connections and sessions. It
+   * looks up names over this context's connections. @internal
    */
   sibling(
     changes: Pick<ContextOptions, 'heartbeat' | 'peerInterval' | 'lost' | 'pythonTypes'> = {},
@@ -106,15 +107,18 @@ export class Context {
   }
 
   /**
-   * A proxy of an interface at an address. The connection is made by the first call.
+   * Returns a proxy of an interface at an address. The first call opens the connection.
    *
-   * @throws {@link ConfigurationError} for an invalid name or address, and when the context is closed.
+   * @throws {@link ConfigurationError} for an invalid name or address, or if the context is closed.
    */
   connect<T extends object>(address: string, name: string, given: ConnectOptions = {}): Remote<T> {
     return this.connectVerbatim(this.#withKey(address), name, given)
   }
 
-  /** {@link connect} for an address that may be from a peer: what follows `#` is never read as a path. @internal */
+  /**
+   * Like {@link connect}, for an address that may be from a peer. The text after `#` is never read as a path.
+   * @internal
+   */
   connectVerbatim<T extends object>(address: string, name: string, given: ConnectOptions = {}): Remote<T> {
     this.#checkOpen()
     const options = checkKnownOptions('connect()', given, CONNECT_OPTIONS)
@@ -142,7 +146,10 @@ export class Context {
     return makeProxy(new ServiceRoute(name, instances), { timeout, wants }) as Remote<T>
   }
 
-  /** A context with a `reach` gets its addresses from peers, which must not name files. */
+  /**
+   * Replaces a certificate path in an address by its key. A context with a `reach` skips this, because its
+   * addresses are from peers, which must not name files.
+   */
   #withKey(address: string): string {
     return this.#options.reach === undefined && typeof address === 'string' ? resolveKey(address) : address
   }
@@ -166,14 +173,16 @@ export class Context {
   }
 
   /**
-   * A proxy for a URI:
+   * Returns a proxy for a URI:
    *
    * * `com.foo.stock@tcp://10.0.0.2:2013`, or with `#<key>` at its end: the interface at that address;
-   * * `name:com.foo.stock`: any service that provides it; `com.foo.stock@name:/com/foo/stock/1`: only that service;
+   * * `name:com.foo.stock`: any service that provides it; `com.foo.stock@name:/com/foo/stock/1`: only that
+   *   service;
    * * `meta:fast,gpu`: the interface of the services with all these tags; if they have several, write
    *   `com.foo.stock@meta:fast,gpu`.
    *
-   * With `@tcp://10.0.0.1:2012#<key>` at the end that nameserver is asked. Names are looked up by the first call.
+   * With `@tcp://10.0.0.1:2012#<key>` at the end, that nameserver is asked. The first call looks up the
+   * name.
    *
    * @throws {@link ConfigurationError} for an invalid URI.
    */
@@ -195,11 +204,11 @@ export class Context {
   }
 
   /**
-   * Returns a proxy that balances calls among all services that provide an interface. A call that was not executed is retried
-   * at another service. If the interface has sessions, all calls go to the same service.
+   * Returns a proxy that balances calls among all services that provide an interface. A call that was not
+   * executed is retried at another service. If the interface has sessions, all calls go to the same service.
    *
-   * @throws {@link ServiceNotFound} (rejects with) if no service provides it; {@link ServiceNotAvailable} if no nameserver
-   *   responds; {@link ConfigurationError}.
+   * @throws {@link ServiceNotFound} (rejects with) if no service provides it; {@link ServiceNotAvailable} if
+   *   no nameserver responds; {@link ConfigurationError}.
    */
   async locate<T extends object>(name: string, given: LocateOptions = {}): Promise<Remote<T>> {
     this.#checkOpen()
@@ -223,7 +232,8 @@ export class Context {
     await group.refresh()
     const route = async (patience: number): Promise<Route> =>
       new ServiceRoute(name, await group.instancesFor(name, patience))
-    // While nobody answers nobody knows whether calls have to stay with one of them: the first call finds out, in the time that it has
+    // Until an instance responds, it is unknown whether the interface has sessions. The first call then finds
+    // out, within its own timeout
     const later = (): Promise<Route> => route(Number.POSITIVE_INFINITY)
     return route(PATIENCE).catch(
       () => new LazyRoute({ uri: group.uri, label: `${name} ${group.label}`, outbox: this.#outbox }, later),
@@ -240,17 +250,17 @@ export class Context {
   }
 
   /**
-   * Gets a token from an authenticator, for all calls from now on.
+   * Gets a token from an authenticator, and sends it with all later calls.
    *
    * @param address - The address of the authenticator. By default, it is looked up at the nameserver.
-   * @throws {@link AccessDenied} (rejects with).
+   * @throws {@link AccessDenied} (rejects with) if the authenticator rejects the credentials.
    */
   async authenticate(user: string, credentials: unknown, address?: string): Promise<void> {
     const authenticator = await this.#authenticator(address)
     this.#token.own = (await authenticator.authenticate(user, credentials)).token
   }
 
-  /** The user of the token, according to the authenticator; null without a token. */
+  /** Resolves to the token's user according to the authenticator, or to null without a token. */
   async user(address?: string): Promise<User | null> {
     const { own } = this.#token
     return own === undefined ? null : (await this.#authenticator(address)).validate(own)
@@ -262,29 +272,29 @@ export class Context {
       : this.connect<AuthenticatorApi>(address, AUTHENTICATOR)
   }
 
-  /** Which of the addresses of a service is used. @internal */
+  /** Resolves to the address that this context uses for a service. @internal */
   async addressOf(record: NameRecord): Promise<string> {
     return (await this.#channels.ofRecord(record))?.endpoint ?? ''
   }
 
-  /** The records of all services that provide an interface. */
+  /** Resolves to the records of all services that provide an interface. */
   async lookup(name: string): Promise<NameRecord[]> {
     return this.#locators.own.lookup(name)
   }
 
-  /** The records of all services that match the filter, or of all services. */
+  /** Resolves to the records of the services that match the filter, or of all services. */
   async list(filter?: NameFilter): Promise<NameRecord[]> {
     return this.#locators.own.nameservers.ask((nameserver) => nameserver.list(filter))
   }
 
-  /** The records of all services with all, or any, of these tags. */
+  /** Resolves to the records of the services that have all, or any, of these tags. */
   async yplookup(tags: { all?: readonly string[]; any?: readonly string[] }): Promise<NameRecord[]> {
     return this.#locators.own.nameservers.ask((nameserver) => nameserver.yplookup(tags))
   }
 
   /**
-   * Yields the existing records, then every change. If a nameserver is lost, it continues with the next one. It ends when you
-   * leave the loop, abort the signal or close the context.
+   * Yields the existing records, then every change. If a nameserver is lost, it continues with the next one.
+   * It ends when you leave the loop, abort the signal or close the context.
    */
   watch(filter?: NameFilter, options: { signal?: AbortSignal } = {}): AsyncIterableIterator<NameChange> {
     const connect = (address: string): Remote<NameserverApi> => this.connectVerbatim(address, NAMESERVER)
@@ -299,7 +309,9 @@ export class Context {
     return watch
   }
 
-  /** Tells all nameservers something; or those only that are not known to have gone. @internal */
+  /**
+   * Sends a request to all nameservers, or optionally only to those whose connection is not lost. @internal
+   */
   tellAll<Result>(
     question: (nameserver: Remote<NameserverApi>, isLost: boolean) => PromiseLike<Result>,
     onlyHeard: boolean = false,
@@ -307,7 +319,10 @@ export class Context {
     return this.#locators.own.nameservers.all(question, onlyHeard)
   }
 
-  /** The transport that connections to an address use. It depends on the address, the options and the platform. */
+  /**
+   * Returns the transport that connections to an address use. It depends on the address, the options and the
+   * platform.
+   */
   transportTo(address: string): Transport {
     const { endpoint, key } = splitKey(this.#withKey(address))
     const { context, heartbeat } = this.#options
@@ -319,14 +334,17 @@ export class Context {
     return this.#locators.own.nameservers.places
   }
 
-  /** The nameserver that is asked first. A discovered nameserver is available only after the first lookup. */
+  /**
+   * Returns a proxy of the nameserver that is asked first. A discovered nameserver is available only after
+   * the first lookup.
+   */
   nameserver(): Remote<NameserverApi> {
     return this.connectVerbatim<NameserverApi>(this.#locators.own.nameservers.first, NAMESERVER)
   }
 
   /**
-   * Ends all connections; calls in flight are lost. One-way calls are delivered first, for at most `timeout`; if that fails, the process emits a
-   * `DeliveryWarning`. Further calls do nothing.
+   * Ends all connections; calls in flight are lost. One-way calls are delivered first, for at most `timeout`;
+   * if that fails, the process emits a `DeliveryWarning`. Further calls do nothing.
    */
   close(): Promise<void> {
     this.#closing ??= this.#close()
@@ -348,17 +366,20 @@ export class Context {
     this.#legacy.clear()
   }
 
-  /** {@link close}, for `await using`. */
+  /** Calls {@link close}, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close()
   }
 }
 
-/** The same for a client that asks only whom it is told to, and acts for nobody. */
+/**
+ * Returns the options for a client that connects to addresses from peers. It has no nameserver and no
+ * handshake, and does not delegate tokens.
+ */
 function withoutNames(options: ContextOptions): ContextOptions {
   const { nameserver: _, delegate: __, handshake: ___, ...others } = options
   return { connectTimeout: CONNECT_TIMEOUT, ...others }
 }
 
-/** So many milliseconds {@link Context.locate} waits for somebody to answer. */
+/** How long {@link Context.locate} waits for an instance to respond. */
 const PATIENCE = 5000

@@ -8,36 +8,38 @@ import { type Balance, choose, measure } from './load-balancing.ts'
 import type { Found } from './locator.ts'
 import type { Outbox } from './outbox.ts'
 
-/** So many milliseconds a call waits for a nameserver that may know somebody better. */
+/** How long a call waits for a nameserver that may know a better instance. */
 const PATIENCE = 2500
-/** So long an instance may take to answer while others are there. */
+/** How long an instance may take to reply to a ping if there are other instances. */
 const PING = 5000
-/** Milliseconds between two lookups while calls wait for an instance, and while an instance is failing. */
+/** The intervals between lookups while calls wait for an instance, and while an instance is failing. */
 const [WHILE_WAITING, WHILE_FAILING] = [200, 1000]
 
 interface Located {
   channels: Channel[]
-  /** The addresses of all who provide it, of whom there may be more. */
+  /** The addresses of all instances, including those without a channel. */
   endpoints: ReadonlySet<string>
   at: number
 }
 
-/** What an {@link InstanceGroup} is made of. */
+/** The options of an {@link InstanceGroup}. */
 export interface InstanceGroupOptions {
-  /** Ways to those who provide the interface now. */
+  /** Looks up the services that currently provide the interface. */
   find: () => Promise<Found>
   balance: Balance | undefined
   hooks: readonly ClientHook[]
   outbox: Outbox
-  /** So many milliseconds what was found is used. */
+  /** How many milliseconds the result of a lookup is cached. */
   cache: number | undefined
   uri: () => string
 }
 
 /**
- * The instances of an interface, as a nameserver reported them last. An instance that does not answer gets no calls while others answer, until a
- * nameserver reports a new one there. If no other instance is known, the nameserver is asked before the call: a service that ended properly is not
- * reconnected, and one that crashed stays listed until its lease ends.
+ * The instances of an interface, as a nameserver last reported them. An instance that does not respond gets
+ * no calls while others respond, until a nameserver reports a new daemon at its address.
+ *
+ * If no other instance is known, the nameserver is asked before the call. That is necessary because a service
+ * that shut down gracefully is not reconnected, and one that crashed stays listed until its lease ends.
  */
 export class InstanceGroup implements Instances {
   readonly hooks: readonly ClientHook[]
@@ -87,7 +89,9 @@ export class InstanceGroup implements Instances {
     return false
   }
 
-  /** Whether an instance is no longer listed, and another one is. If not, it looks again soon. */
+  /**
+   * Whether an instance is no longer listed, and another one is. Also refreshes the list in the background.
+   */
   isReplaced(channel: Channel): boolean {
     this.#refreshAfter(WHILE_WAITING)
     return !this.#located.endpoints.has(channel.endpoint) && this.hasOthers(channel)
@@ -99,11 +103,11 @@ export class InstanceGroup implements Instances {
     this.refresh().catch(() => undefined)
   }
 
-  /** What is known goes on being used when no nameserver answers. */
+  /** Chooses the channel for a call. If no nameserver responds, it uses the last known instances. */
   pick(tried: ReadonlySet<Channel>): Channel | null | Promise<Channel | null> {
     const { channels } = this.#located
     const left = tried.size > 0 ? channels.filter((each) => !tried.has(each)) : channels
-    // Others may have come in the place of those that do not answer
+    // New instances may have replaced the failing ones
     if (left.every((each) => each.failing)) return this.#pickAnew(tried)
     this.#refreshAfter(left.some((each) => each.failing) ? Math.min(WHILE_FAILING, this.#cache) : this.#cache)
     return choose(left, this.#balance)
@@ -118,21 +122,22 @@ export class InstanceGroup implements Instances {
     )
   }
 
-  /** Asks who is there now. When nobody answers soon, what is known has to do. */
+  /** Refreshes the instances. If no nameserver responds soon, it keeps the known ones. */
   async #ask(): Promise<void> {
     await limited(this.refresh(), PATIENCE, undefined).catch(() => undefined)
   }
 
-  /** Whether a service is still one of them; so it is taken to be when no nameserver answers. */
+  /** Whether a service is still listed. If no nameserver responds, the last known list applies. */
   async knows(channel: Channel): Promise<boolean> {
     await this.#ask()
     return this.#located.endpoints.has(channel.endpoint)
   }
 
   /**
-   * Whom calls go to: one instance, when the interface has sessions. Who answers says whether it has; rejects when nobody does.
+   * Resolves to the instances that calls go to: a single one if the interface has sessions, otherwise the
+   * whole group. The first instance that responds reports whether it has sessions. Rejects if none responds.
    *
-   * @param patience - So many milliseconds the last one may take.
+   * @param patience - How many milliseconds the last instance may take.
    */
   async instancesFor(name: string, patience: number): Promise<Instances> {
     const tried = new Set<Channel>()
@@ -147,14 +152,14 @@ export class InstanceGroup implements Instances {
         return channel.meta(name)?.session ? new Sticky(this, channel) : this
       } catch (error) {
         problem = error
-        // The instance was shutting down: its successor may be anywhere
+        // The instance was shutting down, and its successor may have the same address
         if (isInterrupted(error)) tried.delete(channel)
       }
     }
   }
 }
 
-/** The service that has our session: another one only when that cannot come back. */
+/** The instance that holds our session. Another one is chosen only if this one cannot recover. */
 class Sticky implements Instances {
   readonly several = false
   readonly inSession = true
@@ -191,7 +196,7 @@ class Sticky implements Instances {
     return this.#channel.failing ? this.#next() : this.#channel
   }
 
-  /** Who has ended, or was restarted elsewhere, has no session for us any more. */
+  /** Chooses another instance if the current one has shut down or moved, because our session is lost then. */
   async #next(): Promise<Channel> {
     const before = this.#channel
     const isThere = await this.#group.knows(before)

@@ -3,7 +3,7 @@ import type { CallOptions } from '../session/route.ts'
 import type { Channel } from './channel.ts'
 import type { Outbox } from './outbox.ts'
 
-/** A call of an interface as hooks of a client see it. */
+/** A call of an interface, as a client's hooks see it. */
 export interface OutgoingCall {
   readonly interface: string
   readonly method: string
@@ -14,25 +14,31 @@ export interface OutgoingCall {
 /** A hook that wraps every call of a client. `next` runs the next hook, or makes the call. */
 export type ClientHook = (call: OutgoingCall, next: () => Promise<unknown>) => Promise<unknown>
 
-/** Where a call goes. */
+/** The daemons that a route can send its calls to. */
 export interface Instances {
-  /** The channel for the next call; not one of `tried`, if there are others. Null when there is none. */
+  /**
+   * Chooses the channel for the next call, avoiding those in `tried` if there are others. Returns null if
+   * there is none.
+   */
   pick(tried: ReadonlySet<Channel>): Channel | null | Promise<Channel | null>
-  /** What is done around every call. */
+  /** The hooks that wrap every call. */
   readonly hooks: readonly ClientHook[]
   readonly outbox: Outbox
-  /** What a proxy is called. */
+  /** The text that describes these instances when a proxy is inspected. */
   readonly label: string
   /** The address, if it is always the same. */
   readonly endpoint?: string
-  /** By which others find the same. */
+  /** The URI with which others can reach the same instances. */
   readonly uri: string
-  /** Whether there may be more than one. */
+  /** Whether there may be more than one instance. */
   readonly several: boolean
-  /** Whether the caller itself has others to call, and so does not wait for a daemon's successor. */
+  /** Whether the caller has other services to call, and so does not wait for a daemon's successor. */
   readonly isImpatient?: boolean
-  /** Whether a call that waits for this channel can go to another one. If not, it looks for one, so it is worth asking again. */
+  /**
+   * Whether a call that waits for this channel can use another one. If not, it starts a lookup, so the result
+   * may change.
+   */
   findsOthers?(channel: Channel): boolean
-  /** Whether the interface has sessions, where that is known before there is a connection. */
+  /** Whether the interface has sessions, if that is known before there is a connection. */
   readonly inSession?: boolean
 }

@@ -4,7 +4,7 @@ import { type NetworkScope, outOfReach, reaches } from '../transport/network-sco
 import { addressesOf } from '../transport/uri.ts'
 import { call } from './proxy.ts'
 
-/** Makes proxies of URIs. */
+/** Creates proxies from URIs. */
 interface Client {
   proxy(uri: string): object
   close(): Promise<void>
@@ -12,12 +12,16 @@ interface Client {
 
 const LONGEST = 4096
 
-/** Less than the 5000 ms that a caller waits, so that it learns that no service is there. */
+/**
+ * Shorter than a caller's default timeout of 5000 ms, so that the caller learns that the service is not
+ * available.
+ */
 export const CONNECT_TIMEOUT = 2000
 
 /**
- * Connects to services that peers have introduced, by passing their proxies. The URIs are the peers', so there are separate clients for
- * them: these have no token that a foreign service could get, and connect only to what the peer could reach itself.
+ * Connects to services that peers have introduced by passing their proxies. The URIs are from peers, so
+ * separate clients use them. These clients have no token that a foreign service could get, and connect only
+ * to addresses that the peer could reach itself.
  */
 export class Introductions {
   readonly #make: (where: NetworkScope) => Client
@@ -32,8 +36,8 @@ export class Introductions {
   }
 
   /**
-   * The proxy for an introduction by a peer in that scope. It connects when it is called. Throws for what no correct peer sends, such as an
-   * address of this machine from a peer on another one.
+   * Returns the proxy for an introduction by a peer in the given scope. The proxy connects on its first call.
+   * Throws for input that no correct peer sends, such as a local address from a peer on another machine.
    */
   proxyFor({ proxy: uri, wants }: Readonly<Record<string, unknown>>, where: NetworkScope): object {
     if (typeof uri !== 'string' || uri.length > LONGEST || this.#closed)

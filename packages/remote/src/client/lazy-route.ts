@@ -9,7 +9,7 @@ import type { Outbox } from './outbox.ts'
 const TIMEOUT = 5000
 const UNLIMITED: CallOptions = { timeout: Number.POSITIVE_INFINITY }
 
-/** A way that is looked for by the first call, and by the next one when that has found none. */
+/** A route that is looked up by its first call. If the lookup fails, the next call repeats it. */
 export class LazyRoute implements Route {
   readonly callee = null
   readonly label: string
@@ -30,7 +30,7 @@ export class LazyRoute implements Route {
   }
 
   #route(): Promise<Route> {
-    // Who asked first may give up; the others wait for the same
+    // Several calls share the lookup, so it must continue if the first one is cancelled
     this.#finding ??= outsideCalls(this.#find).then(
       (route) => {
         this.#found = route
@@ -44,7 +44,7 @@ export class LazyRoute implements Route {
     return this.#finding
   }
 
-  /** Looking for it takes of the time that the call has. */
+  /** Finds the route and runs `body` with it. The lookup counts towards the call's timeout. */
   async #inTime<Result>(
     options: CallOptions,
     body: (route: Route, left: CallOptions) => Promise<Result>,
@@ -74,7 +74,7 @@ export class LazyRoute implements Route {
 
   cast(method: string, args: Arguments, options: CallOptions): undefined {
     if (this.#found) sendCast(this.#found, method, args, options)
-    // It waits as other calls do, so that they keep their order
+    // Wait for the route like other calls, so that they keep their order
     else
       void this.#outbox.addCast(
         this.#inTime(UNLIMITED, async (route) => sendCast(route, method, args, options)),

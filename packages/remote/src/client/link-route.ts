@@ -11,7 +11,10 @@ import type { BatchOptions, Callee, CallOptions, Route, Sent } from '../session/
 
 const TIMEOUT = 5000
 
-/** The call that options describe; one inside of another call ends with that, but one that is made after it does not. */
+/**
+ * Creates an outgoing call from its options. While an incoming call runs, its nested calls inherit its
+ * deadline and signal. Calls made after it has ended do not.
+ */
 export function callOf(target: Target, method: string, args: Arguments, options: BatchOptions): Call {
   const { timeout, signal, idempotent = false, annotations, token, wants } = options
   const { trace, correlationId, annotated, ahead, oneway, isCast } = options
@@ -40,7 +43,7 @@ export function callOf(target: Target, method: string, args: Arguments, options:
     outer,
   }
   if (!outer || outer.isOver || outer.isOneway || isCast) return call
-  // A callback takes as long as who has given it waits, unless somebody says otherwise
+  // Without an explicit timeout, a nested call may take as long as the outer caller waits
   const own = timeout ?? (outer.isAwaited ? Number.POSITIVE_INFINITY : TIMEOUT)
   call.timeout = Math.min(own, outer.remaining)
   call.signal = both(signal, outer.signal)
@@ -51,7 +54,10 @@ function both(one: AbortSignal | undefined, other: AbortSignal): AbortSignal {
   return one ? anySignal(one, other) : other
 }
 
-/** The form of a one-way call that has no connection. The daemon confirms it before it makes the call, so it can be sent again like any call. */
+/**
+ * Wraps a one-way call that has no connection in a batch. The daemon confirms a batch before it executes it,
+ * so the batch can be resent like any call.
+ */
 export function asOnewayBatch(
   method: string,
   args: Arguments,
@@ -61,7 +67,7 @@ export function asOnewayBatch(
   return { once, batch: { calls: [{ method, args }], stop: false } }
 }
 
-/** A way to something behind a connection: an object by reference, or the result of a call. */
+/** A route to a target on one link: an object by reference, or the result of a call. */
 export class LinkRoute implements Route {
   protected readonly link: Link
   protected readonly target: Target
@@ -89,7 +95,10 @@ export class LinkRoute implements Route {
     return { result, pipe: new LinkRoute(this.link, { on: id }) }
   }
 
-  /** A daemon that refuses a call also refuses the calls on its result. They follow it to its next attempt, with their streams. */
+  /**
+   * Calls a method of a pending result. If the daemon refuses the first call, it also refuses this one, which
+   * then follows the first call to its next attempt, with its streams.
+   */
   #callOnResult(call: Call): Made {
     let made: Made | undefined
     const recover = (error: unknown): Promise<unknown> => {

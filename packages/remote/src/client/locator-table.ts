@@ -6,7 +6,7 @@ import { Locator } from './locator.ts'
 import { answers, Nameservers } from './nameservers.ts'
 import type { Remote } from './remote-types.ts'
 
-/** The number of locators of other nameservers that are remembered. */
+/** The maximum number of cached locators for other nameservers. */
 const MOST_OTHERS = 1000
 
 interface Client {
@@ -14,15 +14,18 @@ interface Client {
   close(): Promise<void>
 }
 
-/** What a {@link LocatorTable} needs of its context. */
+/** The parts of a context that a {@link LocatorTable} uses. */
 interface Owner {
   client: Client
   channels: ChannelTable
-  /** Makes another context. */
+  /** Creates another context. */
   newClient(options: ContextOptions): Client
 }
 
-/** The locators of a context: one for its own nameservers, and one for each other list of them that a URI names. */
+/**
+ * The locators of a context: one for its own nameservers, and one for each list of nameservers that a URI
+ * names.
+ */
 export class LocatorTable {
   #own: Locator
   #isBorrowed = false
@@ -42,13 +45,13 @@ export class LocatorTable {
     return this.#own
   }
 
-  /** Looks up names over the connections of another context, which also closes them. */
+  /** Looks up names over the connections of another context, which remains responsible for closing them. */
   borrow(nameservers: Nameservers): void {
     this.#own = this.#locatorFor(nameservers)
     this.#isBorrowed = true
   }
 
-  /** The locator for these nameservers; the context's own for an empty list. */
+  /** Returns the locator for these nameservers, or the context's own for an empty list. */
   at(addresses: readonly string[]): Locator {
     if (addresses.length === 0) return this.#own
     const id = addresses.join()
@@ -86,7 +89,7 @@ export class LocatorTable {
     return new Locator(nameservers, (record) => this.#owner.channels.ofRecord(record))
   }
 
-  /** Checks that a nameserver that has announced itself replies, over a connection that nothing else uses. */
+  /** Checks that an announced nameserver replies, over a separate connection. */
   async #prove(address: string, signal: AbortSignal): Promise<void> {
     const { certificate, context } = this.#options
     const client = this.#owner.newClient({

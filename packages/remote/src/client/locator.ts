@@ -8,27 +8,29 @@ import type { LocateOptions } from './context-options.ts'
 import { type Balance, weightOf } from './load-balancing.ts'
 import type { Nameservers } from './nameservers.ts'
 
-/** Between two times that a service is looked for which is not there yet. */
+/** The delay between two lookups of a service that is not registered yet. */
 const PAUSE = 100
 
-/** So many of the services that provide an interface are called by one client, unless too many of them have failed. */
+/** The maximum number of instances that one client calls, unless too many of them are failing. */
 const MOST_CALLED = 32
 
-/** Who provides an interface. */
+/** The services that provide an interface. */
 export interface Found {
-  /** Ways to those that are called. */
+  /** The channels to the instances that this client calls. */
   readonly channels: Channel[]
-  /** The addresses of all. */
+  /** The addresses of all instances. */
   readonly endpoints: ReadonlySet<string>
 }
 
-/** In an order that depends on a key, and in which those that come or go change the place of no other. */
+/**
+ * Sorts records by rendezvous hashing. Adding or removing a record does not change the order of the others.
+ */
 function inOrder(records: readonly NameRecord[], key: string): NameRecord[] {
   const weighed = records.map((record) => ({ record, weight: weightOf(key, record.address[0] ?? '') }))
   return weighed.sort((one, other) => other.weight - one.weight).map(({ record }) => record)
 }
 
-/** Finds services by their names, at certain nameservers. */
+/** Finds services by name, using one list of nameservers. */
 export class Locator {
   readonly nameservers: Nameservers
   #seed: string | undefined
@@ -39,12 +41,15 @@ export class Locator {
     this.#channelOf = channelOf
   }
 
-  /** The records of all services that have a name, or provide an interface. */
+  /** Resolves to the records of all services that have this name, or provide this interface. */
   lookup(name: string): Promise<NameRecord[]> {
     return this.nameservers.ask((nameserver) => nameserver.lookup(name))
   }
 
-  /** Ways to those who provide an interface: to all, or to some of many. Throws {@link ServiceNotFound}. */
+  /**
+   * Finds the instances of an interface, and opens channels to all of them, or to a subset if there are many.
+   * Rejects with {@link ServiceNotFound}.
+   */
   async find(name: string, options: LocateOptions): Promise<Found> {
     const end = performance.now() + (options.lookupDelay ?? 0)
     for (;;) {
@@ -62,8 +67,9 @@ export class Locator {
   }
 
   /**
-   * Each connection takes descriptors, of which a process has few, so of many services a client calls some: others than the next client does,
-   * and the same as long as they are there. Calls with the same key go to the same service, whoever makes them.
+   * Selects the instances that this client calls. Each connection needs descriptors, which are scarce, so a
+   * client calls only a subset of many instances. The subset is stable, and differs between clients. With a
+   * sticky key, all clients select the same subset.
    */
   async #someOf(records: readonly NameRecord[], balance: Balance | undefined): Promise<Channel[]> {
     this.#seed ??= randomUUID()
@@ -79,7 +85,10 @@ export class Locator {
     return [...channels]
   }
 
-  /** The record of the service that is asked for, if that has registered its name alone: it may provide anything. */
+  /**
+   * Looks up the requested service if it has registered only its name. Such a service may provide any
+   * interface.
+   */
   async #withoutInterfaces(options: LocateOptions): Promise<NameRecord[]> {
     if (options.service === undefined) return []
     const records = await this.lookup(options.service)
@@ -95,7 +104,7 @@ export class Locator {
     return new ServiceNotFound(`No service provides ${name}${hint}`)
   }
 
-  /** Which interface, and of whom, a URI is about. */
+  /** Resolves a URI to an interface name, and the options that select its services. */
   async meaning({ interface: given, name, tags }: NamePlace): Promise<{ name: string; of: LocateOptions }> {
     if (given !== undefined) return { name: given, of: name === undefined ? { tags } : { service: name } }
     if (name === undefined) {
@@ -110,7 +119,9 @@ export class Locator {
   }
 }
 
-/** The interface that services have, if it is one. */
+/**
+ * Returns the only interface of these services, ignoring metrics. Throws if there is none, or more than one.
+ */
 function only(records: readonly NameRecord[], uri: string): string {
   const names = new Set(records.flatMap((each) => each.interfaces))
   names.delete(METRICS)

@@ -12,32 +12,33 @@ import type { Nameservers } from './nameservers.ts'
 import { call } from './proxy.ts'
 import type { Remote } from './remote-types.ts'
 
-/** Between attempts at nameservers that do not answer, in milliseconds. */
+/** The range of delays between attempts to reach the nameservers. */
 const [FIRST_PAUSE, MOST_PAUSE] = [100, 2000]
 
-/** With so many changes that nobody has read no more are asked for. */
+/** The number of unread changes beyond which no more are requested. */
 const MOST_READY = 1000
 
-/** What a {@link NameWatch} is made of. */
+/** The options of a {@link NameWatch}. */
 export interface WatchOptions {
   nameservers: Nameservers
   connect: (address: string) => Remote<NameserverApi>
   filter: NameFilter | undefined
   signal: AbortSignal | undefined
-  /** Told when nobody reads it any more. */
+  /** Called when the watch has ended. */
   ended: () => void
 }
 
 /**
- * What happens to names, whichever nameserver tells it: when one is lost the next one is read, from where we were if it
- * can, and only what is different is told. So nothing is told twice, and nothing that has an end is missed.
+ * Yields the changes of names. If a nameserver is lost, the watch continues at the next one, from the same
+ * position if possible. It yields only differences from the known records, so no change is repeated and no
+ * removal is missed.
  */
 export class NameWatch implements AsyncIterableIterator<NameChange> {
   readonly #options: WatchOptions
   readonly #known = new Map<string, NameRecord>()
   readonly #ready: NameChange[] = []
   readonly #waiting: ((result: IteratorResult<NameChange>) => void)[] = []
-  /** Where we were, at the nameserver that is read. */
+  /** The position in the nameserver's stream of changes. */
   #at: string | undefined
   #news: AsyncIterator<NameNews> | null = null
   #ended = false
@@ -75,7 +76,7 @@ export class NameWatch implements AsyncIterableIterator<NameChange> {
     }
   }
 
-  /** Reads a nameserver until it is lost; whether it has told anything. */
+  /** Reads a nameserver's changes until it is lost. Resolves to whether it has sent any. */
   async #read(address: string): Promise<boolean> {
     const { nameservers, filter } = this.#options
     let told = false
@@ -107,7 +108,7 @@ export class NameWatch implements AsyncIterableIterator<NameChange> {
     for (const each of news.records) this.#change(each, each)
   }
 
-  /** Tells what is different from what is known. */
+  /** Updates the known record of a service, and yields the difference, if there is one. */
   #change(now: NameRecord | null, { service }: NameRecord): void {
     const before = this.#known.get(service)
     if (now) this.#known.set(service, now)

@@ -5,29 +5,29 @@ import { type DiscoveryOptions, type Prove, search } from '../transport/discover
 import { call } from './proxy.ts'
 import type { Remote } from './remote-types.ts'
 
-/** `lan`, or `lan#<key>`: whichever nameserver announces itself, and has that key. */
+/** Matches `lan` and `lan#<key>`, which stand for any nameserver that announces itself (with that key). */
 const LAN = /^lan(?:#(.{40}))?$/s
 
-/** What {@link Nameservers} needs of its context. */
+/** The options of {@link Nameservers}. */
 export interface NameserversOptions {
   addresses: readonly string[]
   connect: (address: string, elsewhere: boolean) => Remote<NameserverApi>
-  /** So many milliseconds an answer is waited for. */
+  /** How many milliseconds to wait for a reply. */
   timeout: number
-  /** Whether the connection to who is there is lost, or was ended. */
+  /** Whether the connection to an address was lost, or its daemon has shut down. */
   isLost: (address: string) => boolean
   discovery: DiscoveryOptions
   prove: Prove
 }
 
-/** The nameservers of a client: the one that has answered is asked first. */
+/** The nameservers of a client. The one that replied last is asked first. */
 export class Nameservers {
   readonly #options: NameserversOptions
   #addresses: readonly string[]
-  /** Who was found for `lan`, until it does not answer. */
+  /** The result of discovery for each `lan` address, kept until that nameserver fails. */
   readonly #found = new Map<string, Promise<string>>()
   readonly #places = new Map<string, string>()
-  /** Ends the search for nameservers; none is made where nobody searches. */
+  /** Aborts the discovery of nameservers. It is created on first use. */
   #search: AbortController | undefined
   #closed = false
 
@@ -36,7 +36,7 @@ export class Nameservers {
     this.#addresses = options.addresses
   }
 
-  /** Where the one is that is asked first. */
+  /** The address of the nameserver that is asked first. */
   get first(): string {
     const [first] = this.#addresses
     if (first === undefined) throw new ConfigurationError('The context has no nameserver')
@@ -46,18 +46,18 @@ export class Nameservers {
     return place
   }
 
-  /** All of them, in the order in which they are asked: those that have gone when no other one answers. */
+  /** The configured addresses in the order in which they are asked. Lost nameservers are last. */
   get addresses(): readonly string[] {
     const lost = this.#addresses.filter((each) => this.#isLost(each))
     return [...this.#addresses.filter((each) => !lost.includes(each)), ...lost]
   }
 
-  /** Where they are, as far as that is known. */
+  /** The addresses, with `lan` replaced by the discovered address if it is known. */
   get places(): string[] {
     return this.#addresses.map((each) => this.#places.get(each) ?? each)
   }
 
-  /** Where that one is; one that is to be discovered is looked for. */
+  /** Resolves to a nameserver's actual address. For `lan`, it runs the discovery. */
   resolve(address: string): Promise<string> {
     const match = LAN.exec(address)
     if (!match) return Promise.resolve(address)
@@ -76,7 +76,7 @@ export class Nameservers {
     return known
   }
 
-  /** It has not answered: the next time it is looked for again. */
+  /** Forgets the discovered address of a nameserver that has failed, so that it is discovered again. */
   forget(address: string): void {
     this.#found.delete(address)
   }
@@ -85,7 +85,7 @@ export class Nameservers {
     return this.#options.isLost(this.#places.get(address) ?? address)
   }
 
-  /** The first nameserver that answers. */
+  /** Sends a request to each nameserver in turn, and resolves to the first reply. */
   async ask<Result>(question: (nameserver: Remote<NameserverApi>) => PromiseLike<Result>): Promise<Result> {
     let problem: unknown = new ConfigurationError('The context has no nameserver')
     for (const each of this.addresses) {
@@ -103,7 +103,10 @@ export class Nameservers {
       : problem
   }
 
-  /** Tells all of them, at once, or all that have not gone; how it went with each. */
+  /**
+   * Sends a request to all nameservers at once, optionally skipping lost ones. Resolves to the outcome for
+   * each.
+   */
   all<Result>(
     question: (nameserver: Remote<NameserverApi>, isLost: boolean) => PromiseLike<Result>,
     onlyHeard: boolean = false,
@@ -118,23 +121,23 @@ export class Nameservers {
       }
     }
     const meant = this.#addresses.filter((address) => !onlyHeard || !this.#isLost(address))
-    // A daemon may be started in a call, and stays registered after it
+    // A daemon may be started during a call, and must stay registered after that call
     return Promise.allSettled(outsideCalls(() => meant.map(each)))
   }
 
-  /** Nobody is looked for any more. */
+  /** Stops the discovery. */
   close(): void {
     this.#closed = true
     this.#search?.abort()
   }
 
-  /** It has answered, so it is asked first from now on. */
+  /** Moves a nameserver to the front, so that it is asked first. */
   prefer(address: string): void {
     if (this.#addresses[0] === address) return
     this.#addresses = [address, ...this.#addresses.filter((other) => other !== address)]
   }
 
-  /** With others to ask none is waited for long. */
+  /** Returns a proxy for one request. If there are other nameservers, its timeout is short. */
   #patiently(address: string): Remote<NameserverApi> {
     const several = this.#addresses.length > 1
     const timeout = several ? 2000 : this.#options.timeout
@@ -142,7 +145,7 @@ export class Nameservers {
   }
 }
 
-/** Connects to a nameserver, and has it answer. */
+/** Connects to a nameserver, and resolves if it replies. */
 export async function answers(connect: () => Remote<NameserverApi>): Promise<unknown> {
   return call(connect(), { timeout: 2000, retries: 0 }).stat()
 }

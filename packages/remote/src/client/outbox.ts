@@ -1,10 +1,13 @@
 import { after } from '../common/timer.ts'
 import { quotedReason, warnOfLostCast } from '../protocol/delivery-warning.ts'
 
-/** The one-way calls of a context that have not arrived yet. Their callers cannot wait for them, so closing the context does. */
+/**
+ * The one-way calls of a context that have not arrived yet. Their callers cannot await them, so the context
+ * waits for them when it closes.
+ */
 export class Outbox {
   readonly #waiting = new Set<Promise<void>>()
-  /** Why calls have failed since the context began to close; null before that. */
+  /** The errors of calls that failed since the context began to close; null before that. */
   #failures: unknown[] | null = null
   #isDrained = false
 
@@ -20,7 +23,9 @@ export class Outbox {
     this.#waiting.add(settled)
   }
 
-  /** {@link add} for a call whose caller has no promise, so that its failure causes a warning. Returns `delivery`. */
+  /**
+   * Like {@link add}, for a call whose caller has no promise. A failure causes a warning. Returns `delivery`.
+   */
   addCast(delivery: Promise<unknown>): Promise<unknown> {
     const isLate = this.#isDrained
     this.add(delivery)
@@ -31,7 +36,10 @@ export class Outbox {
     return delivery
   }
 
-  /** Waits for at most so many milliseconds, and warns if calls may not have arrived. `confirm` may add more once the others have arrived. */
+  /**
+   * Waits for at most `timeout` milliseconds, and warns if calls may not have arrived. `confirm` may add more
+   * calls once the others have arrived.
+   */
   async drain(timeout: number, confirm: () => void): Promise<void> {
     const failures: unknown[] = []
     this.#failures = failures

@@ -21,7 +21,7 @@ import type { CallOptions, Route } from '../session/route.ts'
 import { sendCall, sendCast, sendIntrospect } from '../session/traced-calls.ts'
 import type { AttributeNames, Remote, Signatures } from './remote-types.ts'
 
-/** What is behind what {@link onewayProxy} makes. */
+/** The route and options of each proxy that {@link onewayProxy} has created. */
 export const oneways = new WeakMap<object, Bound>()
 const INSPECT = Symbol.for('nodejs.util.inspect.custom')
 
@@ -29,7 +29,10 @@ const textOf = (route: Route): string => `Remote { ${route.label} }`
 
 const routesOfTargets = new WeakMap<object, Route>()
 
-/** Node finds this method at the target, without asking the proxy. `this` is the proxy, or with `showProxy` the target. */
+/**
+ * Node's `inspect` reads this method from the target, bypassing the proxy. `this` is the proxy, or with
+ * `showProxy` the target.
+ */
 const TARGET_PROTOTYPE: object = {
   __proto__: null,
   [INSPECT](this: { toString(): string }): string {
@@ -45,17 +48,22 @@ function targetFor(route: Route): object {
   return target
 }
 
-/** The members by which JavaScript converts any value. They make no call. */
+/** Returns the members that JavaScript uses to convert a value to a primitive. They make no remote call. */
 function conversion(proxy: object, route: Route, name: string | symbol): (() => unknown) | undefined {
   if (name === 'valueOf') return () => proxy
   const isText = name === 'toString' || name === 'toLocaleString' || name === Symbol.toPrimitive
   return isText ? () => textOf(route) : undefined
 }
 
-/** Names that every value may be asked for; a proxy is no promise and has no JSON. */
+/**
+ * Names that other code probes on any value. A proxy must not look like a promise, or seem to have `toJSON`.
+ */
 const NEVER = new Set(['then', 'toJSON', 'constructor', ...LIFECYCLE_HOOKS])
 
-/** A proxy that makes calls by a route. `own` is one that goes back to its owner as what it stands for. */
+/**
+ * Creates a proxy that makes its calls through a route. If `own` is true, the proxy is the stub of a
+ * reference, and its owner receives it as the original object.
+ */
 export function makeProxy(route: Route, options: CallOptions, own: boolean = false): object {
   const members = new Map<string, unknown>()
   const proxy: object = new Proxy(targetFor(route), {
@@ -83,14 +91,17 @@ function symbolMember(proxy: object, route: Route, name: symbol): unknown {
   return conversion(proxy, route, name)
 }
 
-/** A function that calls another one's by a route. */
+/** Creates the stub of a remote function. */
 export function makeFunction(route: Route, options: CallOptions): object {
   const made = (...args: unknown[]): Promise<unknown> => sendCall(route, '', args, options).result
   bound.set(made, { route, options })
   return made
 }
 
-/** A method that can be called, or an attribute that can be awaited: which one only the other side knows. */
+/**
+ * Creates a member that can be called as a method, or awaited as an attribute. Only the peer knows which it
+ * is.
+ */
 function memberOf(route: Route, options: CallOptions, name: string): unknown {
   const call = (...args: unknown[]): Reply<unknown> => {
     const { result, pipe } = sendCall(route, name, args, options)
@@ -107,7 +118,7 @@ function memberOf(route: Route, options: CallOptions, name: string): unknown {
   })
 }
 
-/** What is behind a proxy. Throws a TypeError for other values. */
+/** Returns the route and options of a proxy. Throws a TypeError for other values. */
 export function boundOf(proxy: unknown): Bound {
   const found = bound.get(proxy as object)
   if (!found) throw new TypeError('This is not a remote proxy')
@@ -129,7 +140,8 @@ const CALL_OPTIONS: OptionNames<Omit<CallOptions, 'sentTo'>> = {
 }
 
 /**
- * The same proxy, or function by reference, with other options: `await call(stock, { timeout: 300 }).price('ZMQ')`.
+ * Returns a copy of a proxy, or of a function by reference, with other options:
+ * `await call(stock, { timeout: 300 }).price('ZMQ')`.
  *
  * @throws {@link ConfigurationError} for an option that does not exist.
  */
@@ -143,7 +155,8 @@ export function call<T extends object>(proxy: T, options: CallOptions): T {
 }
 
 /**
- * Returns the URI of a proxy. {@link Context.proxy} can create an equivalent proxy from it, later or in another program.
+ * Returns the URI of a proxy. {@link Context.proxy} can create an equivalent proxy from it, later or in
+ * another program.
  *
  * @throws TypeError for an object by reference, and for a proxy that uses ZeroJSON 1.0.
  */
@@ -164,8 +177,8 @@ const INVOKE_OPTIONS: OptionNames<Omit<InvokeOptions, 'sentTo'>> = { ...CALL_OPT
 const NO_OPTIONS: InvokeOptions = {}
 
 /**
- * Calls a method by its name: `await invoke(stock, 'price', { symbol: 'ZMQ' })`. Arguments are a list, or an object that
- * has them by name. `.name` reads an attribute, `=name` sets one.
+ * Calls a method by its name: `await invoke(stock, 'price', { symbol: 'ZMQ' })`. Pass the arguments as an
+ * array, or as an object of named arguments. `.name` reads an attribute, and `=name` sets one.
  */
 export function invoke(
   proxy: object,
@@ -182,7 +195,7 @@ export function invoke(
   return Promise.resolve()
 }
 
-/** Whether a value is a proxy: of an interface, or of an object or a function by reference. */
+/** Whether a value is a proxy of an interface, or of an object or function by reference. */
 export function isProxy(value: unknown): boolean {
   return bound.has(value as object)
 }
@@ -196,12 +209,15 @@ export type Oneway<T> = T extends (...args: never) => unknown
         : never
     }
 
-/** Those of any of its signatures. */
+/** The union of the argument lists of all overloads. */
 type ArgumentsOf<T> = Signatures<T>[number] extends readonly [infer Args extends unknown[], unknown]
   ? Args
   : never
 
-/** A proxy, or a function, whose calls wait for no answer. One that cannot be delivered causes a `DeliveryWarning`. */
+/**
+ * Creates a proxy or function whose calls do not wait for a reply. A call that cannot be delivered causes a
+ * `DeliveryWarning`.
+ */
 export function onewayProxy<T extends object>(proxy: T): Oneway<T> {
   const { route, options, origin = proxy } = boundOf(proxy)
   const cast = (method: string, args: unknown[]): void => sendCast(route, method, args, options)
@@ -222,7 +238,7 @@ export async function assign<T, Name extends AttributeNames<T>>(
 
 /** Describes an interface, or an object by reference: its methods, arguments and attributes. */
 export function introspect(proxy: object): Promise<Introspection> {
-  // A function would take the request for a call
+  // A function would treat the request as a call
   if (typeof proxy === 'function') return Promise.reject(new TypeError('A function cannot be introspected'))
   const { route, options } = boundOf(proxy)
   return sendIntrospect(route, options)
@@ -235,13 +251,13 @@ export function ping(proxy: object, options: CallOptions = {}): Promise<number> 
   return route.ping({ ...before, ...given })
 }
 
-/** Releases a proxy, so that the peer can free the object after it. */
+/** Releases a proxy, so that the peer can free its object. */
 export function release(proxy: object): void {
   const { route, origin = proxy } = boundOf(proxy)
   route.release(origin)
 }
 
-/** An object all of whose methods do the same. */
+/** Creates an object that passes every method call to `visit`. */
 export function recorder(route: Route, visit: (method: string, args: unknown[]) => unknown): object {
   const member = (name: string | symbol): unknown =>
     typeof name === 'symbol' || NEVER.has(name) ? undefined : (...args: unknown[]) => visit(name, args)

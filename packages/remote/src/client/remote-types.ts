@@ -1,6 +1,6 @@
 import type { Sealed } from '../protocol/sealed.ts'
 
-/** Values that arrive as they are. */
+/** Values that keep their type when they are sent. */
 type Plain =
   | string
   | number
@@ -18,27 +18,27 @@ type Plain =
 
 type AnyFunction = (...args: never) => unknown
 
-/** Whether a type has methods, so that its values travel by reference. */
+/** The names of a type's methods. Values that have methods are sent by reference. */
 type HasMethods<T> = { [Name in keyof T]-?: T[Name] extends AnyFunction ? Name : never }[keyof T]
 
 type IsAny<T> = 0 extends 1 & T ? true : false
 
-/** Values that cannot travel at all. */
+/** Values that cannot be sent. */
 type Stuck = symbol | WeakMap<WeakKey, unknown> | WeakSet<WeakKey> | WeakRef<WeakKey>
 
-/** What is read as a stream: generators, and what `values()` of an array answers. */
+/** Values that are sent as streams, such as generators and the iterator of an array. */
 type Stream<Item> = AsyncIterable<Item> | IterableIterator<Item>
 
-/** Whether a type says only that it can be iterated, as `Iterable` does: the value is a generator, or an array. */
+/** Whether a type has only symbol members, as `Iterable` does. Its value may be a generator or an array. */
 type IsIterable<T> =
   T extends Iterable<unknown> ? ([Exclude<keyof T, symbol>] extends [never] ? true : false) : false
 
-/** The items of what can be iterated. */
+/** The item type of an iterable. */
 type ItemOf<T> = T extends Iterable<infer Item> ? Item : never
 
 /**
- * The type of a value at the receiver: functions return promises, and objects with methods become proxies. It is `never` for
- * values that cannot be sent.
+ * The type of a value at the receiver: functions return promises, and objects with methods become proxies. It
+ * is `never` for values that cannot be sent.
  */
 export type Received<T> =
   IsAny<T> extends true
@@ -63,7 +63,10 @@ export type Received<T> =
                       ? AsyncIterable<Received<ItemOf<T>>>
                       : Remote<T>
 
-/** The type of an argument. It is `never` for values that cannot be sent, also inside arrays and plain objects. */
+/**
+ * The type of an argument. It is `never` for values that cannot be sent, also inside arrays and plain
+ * objects.
+ */
 export type Sent<T> =
   IsAny<T> extends true
     ? T
@@ -81,13 +84,16 @@ export type Sent<T> =
                 ? { [Name in keyof T]: Sent<T[Name]> }
                 : T
 
-/** What a function may answer that the other side calls, where it is awaited in any case. */
+/** The return type of a callback. The peer awaits the result in any case, so it need not be a promise. */
 type Callback<Result> = Result extends Promise<infer Value> ? Value | Result : Result
 
 type ReceivedAll<Args extends readonly unknown[]> = { [Index in keyof Args]: Received<Args[Index]> }
 type SentAll<Args extends readonly unknown[]> = { [Index in keyof Args]: Sent<Args[Index]> }
 
-/** The result of a call. You can iterate a stream, or call methods of an object, without awaiting the result first. */
+/**
+ * The result of a call. You can iterate a stream, or call methods of an object, without awaiting the result
+ * first.
+ */
 export type Answer<T> =
   IsAny<T> extends true
     ? Promise<T>
@@ -103,7 +109,7 @@ export type Answer<T> =
               ? Promise<Received<T>> & AsyncIterable<Received<ItemOf<T>>>
               : Promise<Received<T>> & Omit<Remote<T>, keyof Promise<unknown>>
 
-/** The arguments and the result of each signature of a function: inference sees only the last one of those that are overloaded. */
+/** The arguments and result of each overload of a function. Plain inference sees only the last overload. */
 export type Signatures<T> = T extends {
   (...args: infer A): infer Q
   (...args: infer B): infer R
@@ -124,7 +130,10 @@ export type Overloaded<List> = List extends readonly [infer First, ...infer Rest
   ? First & Overloaded<Rest>
   : unknown
 
-/** Whether a signature is the same for callers: it answers a promise of what arrives as it is. Of type parameters that says `unknown`. */
+/**
+ * Whether a signature is unchanged for callers, because it returns a promise of a value that keeps its type.
+ * Type parameters are inferred as `unknown` here.
+ */
 type IsKept<Args, Result> = [Result] extends [never]
   ? false
   : Result extends Promise<infer Value>
@@ -139,7 +148,10 @@ type IsKept<Args, Result> = [Result] extends [never]
 
 type SentBy<Args> = Args extends readonly unknown[] ? SentAll<Args> : never
 
-/** A method as callers have it. One that is the same for them keeps its type, and with it its type parameters. */
+/**
+ * The type of a method on a proxy. If its signature is unchanged for callers, it keeps its type, including
+ * type parameters.
+ */
 type Called<T, All = Signatures<T>> = false extends {
   [Index in keyof All]: All[Index] extends [infer Args, infer Result] ? IsKept<Args, Result> : false
 }[Extract<keyof All, `${number}`>]
@@ -160,12 +172,12 @@ type Hidden =
   | `on${'ModuleInit' | 'ModuleDestroy' | 'ApplicationBootstrap' | 'ApplicationShutdown'}`
   | 'beforeApplicationShutdown'
 
-/** The members that a proxy has: symbols, private ones and names with `_` are not reached. */
+/** The member names of a proxy. Symbols, private members and names that begin with `_` are excluded. */
 type Reachable<T> = {
   [Name in keyof T]: Name extends string ? (Name extends Hidden ? never : Name) : never
 }[keyof T]
 
-/** Whether a result cannot travel; a method with such a one cannot be called. */
+/** Whether a result cannot be sent. A method with such a result cannot be called. */
 type IsStuck<T> =
   IsAny<T> extends true ? false : [T] extends [never] ? false : [T] extends [Stuck] ? true : false
 

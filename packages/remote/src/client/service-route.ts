@@ -19,14 +19,14 @@ const RETRIES = 2
 const NONE: ReadonlySet<Channel> = new Set()
 const TIMEOUT = 5000
 
-/** A call, however often it is tried. */
+/** The parts of a call that all its attempts share. */
 interface Request {
   readonly method: string
   readonly args: Arguments
   readonly options: BatchOptions
-  /** When nobody waits any more, as `performance.now()` counts. */
+  /** The time at which the caller stops waiting, from `performance.now()`. */
   readonly deadline: number
-  /** Many calls in the place of one. */
+  /** The calls, if the request is a batch. */
   readonly batch?: Batch
 }
 
@@ -38,7 +38,7 @@ interface Attempt {
   readonly retries: Retries | undefined
 }
 
-/** What the attempts of a call have used. */
+/** The channels that a call has tried, and its remaining retries. */
 interface Retries {
   readonly tried: Set<Channel>
   left: number
@@ -53,12 +53,15 @@ function withTimeLeft(request: Request): Request {
   return { ...request, options: { ...request.options, timeout: request.deadline - performance.now() } }
 }
 
-/** The time that a one-way call has waited at the daemon that refused it does not count. */
+/**
+ * Restarts the timeout of a refused one-way call. The time that it waited at the refusing daemon does not
+ * count.
+ */
 function renewed(request: Request): Request {
   return request.options.isCast ? { ...request, ...requestOf('', [], request.options) } : request
 }
 
-/** Later attempts use the function `annotated` that is bound to the stores of the caller. */
+/** Makes later attempts use the first attempt's `annotated`, which is bound to the caller's async context. */
 function annotatedAs({ annotated }: Call, attempt: Attempt): Attempt {
   const { request } = attempt
   return annotated
@@ -66,21 +69,24 @@ function annotatedAs({ annotated }: Call, attempt: Attempt): Attempt {
     : attempt
 }
 
-/** Waits for as long as who is busy has said; false when nobody has, or the call would be over by then. */
+/**
+ * Waits for the retry delay of a `Busy` error. Resolves to false if there is no delay, or if the call would
+ * time out first.
+ */
 async function roomIn(error: unknown, { options, deadline }: Request): Promise<boolean> {
   const retry = error instanceof Busy ? error.retry : undefined
   if (retry === undefined || performance.now() + retry >= deadline) return false
-  // Who has cancelled the call is told so when it is tried again
+  // If the call is cancelled meanwhile, the next attempt reports that
   await pause(retry, options.signal)
   return true
 }
 
-/** A way to an interface: of one daemon, or of whichever provides it. */
+/** A route to an interface, at one daemon or at any daemon that provides it. */
 export class ServiceRoute implements Route {
   readonly #interface: string
   readonly #target: { interface: string }
   readonly #instances: Instances
-  /** In which session of which connection the interface was called last; -1 before that. */
+  /** The channel's session number at the last call; -1 before the first call. */
   #session = -1
   #latest: Channel | null = null
 
@@ -108,7 +114,10 @@ export class ServiceRoute implements Route {
     return this.#begin(request)
   }
 
-  /** If an instance is known, the first attempt is made at once, so that calls go out in their order. */
+  /**
+   * Starts the first attempt. If an instance is known, it does so synchronously, so that calls are sent in
+   * order.
+   */
   #begin(request: Request): Sent {
     const channel = this.#instances.pick(NONE)
     if (channel instanceof Promise) return { result: this.#whenPicked(channel, request), pipe: null }
@@ -138,10 +147,12 @@ export class ServiceRoute implements Route {
   }
 
   /**
-   * A failure is reported by a socket or a timer. The next attempt must inherit what the first one did: token, deadline, signal and trace.
+   * Returns the function that retries a failed call. A socket or timer reports the failure, but the next
+   * attempt must inherit the first one's token, deadline, signal and trace.
    *
-   * Do not inline this or `#hurry`. V8 allocates a function literal that is assigned to a property in its old generation, where it keeps the
-   * call's arguments until a full collection. Batches then take a quarter longer.
+   * Do not inline this or `#createRedirectCheck`. V8 allocates a function literal that is assigned to a
+   * property in its old generation, where it keeps the call's arguments until a full collection. Batches then
+   * take a quarter longer.
    */
   #recovery(call: Call, attempt: Attempt): (error: unknown) => Promise<unknown> {
     return (error) =>
@@ -161,7 +172,10 @@ export class ServiceRoute implements Route {
     return () => (retries === 0 && channel.isDraining) || this.#instances.findsOthers?.(channel) === true
   }
 
-  /** Whether the interface keeps something for us. Throws {@link SessionExpired} when it did, and that is gone: once. */
+  /**
+   * Whether the interface keeps session state for this client. Throws {@link SessionExpired} once if that
+   * state was lost.
+   */
   #isInSession(channel: Channel): boolean {
     const { several, inSession } = this.#instances
     const isKept = !several && (inSession ?? channel.meta(this.#interface)?.session === true)
@@ -191,7 +205,10 @@ export class ServiceRoute implements Route {
     return all()
   }
 
-  /** Tries again when nothing was done, or when it may be done twice: at other instances first, then at a successor. */
+  /**
+   * Retries a call that was not executed or is idempotent. It tries other instances first, then the daemon's
+   * successor.
+   */
   async #again(error: unknown, attempt: Attempt, sent: SentReferences | undefined): Promise<unknown> {
     const { channel } = attempt
     const request = isRefusal(error) ? renewed(attempt.request) : attempt.request
@@ -204,11 +221,11 @@ export class ServiceRoute implements Route {
     return this.#attempt(next, withTimeLeft(request), retries).result
   }
 
-  /** The channel for the attempt after an error; null if there is none. */
+  /** Resolves to the channel for the next attempt, or to null if there is none. */
   async #next(error: unknown, request: Request, retries: Retries): Promise<Channel | null> {
     const { tried } = retries
     const isMoved = isInterrupted(error) && !this.#instances.isImpatient
-    // A call that was not made because its daemon went away has not used an attempt
+    // A call that was not executed because its daemon shut down or disconnected does not use up a retry
     if (!isMoved || error instanceof ConnectionLost) retries.left--
     const other = await this.#instances.pick(tried)
     if (other && !tried.has(other)) return other
@@ -243,7 +260,7 @@ export class ServiceRoute implements Route {
   cast(method: string, args: Arguments, options: CallOptions): Promise<unknown> | undefined {
     const picked = this.#instances.pick(NONE)
     if (!(picked instanceof Promise)) return this.#cast(picked, method, args, options)
-    // It waits as other calls do, so that they keep their order
+    // Wait for the channel like other calls, so that they keep their order
     const channel = limited(picked, Number.POSITIVE_INFINITY, undefined)
     const sent = channel.then((each) => [this.#cast(each, method, args, options)])
     void this.#instances.outbox.addCast(sent)
@@ -282,8 +299,8 @@ export class ServiceRoute implements Route {
     return this.call('introspect', [], { ...options, idempotent: true }).result as Promise<Introspection>
   }
 
-  /** Connections belong to the {@link Context}, and others may use them. */
+  /** Does nothing. Connections belong to the {@link Context}, and other proxies may use them. */
   release(): void {
-    // Nothing is kept for a proxy of an interface
+    // A proxy of an interface holds no resources
   }
 }

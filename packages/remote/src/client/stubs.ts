@@ -8,12 +8,12 @@ import { asOnewayBatch, callOf, LinkRoute } from './link-route.ts'
 import type { Outbox } from './outbox.ts'
 import { makeFunction, makeProxy } from './proxy.ts'
 
-/** Makes what a reference becomes at a client: a function, or a proxy of an object. */
+/** Returns the factory for a client's stubs, which stand for a daemon's functions and objects. */
 export function stubsWith(outbox: Outbox): LinkOptions['stub'] {
   return (link, id, kind) => stubBy(new ObjectRoute(link, id, outbox), kind)
 }
 
-/** What a reference becomes at a daemon. */
+/** Creates a daemon's stub for a client's function or object. */
 export function listenerFor(link: Link, id: number, kind: 'function' | 'object'): object {
   return stubBy(new ListenerRoute(link, { object: id }), kind)
 }
@@ -22,7 +22,10 @@ function stubBy(route: Route, kind: 'function' | 'object'): object {
   return kind === 'object' ? makeProxy(route, {}, true) : makeFunction(route, {})
 }
 
-/** A way to what a service has given to a client. One-way calls wait for a lost connection. */
+/**
+ * A route to a function or object that a service has passed to a client. One-way calls wait for a lost
+ * connection.
+ */
 class ObjectRoute extends LinkRoute {
   readonly #outbox: Outbox
 
@@ -47,8 +50,9 @@ class ObjectRoute extends LinkRoute {
 }
 
 /**
- * A way to what a client wants to be told by. Services often want no answer, and their types say that there is none: so a call that nobody
- * waits for must not end the process when the client has gone. A client that has disconnected may never return, so one-way calls are not kept for it.
+ * A route from a daemon to a client's callback. Services often ignore a callback's result, which is typed as
+ * `void`. So a call that fails because the client has disconnected must not cause an unhandled rejection.
+ * One-way calls are not queued, because the client may never reconnect.
  */
 class ListenerRoute extends LinkRoute {
   override call(method: string, args: Arguments, options: CallOptions): Sent {

@@ -18,7 +18,7 @@ import { ListenerSearch } from '../transport/listener-search.ts'
 import { isResolved } from '../transport/network-scope.ts'
 import type { Outbox } from './outbox.ts'
 
-/** How a service of ZeroJSON 1.0 is reached. */
+/** The options of a {@link ZeroJson10Route}. */
 export interface ZeroJson10Options {
   endpoint: string
   interface: string
@@ -27,14 +27,14 @@ export interface ZeroJson10Options {
   context: SocketContext | undefined
   spin: number | undefined
   outbox: Outbox
-  /** Who we are, for calls that do not say so themselves. */
+  /** Returns the token for calls that have none of their own. */
   token: () => string | undefined
 }
 
-/** A call that has its time from when it was made, whatever it waits for. */
+/** Call options with a deadline. The timeout starts when the call is made, and includes all waiting. */
 interface Timed extends CallOptions {
   readonly timeout: number
-  /** When that is over, as `performance.now()` counts. */
+  /** The deadline, from `performance.now()`. */
   readonly end: number
 }
 
@@ -46,13 +46,13 @@ function timed(options: CallOptions): Timed {
 const left = ({ end }: Timed): number => Math.max(0, Math.ceil(end - performance.now()))
 
 /**
- * A way to a service of ZeroJSON 1.0. Its answers do not say to what, so there is one call at a time, and a socket
- * whose answer did not come in time is not used again.
+ * A route to a ZeroJSON 1.0 service. Its replies have no call id, so only one call is in flight at a time. A
+ * socket whose reply timed out is not reused.
  */
 export class ZeroJson10Route implements Route {
   readonly #options: ZeroJson10Options
   #dealer: Dealer | null = null
-  /** For a socket that has had no reply yet. */
+  /** Finds out why a socket that has had no reply yet cannot connect. */
   #search: ListenerSearch | null = null
   #observer: Observer | null = null
   #last: Promise<unknown> = Promise.resolve()
@@ -76,13 +76,16 @@ export class ZeroJson10Route implements Route {
     return { result: this.#named(method, args, timed(options)), pipe: null }
   }
 
-  /** 1.0 has arguments with names; which ones the service tells. */
+  /**
+   * Makes a call with named arguments, as ZeroJSON 1.0 requires. The names are from the service's
+   * `introspect`.
+   */
   async #named(method: string, args: Arguments, options: Timed): Promise<unknown> {
     if (!Array.isArray(args)) return this.#queued(method, args, undefined, options)
     const attachment = args.find((each) => types.isUint8Array(each))
     const values = args.filter((each) => each !== attachment)
     if (values.length === 0) return this.#queued(method, {}, attachment, options)
-    // Others may wait for the same names
+    // Other calls may share this request, so it ignores the signal
     const asked = this.#argumentNames({ ...options, signal: undefined })
     const names = (await limited(asked, left(options), options.signal))[method] ?? []
     if (values.length > names.length && !names.at(-1)?.rest)
@@ -116,7 +119,7 @@ export class ZeroJson10Route implements Route {
     const result = limited(before, left(options), options.signal).then(() =>
       this.#exchange(method, args, attachment, options),
     )
-    // Who gives up earlier lets nobody overtake
+    // Also wait for `before`, so that later calls cannot overtake it if this call gives up early
     this.#last = Promise.allSettled([before, result]).then(() => undefined)
     return result
   }
@@ -142,7 +145,7 @@ export class ZeroJson10Route implements Route {
       )
       return this.#result(await dealer.receive(wait()))
     } catch (error) {
-      // Answers only come with an error of czmq when they do not come at all
+      // The socket fails with EAGAIN or an abort only if no reply has arrived
       if ((error as { code?: unknown }).code !== 'EAGAIN' && !signal?.aborted) throw error
       throw this.#givenUp(error, options)
     } finally {
@@ -210,7 +213,7 @@ export class ZeroJson10Route implements Route {
     return dealer
   }
 
-  /** libzmq does not report why it cannot connect. */
+  /** Probes the endpoint when connecting fails, because libzmq does not report the reason. */
   #explainFailures(observer: Observer): void {
     this.#observer = observer
     observer.on('connect:retry', () => {

@@ -1,12 +1,14 @@
 import { Cancelled, type RemoteError, Timeout } from './errors.ts'
 
-/** Calls inside of a call whose time is over were not cancelled by anybody. */
+/** Returns the error for an aborted call: `Timeout` if an outer call has timed out, otherwise `Cancelled`. */
 export function abortedBy(cause: unknown): RemoteError {
   if (cause instanceof Timeout) return new Timeout(cause.message, { cause })
   return new Cancelled('The call was cancelled', { cause })
 }
 
-/** The callbacks for one signal. They share one listener, because Node warns of a leak if a signal has many. */
+/**
+ * The callbacks for one signal. They share one listener, because Node warns of a leak if a signal has many.
+ */
 interface AbortListeners {
   readonly callbacks: Set<() => void>
   readonly abort: () => void
@@ -39,7 +41,10 @@ function listenTo(signal: AbortSignal): AbortListeners {
 
 const sources = new WeakMap<AbortSignal, readonly AbortSignal[]>()
 
-/** `AbortSignal.any`, whose result keeps its sources: Node 20 would collect one made by `AbortSignal.timeout`, and never abort it. */
+/**
+ * Like `AbortSignal.any`, but keeps its sources alive. Node 20 would garbage-collect a signal from
+ * `AbortSignal.timeout`, and never abort it.
+ */
 export function anySignal(...signals: AbortSignal[]): AbortSignal {
   const any = AbortSignal.any(signals)
   sources.set(any, signals)

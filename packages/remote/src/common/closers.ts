@@ -1,14 +1,15 @@
-/** Something that a daemon does: a call, or a stream that one has answered. */
+/** A running call, or a stream that a call has returned. */
 export interface Activity {
-  /** That of the first call which it came of. */
+  /** The correlation id of the call that caused it. */
   readonly correlationId: string
-  /** Is settled when it has ended. */
+  /** Settles when the activity has ended. */
   readonly over: Promise<unknown>
 }
 
 /**
- * Calls that wait for the end of the daemon that they run in. The daemon waits for them, so they wait only for everything else: not for each other,
- * and not for the calls that have made them, which have the same correlation id.
+ * The calls that await `close()` of the daemon that they run in. The daemon waits for these calls, so they
+ * must not wait for each other, or for the calls that made them, which have the same correlation id. They
+ * wait for all other activities.
  */
 export class Closers {
   readonly #ids: Set<string>
@@ -22,12 +23,12 @@ export class Closers {
     this.#activities = activities
   }
 
-  /** Whether a call runs that has an id, or came of one that has it. */
+  /** Whether an activity with this correlation id is running. */
   runs(correlationId: string): boolean {
     return this.#activities().some((each) => each.correlationId === correlationId)
   }
 
-  /** Resolves when everything has ended but what waits for that, or after {@link late}. */
+  /** Resolves when all activities have ended except the closing calls, or after {@link late}. */
   async wait(correlationId: string): Promise<void> {
     this.#ids.add(correlationId)
     this.#wake()
@@ -43,7 +44,7 @@ export class Closers {
     for (const resolve of this.#waiting.splice(0)) resolve()
   }
 
-  /** The others have had all the time that there is. Resolves when those that waited have ended. */
+  /** Stops the waiting when the grace period is over. Resolves when the closing calls have ended. */
   async late(): Promise<void> {
     this.#isLate = true
     this.#wake()

@@ -1,19 +1,23 @@
-// Levenshtein distances by Myers' bit vectors, in Hyyrö's form for texts of any length: 32 rows of the usual table are two
-// integers. So one text can be compared with all names of a large nameserver in a few milliseconds.
+// Computes Levenshtein distances with Myers' bit vectors, in Hyyrö's form for strings of any length. Two
+// integers hold 32 rows of the usual table. So one string can be compared with all names of a large
+// nameserver quickly.
 
-/** Rows of the table that one integer holds. */
+/** The number of table rows that one integer holds. */
 const ROWS = 32
 const ASCII = 128
 
-/** A part of the text: for each character, a bit for each place where it is. */
+/** A block of up to 32 characters. It maps each character to a bit mask of its positions. */
 interface Block {
   readonly ascii: Int32Array
   readonly others: Map<number, number>
-  /** The number of the last row. */
+  /** The index of the last row. */
   readonly last: number
 }
 
-/** Returns a function for the number of characters that must be inserted, removed or replaced to make its argument of `text`. */
+/**
+ * Returns a function that counts the characters that must be inserted, removed or replaced to turn `text`
+ * into its argument.
+ */
 export function distanceTo(text: string): (other: string) => number {
   const count = Math.ceil(text.length / ROWS)
   const blocks = Array.from({ length: count }, (_, at) => blockOf(text.slice(at * ROWS, (at + 1) * ROWS)))
@@ -43,9 +47,12 @@ function placesOf({ ascii, others }: Block, code: number): number {
   return (code < ASCII ? ascii[code] : others.get(code)) ?? 0
 }
 
-/** Goes through 32 rows; `steps` are the differences between neighbouring columns: of the row above, then of the last row. */
+/**
+ * Computes one block of rows. `steps` holds the differences between neighbouring columns: of the row above on
+ * entry, and of the block's last row on return.
+ */
 function climb(block: Block, other: string, steps: Int8Array): void {
-  // Where a column grows by one from row to row, and where it shrinks
+  // The rows in which the current column grows by one, and those in which it shrinks
   let up = -1
   let down = 0
   for (let at = 0; at < other.length; at++) {

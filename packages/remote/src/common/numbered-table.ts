@@ -1,22 +1,22 @@
-/** What is kept under a number of its own. */
+/** An item with a numeric id. */
 export interface Numbered {
   readonly id: number
 }
 
-/** Places at first: a power of two. */
+/** The initial number of slots; a power of two. */
 const ROOM = 4
-/** More are given back when nothing is there any more. */
+/** A table with more slots than this shrinks when it becomes empty. */
 const MUCH_ROOM = 4096
 
 /**
- * Things by numbers that mostly count up, as those of calls do. A Map would do, but that its garbage costs a third of a call:
- * when it makes room, its old table holds on to the new one, and so V8 keeps everything that is put into it until it has
- * marked all of the heap.
+ * A map for ids that mostly count up, such as call ids. A `Map` would work, but its garbage costs a third of
+ * a call. When a `Map` is rehashed, its old table references the new one, so V8 keeps all entries until it
+ * has marked the whole heap.
  */
 export class NumberedTable<Item extends Numbered> {
-  /** An item is at the place that the last digits of its number say. */
+  /** An item's slot is given by the low bits of its id. */
   #places: (Item | undefined)[] = placesFor(ROOM)
-  /** Those whose place was taken: by one that is here for long. */
+  /** The items whose slot is taken by a long-lived item. */
   readonly #others = new Map<number, Item>()
   #size = 0
 
@@ -30,7 +30,7 @@ export class NumberedTable<Item extends Numbered> {
     return this.#others.size > 0 ? this.#others.get(id) : undefined
   }
 
-  /** Adds an item, or puts it in the place of the one with its number. */
+  /** Adds an item, or replaces the item with the same id. */
   set(item: Item): void {
     this.delete(item.id)
     this.#size++
@@ -51,7 +51,7 @@ export class NumberedTable<Item extends Numbered> {
     for (const each of items) this.#put(each)
   }
 
-  /** Whether there was one. */
+  /** Removes an item, and returns whether it existed. */
   delete(id: number): boolean {
     const place = id & (this.#places.length - 1)
     if (this.#places[place]?.id === id) this.#places[place] = undefined
@@ -61,14 +61,14 @@ export class NumberedTable<Item extends Numbered> {
     return true
   }
 
-  /** All items as they are now. */
+  /** Returns a snapshot of all items. */
   items(): Item[] {
     if (this.#size === 0) return []
     const items = this.#places.filter((each) => each !== undefined)
     return this.#others.size > 0 ? [...items, ...this.#others.values()] : items
   }
 
-  /** {@link items} in the order of their numbers. */
+  /** Returns {@link items}, sorted by id. */
   inOrder(): Item[] {
     return this.items().sort((one, other) => one.id - other.id)
   }

@@ -1,7 +1,7 @@
 const warned = new Set<string>()
 const MOST_WARNED = 100
 
-/** A warning of the process about an option that has no effect, once for each text. */
+/** Emits an `OptionWarning` about an option that has no effect, once for each text. */
 export function warnOfOption(text: string): void {
   if (warned.has(text) || warned.size >= MOST_WARNED) return
   warned.add(text)

@@ -3,16 +3,19 @@ import { warnOfOption } from './option-warning.ts'
 import { isSecretName } from './redaction.ts'
 import { nearest } from './suggestions.ts'
 
-/** What the value of an option can be. */
+/** The values that an option accepts. */
 export interface Kind {
-  /** As errors have it: `a number of milliseconds`. */
+  /** The description for error messages, such as `a number of milliseconds`. */
   readonly is: string
   readonly accepts: (value: unknown) => boolean
-  /** The options in it, if it has some of its own. */
+  /** The nested options, if there are any. */
   readonly fields?: Readonly<Record<string, Kind | true>>
 }
 
-/** The names of all options that there are, with what their values can be, or `true` for anything; the compiler sees to it that none is missing. */
+/**
+ * Maps each option to its type, or to `true` if it accepts any value. The compiler checks that no option is
+ * missing.
+ */
 export type OptionNames<Options> = Readonly<Record<keyof Required<Options>, Kind | true>>
 
 const isNumber = (value: unknown): value is number => typeof value === 'number' && !Number.isNaN(value)
@@ -20,12 +23,12 @@ const isText = (value: unknown): value is string => typeof value === 'string'
 const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null
 const isFunction = (value: unknown): boolean => typeof value === 'function'
 
-/** Milliseconds; `Infinity` for no end. */
+/** A time in milliseconds; `Infinity` means no limit. */
 export const TIME: Kind = { is: 'a number of milliseconds', accepts: isNumber }
 export const NUMBER: Kind = { is: 'a number', accepts: isNumber }
 export const FLAG: Kind = { is: 'true or false', accepts: (value) => typeof value === 'boolean' }
 export const TEXT: Kind = { is: 'a string', accepts: isText }
-/** A token, for instance: null stands for none. */
+/** A string, or null for none, such as a token. */
 export const TEXT_OR_NULL: Kind = { is: 'a string', accepts: (value) => value === null || isText(value) }
 export const TEXTS: Kind = {
   is: 'a list of strings',
@@ -42,7 +45,7 @@ export const IDENTITY: Kind = {
   is: 'a certificate or the path of one',
   accepts: (value) => isText(value) || isObject(value),
 }
-/** As other functions that take signals do, it takes null for none. */
+/** A signal, or null for none, as in other APIs that take signals. */
 export const SIGNAL: Kind = {
   is: 'an AbortSignal',
   accepts: (value) => value === null || (isObject(value) && 'aborted' in value),
@@ -55,12 +58,12 @@ export function oneOf(...values: readonly unknown[]): Kind {
   }
 }
 
-/** An object that has options itself. */
+/** Returns the type of an object with nested options. */
 export function withFields(fields: Readonly<Record<string, Kind | true>>): Kind {
   return { ...OBJECT, fields }
 }
 
-/** One kind or another. */
+/** Returns the union of two types. */
 export function either(one: Kind, other: Kind): Kind {
   const { fields = one.fields } = other
   return {
@@ -71,10 +74,10 @@ export function either(one: Kind, other: Kind): Kind {
 }
 
 /**
- * Refuses options of a wrong type, a number that is a string for instance, as all settings are that come from the environment; and an option
- * that there is not: one that is misspelt would be passed over, and what it was to secure be open.
+ * Rejects options of the wrong type, such as a number that was read from the environment as a string. Also
+ * rejects unknown options, because ignoring a misspelt security option would leave the service unprotected.
  *
- * @returns The options that are given. Null stands for one that is not, unless it means something.
+ * @returns The options without those that are null, unless their type accepts null.
  * @throws {@link ConfigurationError}
  */
 export function checkOptions<Options extends object>(
@@ -88,7 +91,8 @@ export function checkOptions<Options extends object>(
 }
 
 /**
- * {@link checkOptions} where an option that there is not can do no harm: a warning of the process names it, once.
+ * Like {@link checkOptions}, but only warns of an unknown option, once. Use it if ignoring an option is
+ * harmless.
  *
  * @throws {@link ConfigurationError} for a wrong type.
  */
@@ -114,7 +118,7 @@ function withoutNulls<Options extends object>(
   return all.some(isAbsent) ? (Object.fromEntries(all.filter((each) => !isAbsent(each))) as Options) : options
 }
 
-/** Answers the first option that there is not. */
+/** Throws for an option of the wrong type. Returns the name of the first unknown option. */
 function checkTypes(
   options: unknown,
   known: Readonly<Record<string, Kind | true>>,
@@ -145,7 +149,7 @@ function wrong(name: string, { is }: Kind, value: unknown): ConfigurationError {
 
 const LONGEST = 40
 
-/** A value as an error may have it: texts can be secrets. */
+/** Describes a value for an error message. Strings of options with secret names are hidden. */
 function shown(name: string, value: unknown): string {
   if (isText(value)) {
     if (isSecretName(name.slice(name.lastIndexOf('.') + 1))) return 'a string'

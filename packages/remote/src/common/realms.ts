@@ -1,21 +1,23 @@
 /**
- * What a value is, whichever realm has made it. `node:vm`, Jest and others run code in realms with an `Object`, `Map` and `Error` of their
- * own, so `instanceof` and comparing prototypes do not recognise what comes from there.
+ * Type checks that work across realms. `node:vm`, Jest and others run code in realms with their own `Object`,
+ * `Map` and `Error`, so `instanceof` and prototype comparisons do not recognise their values.
  */
 import { types } from 'node:util'
 
-/** Whether objects with this prototype are plain: `{}` of any realm, or without a prototype. */
+/** Whether a prototype is null, or the `Object.prototype` of any realm. */
 export function isPlainPrototype(prototype: object | null): boolean {
   if (prototype === null || prototype === Object.prototype) return true
   return Object.getPrototypeOf(prototype) === null && Object.hasOwn(prototype, 'isPrototypeOf')
 }
 
-/** Whether a value is an error, also one of a class that was made without `class`, or a `DOMException`. */
+/**
+ * Whether a value is an error, including a `DOMException` and an instance of a class written without `class`.
+ */
 export function isError(value: unknown): value is Error {
   return types.isNativeError(value) || value instanceof Error || value instanceof DOMException
 }
 
-/** Whether a value is a promise, rather than anything with a method `then`. */
+/** Whether a value is a native promise, and not just a thenable. */
 export function isPromise(value: unknown): value is Promise<unknown> {
   return types.isPromise(value)
 }
@@ -25,7 +27,7 @@ export function isBytes(value: unknown): value is Uint8Array {
   return types.isUint8Array(value)
 }
 
-/** Whether a value is a URL, also one of jsdom. */
+/** Whether a value is a URL, including jsdom's. */
 export function isUrl(value: object): value is URL {
   if (value instanceof URL) return true
   return Reflect.get(value, Symbol.toStringTag) === 'URL' && typeof Reflect.get(value, 'href') === 'string'
@@ -33,7 +35,7 @@ export function isUrl(value: object): value is URL {
 
 const TypedArray = Object.getPrototypeOf(Uint8Array.prototype) as object
 
-/** What a view of bytes is without regard to the name of its class: `Uint8Array` for an instance of one that extends it. */
+/** Returns the name of a view's built-in class, such as `Uint8Array` for an instance of a subclass. */
 export function viewName(value: ArrayBufferView): string {
   if (Buffer.isBuffer(value)) return 'Buffer'
   return String(Reflect.get(TypedArray, Symbol.toStringTag, value) ?? 'DataView')

@@ -1,18 +1,18 @@
 import { types } from 'node:util'
 
-/** Names of variables and fields whose values are nobody's business: rather too many of them than too few. */
+/** Matches the names of variables and fields that may hold secrets. It errs on the side of hiding. */
 const SECRET_NAME =
   /pass|phrase|pw|secret|token|jwt|key|cred|auth(?!or(?!i))|cookie|session|signature|private|bearer|csrf|xsrf|salt|seed|mnemonic|dsn|conn\w*str|iban|cvc|cvv/i
-/** Those that are in many harmless ones. */
+/** Secret names that must match a whole word, because many harmless names contain them. */
 const SECRET_WORD = /(?<![a-z])(pin|t?otp|tan|sid|ssn|pat|card)(?![a-z])/i
-/** Names of the environment that say where something is. */
+/** Environment variables that hold locations, although their names look secret. */
 const PLACE = /^(OLD)?PWD$|^SSH_AUTH_SOCK$|^(XDG|DBUS)_/
-/** A shorter text is in too many others to tell anything: it is looked for as a whole. */
+/** Shorter secrets occur in too many strings by chance, so they must match a whole string. */
 const SHORTEST = 4
 const DEEPEST = 4
-/** So many values are looked at: more take too long. */
+/** The maximum number of values to inspect. More would take too long. */
 const MOST_VALUES = 20_000
-/** Longer ones are no text that is written in another way. */
+/** Longer values are not encoded or decoded to find other spellings of a secret. */
 const MOST_BYTES = 4096
 export const HIDDEN = '(hidden)'
 
@@ -22,14 +22,15 @@ export function isSecretName(name: string): boolean {
 }
 
 /**
- * The secret texts: the values of anything that is named like a secret, in the functions on the stack, their objects, their modules or the
- * environment. They are hidden everywhere. So are parts of them, text that contains them, and the same text in another case, in base 64, in
- * hexadecimal or as in URLs. Other ways to change a secret cannot be known.
+ * A collection of secret strings: the values with secret names in the functions on the stack, their objects,
+ * their modules and the environment. These strings are hidden everywhere. So are their substrings, strings
+ * that contain them, and their forms in another case, base64, hexadecimal or URL encoding. Other
+ * transformations are not recognised.
  */
 export class Secrets {
   readonly #texts = new Set<string>()
   readonly #seen = new Set<object>()
-  /** What was looked at as part of a secret. */
+  /** The objects that were visited as part of a secret. */
   readonly #hidden = new Set<object>()
   #left = MOST_VALUES
 
@@ -39,8 +40,8 @@ export class Secrets {
   }
 
   /**
-   * Looks for secrets in a value; `isSecret` says that all of it is one. Compilers may have private fields in a WeakMap of their name, from
-   * which those of `self` are taken.
+   * Collects the secrets in a value; with `isSecret`, the whole value is secret. Compilers may keep each
+   * private field in a WeakMap, from which the entry for `self` is read.
    */
   add(value: unknown, self: unknown, isSecret: boolean = false, depth: number = 0): void {
     if (typeof value === 'string') this.#addText(value, isSecret)
@@ -73,8 +74,8 @@ export class Secrets {
   }
 
   /**
-   * Whether a text has a secret in it, or looks like one: words as they are made for keys, not for people. When not all values were looked at
-   * any text may be one.
+   * Whether a string contains a secret, or a word that looks like a generated key. If the limit of values was
+   * reached, every string counts as secret.
    */
   isIn(text: string): boolean {
     if (this.#left <= 0) return true
@@ -85,7 +86,7 @@ export class Secrets {
     )
   }
 
-  /** Whether a text or number is a secret, has one in it, or is part of one. */
+  /** Whether a string or number is a secret, contains one, or is part of one. */
   isTold(value: string | number | bigint): boolean {
     if (typeof value !== 'string') return this.#left <= 0 || this.#texts.has(String(value))
     const text = value.trim().toLowerCase()
@@ -95,7 +96,7 @@ export class Secrets {
   }
 }
 
-/** A text, and what it says if it is written as in URLs or headers. */
+/** Returns a string with its URL-decoded form and its base64 and hex words decoded, all in lower case. */
 function readingsOf(text: string): string[] {
   const words = text.length > MOST_BYTES ? [] : text.split(/[\s,;]+/)
   const encoded = words.filter((each) => each.length >= SHORTEST && /^[\w+/-]+=*$/.test(each))
@@ -115,12 +116,12 @@ function unescaped(text: string): string {
   }
 }
 
-/** `password=…`, `"token": "…"`, also in the middle of a text. */
+/** Matches `password=…` and `"token": "…"` anywhere in a string. */
 const NAMED = /(?<![\w.-])([\w.-]+)["']?\s*[=:]\s*["']?([^\s"';&,]+)/g
-/** As in headers. */
+/** Matches the credentials of an `Authorization` header. */
 const SCHEME = /\b(?:basic|bearer|digest|negotiate)\s+(\S+)/gi
 
-/** What a text says to be secret, whatever its own name is. */
+/** Returns the parts of a string that its own content marks as secret, such as `password=…`. */
 function secretsIn(text: string): string[] {
   const named = [...text.matchAll(NAMED)].filter(([, name = '']) => isSecretName(name))
   const found = [
@@ -131,13 +132,19 @@ function secretsIn(text: string): string[] {
   return found
 }
 
-/** Whether a text names a secret, as `password=…` and `Bearer …` do. Other than {@link Secrets.isIn} it takes no long word for one. */
+/**
+ * Whether a string labels a secret, as `password=…` and `Bearer …` do. Unlike {@link Secrets.isIn}, it
+ * ignores long words that look like keys.
+ */
 export function hasSecret(text: string): boolean {
   const named = [...text.matchAll(NAMED)].some(([, name = '']) => isSecretName(name))
   return named || [...text.matchAll(SCHEME)].some(([, word = '']) => /\d|[a-z][A-Z]/.test(word))
 }
 
-/** A text whose URLs do not say who uses them, and with which password. That may have any character, so it ends at the last `@`. */
+/**
+ * Hides the user and password of each URL in a string. A password may contain any character, so it ends at
+ * the last `@`.
+ */
 export function withoutUsers(text: string, tell: (user: string) => void = () => undefined): string {
   return text.replace(/\S+/g, (word) => {
     const start = word.includes('://') ? word.indexOf('://') + 3 : 0
@@ -154,7 +161,7 @@ function looksMade(word: string): boolean {
   return word.length >= 20 && /\d/.test(word) && /[a-z]/i.test(word) && !DATE.test(word)
 }
 
-/** The fields of an object, without calling anything that it has: neither getters nor proxies. */
+/** Yields the fields of an object, without running getters or proxy traps. */
 export function* fieldsOf(value: object, most: number): Generator<[name: string, value: unknown]> {
   if (types.isProxy(value) || ArrayBuffer.isView(value)) return
   if (types.isMap(value)) {

@@ -1,6 +1,6 @@
 /**
- * Reads the source of a function, as `toString` has it, one token after the other: as far as is needed to find its parameters. The source
- * was compiled, so it is correct; what matters is not to take a bracket in a string, a comment or a regular expression for a bracket.
+ * A minimal tokeniser for the source of a function, used to find its parameters. The source has been
+ * compiled, so it is valid. The main task is to skip brackets in strings, comments and regular expressions.
  */
 
 /** A word, a character such as `(` or `,`, or the `value` of a literal. */
@@ -18,19 +18,19 @@ const TEMPLATE_TEXT = /(?:\\[\s\S]|\$(?!\{)|[^`\\$])*/y
 const SIGN = /\+\+|--|[\s\S]/y
 const ESCAPE = /\\u(?:\{([\da-fA-F]+)\}|([\da-fA-F]{4}))/g
 
-/** Words after which a value comes, so a slash begins a regular expression. */
+/** Keywords that are followed by a value, so that a slash after them begins a regular expression. */
 const BEFORE_VALUE = new Set(
   'return typeof instanceof in of new delete void throw case do else yield await extends'.split(' '),
 )
-/** Words whose parentheses are followed by a statement. */
+/** Keywords whose parentheses are followed by a statement. */
 const BEFORE_STATEMENT = new Set(['if', 'while', 'for', 'with'])
 
-/** The tokens of a source. */
+/** Reads the tokens of a source one by one. */
 export class Tokens {
   readonly #source: string
   #at = 0
   #last: Token | null = null
-  /** For each parenthesis that is open, whether a statement follows it. */
+  /** For each open parenthesis, whether a statement follows its closing parenthesis. */
   readonly #open: boolean[] = []
   #isStatement = false
   #isProperty = false
@@ -40,7 +40,7 @@ export class Tokens {
     this.#source = source
   }
 
-  /** The next token; null at the end. */
+  /** Returns the next token, or null at the end. */
   next(): Token | null {
     this.#isNewLine = /[\n\r]/.test(this.#match(SPACE))
     if (this.#at >= this.#source.length) return null
@@ -61,7 +61,7 @@ export class Tokens {
     return { kind: 'sign', text: this.#match(SIGN) }
   }
 
-  /** Expressions in a template can have templates in them. */
+  /** Skips a template literal, whose expressions can contain further templates. */
   #template(): Token {
     this.#at++
     for (;;) {
@@ -90,7 +90,7 @@ export class Tokens {
     const { kind, text } = this.#last
     if (kind === 'name') return this.#isProperty || !BEFORE_VALUE.has(text)
     if (text === ')') return !this.#isStatement
-    // A brace ends an object or a block: statements begin on lines of their own
+    // A brace ends an object or a block. Assume a block if a new line follows
     if (text === '}') return !this.#isNewLine
     return kind === 'value' || text === ']' || text === '++' || text === '--'
   }

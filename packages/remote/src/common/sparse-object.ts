@@ -5,7 +5,10 @@ export function mayBeIndex(key: unknown): boolean {
   return typeof key === 'string' && key.charCodeAt(0) >= 0x30 && key.charCodeAt(0) <= 0x39
 }
 
-/** An empty object. For the key `'1000'`, V8 gives an ordinary one 12 KB. One that has had a very high index keeps a hash table. */
+/**
+ * Returns an empty object that stores indexes in a hash table. V8 allocates 12 KB for the key `'1000'` in an
+ * ordinary object, but keeps a hash table once an object has had a very high index.
+ */
 export function sparseObject(): Record<string, unknown> {
   const object: Record<string, unknown> = {}
   object[HIGHEST_INDEX] = null

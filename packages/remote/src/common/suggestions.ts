@@ -1,8 +1,8 @@
 import { distanceTo } from './edit-distance.ts'
 
 /**
- * The name among `names` that was probably meant; undefined when none is near. Only names that are near are passed to `mayBe`,
- * which can rule them out.
+ * Returns the name among `names` that was probably meant, or undefined if none is similar. Only similar names
+ * are passed to `isAllowed`, which can rule them out.
  */
 export function nearest(
   name: string,

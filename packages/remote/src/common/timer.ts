@@ -1,12 +1,18 @@
-/** The longest delay of Node's timers in milliseconds, 24.8 days: with a longer one, also with Infinity, they fire at once. */
+/**
+ * The longest delay of Node's timers, 24.8 days. With a longer delay, including Infinity, they fire
+ * immediately.
+ */
 export const LONGEST_TIMER: number = 2 ** 31 - 1
 
-/** Whether a time has no end: Infinity, and whatever is longer than JavaScript can count in milliseconds. */
+/** Whether a time means no limit: Infinity, or any number above the safe integers. */
 export function isForEver(time: number): boolean {
   return time > Number.MAX_SAFE_INTEGER
 }
 
-/** `setTimeout` for any time, which passes in equal steps if it is long; after one that has no end nothing is done. */
+/**
+ * Like `setTimeout`, but for any delay. A long delay is split into equal steps, and an unlimited one never
+ * fires.
+ */
 export function after(time: number, action: () => void): NodeJS.Timeout {
   const steps = time > LONGEST_TIMER ? Math.ceil(time / LONGEST_TIMER) : 1
   let left = steps

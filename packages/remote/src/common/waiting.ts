@@ -2,7 +2,9 @@ import { onAbort } from './abort-signals.ts'
 import { Cancelled, ServiceNotAvailable } from './errors.ts'
 import { after } from './timer.ts'
 
-/** Calls `end` when the time is over or the signal is aborted. Returns a function that prevents that. */
+/**
+ * Calls `end` after `time` milliseconds, or when the signal is aborted. Returns a function that cancels this.
+ */
 function atEnd(time: number, signal: AbortSignal | undefined, end: () => void): () => void {
   const timer = after(time, end)
   const forget = signal && onAbort(signal, end)
@@ -13,7 +15,7 @@ function atEnd(time: number, signal: AbortSignal | undefined, end: () => void): 
   }
 }
 
-/** What a promise resolves with, unless the time is over or the signal is aborted before. */
+/** Waits for a promise, but rejects if the timeout expires or the signal is aborted first. */
 export async function limited<Value>(
   promise: Promise<Value>,
   timeout: number,

@@ -1,5 +1,5 @@
-// Binds the arguments of a call to the parameters of its method. Callers send them by position or by name; gateways turn a
-// mixture of both into names.
+// Binds the arguments of a call to the parameters of its method. Callers send them by position or by name;
+// gateways turn a mixture of both into names.
 
 import { BadRequest } from '../common/errors.ts'
 import { nearest } from '../common/suggestions.ts'
@@ -9,9 +9,10 @@ import type { Argument } from './signature.ts'
 type Named = Readonly<Record<string, unknown>>
 
 /**
- * Returns the arguments in their order. A missing argument that has a schema is left to that schema.
+ * Returns the arguments in their order. If a missing argument has a schema, that schema decides whether it is
+ * required.
  *
- * @throws {@link BadRequest} if they are not the method's.
+ * @throws {@link BadRequest} if the arguments do not match the method's parameters.
  */
 export function bindArguments(member: Member, args: readonly unknown[] | Named): readonly unknown[] {
   if (!Array.isArray(args)) return bindNamed(member, args as Named)
@@ -34,7 +35,7 @@ function checkCount(member: Member, args: readonly Argument[], given: number): v
 
 function bindNamed(member: Member, values: Named): unknown[] {
   const { args } = member
-  // No names are needed for no arguments
+  // A call without arguments needs no parameter names
   if (!args && Object.keys(values).length === 0) return []
   if (!args) throw new BadRequest(`The names of the arguments of '${member.name}' are not known`)
   checkNames(member, args, values)
@@ -64,7 +65,7 @@ function checkNames(member: Member, args: readonly Argument[], values: Named): v
 }
 
 /**
- * Returns arguments by position and by name as arguments by name.
+ * Merges positional and named arguments into named arguments.
  *
  * @throws {@link BadRequest} if a position has no name, or an argument is given twice.
  */
@@ -86,7 +87,7 @@ export function nameArguments(
   return { ...Object.fromEntries(entries), ...named }
 }
 
-/** The error for an argument that a call has in two places. */
+/** Returns the error for an argument that is given twice. */
 export function givenTwice(method: string, name: string): BadRequest {
   return new BadRequest(`Method '${method}' got the argument '${name}' twice`)
 }

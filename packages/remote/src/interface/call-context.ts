@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { randomUUID } from 'node:crypto'
-// Not the global one, whose getter takes as long as reading the clock
+// Imported, because the getter of the global `performance` takes as long as reading the clock
 import { performance } from 'node:perf_hooks'
 import type { Scope } from '../common/async-scope.ts'
 import { Cancelled, Timeout } from '../common/errors.ts'
@@ -17,27 +17,33 @@ export interface Caller {
   /** The token of `org.pycom.auth` that arrived with the call. */
   readonly token: string | null
   /**
-   * The network address from which the session was opened, such as `'10.0.0.2'`. Known only for callers that have a key and
-   * use ZeroJSON 2.0.
+   * The network address from which the session was opened, such as `'10.0.0.2'`. Known only for callers that
+   * have a key and use ZeroJSON 2.0.
    */
   readonly address: string | null
 }
 
-/** The identity of a caller, from the authenticator or else from the daemon's copy of the caller's certificate. */
+/**
+ * The identity of a caller, from the authenticator or else from the daemon's copy of the caller's
+ * certificate.
+ */
 export interface User {
   readonly name: string
   readonly roles: readonly string[]
 }
 
-/** What a call sends back besides its result. */
+/** The data that a call sends back besides its result. */
 export interface CallReply {
-  /** Named values, which are passed to the caller's `annotated` function. A generator's are sent with its next item. */
+  /**
+   * Named values, which are passed to the caller's `annotated` function. A generator's annotations are sent
+   * with its next item.
+   */
   readonly annotations: Record<string, unknown>
 }
 
 const NOTHING: Readonly<Record<string, unknown>> = Object.freeze({})
 
-/** The error for a call that is not made because its time is over. */
+/** Returns the error for a call that timed out before it started. */
 export function timedOutEarly(): Timeout {
   return new Timeout('The call timed out before it started')
 }
@@ -49,14 +55,20 @@ export class CallContext {
   readonly annotations: Readonly<Record<string, unknown>>
   /** The trace that the call is part of, if its caller sent one. */
   readonly trace: TraceContext | undefined
-  /** The stores that hooks had set around the method. What the method returns by reference runs with them. @internal */
+  /**
+   * The async context that hooks set around the method. References that the method returns run in it.
+   * @internal
+   */
   declare scope?: Scope
-  /** Whether it is a one-way call. Its nested calls do not inherit {@link signal}, because its caller may leave. @internal */
+  /**
+   * Whether this is a one-way call. Its nested calls do not inherit {@link signal}, because its caller may
+   * disconnect. @internal
+   */
   declare isOneway?: true
   readonly #id: number | undefined
   readonly #store: Store
   readonly #draining: Draining | undefined
-  /** When the caller stops waiting, as `performance.now()` counts: the system's clock may be set meanwhile. */
+  /** The deadline, from `performance.now()`, because the system clock may be changed meanwhile. */
   #due: number
   #deadline: number | undefined
   #isAwaited = true
@@ -69,14 +81,14 @@ export class CallContext {
   #afterwards: (() => void)[] = []
   #reply: CallReply | undefined
   #reason: unknown
-  /** Those who want to know of errors in streams that the call has answered. */
+  /** The listeners for errors in streams that the call has returned. */
   #listeners: ((error: unknown) => void)[] | undefined
 
   /** @internal */
   constructor(options: {
     id?: number | undefined
     caller: Caller
-    /** Milliseconds for which the caller waits from now. Default: no limit. */
+    /** How many more milliseconds the caller waits. Default: no limit. */
     timeLeft?: number | undefined
     store: Store
     draining?: Draining | undefined
@@ -96,8 +108,8 @@ export class CallContext {
   }
 
   /**
-   * The time at which the caller stops waiting, on the scale of `Date.now()`. It is Infinity without a timeout, and after the
-   * reply was sent.
+   * The time at which the caller stops waiting, on the scale of `Date.now()`. It is Infinity without a
+   * timeout, and after the reply was sent.
    */
   get deadline(): number {
     if (this.#due === Number.POSITIVE_INFINITY) return this.#due
@@ -105,19 +117,19 @@ export class CallContext {
     return this.#deadline
   }
 
-  /** The id that the caller gave the call, if the call belongs to this session. @internal */
+  /** Returns the id that the caller gave the call, if the call belongs to this session. @internal */
   idIn(store: Store): number | undefined {
     return store === this.#store ? this.#id : undefined
   }
 
-  /** Whether the caller waits for the answer. @internal */
+  /** Whether the caller is waiting for the reply. @internal */
   get isAwaited(): boolean {
     return this.#isAwaited
   }
 
   /**
-   * Whether the call has ended. In Node.js, timers and promises belong forever to the call in which they were made, so what is called later is not
-   * limited by it. @internal
+   * Whether the call has ended. Timers and promises keep the context of the call that created them forever,
+   * so an ended call must not limit the calls that they make later. @internal
    */
   get isOver(): boolean {
     return this.#isOver
@@ -129,7 +141,10 @@ export class CallContext {
     return this.#correlationId
   }
 
-  /** The user of the caller's token, or else of its certificate in the daemon's `clients`; null for an anonymous caller. */
+  /**
+   * The user of the caller's token, or else of its certificate in the daemon's `clients`; null for an
+   * anonymous caller.
+   */
   get user(): User | null {
     return this.#user
   }
@@ -145,13 +160,16 @@ export class CallContext {
     return this.#reply
   }
 
-  /** Undefined when there are none. @internal */
+  /** The annotations of the reply; undefined if there are none. @internal */
   get replyAnnotations(): Readonly<Record<string, unknown>> | undefined {
     const annotations = this.#reply?.annotations
     return annotations && Object.keys(annotations).length > 0 ? annotations : undefined
   }
 
-  /** Returns {@link replyAnnotations} and removes them, so that the next item of a stream has its own. @internal */
+  /**
+   * Returns {@link replyAnnotations} and removes them, so that the next item of a stream has its own.
+   * @internal
+   */
   takeReplyAnnotations(): Readonly<Record<string, unknown>> | undefined {
     const annotations = this.replyAnnotations
     if (!annotations) return undefined
@@ -166,8 +184,9 @@ export class CallContext {
   }
 
   /**
-   * Discards the caller's state, for example on logout: it empties {@link session}, releases tracked resources, and disposes
-   * of the session's instances once they are unused. The connection stays open, and the next call starts with a new state.
+   * Discards the caller's state, for example on logout: it empties {@link session}, releases tracked
+   * resources, and disposes of the session's instances once they are unused. The connection stays open, and
+   * the next call starts with a new state.
    */
   endSession(): void {
     const { values, resources, instances } = this.#store
@@ -187,11 +206,12 @@ export class CallContext {
   }
 
   /**
-   * Aborted with {@link signal}, and also when the daemon starts to shut down. Use it in streams and calls that never end by
-   * themselves, because the shutdown waits for them.
+   * Aborted with {@link signal}, and also when the daemon starts to shut down. Use it in streams and calls
+   * that never end by themselves, because the shutdown waits for them.
    */
   get ending(): AbortSignal {
-    // Not `signal` itself: a stream that obeys it would stop early, and look complete
+    // Keep this separate from `signal`. A stream that obeys `signal` would otherwise stop early, and look
+    // complete
     if (this.#ending) return this.#ending.signal
     this.#ending = new AbortController()
     if (this.signal.aborted) this.#ending.abort(this.signal.reason)
@@ -204,18 +224,20 @@ export class CallContext {
     this.#timer = after(this.remaining, late).unref()
   }
 
-  /** The reason of {@link signal}, if the deadline has aborted it. @internal */
+  /** The reason of {@link signal}, if the call has timed out. @internal */
   get timeout(): Timeout | null {
     return this.#reason instanceof Timeout ? this.#reason : null
   }
 
-  /** Milliseconds until the deadline: at least 0. */
+  /** The number of milliseconds until the deadline; at least 0. */
   get remaining(): number {
     const due = this.#due
     return due === Number.POSITIVE_INFINITY ? due : Math.max(0, Math.ceil(due - performance.now()))
   }
 
-  /** Throws if the caller has given up. It is called before a method starts that had to wait for something. @internal */
+  /**
+   * Throws if the call was cancelled or has timed out. It is called before a delayed method starts. @internal
+   */
   checkWanted(): void {
     if (!this.#isAwaited) return
     if (this.#reason !== undefined) throw this.#reason as Error
@@ -227,23 +249,23 @@ export class CallContext {
     this.#store.resources.add(resource)
   }
 
-  /** {@link track} undone. */
+  /** Undoes {@link track}. */
   untrack(resource: Resource): void {
     this.#store.resources.delete(resource)
   }
 
-  /** Has errors told that end a stream which the call has answered. @internal */
+  /** Adds a listener for errors that end a stream returned by this call. @internal */
   whenStreamFails(listener: (error: unknown) => void): void {
     this.#listeners ??= []
     this.#listeners.push(listener)
   }
 
-  /** A stream that the call has answered has ended with an error. @internal */
+  /** Notifies the listeners that a stream returned by this call has failed. @internal */
   streamFailed(error: unknown): void {
     for (const each of this.#listeners ?? []) each(error)
   }
 
-  /** A context of the same call for what outlives its answer. @internal */
+  /** Creates a context of the same call for work that outlives its reply. @internal */
   derived(): CallContext {
     const made = new CallContext({
       caller: this.caller,
@@ -272,19 +294,19 @@ export class CallContext {
     if (this.#ending) this.#draining?.forget(this.#ending)
   }
 
-  /** Has something done when nothing is used any more that the call has answered by reference. @internal */
+  /** Adds a callback that runs when all references returned by this call have been released. @internal */
   afterwards(done: () => void): void {
     this.#afterwards.push(done)
   }
 
-  /** What is to be done {@link afterwards}; who asks does it. @internal */
+  /** Removes and returns the callbacks of {@link afterwards}. The caller must run them. @internal */
   takeAfterwards(): readonly (() => void)[] {
     const taken = this.#afterwards
     if (taken.length > 0) this.#afterwards = []
     return taken
   }
 
-  /** The caller has its answer, or wants none: the rest may take as long as it likes. @internal */
+  /** Removes the deadline, because the caller has its reply or wants none. @internal */
   answered(): void {
     this.#isAwaited = false
     this.#due = Number.POSITIVE_INFINITY
@@ -303,9 +325,9 @@ export class CallContext {
 const storage = new AsyncLocalStorage<CallContext>()
 
 /**
- * The call that runs.
+ * Returns the context of the running call.
  *
- * @throws Error outside of a call.
+ * @throws Error outside a call.
  */
 export function current(): CallContext {
   const context = storage.getStore()
@@ -313,15 +335,15 @@ export function current(): CallContext {
   return context
 }
 
-/** {@link current}, or undefined outside of a call. */
+/** Like {@link current}, but returns undefined outside a call. */
 export function currentOrNone(): CallContext | undefined {
   return storage.getStore()
 }
 
 /**
- * Runs a function outside the current call. Use it for shared work, such as filling a cache, and for background jobs.
- * Otherwise, that work would be cancelled when the caller that started it cancels or disconnects. Work that continues after a
- * call has ended is not limited by the call in any case.
+ * Runs a function outside the current call. Use it for shared work, such as filling a cache, and for
+ * background jobs. Otherwise, that work would be cancelled when the caller that started it cancels or
+ * disconnects. Work that continues after a call has ended is not limited by the call in any case.
  *
  * @returns What the function returns.
  */
@@ -334,7 +356,7 @@ export function runAs<Result>(context: CallContext, body: () => Result): Result 
   return storage.run(context, body)
 }
 
-/** Runs a function as part of a call, or of none, whichever call runs now. */
+/** Runs a function as part of the given call, or outside any call if `context` is undefined. */
 export function resumeAs<Result>(context: CallContext | undefined, body: () => Result): Result {
   if (context === storage.getStore()) return body()
   return context ? runAs(context, body) : outsideCalls(body)

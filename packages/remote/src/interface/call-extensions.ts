@@ -6,9 +6,11 @@ import type { TraceContext } from './trace-context.ts'
 export interface Along {
   /** Named values that the method can read from `current().annotations`. */
   annotations?: Readonly<Record<string, unknown>> | undefined
-  /** The token of `org.pycom.auth`; that of {@link Context.authenticate} by default. */
+  /** The token of `org.pycom.auth`. Default: the token from {@link Context.authenticate}. */
   token?: string | undefined
-  /** The required version of the interface, such as `1` or `1.4`. The call is refused if it does not match. */
+  /**
+   * The required version of the interface, such as `1` or `1.4`. The call is refused if it does not match.
+   */
   wants?: string | undefined
   /** An id shared by related calls. By default, it is inherited from the current incoming call. */
   correlationId?: string | undefined
@@ -16,12 +18,13 @@ export interface Along {
   trace?: TraceContext | undefined
 }
 
-/** Under which name tokens travel. */
+/** The name of the extension that carries the token. */
 export const AUTH = 'org.pycom.auth'
 
 /**
- * The extensions of a call as they are sent; undefined if there are none. `trace` is the correlation id; `traceparent` and `tracestate` are those of
- * W3C. `wants` is the version of the interface: the daemon checks it, because the first call is sent before the client knows what exists.
+ * Returns the `extensions` field of a call, or undefined if it is empty. `trace` is the correlation id;
+ * `traceparent` and `tracestate` are from W3C Trace Context. `wants` is the required interface version. The
+ * daemon checks it, because the first call is sent before the client knows the daemon's versions.
  */
 export function packAlong(
   along: Along & { readonly ahead?: number | undefined },

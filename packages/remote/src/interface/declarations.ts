@@ -1,9 +1,9 @@
 /**
- * What programs say about classes and their members, and what a class inherits of that. There is one rule for all of it: each option has
- * the value that the nearest class says, beginning with the class itself; `undefined` says nothing.
+ * Stores the options that decorators declare for classes and members. Each option has the value from the
+ * nearest class in the inheritance chain, beginning with the class itself; `undefined` counts as not set.
  *
- * Members are known by the metadata of their class and by their names, because a decorator above may put another function in the place of
- * the one that was exposed. Compilers that have no metadata leave only the functions to go by.
+ * Members are identified by their class's metadata and their name, because an outer decorator may replace the
+ * exposed function. If the compiler provides no metadata, they are identified by their functions.
  */
 import { isPlainPrototype } from '../common/realms.ts'
 import type { MethodSchema } from './schema.ts'
@@ -17,21 +17,29 @@ export interface MethodOptions {
   idempotent?: boolean
   /** The caller does not wait for the method: the reply is sent before it runs. */
   oneway?: boolean
-  /** The names of the arguments, optional ones with `?`, a rest parameter with `...`. By default, they are read from the function. */
+  /**
+   * The names of the arguments. Mark optional ones with `?`, and a rest parameter with `...`. By default,
+   * they are read from the function.
+   */
   args?: readonly string[]
   /** The names of the results, for peers of ZeroJSON 1.0 and {@link introspect}. */
   results?: readonly string[]
-  /** For ZeroJSON 1.0: the argument that is the incoming attachment, and the result that is the outgoing one. */
+  /**
+   * For ZeroJSON 1.0: the argument that is the incoming attachment, and the result that is the outgoing one.
+   */
   attachments?: readonly [incoming: string | null, outgoing: string | null]
-  /** Callers may set the attribute, if it has a setter. A standard decorator on the setter or accessor also allows that. */
+  /**
+   * Callers may set the attribute, if it has a setter. A standard decorator on the setter or accessor also
+   * allows that.
+   */
   settable?: boolean
-  /** What the method does, for {@link introspect}. */
+  /** A description of the method, for {@link introspect}. */
   doc?: string
   /** Schemas for the arguments and the result, from any library that implements Standard Schema. */
   schema?: MethodSchema
   /** The method receives all arguments as one value: an array, or an object of named arguments. */
   raw?: boolean
-  /** Receives the errors that the method throws, as the caller also does; see {@link callback}. */
+  /** Receives the errors that the method throws. The caller receives them, too; see {@link callback}. */
   onError?: (error: unknown) => void
 }
 
@@ -45,20 +53,20 @@ export interface InterfaceOptions {
   data?: Readonly<Record<string, unknown>>
 }
 
-/** How the instances of a class are made. */
+/** How the instances of a class are created. */
 export interface BehaviorOptions {
-  /** `single` by default. */
+  /** The lifetime of instances. Default: `'single'`. */
   instance?: InstanceMode
   /**
-   * Creates an instance, in place of `new`. If it returns a promise, calls wait for it. It receives the provided class, which
-   * may be a subclass of the one with this option.
+   * Creates an instance, in place of `new`. If it returns a promise, calls wait for it. It receives the
+   * provided class, which may be a subclass of the one with this option.
    */
   create?: (provided: new (...args: unknown[]) => object) => object | Promise<object>
 }
 
-/** What decorators say about a class. */
+/** The options that decorators declare for a class. */
 export interface ClassOptions extends InterfaceOptions, BehaviorOptions {
-  /** The interface that it provides. */
+  /** The name of the interface that the class provides. */
   name?: string
 }
 
@@ -75,15 +83,15 @@ export type MemberContext =
   | ClassSetterDecoratorContext
   | ClassAccessorDecoratorContext
 
-/** Which functions a member has: `value` is a method. */
+/** The functions in a property descriptor; `value` is a method. */
 type Part = 'value' | 'get' | 'set'
 
-/** What decorators say about a member in one class. */
+/** The decorators' settings for one member of one class. */
 export interface Declaration {
   readonly options: MethodOptions
-  /** The functions that can be called from outside. */
+  /** The functions that can be called remotely. */
   readonly exposed: readonly Part[]
-  /** The method as it was exposed. */
+  /** The original method, before outer decorators replaced it. */
   readonly body?: AnyFunction | undefined
 }
 
@@ -94,7 +102,7 @@ const PARTS: Readonly<Record<MemberContext['kind'], readonly Part[]>> = {
   accessor: ['get', 'set'],
 }
 
-// TypeScript gives decorators the metadata of a class only if this symbol is there, which Node does not have yet
+// TypeScript passes metadata to decorators only if this symbol exists, and Node does not define it yet
 if (!('metadata' in Symbol))
   Reflect.defineProperty(Symbol, 'metadata', { value: Symbol.for('Symbol.metadata') })
 const METADATA = Reflect.get(Symbol, 'metadata') as symbol
@@ -103,7 +111,7 @@ const classes = new WeakMap<object, ClassOptions>()
 const membersByClass = new WeakMap<object, Map<string, Declaration>>()
 const membersByFunction = new WeakMap<AnyFunction, Declaration>()
 
-/** Notes what a decorator says about a class. */
+/** Records a decorator's options for a class. */
 export function declareClass({ prototype }: AnyClass, options: ClassOptions): void {
   classes.set(prototype as object, { ...classes.get(prototype as object), ...options })
 }
@@ -111,7 +119,7 @@ export function declareClass({ prototype }: AnyClass, options: ClassOptions): vo
 /** A member that a decorator is applied to. */
 export interface DecoratedMember {
   readonly name: string | symbol
-  /** Whether it is private or static. */
+  /** Whether the member is private or static. */
   readonly isHidden: boolean
   /** The metadata of its class, or else its prototype; undefined if the compiler gives neither. */
   readonly owner: object | undefined
@@ -120,7 +128,10 @@ export interface DecoratedMember {
   readonly parts: readonly Part[]
 }
 
-/** Reads the arguments of a decorator: `(value, context)`, or with `experimentalDecorators` `(prototype, name, descriptor)`. */
+/**
+ * Reads the arguments of a decorator: `(value, context)`, or with `experimentalDecorators` `(prototype, name,
+ * descriptor)`.
+ */
 export function decoratedMember([first, second, descriptor]: readonly unknown[]): DecoratedMember {
   if (typeof second === 'object') {
     const { name, kind, metadata, private: isPrivate, static: isStatic } = second as MemberContext
@@ -128,7 +139,8 @@ export function decoratedMember([first, second, descriptor]: readonly unknown[])
     return { name, isHidden: isPrivate || isStatic, owner: metadata, functions, parts: PARTS[kind] }
   }
   const { value, get } = (descriptor ?? {}) as PropertyDescriptor
-  // One decorator stands for a getter and its setter here, so it does not show that callers may set the attribute
+  // An experimental decorator applies to both getter and setter, so it does not imply that callers may set
+  // the attribute
   const parts = value ? PARTS.method : get ? PARTS.getter : PARTS.setter
   const [name, isHidden] = [second as string | symbol, typeof first === 'function']
   return { name, isHidden, owner: first as object, functions: functionsOf(descriptor), parts }
@@ -139,12 +151,12 @@ function functionsOf(descriptor: unknown): AnyFunction[] {
   return [value, get, set].filter((each) => typeof each === 'function')
 }
 
-/** Notes what a decorator says about a member. */
+/** Records a decorator's options for a member. */
 export function declareMember(member: DecoratedMember, options: MethodOptions): void {
   note(member, { options, exposed: [] })
 }
 
-/** Notes that a member can be called from outside, and what a decorator says about it. */
+/** Records a decorator's options for a member, and exposes the member. */
 export function declareExposed(member: DecoratedMember, options: MethodOptions): void {
   const { parts, functions } = member
   note(member, { options, exposed: parts, body: parts.includes('value') ? functions[0] : undefined })
@@ -157,7 +169,7 @@ function note({ name, owner, functions }: DecoratedMember, said: Declaration): v
   membersByClass.set(owner, members.set(String(name), joined(members.get(String(name)), said)))
 }
 
-/** Two decorators of the same member; the outer one comes later, and counts where both say something. */
+/** Merges two decorators of the same member. The outer one is applied later, and takes precedence. */
 function joined(inner: Declaration | undefined, outer: Declaration): Declaration {
   if (!inner) return outer
   return {
@@ -167,7 +179,7 @@ function joined(inner: Declaration | undefined, outer: Declaration): Declaration
   }
 }
 
-/** A prototype and those that it inherits from, the nearest first, without that of all objects. */
+/** Returns the prototype chain, nearest first, without `Object.prototype`. */
 export function chainOf(prototype: object | null): object[] {
   const chain: object[] = []
   for (let each = prototype; !isPlainPrototype(each); each = Object.getPrototypeOf(each) as object | null)
@@ -175,7 +187,7 @@ export function chainOf(prototype: object | null): object[] {
   return chain
 }
 
-/** What is said about the class of a prototype; {@link ownClassOptions} is without what it inherits. */
+/** Returns the options of a class, including inherited ones. {@link ownClassOptions} omits those. */
 export function classOptionsOf(prototype: object | null): ClassOptions {
   return nearestOf(chainOf(prototype).map(ownClassOptions))
 }
@@ -184,7 +196,7 @@ export function ownClassOptions(prototype: object): ClassOptions {
   return classes.get(prototype) ?? {}
 }
 
-/** What one class says about its members of a name; what it inherits is not in it. */
+/** Returns a class's own declaration of a member, ignoring inherited ones. */
 export function declarationIn(prototype: object, name: string): Declaration | undefined {
   const own: unknown = Object.getOwnPropertyDescriptor(prototype, 'constructor')?.value
   const metadata: unknown = Object.getOwnPropertyDescriptor(Object(own), METADATA)?.value
@@ -196,14 +208,17 @@ export function declarationIn(prototype: object, name: string): Declaration | un
     .reduce((all, each) => (each ? joined(all, each) : all), undefined)
 }
 
-/** What is said about a method, beginning with the nearest; each schema of an argument list or a result is an option of its own. */
+/**
+ * Merges a method's options, nearest first. The schemas of the arguments and of the result are inherited
+ * separately.
+ */
 export function methodOptionsOf(said: readonly MethodOptions[]): MethodOptions {
   const schemas = said.flatMap(({ schema }) => schema ?? [])
   const options = nearestOf(said)
   return schemas.length > 1 ? { ...options, schema: nearestOf(schemas) } : options
 }
 
-/** Of each option the first value that says something: `undefined` and null do not. */
+/** Merges options, taking for each the first value that is neither `undefined` nor null. */
 export function nearestOf<Options extends object>(said: readonly Options[]): Options {
   const all = said.flatMap((each) =>
     Object.entries(each).filter(([, value]) => value !== undefined && value !== null),

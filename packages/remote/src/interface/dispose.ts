@@ -1,4 +1,7 @@
-/** Ends an instance, if its class says how. One that is still being made is ended when it is there, which may be never. */
+/**
+ * Disposes of an instance if it is disposable. For a promise, it does so when the promise resolves, but does
+ * not wait, because that may never happen.
+ */
 export async function disposeOf(instance: object): Promise<void> {
   if (instance instanceof Promise) void instance.then(disposeOf).catch(() => undefined)
   else if (Symbol.asyncDispose in instance) await (instance as AsyncDisposable)[Symbol.asyncDispose]()

@@ -1,6 +1,6 @@
 import { Moved } from '../common/errors.ts'
 
-/** Whether a daemon is about to end, and who is told when it is. */
+/** Tracks whether a daemon is shutting down, and aborts the registered controllers when that begins. */
 export class Draining {
   /** The correlation ids of the calls that have closed the daemon. */
   readonly closing: Set<string> = new Set()
@@ -17,7 +17,7 @@ export class Draining {
     this.#told.clear()
   }
 
-  /** Aborts it as soon as the daemon is about to end, unless {@link forget} is called before. */
+  /** Aborts the controller when the shutdown begins, unless {@link forget} is called before. */
   tell(controller: AbortController): void {
     if (this.#begun) controller.abort(new Moved('The daemon is shutting down'))
     else this.#told.add(controller)

@@ -21,12 +21,12 @@ import { attribute, callable, type Member, type Members, membersIn, type NamedOp
 
 const described = new WeakMap<object, Members>()
 const exposed = new WeakMap<object, Members>()
-/** Those of objects that interfaces provide, where the option `methods` names them. */
+/** The members of provided objects, if the option `methods` names them. */
 const provided = new WeakMap<object, Members>()
-/** What {@link expose} was given for an object. */
+/** The options that were passed to {@link expose} for each object. */
 const exposedOptions = new WeakMap<object, NamedOptions>()
 
-/** Names that would make a proxy something else, or are the layer's own. */
+/** Names that would change how JavaScript treats a proxy, or that this package uses itself. */
 const RESERVED = new Set(['then', 'constructor', 'introspect', '__proto__', 'prototype', 'toJSON'])
 
 /** NestJS calls these methods of every provider that has them, so a proxy must not seem to have them. */
@@ -40,7 +40,7 @@ export const LIFECYCLE_HOOKS: ReadonlySet<string> = new Set([
 
 /** Python's special methods, except those that Pyro's protocol or JavaScript itself uses. */
 const SPECIAL = /^__(?!(?:proto|getattr|setattr|class)__$)[a-z][a-z\d_]*__$/
-/** The special methods that Python's syntax calls on a Pyro proxy. A plain object exposes them without being asked. */
+/** The special methods that Python's syntax calls on a Pyro proxy. A plain object exposes them by default. */
 const CONTAINER_METHODS = new Set(['__len__', '__getitem__', '__setitem__', '__delitem__', '__iter__'])
 
 function checkName(name: string | symbol): string {
@@ -64,11 +64,11 @@ export type ExperimentalDecorator = (
 ) => void
 
 /**
- * Exposes a method, getter, setter or accessor of a class: `@method` or `@method({ idempotent: true })`. Like all decorators
- * of this package, it also works with `experimentalDecorators`.
+ * Exposes a method, getter, setter or accessor of a class: `@method` or `@method({ idempotent: true })`. Like
+ * all decorators of this package, it also works with `experimentalDecorators`.
  *
- * @throws {@link ConfigurationError} for private names, symbols, `then`, and names that begin with `_`, except Python's
- *   special methods such as `__len__`.
+ * @throws {@link ConfigurationError} for private names, symbols, `then`, and names that begin with `_`,
+ *   except Python's special methods such as `__len__`.
  */
 export function method(value: Decorated, context: MemberContext): void
 export function method(prototype: object, name: string | symbol, descriptor: PropertyDescriptor): void
@@ -84,7 +84,8 @@ export function decorator(options: MethodOptions): (...args: unknown[]) => void 
     const member = decoratedMember(args)
     if (member.isHidden) throw new ConfigurationError(`The member ${String(member.name)} cannot be exposed`)
     checkName(member.name)
-    // What compiles without types may have it above a field, whose value is made with each instance
+    // Without type checking, the decorator may be applied to a field, which has no value until an instance is
+    // created
     if (member.functions.length === 0)
       throw new ConfigurationError(
         `The field ${String(member.name)} cannot be exposed: make it a method or an accessor`,
@@ -102,17 +103,17 @@ export function idempotent(...args: unknown[]): void {
 }
 
 /**
- * Exposes a method as a callback: `@callback((error) => log(error))`. Its errors are sent to the caller as usual. They are
- * also passed to the function, because the caller may ignore them.
+ * Exposes a method as a callback: `@callback((error) => log(error))`. Its errors are sent to the caller as
+ * usual. They are also passed to the function, because the caller may ignore them.
  */
 export function callback(onError: (error: unknown) => void): MemberDecorator & ExperimentalDecorator {
   return decorator({ onError })
 }
 
 /**
- * Declares the interface that a class provides: `@provides('com.foo.stock')`, or
- * `@provides('com.foo.stock', { version: '1.2' })`. Its instances are passed by reference. Subclasses inherit the settings
- * that they do not override.
+ * Declares the interface that a class provides: `@provides('com.foo.stock')`, or `@provides('com.foo.stock',
+ * { version: '1.2' })`. Its instances are passed by reference. Subclasses inherit the settings that they do
+ * not override.
  */
 export function provides(
   name: string,
@@ -128,7 +129,7 @@ export function behavior(
   return (value) => declareClass(value, options)
 }
 
-/** Whether a name is made of words of letters, digits, `-` and `_`, with dots between them. */
+/** Whether a name consists of dot-separated words of letters, digits, `-` and `_`. */
 export function isInterfaceName(name: string): boolean {
   return /^[\w-]+(\.[\w-]+)*$/.test(name)
 }
@@ -144,7 +145,7 @@ export function interfaceName(name: unknown): string {
   return name
 }
 
-/** The members of a class, from its decorators and from those of the classes that it extends. */
+/** Returns the members that the decorators of a class and its base classes expose. */
 export function membersOfClass(prototype: object): Members {
   const known = described.get(prototype) ?? membersIn(prototype, {})
   described.set(prototype, known)
@@ -152,7 +153,8 @@ export function membersOfClass(prototype: object): Members {
 }
 
 /**
- * {@link membersOfClass}, and the methods and getters that `methods` names, for classes without decorators.
+ * Like {@link membersOfClass}, but adds the methods and getters that `methods` names. This serves classes
+ * without decorators.
  *
  * @throws {@link ConfigurationError} for a name that the class does not have.
  */
@@ -162,7 +164,10 @@ export function membersNamed(Class: AnyClass, methods: NamedOptions): Members {
   return membersIn(prototype, methods)
 }
 
-/** `where` is a class, or empty for a plain object. All functions of a plain object are exposed anyway, so a name that it does not have is only worth a warning. */
+/**
+ * Throws for a name that a class does not have. For a plain object, whose `where` is empty, it only warns,
+ * because all its functions are exposed anyway.
+ */
 function checkNamed(where: string, object: object, names: readonly string[]): void {
   const known = names.length === 0 ? [] : namesIn(object)
   const missing = names.find((each) => !known.includes(where === '' ? each : checkName(each)))
@@ -184,12 +189,13 @@ function namesIn(object: object): string[] {
 export type ObjectOptions<T extends object = object> = { [Name in keyof T]?: MethodOptions }
 
 /**
- * Exposes the functions of an object, which is then passed by reference. Names that begin with `_` stay hidden, except
- * `__len__` and Python's other methods of containers. For an instance of a class, it exposes the methods that have decorators
- * or are named in `methods`. If `methods` names any, other functions stay hidden.
+ * Exposes the functions of an object, which is then passed by reference. Names that begin with `_` stay
+ * hidden, except `__len__` and Python's other container methods. For an instance of a class, it exposes the
+ * methods that have decorators or are named in `methods`. If `methods` names any, other functions stay
+ * hidden.
  *
  * @returns The same object.
- * @throws {@link ConfigurationError} when it has no functions, and for a name in `methods` that it does not have.
+ * @throws {@link ConfigurationError} if the object has no functions, or lacks a name in `methods`.
  */
 export function expose<T extends object>(object: T, methods: ObjectOptions<T> = {}): T {
   const before = exposedOptions.get(object) ?? {}
@@ -200,23 +206,25 @@ export function expose<T extends object>(object: T, methods: ObjectOptions<T> = 
 }
 
 /**
- * The members of an object for an interface that provides those which `methods` names. What other interfaces provide of the same object is
- * not among them; of what {@link expose} was given, details of the same members count.
+ * Returns the members of an object for an interface with the option `methods`. Members that other interfaces
+ * provide from the same object are not included. Options that {@link expose} set for the same members still
+ * apply.
  */
 export function membersProvided(object: object, methods: NamedOptions): Members {
   return membersSaid(object, withDetails(methods, exposedOptions.get(object) ?? {}))
 }
 
 /**
- * Has an object that is provided travel by reference, with these members. If several interfaces provide it, callers of one may not be allowed to
- * call another, so it has the members that are common to all.
+ * Makes a provided object be sent by reference, with these members. If several interfaces provide it, it
+ * keeps only the members that they all share, because callers of one interface may not be allowed to call
+ * another.
  */
 export function exposeProvided(object: object, members: Members): void {
   const before = provided.get(object) ?? members
   provided.set(object, new Map([...members].filter(([name]) => before.has(name))))
 }
 
-/** What is said about members now, and about the same members before. */
+/** Merges each member's options with its earlier options. */
 function withDetails(methods: NamedOptions, before: NamedOptions): NamedOptions {
   const all = Object.entries(methods).map(([name, said]): [string, MethodOptions] => [
     name,
@@ -241,20 +249,23 @@ function membersSaid(object: object, options: NamedOptions): Members {
   return members
 }
 
-/** Functions of an object can be called; other values of its own can be read if they are named. */
+/**
+ * Creates the member for an own property. Functions can be called; other values can be read if the options
+ * name them.
+ */
 function ownMember(name: string, value: unknown, given: MethodOptions | undefined): Member | null {
   if (name.startsWith('_') && !(given ? SPECIAL.test(name) : CONTAINER_METHODS.has(name))) return null
   if (typeof value === 'function') return callable(checkName(name), value as AnyFunction, given ?? {})
   return given && value !== undefined && value !== null ? attribute(name, given) : null
 }
 
-/** The name of an object's class; none for a plain object. */
+/** Returns the name of an object's class, or an empty string for a plain object. */
 function nameOf(object: object): string {
   if (isPlainPrototype(Object.getPrototypeOf(object) as object | null)) return ''
   return (object.constructor as { name?: string } | undefined)?.name ?? ''
 }
 
-/** An instance has its methods from its class. */
+/** Returns the error for an object that exposes nothing. */
 function nothingIn(object: object): ConfigurationError {
   const name = nameOf(object)
   return new ConfigurationError(
@@ -264,12 +275,12 @@ function nothingIn(object: object): ConfigurationError {
   )
 }
 
-/** The members of an object that may be reached from outside; null when it exposes none. */
+/** Returns the members of an object that can be used remotely, or null if it exposes none. */
 export function membersOf(object: object): Members | null {
   return provided.get(object) ?? membersExposed(object)
 }
 
-/** {@link membersOf} an object without what interfaces provide of it. */
+/** Like {@link membersOf}, but ignores the members that only interfaces provide. */
 export function membersExposed(object: object): Members | null {
   const own = exposed.get(object)
   if (own) return own

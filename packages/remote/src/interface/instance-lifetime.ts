@@ -1,20 +1,20 @@
 import { disposeOf } from './dispose.ts'
 
-/** What a call tells when nothing is used any more that it has answered by reference. */
+/** A call that reports when all references that it returned have been released. */
 interface Ending {
   afterwards(done: () => void): void
 }
 
 interface Uses {
   count: number
-  /** Whether nobody new comes. */
+  /** Whether the instance gets no new calls. */
   retired: boolean
 }
 
-/** Of instances that are disposed of by a daemon: others need not be counted. */
+/** The use counts of disposable instances. Other instances need no counting. */
 const uses = new WeakMap<object, Uses>()
 
-/** Says that a call uses an instance: it is there for the call, and for streams and objects that this answers. */
+/** Keeps an instance alive for a call, and for the streams and objects that the call returns. */
 export function use(instance: object, call: Ending): void {
   if (!(Symbol.dispose in instance || Symbol.asyncDispose in instance)) return
   const known = uses.get(instance) ?? { count: 0, retired: false }
@@ -26,7 +26,10 @@ export function use(instance: object, call: Ending): void {
   })
 }
 
-/** Has an instance disposed of as soon as nothing uses it; calls that wait until it is made come first. */
+/**
+ * Disposes of an instance as soon as it is unused. If it is still being created, the calls that wait for it
+ * run first.
+ */
 export function retire(instance: object): void {
   if (instance instanceof Promise) {
     instance.then(retire, () => undefined)
@@ -37,7 +40,7 @@ export function retire(instance: object): void {
   if (!known || known.count === 0) dispose(instance)
 }
 
-/** Nobody is there who could be told what goes wrong. */
+/** Ignores errors, because there is no caller to report them to. */
 function dispose(instance: object): void {
   void disposeOf(instance).catch(() => undefined)
 }

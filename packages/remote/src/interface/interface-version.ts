@@ -1,7 +1,8 @@
 import { BadRequest } from '../common/errors.ts'
 
 /**
- * Checks that an interface is of the version that a caller wants: the same major number, and no less than the others.
+ * Checks that an interface's version is compatible with the required one. It must have the same major number,
+ * and must not be lower.
  *
  * @throws {@link BadRequest}
  */

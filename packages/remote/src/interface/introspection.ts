@@ -6,7 +6,7 @@ import { describeValues, optionalArguments } from './value-description.ts'
 /** The description of an interface that `introspect` returns. */
 export interface Introspection {
   name: string
-  /** Null if the interface has none. */
+  /** Null if the interface has no version. */
   version: string | null
   docstring: string
   /** Further data that the interface declares. */
@@ -30,11 +30,14 @@ export interface MethodDescription {
   attachments: { incoming: string | null; outgoing: string | null }
   oneway: boolean
   idempotent: boolean
-  /** The schemas of its arguments and result; null if it has none. */
+  /** The schemas of the arguments and the result; null if the method has none. */
   schema: ValueDescription | null
 }
 
-/** Describes an object that has only members: no version, documentation or data. It waits for asynchronous schemas. */
+/**
+ * Describes the members of an object, without version, documentation or data. It waits for asynchronous
+ * schemas.
+ */
 export async function describeMembers(name: string, members: Members): Promise<Introspection> {
   for (const each of [...members.values()].flatMap(optionalArguments))
     if (typeof each !== 'boolean') await each
@@ -51,7 +54,8 @@ export async function describeMembers(name: string, members: Members): Promise<I
 }
 
 function describeMethod(method: Member): MethodDescription {
-  // Clients of ZeroJSON 1.0 take the order from the two lists, so schemas make only the last arguments optional in them
+  // ZeroJSON 1.0 clients derive the order from the two lists, so a schema can make only trailing arguments
+  // optional
   const last = optionalArguments(method).findLastIndex((each) => each !== true)
   const args = (method.args ?? []).map((each, index) => (index > last ? { ...each, optional: true } : each))
   const rest = args.find((each) => each.rest)?.name
@@ -72,12 +76,12 @@ function describeMethod(method: Member): MethodDescription {
   }
 }
 
-/** An argument as a caller knows it from a description. */
+/** A parameter in a method's description. */
 export interface Parameter extends Argument {
   readonly type: JsonSchema
 }
 
-/** The arguments of a described method, in their order. */
+/** Returns the parameters of a described method, in their order. */
 export function parametersOf(method: MethodDescription): Parameter[] {
   const { required_arguments: required, optional_arguments: optional, order, rest, schema } = method
   const types = new Map(Object.entries((schema?.arguments.properties ?? {}) as Record<string, JsonSchema>))

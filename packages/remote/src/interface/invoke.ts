@@ -8,7 +8,10 @@ import { checkArguments, checkResult } from './schema.ts'
 /** Arguments as they were sent: by position or by name. */
 export type Arguments = readonly unknown[] | Readonly<Record<string, unknown>>
 
-/** The member that a request names: `name`, `.name` to read an attribute, `=name` to set one. */
+/**
+ * Finds the member that a request names: `name` for a method, `.name` to read an attribute, `=name` to set
+ * one.
+ */
 export function findMember(members: Members, name: string, where: string): Member {
   const plain = name[0] === '.' || name[0] === '=' ? name.slice(1) : name
   const member = members.get(plain)
@@ -26,7 +29,7 @@ function notFound(members: Members, name: string, kind: Member['kind'], where: s
   return new MethodNotFound(`${what} '${name}' not found in ${where}${hint}`)
 }
 
-/** Of a method the parentheses were forgotten, or an attribute has some. */
+/** Returns the error for a method that was awaited without parentheses, or an attribute that was called. */
 function misused({ name, kind }: Member, where: string): MethodNotFound {
   const how =
     kind === 'method' ? `a method: call it, as ${name}()` : 'an attribute: await it without calling it'
@@ -43,7 +46,7 @@ export function invokeMember(target: object, member: Member, name: string, args:
   return checked(member, values, (list) => Reflect.apply(body, target, list))
 }
 
-/** A call whose arguments and result have schemas, or of whose errors somebody wants to know. */
+/** Calls a method that has schemas or an `onError` listener. */
 async function checked(
   member: Member,
   values: readonly unknown[],

@@ -11,7 +11,7 @@ export interface ValueDescription {
 
 const isObject = (value: unknown): value is JsonSchema => typeof value === 'object' && value !== null
 
-/** A schema as TypeScript would write it, roughly: for people. */
+/** Formats a schema for display, roughly as a TypeScript type. */
 export function typeText(schema: unknown): string {
   if (!isObject(schema)) return 'unknown'
   const { const: constant, enum: values, anyOf, oneOf, type } = schema
@@ -40,7 +40,7 @@ function objectText({ properties, required }: JsonSchema): string {
   return fields.length === 0 ? '{}' : `{ ${fields.join('; ')} }`
 }
 
-/** Whether values of a schema are texts, whatever they look like. */
+/** Whether a schema accepts only strings. */
 export function isText(schema: unknown): boolean {
   if (!isObject(schema)) return false
   const { type, enum: values, const: constant } = schema
@@ -48,7 +48,7 @@ export function isText(schema: unknown): boolean {
   return type === 'string' || all.every((each) => typeof each === 'string')
 }
 
-/** The JSON types that a schema names; integers are numbers. Empty if it names none. */
+/** Returns the JSON types that a schema names, with `integer` as `number`. */
 export function typesOf(schema: unknown): string[] {
   if (!isObject(schema)) return []
   const either = [schema.anyOf, schema.oneOf].find(Array.isArray)
@@ -57,17 +57,17 @@ export function typesOf(schema: unknown): string[] {
   return types.map((each) => (each === 'integer' ? 'number' : each))
 }
 
-/** The schema of the items of a list; undefined if there is none. */
+/** Returns the schema of an array's items, or undefined if there is none. */
 export function itemsOf(schema: unknown): unknown {
   if (!isObject(schema)) return undefined
   const either = [schema.anyOf, schema.oneOf].find(Array.isArray) ?? []
   return schema.items ?? either.map(itemsOf).find((each) => each !== undefined)
 }
 
-/** The most references that are resolved in one schema, which may be recursive. */
+/** The maximum number of references that are resolved in one schema, which may be recursive. */
 const MAX_REFERENCES = 100
 
-/** A schema whose references are resolved where {@link typesOf} and {@link itemsOf} look. */
+/** Resolves the references in those parts of a schema that {@link typesOf} and {@link itemsOf} read. */
 export function dereferenced(whole: unknown): unknown {
   let left = MAX_REFERENCES
   const resolve = (schema: unknown, outer: unknown): unknown => {
@@ -82,12 +82,14 @@ export function dereferenced(whole: unknown): unknown {
   return resolve(whole, whole)
 }
 
-/** An own field of a part of a schema. */
+/** Returns an own field of a part of a schema. */
 export function fieldOf(object: unknown, name: string): unknown {
   return isObject(object) && Object.hasOwn(object, name) ? object[name] : undefined
 }
 
-/** The keys that a `$ref` such as `#/$defs/Item` names; undefined if it does not lead into its own schema. */
+/**
+ * Splits a `$ref` such as `#/$defs/Item` into keys. Returns undefined if it points outside its own schema.
+ */
 export function pointerOf(reference: string): string[] | undefined {
   const [first, ...keys] = reference.split('/')
   if (first !== '#') return undefined

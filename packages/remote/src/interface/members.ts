@@ -8,14 +8,14 @@ import {
 import type { MethodSchema } from './schema.ts'
 import { type Argument, argumentsOf, declaredArguments } from './signature.ts'
 
-/** A member that can be reached from outside. */
+/** A method or attribute that can be used remotely. */
 export interface Member {
   readonly name: string
   readonly kind: 'method' | 'attribute'
   readonly settable: boolean
   readonly idempotent: boolean
   readonly oneway: boolean
-  /** Null where they cannot be told. */
+  /** Null if the arguments cannot be determined. */
   readonly args: readonly Argument[] | null
   /** Whether the arguments were declared, so that their number is checked. */
   readonly strict: boolean
@@ -30,10 +30,12 @@ export interface Member {
 /** All members of a class or object by name. */
 export type Members = ReadonlyMap<string, Member>
 
-/** What is said about members by their names. */
+/** The options of members, by name. */
 export type NamedOptions = Readonly<Record<string, MethodOptions>>
 
-/** The members of instances with this prototype: those that decorators expose, and those that `named` has. */
+/**
+ * Returns the members of instances with this prototype: those that decorators expose, and those in `named`.
+ */
 export function membersIn(prototype: object | null, named: NamedOptions): Members {
   const chain = chainOf(prototype)
   const members = new Map<string, Member>()
@@ -57,7 +59,10 @@ function memberIn(chain: readonly object[], name: string, given?: MethodOptions)
   return attribute(name, all, set !== undefined && (all.settable ?? exposing?.exposed.includes('set')))
 }
 
-/** A method may take more arguments than were declared for the one that it overrides; `said` has what is said about itself until `at`. */
+/**
+ * Creates a method that may override another one. If it takes more arguments than an inherited `args` option
+ * declares, that option is ignored. `at` is the position of the method's class in the prototype chain.
+ */
 function overriding(name: string, body: AnyFunction, said: readonly MethodOptions[], at: number): Member {
   const { args, ...options } = methodOptionsOf(said)
   const isInherited = said.slice(0, at + 2).every((each) => each.args === undefined)
@@ -65,7 +70,7 @@ function overriding(name: string, body: AnyFunction, said: readonly MethodOption
   return callable(name, body, args === undefined || isLonger ? options : { ...options, args })
 }
 
-/** A function that can be called. */
+/** Creates the member for a method. */
 export function callable(name: string, body: AnyFunction, options: MethodOptions): Member {
   return {
     name,
@@ -84,7 +89,7 @@ export function callable(name: string, body: AnyFunction, options: MethodOptions
   }
 }
 
-/** A value that can be read, and perhaps set. */
+/** Creates the member for an attribute. */
 export function attribute(name: string, options: MethodOptions, settable: boolean = false): Member {
   return { ...callable(name, () => undefined, options), kind: 'attribute', settable, idempotent: true }
 }

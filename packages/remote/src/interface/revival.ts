@@ -1,19 +1,23 @@
-// JSON, queries and Python's serializers have no dates, and no integers of a second kind. If a schema reports that it
-// expects a Date or a bigint, the value's usual spelling is converted, so that every caller can call the method.
+// JSON, query strings and Python's serializers have no dates and no bigints. If a schema reports that it
+// expects a Date or a bigint, the value is converted from its usual spelling, so that every caller can call
+// the method.
 
 /** An issue of a schema, with the fields that zod, valibot and arktype add. */
 interface Issue {
   readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined
   readonly expected?: unknown
-  /** The issues of each alternative of a union, with paths from there. */
+  /** The issues of each alternative of a union, with paths relative to the union. */
   readonly errors?: unknown
 }
 
-/** A time without a zone is not converted: its zone would be a guess. */
+/** A time without a zone is not converted, because its zone would be a guess. */
 const ISO_DATE = /^(\d{4}-\d\d-\d\d)(?:T\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d\d:\d\d))?$/
 const INTEGER = /^-?\d{1,4300}$/
 
-/** Converts, in place, the values in `holder` that the issues below `path` complain about. Returns whether there were any. */
+/**
+ * Converts, in place, the values in `holder` that the issues refer to, relative to `path`. Returns whether
+ * any were converted.
+ */
 export function revive(holder: object, path: readonly PropertyKey[], issues: readonly Issue[]): boolean {
   let isChanged = false
   for (const { path: own = [], expected, errors } of issues) {
@@ -45,6 +49,6 @@ function convert(value: unknown, type: string): Date | bigint | undefined {
 function dateOf(text: string): Date | undefined {
   const [, day] = ISO_DATE.exec(text) ?? []
   const date = new Date(text)
-  // Date takes February 30 for a day in March
+  // `Date` accepts February 30 as a day in March
   return day && date.toJSON() && new Date(day).toJSON()?.startsWith(day) ? date : undefined
 }

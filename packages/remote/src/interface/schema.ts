@@ -33,18 +33,21 @@ export interface SchemaIssue {
 
 /** The schemas of a method. */
 export interface MethodSchema {
-  /** A schema for each argument, in order; null accepts any value. The one schema of a rest parameter is for each item. */
+  /**
+   * A schema for each argument, in order; null accepts any value. The schema of a rest parameter applies to
+   * each of its items.
+   */
   args?: readonly (Schema | null)[]
   result?: Schema
 }
 
-/** Where it is, and what is wrong there: what callers are told as `data`. */
+/** A validation error, as callers receive it in `data.issues`. */
 interface Issue {
   path: string
   message: string
 }
 
-/** What the checks need of a method. */
+/** The parts of a method that validation needs. */
 interface Signature {
   readonly name: string
   readonly args: readonly Argument[] | null
@@ -52,16 +55,19 @@ interface Signature {
   readonly strict: boolean
 }
 
-/** The schema of each item of the rest parameter; undefined unless that parameter has exactly one schema. */
+/**
+ * Returns the schema for each item of the rest parameter, or undefined unless that parameter has exactly one
+ * schema.
+ */
 export function restSchemaOf({ args }: Signature, { args: schemas = [] }: MethodSchema): Schema | undefined {
   return (args?.at(-1)?.rest && schemas.length === args.length && schemas.at(-1)) || undefined
 }
 
 /**
- * The arguments as their schemas make them. One that is left out, and that the method need not be given, is left to the method where its
- * schema has no value for it.
+ * Validates the arguments, and returns the values that their schemas produce. An omitted optional argument
+ * stays undefined if its schema has no value for it.
  *
- * @throws {@link BadRequest} (rejects with), whose `data.issues` tells all that is wrong.
+ * @throws {@link BadRequest} (rejects with), whose `data.issues` lists all problems.
  */
 export async function checkArguments(
   method: Signature,
@@ -94,7 +100,10 @@ export async function checkArguments(
   })
 }
 
-/** Earlier versions checked only the first item, so programs may pass others of another type. */
+/**
+ * Only warns, because earlier versions checked just the first item, so programs may pass further items of
+ * another type.
+ */
 function warnOfRest({ name, args }: Signature): void {
   warnOfOption(
     `Method '${name}' was called with a value that the schema of its rest parameter rejects. To refuse such calls, list the parameter as '...${args?.at(-1)?.name}' in the option args`,
@@ -107,8 +116,8 @@ const omittable = new WeakMap<Schema, boolean | Promise<void>>()
 const PROBE_TIMEOUT_MS = 1000
 
 /**
- * Whether a schema accepts a missing argument. JSON Schema cannot express that, so `validate` is asked. If that is
- * asynchronous, this returns a promise until the result is known.
+ * Whether a schema accepts a missing argument. JSON Schema cannot express that, so this calls `validate`. If
+ * that is asynchronous, this returns a promise until the result is known.
  */
 export function acceptsMissing(schema: Schema): boolean | Promise<void> {
   if (!omittable.has(schema)) omittable.set(schema, probe(schema))
@@ -127,7 +136,8 @@ function probe(schema: Schema): boolean | Promise<void> {
 }
 
 function validateMissing(schema: Schema & Partial<ZodSchema>): boolean | Promise<boolean> {
-  // zod's `validate` first runs asynchronous checks without awaiting them, so their rejection would end the process
+  // zod's `validate` first runs asynchronous checks without awaiting them, so their rejection would be
+  // unhandled
   if (schema['~standard'].vendor === 'zod' && schema.safeParseAsync)
     return schema.safeParseAsync(undefined).then(({ success }) => success)
   const result = schema['~standard'].validate(undefined)
@@ -139,9 +149,9 @@ interface ZodSchema {
 }
 
 /**
- * The result as its schema makes it.
+ * Validates a result, and returns the value that its schema produces.
  *
- * @throws {@link RemoteError} (rejects with): it is the service's fault.
+ * @throws {@link RemoteError} (rejects with) for an invalid result, which is the service's fault.
  */
 export async function checkResult(
   method: string,

@@ -2,19 +2,22 @@
 
 export type Resource = Disposable | AsyncDisposable | { close(): unknown }
 
-/** What a session keeps: values of the methods, what must be released with it, and its instances of classes by interface. */
+/**
+ * The state of a session: values that methods have stored, resources to release with it, and class instances
+ * by interface.
+ */
 export interface Store {
   readonly values: Map<string, unknown>
   readonly resources: Set<Resource>
   readonly instances: Map<string, object>
 }
 
-/** That of a session that begins. */
+/** Creates the empty state of a new session. */
 export function newStore(): Store {
   return { values: new Map(), resources: new Set(), instances: new Map() }
 }
 
-/** Releases what was tracked. What goes wrong with one does not keep the others. */
+/** Releases tracked resources. If one fails, the others are still released. */
 export async function release(resources: Iterable<Resource>): Promise<void> {
   for (const each of resources) {
     try {
@@ -22,7 +25,7 @@ export async function release(resources: Iterable<Resource>): Promise<void> {
       else if (Symbol.dispose in each) each[Symbol.dispose]()
       else await each.close()
     } catch {
-      // Nobody is there any more who could be told
+      // The session has ended, so there is no caller to report the error to
     }
   }
 }

@@ -4,13 +4,13 @@ import { type Token, Tokens } from '../common/source-tokens.ts'
 export interface Argument {
   name: string
   optional: boolean
-  /** It is a rest parameter: by name, it is a list of arguments. */
+  /** Set for a rest parameter. Passed by name, its value is an array of arguments. */
   rest?: true
 }
 
 type AnyFunction = (...args: never) => unknown
 
-/** The arguments that `'symbol', 'currency?', '...tags'` declare. */
+/** Parses declarations such as `'symbol', 'currency?', '...tags'`. */
 export function declaredArguments(names: readonly string[]): Argument[] {
   return names.map((each, index) => {
     const name = each.replace(/\?$/, '')
@@ -19,7 +19,10 @@ export function declaredArguments(names: readonly string[]): Argument[] {
   })
 }
 
-/** The arguments in the source of a function; null where they cannot be told, as with a native or bound function. */
+/**
+ * Reads the parameters from a function's source. Returns null if that is impossible, as for a native or bound
+ * function.
+ */
 export function argumentsOf(method: AnyFunction): Argument[] | null {
   const source = Function.prototype.toString.call(method)
   if (/\{\s*\[native code\]\s*\}\s*$/.test(source)) return null
@@ -31,7 +34,7 @@ export function argumentsOf(method: AnyFunction): Argument[] | null {
   return parametersIn(tokens, [before, token])
 }
 
-/** A computed name before the parameters may have parentheses, too. */
+/** Parses the parameter list. It skips a computed method name, which may contain parentheses, too. */
 function parametersIn(tokens: Tokens, first: readonly (Token | null)[]): Argument[] | null {
   const rest = [...first]
   const next = (): Token | null => (rest.length > 0 ? (rest.shift() ?? null) : tokens.next())
@@ -50,7 +53,9 @@ function parametersIn(tokens: Tokens, first: readonly (Token | null)[]): Argumen
   return null
 }
 
-/** Tokens in brackets have no text here, so an equals sign is that of the default. */
+/**
+ * Parses one parameter. Tokens inside brackets have no text here, so an equals sign means a default value.
+ */
 function argumentIn(tokens: readonly Token[], index: number): Argument {
   const isRest = tokens[0]?.text === '.'
   const target = tokens[isRest ? 3 : 0]

@@ -1,8 +1,9 @@
 import { dereferenced, isText, itemsOf, typesOf } from './json-schema.ts'
 
 /**
- * The value that a string in a query, a form or a command line stands for: that of its JSON, or else the string itself. Ids must arrive
- * as they are written, so `12E3`, `1.10` and numbers with too many digits remain strings, unless a number is expected.
+ * Parses a string from a query, a form or a command line as JSON, or returns it unchanged if it is not JSON.
+ * Ids must arrive as written, so `12E3`, `1.10` and numbers with too many digits remain strings, unless a
+ * number is expected.
  *
  * @param schema - The JSON Schema of the value, if the method has one.
  */
@@ -19,7 +20,10 @@ function convert(text: string, type: unknown): unknown {
   return types.includes('string') && !types.includes(typeOf(value)) ? text : value
 }
 
-/** The value of a name that is given several times, or once: several make a list, and so does one if a list is expected. */
+/**
+ * Parses the values of a name that may be repeated. The result is an array if there are several values, or if
+ * the schema expects an array.
+ */
 export function textValues(texts: readonly string[], schema?: unknown): unknown {
   const type = dereferenced(schema)
   const [first = '', ...others] = texts
@@ -30,7 +34,7 @@ export function textValues(texts: readonly string[], schema?: unknown): unknown 
   return types.includes('array') && !types.includes(typeOf(value)) ? list() : value
 }
 
-/** Whether a string could stand for something else. */
+/** Whether a string is valid JSON, and so could stand for another value. */
 export function isAmbiguous(text: string): boolean {
   return parsed(text) !== undefined
 }

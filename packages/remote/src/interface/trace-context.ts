@@ -1,26 +1,30 @@
 import type { Header } from '../protocol/messages.ts'
 
 /**
- * Reads W3C Trace Context and Baggage. A call forwards the trace that it is part of, so everything stays as it is, with two exceptions: a
- * `traceparent` of a later version becomes one of version 00, and a `tracestate` or `baggage` that is too long loses whole entries.
+ * Reads W3C Trace Context and Baggage. A call forwards its trace unchanged, with two exceptions. A
+ * `traceparent` of a later version is converted to version 00, and a `tracestate` or `baggage` that is too
+ * long loses whole entries.
  */
 
-/** Version, trace and parent, flags, and what only later versions may have. */
+/** Captures the version, the trace and parent ids, the flags, and any suffix of a later version. */
 const TRACEPARENT = /^(?!ff)([\da-f]{2})-((?!0{32})[\da-f]{32}-(?!0{16})[\da-f]{16})-([\da-f]{2})(-.*)?$/
 const SAMPLED = 1
 
-/** Limits of a `tracestate` that is forwarded: in characters, and in entries. */
+/** The limits of a forwarded `tracestate`, in characters and in entries. */
 const LONGEST_STATE = 512
 const MOST_ENTRIES = 32
 /** Longer entries are removed first. */
 const LONG_ENTRY = 128
-/** Nothing is read of a `tracestate` that is longer: Node.js accepts no such header either. */
+/** A longer `tracestate` is ignored. Node.js does not accept such a header either. */
 const ABSURD = 16 * 1024
 /** The limits of W3C Baggage. */
 const MAX_BAGGAGE_BYTES = 8192
 const MAX_BAGGAGE_ENTRIES = 180
 
-/** The trace in extensions, or in the headers of a request; undefined if there is no valid one. */
+/**
+ * Reads the trace from a call's extensions or a request's headers. Returns undefined if there is no valid
+ * one.
+ */
 export function traceIn({ traceparent, tracestate, baggage }: Header): TraceContext | undefined {
   const parent = typeof traceparent === 'string' ? parentOf(traceparent) : undefined
   if (parent === undefined) return undefined
@@ -29,7 +33,7 @@ export function traceIn({ traceparent, tracestate, baggage }: Header): TraceCont
   return { traceparent: parent, ...(state && { tracestate: state }), ...(entries && { baggage: entries }) }
 }
 
-/** The first entries that fit. Entries that cannot be in an HTTP header are left out. */
+/** Keeps the first entries that fit. Entries that are invalid in an HTTP header are left out. */
 function baggageOf(text: string): string {
   const end = text.length > MAX_BAGGAGE_BYTES ? text.lastIndexOf(',', MAX_BAGGAGE_BYTES) : text.length
   const entries = text.slice(0, Math.max(0, end)).split(',', MAX_BAGGAGE_ENTRIES)
@@ -42,7 +46,7 @@ function parentOf(text: string): string | undefined {
   return version && `00-${ids}-0${Number.parseInt(flags, 16) & SAMPLED}`
 }
 
-/** The state as it is, or as many whole entries as fit; the first ones are the latest. */
+/** Shortens a `tracestate` to as many whole entries as fit. The first entries are the newest. */
 function shortened(state: string): string {
   const entries = state.split(',')
   if (state.length <= LONGEST_STATE && entries.length <= MOST_ENTRIES) return state
@@ -50,7 +54,7 @@ function shortened(state: string): string {
   return fitting(withoutLong(given)).join()
 }
 
-/** Without as many long entries, from the end, as it takes for the others to fit. */
+/** Removes long entries, starting from the end, until the others fit. */
 function withoutLong(entries: readonly string[]): string[] {
   let over = entries.join().length - LONGEST_STATE
   const kept = entries.toReversed().filter((each) => {

@@ -14,11 +14,12 @@ export interface CallEvent {
   /** For a batch, its calls: `{ method, args }`. */
   readonly args: Arguments
   /**
-   * The peer's address, such as `tcp://10.0.0.2:2013`. For a service that is found by name, it is set when an instance was
-   * chosen, so read it in `asyncEnd`. A daemon that calls back its client has only the `address` of the {@link Caller}.
+   * The peer's address, such as `tcp://10.0.0.2:2013`. For a service that is found by name, it is set when an
+   * instance was chosen, so read it in `asyncEnd`. A daemon that calls back its client has only the `address`
+   * of the {@link Caller}.
    */
   address: string | undefined
-  /** Sent with the call: a subscriber of `start` may set it. */
+  /** The trace that is sent with the call. A subscriber of `start` may set it. */
   trace: TraceContext | undefined
   result?: unknown
   error?: unknown
@@ -40,12 +41,12 @@ export interface ServeEvent {
 const calling: TracingChannel<unknown, CallEvent> = tracingChannel('czmq:remote:call')
 const serving: TracingChannel<unknown, ServeEvent> = tracingChannel('czmq:remote:serve')
 
-/** Whether anybody wants to know of calls that are made. */
+/** Whether outgoing calls have tracing subscribers. */
 export function isCallingTraced(): boolean {
   return calling.hasSubscribers
 }
 
-/** Whether anybody wants to know of calls that are served. */
+/** Whether incoming calls have tracing subscribers. */
 export function isServingTraced(): boolean {
   return serving.hasSubscribers
 }
@@ -55,7 +56,7 @@ export function traceCall(event: CallEvent, send: () => Promise<unknown>): Promi
   return calling.tracePromise(send, event)
 }
 
-/** Carries out a call; subscribers are told, if there are any. */
+/** Executes an incoming call, and publishes its event if there are subscribers. */
 export function traceServing(
   about: { interface: string | null; method: string; args: Arguments; context: CallContext },
   carryOut: () => unknown,

@@ -8,7 +8,7 @@ const described = new WeakMap<Member, ValueDescription>()
 const ANYTHING: JsonSchema = {}
 const TARGET = { target: 'draft-2020-12' }
 
-/** How values that JSON lacks are written over HTTP, by zod's names of their types. */
+/** The schemas of types that JSON lacks, as they are written over HTTP. The keys are zod's type names. */
 const SPELLINGS: ReadonlyMap<unknown, JsonSchema> = new Map([
   ['date', { type: 'string', format: 'date-time' }],
   ['bigint', { type: 'string', pattern: '^-?\\d+$' }],
@@ -19,7 +19,7 @@ interface ZodPart {
   readonly jsonSchema: object
 }
 
-/** By vendor, the options with which one such value does not make the description of the whole schema fail. */
+/** The options, by vendor, that keep one such type from making the description of the whole schema fail. */
 const LIBRARY_OPTIONS: ReadonlyMap<unknown, object> = new Map([
   [
     'zod',
@@ -31,7 +31,10 @@ const LIBRARY_OPTIONS: ReadonlyMap<unknown, object> = new Map([
   ],
 ])
 
-/** For each argument, whether a caller may leave it out; a promise while its schema has not answered. */
+/**
+ * Returns for each argument whether a caller may omit it, or a promise while its schema is still being
+ * probed.
+ */
 export function optionalArguments({ args, schema }: Member): (boolean | Promise<void>)[] {
   return (args ?? []).map(({ optional }, index) => {
     const own = schema?.args?.[index]
@@ -39,7 +42,10 @@ export function optionalArguments({ args, schema }: Member): (boolean | Promise<
   })
 }
 
-/** What schemas say about a method; null without any, or when the names of its arguments are not known. */
+/**
+ * Describes a method's arguments and result. Returns null if it has no schemas, or if the names of its
+ * arguments are unknown.
+ */
 export function describeValues(member: Member): ValueDescription | null {
   const { schema, args } = member
   if (!schema || !args) return null
@@ -67,14 +73,16 @@ function listOf(items: JsonSchema | null): JsonSchema {
   return { type: 'array', items: items ?? ANYTHING }
 }
 
-/** Libraries throw for what JSON Schema cannot say. */
+/**
+ * Converts a schema to JSON Schema. Returns null if the library throws because JSON Schema cannot express it.
+ */
 function jsonOf(schema: Schema | null | undefined, end: 'input' | 'output', name: string): JsonSchema | null {
   try {
     const libraryOptions = LIBRARY_OPTIONS.get(schema?.['~standard'].vendor)
     const options = libraryOptions ? { ...TARGET, libraryOptions } : TARGET
     const { $schema: _, ...json } = schema?.['~standard'].jsonSchema?.[end](options) ?? { $schema: null }
     if (Object.keys(json).length === 0) return null
-    // References within it begin at its own root
+    // An `$id` makes the schema's references relative to its own root
     return JSON.stringify(json).includes('"$ref"') ? { $id: name, ...json } : json
   } catch {
     return null

@@ -9,17 +9,17 @@ import { codecNamed, DEEPEST, describeForbidden, isForbidden, type References } 
 const SMALL = 16_384
 
 /**
- * The value that a peer has sent. It is made in the place of its JSON, which is of no use afterwards.
+ * Decodes the values that a peer has sent. It works in place, so the JSON must not be used afterwards.
  *
- * @throws {@link BadRequest} for what no honest peer sends.
+ * @throws {@link BadRequest} for malformed values.
  */
 export class Decoder {
-  /** All decoders of a message share them. */
+  /** The attachments, which all decoders of a message share. */
   readonly #frames: (Buffer | null)[]
   readonly #references: References
   readonly #views: Views
 
-  /** @param frames - The attachments, of which those that are used are taken out. */
+  /** @param frames - The attachments. Each is replaced by null when it is used. */
   constructor(frames: (Buffer | null)[], references: References, views: Views = VIEWS) {
     this.#views = views
     this.#frames = frames
@@ -111,7 +111,10 @@ export class Decoder {
     return make(this.#frame(index))
   }
 
-  /** Each is there once: it may be copied, so a short message could take any amount of memory by naming one often. */
+  /**
+   * Takes an attachment, which can be used only once. It may be copied, so a short message could otherwise
+   * allocate unlimited memory by referring to it often.
+   */
   #frame(index: unknown): Buffer {
     const at = Number(index)
     const frame = this.#frames[at]
@@ -121,7 +124,7 @@ export class Decoder {
   }
 }
 
-/** What a sealed value is refused for that has references: they would be those of another connection. */
+/** Rejects references in a sealed value, because they would belong to another connection. */
 const NOTHING_ELSEWHERE: References = {
   send: () => undefined,
   receive: () => {
@@ -129,7 +132,7 @@ const NOTHING_ELSEWHERE: References = {
   },
 }
 
-/** The value in a {@link Sealed}. */
+/** Decodes the value in a {@link Sealed}. */
 export function openFrames(frames: SealedFrames): unknown {
   const [json, ...attachments] = frames.map((each) => Buffer.from(each.buffer, each.byteOffset, each.length))
   return new Decoder(attachments, NOTHING_ELSEWHERE, COPIES).decode(parseJson(json, 'sealed value'))
@@ -139,9 +142,9 @@ const tooDeep = (): BadRequest => new BadRequest(`The value has more than ${DEEP
 const refusedKey = (key: string): BadRequest => new BadRequest(`The key ${describeForbidden(key)} is refused`)
 
 /**
- * The value that a peer of 1.0 has sent, which is its JSON.
+ * Checks the plain JSON from a ZeroJSON 1.0 peer, and returns it.
  *
- * @throws {@link BadRequest} for what is refused of other peers, too.
+ * @throws {@link BadRequest} if it is too deep or has a forbidden key, as for other peers.
  */
 export function checkedJson(json: unknown, depth: number = 0): unknown {
   if (typeof json !== 'object' || json === null) return json
@@ -171,7 +174,7 @@ function objectOf(value: unknown): Record<string, unknown> {
   return value as Record<string, unknown>
 }
 
-/** Keys and values take turns. */
+/** Creates a map from alternating keys and values. */
 function pairs(list: unknown[]): Map<unknown, unknown> {
   const map = new Map<unknown, unknown>()
   for (let index = 0; index + 1 < list.length; index += 2) map.set(list[index], list[index + 1])
@@ -206,10 +209,10 @@ const DECODERS: Record<string, (v: unknown) => unknown> = {
 
 type Elements = new (buffer: ArrayBuffer) => unknown
 
-/** Elements must begin where their size says, so these are copied. */
+/** Copies a frame into a typed array, whose elements must be aligned. */
 const copied = (Class: Elements) => (frame: Buffer) => new Class(new Uint8Array(frame).buffer)
 
-/** Small frames share memory, which one that is kept would keep. */
+/** Copies a small frame. It shares memory with other messages, and would keep all of that memory alive. */
 const owned = (frame: Buffer): Buffer => (frame.length < SMALL ? Buffer.from(frame) : frame)
 
 type Views = Readonly<Record<string, (frame: Buffer) => unknown>>
@@ -234,7 +237,10 @@ const VIEWS: Views = {
   DataView: copied(DataView),
 }
 
-/** What is sealed is opened more than once, and may be the memory of who has sealed it. */
+/**
+ * Views that always copy. A sealed value can be opened more than once, and may share memory with the code
+ * that sealed it.
+ */
 const COPIES: Views = {
   ...VIEWS,
   Buffer: (frame) => Buffer.from(frame),

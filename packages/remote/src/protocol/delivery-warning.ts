@@ -1,18 +1,24 @@
 import { textOf } from './error-codec.ts'
 
-/** The least number of milliseconds between two warnings of one source: neither an outage nor a peer must fill the log. */
+/**
+ * The minimum time between two warnings from one source, so that neither an outage nor a peer can fill the
+ * log.
+ */
 const INTERVAL = 60_000
-/** The most characters of a reason, which a peer may have written. */
+/** The maximum length of a reason, which a peer may have written. */
 const LONGEST_REASON = 200
 
 const warnedAt = new WeakMap<object, number>()
 
-/** An error as one short line for a log. */
+/** Formats an error as one short line for a log. */
 export function quotedReason(reason: unknown): string {
   return JSON.stringify(textOf(reason).slice(0, LONGEST_REASON))
 }
 
-/** Emits a `DeliveryWarning` for a failure that no caller waits for, unless `source` has emitted one within the last minute. */
+/**
+ * Emits a `DeliveryWarning` for a failure that no caller waits for, unless `source` has emitted one within
+ * the last minute.
+ */
 export function warnOfDelivery(source: object, text: string, reason: unknown): void {
   const now = performance.now()
   if (now < (warnedAt.get(source) ?? Number.NEGATIVE_INFINITY) + INTERVAL) return
@@ -21,7 +27,7 @@ export function warnOfDelivery(source: object, text: string, reason: unknown): v
   process.emitWarning(`${text}: ${quotedReason(reason)}`, { type: 'DeliveryWarning', detail })
 }
 
-/** {@link warnOfDelivery} for a one-way call. */
+/** Calls {@link warnOfDelivery} for a one-way call. */
 export function warnOfLostCast(source: object, reason: unknown): void {
   warnOfDelivery(source, 'A one-way call may not have arrived', reason)
 }

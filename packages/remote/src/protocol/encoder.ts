@@ -12,7 +12,7 @@ import { codecFor, DEEPEST, describeForbidden, isForbidden, type References } fr
 type Json = unknown
 const tagged = (tag: string, v?: unknown): Json => (v === undefined ? { $: tag } : { $: tag, v })
 
-/** Makes JSON of values; binary data become frames of their own. One for each message. */
+/** Encodes the values of one message as JSON. Binary data is put into separate frames. */
 export class Encoder {
   readonly frames: Uint8Array[] = []
   readonly #references: References
@@ -21,7 +21,7 @@ export class Encoder {
     this.#references = references
   }
 
-  /** {@link encode}, but for text in the place of what cannot travel. */
+  /** Like {@link encode}, but converts a value that cannot be sent to a string. */
   encodeOrText(value: unknown): Json {
     try {
       return this.encode(value)
@@ -30,7 +30,7 @@ export class Encoder {
     }
   }
 
-  /** @throws TypeError for what cannot travel. */
+  /** @throws TypeError for a value that cannot be sent. */
   encode(value: unknown, depth: number = 0): Json {
     switch (typeof value) {
       case 'string':
@@ -61,7 +61,7 @@ export class Encoder {
     return this.#known(value, depth) ?? this.#reference(value)
   }
 
-  /** What is JSON already is not copied, unless it has an opinion of its own about that. */
+  /** Encodes an array. An array that is already plain JSON is not copied, unless it has a `toJSON` method. */
   #array(values: readonly unknown[], depth: number): Json {
     let result: Json[] | null = 'toJSON' in values ? [] : null
     for (let index = 0; index < values.length; index++) {
@@ -83,7 +83,7 @@ export class Encoder {
       const before = source[key]
       if (isForbidden(key, before)) throw new TypeError(`A key ${describeForbidden(key)} cannot be sent`)
       const json = this.encode(before, depth)
-      // Indexes are the first keys
+      // Index keys are enumerated first, so it is enough to check the first key
       if (result === null && json !== before)
         result = mayBeIndex(keys[0]) ? Object.assign(sparseObject(), source) : { ...source }
       if (result) result[key] = json
@@ -129,7 +129,10 @@ export class Encoder {
     return tagged('bin', [this.#attach(new Uint8Array(buffer, offset, value.byteLength)), kind])
   }
 
-  /** The number of a new attachment. A peer would throw the whole message away if it had too many. */
+  /**
+   * Adds an attachment, and returns its index. Throws if there are too many, because the peer would discard
+   * the whole message.
+   */
   #attach(frame: Uint8Array): number {
     if (this.frames.length === MOST_ATTACHMENTS)
       throw new TooLarge(`More than ${MOST_ATTACHMENTS} attachments in one message`)

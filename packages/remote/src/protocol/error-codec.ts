@@ -38,31 +38,34 @@ const classes: Record<number, new (message: string, options?: BusyOptions) => Re
   [CODES.MOVED]: Moved,
 }
 
-/** An error as it is sent. */
+/** The wire format of an error. */
 export interface ErrorJson {
   code: number
   error: string
   type?: string
   data?: unknown
-  /** What the error has besides; peers that do not know them pass them over. */
+  /** The error's other fields. Peers that do not know this field ignore it. */
   fields?: unknown
   stack?: string
   cause?: ErrorJson
-  /** Whether the method has got it from a call of its own. */
+  /** Set if the error is from a nested call that the method made. */
   inner?: true
-  /** Of {@link Busy}. */
+  /** The retry delay of a {@link Busy}. */
   retry?: number
-  /** The error itself, where its class is registered. */
+  /** The error itself, if its class is registered. */
   own?: unknown
 }
 
-/** What is told in the place of an error that cannot be sent, as when it is too long: who waits is answered in any case. */
+/**
+ * Replaces an error that cannot be sent, such as one that is too long, so that the caller always gets a
+ * reply.
+ */
 export const UNTOLD: ErrorJson = {
   code: CODES.UNKNOWN,
   error: 'The call failed with an error that cannot be sent',
 }
 
-/** Errors that others have sent, and those of them that are of calls which were made inside of the call. */
+/** The errors that peers have sent, and the subset that arose in a peer's nested calls. */
 const [received, inner] = [new WeakSet<Error>(), new WeakSet<Error>()]
 
 /** Whether a peer has sent an error. */
@@ -70,23 +73,32 @@ export function isReceived(error: unknown): boolean {
   return received.has(error as Error)
 }
 
-/** Whether an error says that nothing was done. One of a call inside of the call says nothing about that itself. */
+/** Whether an error means that the call was not executed. An error from a nested call does not mean that. */
 export function isRefusal(error: unknown): boolean {
   return (error instanceof Busy || error instanceof Moved) && !inner.has(error)
 }
 
-/** Says that an error is of a call of ours, which was not made: for who has called us that says nothing about what was done. */
+/**
+ * Marks an error as that of a nested call, so that our own caller does not conclude that its call was not
+ * executed.
+ */
 export function ofOwnCall<Made extends RemoteError>(error: Made): Made {
   received.add(error)
   return error
 }
 
-/** What callers learn about where an error was thrown: nothing, the stack, or the stack with its variables. */
+/**
+ * How much callers learn about where an error was thrown: nothing, the stack, or the stack with its
+ * variables.
+ */
 export type Stacks = boolean | 'variables'
 
 const variables = new WeakMap<Error, string>()
 
-/** Says what the variables were where an error was thrown first; `describe` is asked once. */
+/**
+ * Records the variables at the place where an error was first thrown. `describe` is called at most once for
+ * each error.
+ */
 export function noteVariables(error: Error, describe: () => string): void {
   if (!variables.has(error)) variables.set(error, describe())
 }
@@ -98,10 +110,10 @@ function stackOf(error: Error, stacks: Stacks): string | undefined {
 
 const FIRST_OF_USERS = 1000
 
-/** How many causes are told: an error may be its own cause. */
+/** The maximum number of causes that are sent. An error may be its own cause. */
 const MOST_CAUSES = 8
 
-/** The text of whatever a peer has sent or somebody has thrown. Never throws, as `String` does for `{ toString: null }`. */
+/** Converts any value to a string. Unlike `String`, it never throws, even for `{ toString: null }`. */
 export function textOf(value: unknown): string {
   try {
     return String(value)
@@ -110,7 +122,7 @@ export function textOf(value: unknown): string {
   }
 }
 
-/** An error as it is sent; `encode` makes JSON of its `data`. Never throws, whatever the error is. */
+/** Converts any thrown value to its wire format; `encode` converts its `data` to JSON. Never throws. */
 export function errorToJson(
   error: unknown,
   stacks: Stacks,
@@ -121,12 +133,15 @@ export function errorToJson(
     if (isError(error)) return partsOf(error, stacks, encode, causes)
     if (typeof error === 'object' && error !== null) return partsOfObject(error, encode)
   } catch {
-    // It has getters that fail, or is a proxy: its text has to do
+    // A getter or proxy trap has thrown, so send only the value's text
   }
   return { code: CODES.UNKNOWN, error: textOf(error), type: typeof error }
 }
 
-/** `throw { status: 404 }`: what is no error may have a message and data all the same. */
+/**
+ * Converts a thrown object that is not an Error, such as `{ status: 404 }`. It may still have a message and
+ * data.
+ */
 function partsOfObject(thrown: object, encode: (data: unknown) => unknown): ErrorJson {
   const { message, data } = thrown as { message?: unknown; data?: unknown }
   const fields = fieldsOfError(thrown, 'thrown')
@@ -140,7 +155,7 @@ function partsOfObject(thrown: object, encode: (data: unknown) => unknown): Erro
   }
 }
 
-/** The text that objects have which have none of their own. */
+/** The result of the default `toString`. */
 const NO_TEXT = '[object Object]'
 const LONGEST_TEXT = 200
 
@@ -170,7 +185,10 @@ function partsOf(
   return json
 }
 
-/** Those that have no place of their own in what is sent; an error that is passed on has those that it came with. */
+/**
+ * Returns the fields that have no property of their own in the wire format. A forwarded error keeps the
+ * fields that it arrived with.
+ */
 function fieldsToTell(error: Error, code: number): Fields | undefined {
   const isRemote = error instanceof RemoteError
   const own = fieldsOfError(error, isRemote ? 'remote' : 'thrown')
@@ -180,7 +198,10 @@ function fieldsToTell(error: Error, code: number): Fields | undefined {
   return others
 }
 
-/** Other libraries have numbers, too, which are not {@link CODES}. */
+/**
+ * Returns the error's code. Other libraries' errors have numeric codes, too, which must not be mistaken for
+ * {@link CODES}.
+ */
 function codeOf(error: object): number {
   const { code } = error as { code?: unknown }
   const least = error instanceof RemoteError ? 1 : FIRST_OF_USERS
@@ -191,7 +212,7 @@ function typeOf(error: Error): string {
   return textOf(error instanceof RemoteError ? error.type : error.name || 'Error')
 }
 
-/** The error that a caller gets. `json` is what a peer has sent, so anything. */
+/** Creates the error that a caller gets. `json` is from a peer, so it may be anything. */
 export function errorFromJson(
   json: unknown,
   decode: (data: unknown) => unknown,
@@ -217,8 +238,9 @@ export function errorFromJson(
 }
 
 /**
- * What a call rejects with: {@link errorFromJson}, or the error itself if its class is registered at both ends; its cause is the former then,
- * unless it has one.
+ * Creates the error with which a call rejects. If the error's class is registered at both ends, that is an
+ * instance of the class, with the result of {@link errorFromJson} as its default cause. Otherwise it is that
+ * result itself.
  */
 export function thrownFromJson(json: { own?: unknown }, decode: (data: unknown) => unknown): Error {
   const made = errorFromJson(json, decode)
@@ -229,7 +251,7 @@ export function thrownFromJson(json: { own?: unknown }, decode: (data: unknown) 
   return own
 }
 
-/** Who does not know the class has the rest. */
+/** Returns undefined if the class is not registered here. The caller then gets the generic error. */
 function decodedOrNone(json: unknown, decode: (data: unknown) => unknown): unknown {
   try {
     return decode(json)
@@ -242,7 +264,7 @@ function isObject(value: unknown): value is object {
   return typeof value === 'object' && value !== null
 }
 
-/** Where it was called comes first, then where it was thrown. */
+/** Appends the remote stack to the local one. */
 function joinStack(error: RemoteError): RemoteError {
   if (error.remoteStack !== undefined)
     error.stack = `${error.stack}\n  thrown remotely:\n${error.remoteStack}`
@@ -250,23 +272,24 @@ function joinStack(error: RemoteError): RemoteError {
 }
 
 /**
- * Rejects with an error whose stack says where the call was made. The stack is made when the failure is reported: the promise of the caller is
- * resolved with this one, which takes two rounds of microtasks to reject, and by then V8 knows what awaits it. So successful calls cost nothing more;
- * a stack for each call would take microseconds. Errors of others keep their stacks.
+ * Rejects with an error whose stack shows where the call was made. Capturing a stack for each call would take
+ * microseconds, so it is captured only on failure. The caller's promise is resolved with this one, which
+ * rejects two microtasks later. By then, V8 knows which functions await it. Errors that are not from remote
+ * calls keep their stacks.
  */
 export async function asCalled(error: unknown): Promise<never> {
   if (!(error instanceof RemoteError || received.has(error as Error))) throw error
-  // Until then nobody has resolved anything with this promise
+  // Wait until the caller's promise has been resolved with this one
   for (const turn of [Promise.resolve(), Promise.resolve()]) await turn
   Error.captureStackTrace(error as Error, asCalled)
   throw error instanceof RemoteError ? joinStack(error) : error
 }
 
-/** The same error for one more call: each has its own stack. */
+/** Copies an error for another call, so that each call has its own stack. */
 export function copyOf<Made extends RemoteError>(error: Made): Made {
   const Class = error.constructor as new (message: string, options: RemoteErrorOptions) => Made
   const made = new Class(error.message, error)
-  // Own errors can be others, such as a TypeError
+  // An error of a registered class need not be a RemoteError
   if (made instanceof RemoteError) giveFields(made, made.fields, false)
   if (received.has(error)) received.add(made)
   if (inner.has(error)) inner.add(made)

@@ -4,38 +4,41 @@ import { isError, isPlainPrototype, isUrl } from '../common/realms.ts'
 import { HIDDEN, hasSecret, isSecretName, withoutUsers } from '../common/redaction.ts'
 import { codecFor, isForbidden } from './type-codecs.ts'
 
-/** Fields with a place of their own in what is sent for an error that is a value, and stacks. */
+/**
+ * The fields that are skipped for an error sent as a value: stacks, and fields that the wire format has
+ * itself.
+ */
 const OF_VALUES = new Set(['message', 'name', 'stack', 'cause', 'remoteStack'])
-/** Those of an error that is thrown, and of a `RemoteError` that is. */
+/** The fields that are skipped for a thrown error, and for a thrown `RemoteError`. */
 const OF_THROWN = new Set([...OF_VALUES, 'data'])
 const OF_REMOTE = new Set([...OF_THROWN, 'code', 'type', 'retry', 'delivered', 'fields'])
 const NONE: ReadonlySet<string> = new Set()
 const PLACES = { value: OF_VALUES, thrown: OF_THROWN, remote: OF_REMOTE }
-/** Fields that are not enumerable, and are part of what went wrong: of `AggregateError` and `SuppressedError`. */
+/** The fields of `AggregateError` and `SuppressedError` that describe the failure, but are not enumerable. */
 const INNER = ['errors', 'error', 'suppressed']
-/** Where libraries keep what a program has sent, run or read when it failed: requests, commands, statements and their values. */
+/** The fields in which libraries keep the failed request, command or statement, with its input and output. */
 const MACHINERY =
   /^(config|options|request|response|req|res|headers|env|argv|args|spawnargs|cmd|command|escapedCommand|stdin|stdout|stderr|stdio|output|all|input|body|sql|query|parameters|params|bindings|values)$/i
-/** A line of a stack. */
+/** Matches a line of a stack trace. */
 const STACK = /(^|\n)\s*at .+:\d+:\d+/
 const DEEPEST = 8
 const MOST_VALUES = 1000
 const LONGEST = 16_384
 
-/** What errors have that were copied here: that was looked at already. */
+/** The fields of errors that were copied here, which are already sanitised. */
 const copied = new WeakMap<Error, Fields | undefined>()
 
 /**
- * The own fields of an error, or of another object that was thrown, as callers may know them; undefined without any. What must not be told, or
- * cannot travel, is replaced by a text that says so: secrets, by their names or because a text looks like one; stacks; what a library keeps about
- * the request or command that failed.
+ * Returns the own fields of an error or other thrown object, sanitised for callers; undefined if there are
+ * none. A note replaces values that cannot be sent or must not be revealed: secrets (recognised by name or
+ * content), stacks, and a library's record of the failed request or command.
  */
 export function fieldsOfError(error: object, as: keyof typeof PLACES): Fields | undefined {
   if (copied.has(error as Error)) return copied.get(error as Error)
   return new FieldCopier().fieldsOf(error, PLACES[as], 0)
 }
 
-/** Copies what may be told. Errors can have each other as fields, so it copies so many values at most. */
+/** Copies and sanitises fields. It limits the number of values, because errors can refer to each other. */
 class FieldCopier {
   #left = MOST_VALUES
 
@@ -76,7 +79,7 @@ class FieldCopier {
     return values.slice(0, this.#left + 1).map((each) => this.#value(each, depth + 1))
   }
 
-  /** What is no list, but holds values or text. */
+  /** Copies a set, map, URL or regular expression. Returns undefined for other objects. */
   #collection(value: object, depth: number): unknown {
     if (types.isSet(value)) return new Set(this.#list([...value], depth))
     if (types.isMap(value)) {
@@ -114,10 +117,10 @@ function textIn(text: string): string {
   return STACK.test(text) || hasSecret(text) ? HIDDEN : withoutUsers(text)
 }
 
-/** Gives an error fields under their own names, unless it has something else there. */
+/** Copies fields onto an error, except those whose names it already has. */
 export function giveFields(error: Error, fields: Fields, enumerable: boolean): void {
   for (const [name, value] of Object.entries(fields)) {
-    // A function would be called by who looks at the error: then, toJSON
+    // Code that inspects the error would call a function such as `then` or `toJSON`
     if (name in error || typeof value === 'function') continue
     Object.defineProperty(error, name, { value, enumerable, configurable: true, writable: true })
   }

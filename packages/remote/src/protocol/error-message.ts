@@ -3,15 +3,18 @@ import { errorToJson, type Stacks, UNTOLD } from './error-codec.ts'
 import { type Command, type Frame, type Header, pack } from './messages.ts'
 import type { References } from './type-codecs.ts'
 
-/** How errors are told on a connection. */
+/** How errors are encoded on a connection. */
 interface FailureOptions {
   stacks: Stacks
   references: References
-  /** What goes along with the error. */
+  /** Returns further header fields to send with the error. */
   along?: ((encode: (data: unknown) => unknown) => Header) | undefined
 }
 
-/** The message that tells an error. Never throws: who waits is told of one that cannot be sent, too. */
+/**
+ * Creates the message for an error. It never throws, so the caller gets a reply even if the error cannot be
+ * sent.
+ */
 export function packFailure(
   command: Command,
   header: Header,

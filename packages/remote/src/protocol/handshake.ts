@@ -8,25 +8,29 @@ import type { References } from './type-codecs.ts'
 /** The location of a service. */
 export interface ServicePlace {
   readonly endpoint: string
-  /** Its public key, where it has one. */
+  /** The service's public key, if it has one. */
   readonly key: string | undefined
 }
 
 /** The data that a client and a service exchange before the first call. */
 export interface ClientHandshake {
-  /** The data to send: any value except functions and remote objects, or a function that returns a value for each service. */
+  /**
+   * The data to send: any value except functions and remote objects, or a function that returns a value for
+   * each service.
+   */
   data?: unknown
   /** Checks the service's reply. If it throws, calls fail with that error, and none is sent. */
   check?: (answer: unknown, service: ServicePlace) => void
 }
 
 /**
- * Receives the handshake data of a connecting client (undefined if there is none), and returns the reply. If it throws, the
- * client is rejected, and its calls fail with that error. `current()` has the client's key and its new session.
+ * Receives the handshake data of a connecting client (undefined if there is none), and returns the reply. If
+ * it throws, the client is rejected, and its calls fail with that error. `current()` has the client's key and
+ * its new session.
  */
 export type ServerHandshake = (data: unknown) => unknown
 
-/** There is no session yet to which references could belong. */
+/** Rejects references, because there is no session yet to which they could belong. */
 export const NONE: References = {
   send: () => undefined,
   receive: () => {
@@ -43,17 +47,17 @@ export function packed(command: 'HELLO' | 'OK', header: object, value: unknown):
 export const valueIn = ({ header, attachments }: Packet): unknown =>
   header.handshake === undefined ? undefined : new Decoder(attachments, NONE).decode(header.handshake)
 
-/** The message by which a client introduces itself. Throws what `data` throws. */
+/** Creates a client's HELLO with its handshake data. Throws if `data` throws. */
 export function helloOf(header: object, { data }: ClientHandshake, place: ServicePlace): Frame[] {
   return packed('HELLO', header, typeof data === 'function' ? data(place) : data)
 }
 
-/** Has a client look at the answer. Throws what `check` throws. */
+/** Passes the daemon's reply to the client's `check`. Throws if `check` throws. */
 export function checkWelcome(packet: Packet, { check }: ClientHandshake, place: ServicePlace): void {
   check?.(valueIn(packet), place)
 }
 
-/** Why a service does not let us in. */
+/** Decodes the error with which a daemon has rejected this client. */
 export function refusalIn({ header, attachments }: Packet): RemoteError {
   return errorFromJson(header, (data) => new Decoder(attachments, NONE).decode(data))
 }

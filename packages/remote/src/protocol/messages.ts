@@ -1,10 +1,10 @@
 import { BadRequest, TooLarge } from '../common/errors.ts'
 import { readSmallJson, SMALL } from './small-json.ts'
 
-/** A frame as sockets take it. */
+/** A frame, in the forms that sockets accept. */
 export type Frame = Uint8Array | string
 
-/** What a message is about; 1.0 has CALL, OK and FAIL. */
+/** The message types. ZeroJSON 1.0 has only CALL, OK and FAIL. */
 export const COMMANDS = [
   'HELLO',
   'CALL',
@@ -24,7 +24,7 @@ export const COMMANDS = [
 /** One of {@link COMMANDS}. */
 export type Command = (typeof COMMANDS)[number]
 
-/** The header of a message: a JSON object from a peer, so anything may be in it. */
+/** The header of a message. It is a JSON object from a peer, so it may contain anything. */
 export type Header = Record<string, unknown>
 
 /** A message without its return address. */
@@ -37,46 +37,47 @@ export interface Packet {
 /** How long a message has waited at its receiver, in milliseconds. */
 export interface Delay {
   readonly waited: number
-  /** The estimated time for the other messages that wait. */
+  /** The estimated time needed to handle the other waiting messages. */
   readonly backlog: number
-  /** Set by the receiver if the message is a call that it does not make. */
+  /** Set by the receiver if the message is a call that it does not execute. */
   isSkipped: boolean
 }
 
-/** The version of messages that belong to a session; others are 1.0. */
+/** The protocol version of messages in a session. Other messages have version 1.0. */
 export const VERSION = '2.0'
-/** So many may be in one message. */
+/** The maximum number of attachments in one message. */
 export const MOST_ATTACHMENTS = 10_000
 const LARGEST_HEADER = 256 * 1024 * 1024
 
-/** What a message takes in memory besides its frames, about. */
+/** The approximate memory that a message needs besides its frames. */
 const OVERHEAD = 256
 
-/** What a message takes in memory until it is sent, about. */
+/** Estimates the memory in bytes that a message needs until it is sent. */
 export function sizeOf(frames: readonly Frame[]): number {
   let bytes = OVERHEAD
   for (const each of frames) bytes += each.length
   return bytes
 }
 
-/** The frames of a message after its return address and the empty frame. */
+/** Returns the frames of a message without a return address, beginning with the empty delimiter. */
 export function pack(command: Command, header: object, attachments: readonly Uint8Array[] = []): Frame[] {
   return ['', command, JSON.stringify(header), ...attachments]
 }
 
 /**
- * {@link pack} for a header that is JSON already. Headers of calls and responses are written field by field, and their commands are recognised by
- * their bytes ({@link commandIn}): together that saves a fifth of a call.
+ * Like {@link pack}, for a header that is already a JSON string. The headers of calls and responses are
+ * written field by field, and their commands are recognised by their bytes ({@link commandIn}). Together,
+ * that saves a fifth of the time of a call.
  */
 export function packText(command: Command, header: string, attachments: readonly Uint8Array[]): Frame[] {
   return attachments.length === 0 ? ['', command, header] : ['', command, header, ...attachments]
 }
 
-/** The names that were used last, as JSON has them: to make that anew takes ten times as long. */
+/** Recently used names as JSON strings. Converting a name again takes ten times as long as looking it up. */
 const quotes = new Map<string, string>()
 const MOST_QUOTES = 1000
 
-/** A name as JSON. */
+/** Returns a name as a JSON string. */
 export function quoted(name: string): string {
   const known = quotes.get(name)
   if (known !== undefined) return known
@@ -86,7 +87,10 @@ export function quoted(name: string): string {
   return made
 }
 
-/** Splits off the return address: all frames up to the first empty one. Null when there is none. */
+/**
+ * Splits off the return address, which is all frames up to the first empty one. Returns null if there is
+ * none.
+ */
 export function splitAddress(frames: readonly Buffer[]): { address: Buffer[]; body: Buffer[] } | null {
   for (let index = 0; index < frames.length; index++)
     if (frames[index]?.length === 0)
@@ -94,7 +98,7 @@ export function splitAddress(frames: readonly Buffer[]): { address: Buffer[]; bo
   return null
 }
 
-/** The commands by their bytes as one number. */
+/** The commands, keyed by their bytes read as one number. */
 const byBytes = new Map(COMMANDS.map((each) => [numberOf(Buffer.from(each)), each]))
 
 function numberOf(bytes: Buffer): number {
@@ -103,14 +107,17 @@ function numberOf(bytes: Buffer): number {
   return number
 }
 
-/** The command of 2.0 that a frame has, if it has one. To make text of it first takes ten times as long. */
+/**
+ * Returns the command in a frame, or undefined if it is unknown. Converting the frame to a string first would
+ * take ten times as long.
+ */
 export function commandIn(frame: Buffer | undefined): Command | undefined {
   if (frame === undefined || frame.length > 6) return undefined
   const command = byBytes.get(numberOf(frame))
   return command?.length === frame.length ? command : undefined
 }
 
-/** The command of a message that has its return address. */
+/** Returns the command of a message that still has its return address. */
 export function commandOf(frames: readonly Buffer[]): Command | undefined {
   for (let index = 0; index < frames.length; index++)
     if (frames[index]?.length === 0) return commandIn(frames[index + 1])
@@ -118,9 +125,9 @@ export function commandOf(frames: readonly Buffer[]): Command | undefined {
 }
 
 /**
- * The message in frames.
+ * Parses the frames of a message.
  *
- * @throws {@link BadRequest} or {@link TooLarge} for what no honest peer sends.
+ * @throws {@link BadRequest} for a malformed message; {@link TooLarge} if it exceeds a limit.
  */
 export function unpack(body: Buffer[]): Packet {
   const command = commandIn(body[0])
@@ -128,11 +135,11 @@ export function unpack(body: Buffer[]): Packet {
   const attachments = body.length > 2 ? body.slice(2) : []
   if (attachments.length > MOST_ATTACHMENTS)
     throw new TooLarge(`More than ${MOST_ATTACHMENTS} attachments in one message`)
-  // HELLO is too rare for V8 to optimise our reader, and its session id would displace a known string
+  // HELLO is too rare for V8 to optimise our parser, and its session id would evict a cached string
   return { command, header: parseHeader(body[1], command === 'HELLO' ? 0 : SMALL), attachments }
 }
 
-/** @throws {@link BadRequest} for what is no JSON object in UTF-8. */
+/** @throws {@link BadRequest} if the frame is not a JSON object in UTF-8. */
 export function parseHeader(json: Buffer | undefined, small: number = SMALL): Header {
   const header = parseJson(json, 'header', small)
   if (typeof header !== 'object' || header === null || Array.isArray(header))
@@ -140,7 +147,7 @@ export function parseHeader(json: Buffer | undefined, small: number = SMALL): He
   return header as Header
 }
 
-/** {@link parseHeader}, but empty for what is not a header. */
+/** Like {@link parseHeader}, but returns an empty object for an invalid header. */
 export function headerOrEmpty(json: Buffer | undefined): Header {
   try {
     return parseHeader(json)
@@ -150,8 +157,11 @@ export function headerOrEmpty(json: Buffer | undefined): Header {
 }
 
 /**
- * @param small - Up to this many bytes are read by {@link readSmallJson}.
- * @throws {@link BadRequest} for what is no JSON in UTF-8, {@link TooLarge}; `what` is its name in the message.
+ * Parses a frame as JSON.
+ *
+ * @param what - The frame's name in error messages.
+ * @param small - Frames of up to this many bytes are parsed by {@link readSmallJson}.
+ * @throws {@link BadRequest} if the frame is not JSON in UTF-8; {@link TooLarge}.
  */
 export function parseJson(json: Buffer | undefined, what: string, small: number = SMALL): unknown {
   if (json === undefined) throw new BadRequest(`A ${what} is missing`)
@@ -167,7 +177,10 @@ export function parseJson(json: Buffer | undefined, what: string, small: number 
 
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 
-/** Only text with a replacement character can have been malformed; asking the decoder always takes three times as long. */
+/**
+ * Decodes UTF-8 strictly. The strict decoder takes three times as long, so it runs only if there is a
+ * replacement character.
+ */
 function textOf(json: Buffer): string {
   const text = json.toString()
   return text.includes('\ufffd') ? utf8.decode(json) : text
@@ -184,9 +197,9 @@ export interface Request10 {
 }
 
 /**
- * The request that an old peer has sent.
+ * Parses a ZeroJSON 1.0 request.
  *
- * @throws {@link BadRequest} with the words that the protocol has for it.
+ * @throws {@link BadRequest} with the message that the protocol prescribes.
  */
 export function request10(body: readonly Buffer[]): Request10 {
   if (body.length < 2 || body.length > 3) throw new BadRequest(`Expected 2-3 parts, got ${body.length}`)
@@ -214,15 +227,15 @@ function extensionsOf({ extensions }: Header): Header | undefined {
   return typeof extensions === 'object' && extensions !== null ? (extensions as Header) : undefined
 }
 
-/** The answer to an old peer: `code` first, as it always was. */
+/** Creates a ZeroJSON 1.0 reply. By convention, `code` is the first field of its header. */
 export function reply10(header: object, attachment?: Uint8Array): Frame[] {
   return ['OK', JSON.stringify(header), ...(attachment ? [attachment] : [])]
 }
 
-/** How a connection sends; false when there is none. */
+/** Sends a message. Returns false if there is no connection. */
 export type Send = (frames: Frame[]) => boolean
 
-/** A message with its return address. */
+/** Prepends a return address to a message. */
 export function addressed(address: readonly Buffer[], frames: readonly Frame[]): (Buffer | Frame)[] {
   const [first] = address
   return first && address.length === 2 ? [first, ...frames] : [...address.slice(0, -1), ...frames]

@@ -1,13 +1,13 @@
-// Values that say which type of Python they are. Only a Pyro gateway receives them as they are; every other peer, and
-// plain JSON, gets the number or the array.
+// Values that are marked with a Python type. Only a Pyro gateway receives the marks; other peers and plain
+// JSON get the number or the array.
 
 import { isPlainPrototype } from '../common/realms.ts'
 import { DEEPEST } from './type-codecs.ts'
 
-/** Whether the program has made a marked value. Until then, no result needs to be searched for one. */
+/** Whether the program has created a marked value. Until then, results need not be searched for marks. */
 let isUsed = false
 
-/** A value whose class says how it is sent. */
+/** A value whose class determines how it is sent. */
 export class Marked<Value> {
   declare readonly value: Value
 
@@ -29,10 +29,13 @@ export class Tuple<Item = unknown> extends Marked<readonly Item[]> {
   }
 }
 
-/** Where a value had a mark. */
+/** The path of a marked value. */
 export type Mark = readonly string[]
 
-/** Returns a value as a schema can check it, and adds the places of its marks to `marks`, the innermost first. */
+/**
+ * Returns a value without its marks, so that a schema can check it. Adds the paths of the marks to `marks`,
+ * innermost first.
+ */
 export function withoutMarks(value: unknown, marks: Mark[]): unknown {
   return isUsed ? unmarked(value, [], { marks, ancestors: new Set() }) : value
 }
@@ -55,7 +58,7 @@ function unmarked(value: unknown, path: Mark, search: { marks: Mark[]; ancestors
   return copy ?? plain
 }
 
-/** Puts the marks back, in place, where a schema has left a number or an array. */
+/** Restores the marks in place, wherever the schema has left a number or an array. */
 export function withMarks(value: unknown, marks: readonly Mark[]): unknown {
   return marks.reduce(marked, value)
 }

@@ -1,11 +1,11 @@
-/** A value as it travels: its JSON, then its attachments. */
+/** An encoded value: its JSON, then its attachments. */
 export type SealedFrames = readonly Uint8Array[]
 
 const opened = new WeakMap<object, SealedFrames>()
 
 /**
- * A value that services forward without decoding it. They need neither its classes nor its schemas, and send the same bytes
- * again. Created by {@link seal}.
+ * A value that services forward without decoding it. They need neither its classes nor its schemas, and send
+ * the same bytes again. Created by {@link seal}.
  */
 export class Sealed<T> {
   readonly #open: (frames: SealedFrames) => unknown
@@ -16,7 +16,7 @@ export class Sealed<T> {
     this.#open = open
   }
 
-  /** How many bytes it has. */
+  /** The size of the encoded value in bytes. */
   get size(): number {
     return framesOf(this).reduce((sum, each) => sum + each.length, 0)
   }
@@ -36,7 +36,7 @@ export class Sealed<T> {
   }
 }
 
-/** What is sent for a sealed value. */
+/** Returns the frames that are sent for a sealed value. */
 export function framesOf(sealed: Sealed<unknown>): SealedFrames {
   return opened.get(sealed) ?? []
 }

@@ -1,7 +1,7 @@
 /**
- * Reads small JSON: what most headers of calls and answers are. `JSON.parse` is quicker with much text, but it takes 4 µs of a call
- * that comes after a pause, and making a text of the bytes 1.5 more; this takes 1.
- * Tests compare its results with those of `JSON.parse`.
+ * A parser for small JSON, which covers most headers of calls and replies. `JSON.parse` is faster for long
+ * input. But for a call after a pause, it takes 4 µs, plus 1.5 µs to convert the bytes to a string; this
+ * parser takes 1 µs. Tests compare its results with those of `JSON.parse`.
  */
 
 /** With more bytes than this, `JSON.parse` is faster. */
@@ -18,7 +18,10 @@ const [OPEN_LIST, CLOSE_LIST, OPEN, CLOSE] = [0x5b, 0x5d, 0x7b, 0x7d]
 const MOST_DIGITS = 15
 const DEEPEST = 8
 
-/** Strings that were read lately, each at a place that its bytes tell: names come again and again. */
+/**
+ * The size of the cache of recent strings, which is indexed by a hash of their bytes. The same names recur in
+ * most calls.
+ */
 const KNOWN = 512
 const LONGEST_KNOWN = 40
 const known: string[] = new Array<string>(KNOWN).fill('')
@@ -26,7 +29,7 @@ const known: string[] = new Array<string>(KNOWN).fill('')
 let bytes: Buffer = Buffer.alloc(0)
 let at = 0
 
-/** The value; undefined for what is no JSON, or has anything unusual in it: `JSON.parse` knows. */
+/** Parses small JSON. Returns undefined for invalid or unusual input, which is left to `JSON.parse`. */
 export function readSmallJson(json: Buffer): unknown {
   bytes = json
   at = 0
@@ -56,7 +59,7 @@ function readInteger(): number | undefined {
   return isNegative ? -value : value
 }
 
-/** Without anything that is written by `\`, and ASCII alone. */
+/** Reads an ASCII string without escapes. */
 function readString(): string | undefined {
   const start = ++at
   let hash = 0
@@ -118,7 +121,10 @@ function readObject(depth: number): Record<string, unknown> | undefined {
   }
 }
 
-/** V8 stores a property faster if the code names it: that saves a quarter of the time for a call's header. */
+/**
+ * Sets a property. V8 is faster if the code names the property, which saves a quarter of the time for a
+ * call's header.
+ */
 function assign(object: Record<string, unknown>, key: string, value: unknown): void {
   if (key === 'id') object.id = value
   else if (key === 'interface') object.interface = value
@@ -145,7 +151,7 @@ function readWord(): boolean | null | undefined {
 
 const MOST_ITEMS = 8
 
-/** What `JSON.stringify` makes of JSON, sooner where that is a number or some numbers. */
+/** Like `JSON.stringify`, but faster for a number or a short array of numbers. */
 export function jsonOf(value: unknown): string {
   if (typeof value === 'number') return `${value}`
   return (Array.isArray(value) && numbersOf(value)) || JSON.stringify(value)

@@ -1,8 +1,11 @@
-/** What goes by reference: functions, streams and exposed objects. A {@link Link} keeps them. */
+/**
+ * Converts functions, streams and exposed objects to references and back. Each {@link Link} has its own
+ * references.
+ */
 export interface References {
-  /** What is sent instead of the value; undefined when it cannot go by reference. */
+  /** Returns the reference to send for a value, or undefined if the value cannot be sent by reference. */
   send(value: object): unknown
-  /** What a peer's reference stands for here. */
+  /** Returns the local value for a peer's reference. */
   receive(reference: unknown): unknown
   /** Which end has asked for the values of `python-types.ts`. */
   readonly pythonTypes?: { readonly here: boolean; readonly peer: boolean }
@@ -10,7 +13,7 @@ export interface References {
 
 /** Describes how instances of a class are encoded. */
 export interface TypeCodec<T, Plain> {
-  /** The same on both sides. */
+  /** The name of the type, which must be the same on both sides. */
   name: string
   /** The class whose instances it encodes. */
   class: abstract new (
@@ -22,7 +25,7 @@ export interface TypeCodec<T, Plain> {
   decode: (plain: Plain) => T
 }
 
-/** {@link TypeCodec} of whatever class. */
+/** A {@link TypeCodec} for any class. */
 export interface AnyCodec {
   name: string
   class: abstract new (...args: never) => unknown
@@ -30,16 +33,18 @@ export interface AnyCodec {
   decode: (plain: unknown) => unknown
 }
 
-/** Deeper values are refused; so are circles. */
+/** The maximum nesting depth of a value. This limit also rejects circular values. */
 export const DEEPEST = 100
 
-/** Whether a key and its value could pollute prototypes in a program that merges the object into another one. */
+/**
+ * Whether a key and its value could pollute prototypes in a program that merges the object into another one.
+ */
 export function isForbidden(key: string, value: unknown): boolean {
   if (key === '__proto__') return true
   return key === 'constructor' && Object(value) === value && Object.hasOwn(value as object, 'prototype')
 }
 
-/** How errors name a key that {@link isForbidden}. */
+/** Describes a key that {@link isForbidden}, for error messages. */
 export function describeForbidden(key: string): string {
   return key === 'constructor' ? '"constructor" with a "prototype" in it' : `"${key}"`
 }
@@ -74,12 +79,12 @@ export function unregisterType(name: string): boolean {
   return byName.delete(name)
 }
 
-/** How values with this prototype travel. */
+/** Returns the codec for values with this prototype. */
 export function codecFor(prototype: object): AnyCodec | undefined {
   return byPrototype.get(prototype)
 }
 
-/** How values of a registered type come back. */
+/** Returns the codec that is registered under a name. */
 export function codecNamed(name: string): AnyCodec | undefined {
   return byName.get(name)
 }

@@ -10,21 +10,24 @@ import { addressKey, type Session } from './client-sessions.ts'
 /** A message that arrived before its sender was accepted. */
 export interface HeldMessage {
   readonly message: Incoming
-  /** As `performance.now()` counts. */
+  /** The time of arrival, from `performance.now()`. */
   readonly arrived: number
 }
 
-/** What an {@link Admission} needs of the daemon. */
+/** The options of an {@link Admission}. */
 interface AdmissionOptions {
   handshake: ServerHandshake
   stacks: boolean
-  /** The maximum number of messages of one connection that wait, and calls that run. */
+  /** The maximum number of held messages and running calls of one connection. */
   most: number
   /** Handles the messages of a client that was accepted. */
   release: (held: readonly HeldMessage[]) => void
 }
 
-/** Accepts or rejects clients by the daemon's handshake. What a client sends before that waits. */
+/**
+ * Accepts or rejects clients by running the daemon's handshake. It holds a client's messages until the
+ * handshake has finished.
+ */
 export class Admission {
   readonly #handshake: ServerHandshake
   readonly #stacks: boolean
@@ -40,9 +43,9 @@ export class Admission {
   }
 
   /**
-   * Keeps a message until its sender has been accepted; false if that is not necessary.
+   * Holds a message if its sender's handshake is still running, and returns whether it did.
    *
-   * @throws {@link Busy} when too many messages wait.
+   * @throws {@link Busy} if too many messages are held.
    */
   holds(address: readonly Buffer[], load: () => Load, message: Incoming): boolean {
     const waiting = this.#waiting.size > 0 ? this.#waiting.get(addressKey(address)) : undefined
@@ -57,7 +60,7 @@ export class Admission {
   /**
    * Runs the handshake of a client. Never rejects.
    *
-   * @param answer - Gets the message for the client, and whether it was accepted.
+   * @param answer - Receives the reply for the client, and whether the client was accepted.
    */
   async admit(
     { link, caller, load }: Session,

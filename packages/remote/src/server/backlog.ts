@@ -1,19 +1,28 @@
-// Not the global one: fake timers in a program's tests must not stop its daemon
+// Imported, because fake timers in a program's tests must not stop its daemon
 import { setImmediate } from 'node:timers'
 import { commandOf, type Delay, sizeOf } from '../protocol/messages.ts'
 import type { Incoming } from '../transport/server-socket.ts'
 import { Cancellations } from './cancellations.ts'
 import { ConnectionQueues } from './connection-queues.ts'
 
-/** Milliseconds of work after which the sockets are read again, so that the times of arrival are known. */
+/** The duration of work after which the sockets are read again, so that arrival times are known. */
 const SLICE = 10
-/** The number of messages in the first slice. Methods may work after an `await`, so only a whole slice shows what they cost. */
+/**
+ * The number of messages in the first slice. Methods may do their work after an `await`, so only a whole
+ * slice shows their cost.
+ */
 const FIRST_QUOTA = 16
-/** How often the clock is read while messages are handled at once, and after how many milliseconds the rest waits. */
+/**
+ * For messages that are handled immediately: the clock is read every `stride` messages, and after `slice`
+ * milliseconds the rest is queued.
+ */
 const PACE_OF_CALLS = { stride: 1, slice: SLICE }
-/** One-way calls have no deadline. The clock and the queues would slow down the quickest of them. */
+/**
+ * The same for other messages. One-way calls have no deadline, and the clock and the queues would slow down
+ * the fastest of them.
+ */
 const PACE_OF_OTHERS = { stride: 16, slice: 5 * SLICE }
-/** Milliseconds for which calls wait while more is read, among which may be their CANCEL. */
+/** How long calls wait while more messages are read, which may include their CANCEL. */
 const LOOK_AHEAD = 1000
 /** Beyond these limits, nothing more is read until some messages are handled. */
 const [MOST_MESSAGES, MOST_BYTES] = [32_768, 64 * 2 ** 20]
@@ -22,9 +31,10 @@ const [MOST_MESSAGES, MOST_BYTES] = [32_768, 64 * 2 ** 20]
 type Handle = (message: Incoming, delay: Delay | undefined) => void
 
 /**
- * The messages that a daemon has read, and not handled yet. While the daemon keeps up, they are handled at once. Otherwise it alternates between reading
- * all that has arrived and a slice of work. So it knows how long each call has waited, and which calls were cancelled. Other messages, such as
- * one-way calls, have no deadline and no CANCEL, so it does not read ahead for them.
+ * The messages that a daemon has read, but not handled yet. While the daemon keeps up, it handles messages
+ * immediately. Otherwise it alternates between reading everything that has arrived and a slice of work. So it
+ * knows how long each call has waited, and which calls were cancelled. It does not read ahead for other
+ * messages, such as one-way calls, because they have no deadline and no CANCEL.
  */
 export class Backlog {
   readonly cancellations: Cancellations = new Cancellations()
@@ -32,22 +42,25 @@ export class Backlog {
   readonly #queues = new ConnectionQueues()
   /** The number of calls in the queues. */
   #calls = 0
-  /** Whether a slice is scheduled. Then new calls wait, too. */
+  /** Whether a slice is scheduled. New calls are then queued, too. */
   #isBehind = false
   #hasMore = false
-  /** When the last slice began, and how many messages it has handled, without those that it skipped. */
+  /** When the last slice began, and how many messages it handled, not counting skipped ones. */
   #slice = { start: 0, handled: 0 }
-  /** When the last slice ended. One long call may have taken all of it. */
+  /** When the last slice ended. A single long call may have filled the whole slice. */
   #pausedAt = 0
   #quota = FIRST_QUOTA
-  /** Milliseconds for a message in the last slices. The least is the estimate, so that one long call does not look like overload. */
+  /**
+   * The milliseconds per message in the last three slices. The minimum is the estimate, so that one long call
+   * does not look like overload.
+   */
   #costs = [0, 0, 0]
 
   constructor(handle: Handle) {
     this.#handle = handle
   }
 
-  /** Takes the messages of one read. */
+  /** Handles or queues the messages of one read. */
   add(messages: readonly Incoming[], hasMore: boolean, waited: number): void {
     const now = performance.now()
     const hasCalls = this.#calls > 0 || messages.some(isCall)
@@ -68,7 +81,10 @@ export class Backlog {
       this.#handleNext(performance.now())
   }
 
-  /** Handles up to so many waiting messages, none of which is a call. If that is more than were read, the queues shrink. */
+  /**
+   * Handles up to `count` queued messages, none of which is a call. The queues shrink if that is more than
+   * were just read.
+   */
   #catchUp(count: number): void {
     for (let left = count; left > 0; left--) {
       const next = this.#queues.shift()
@@ -77,7 +93,10 @@ export class Backlog {
     }
   }
 
-  /** Reads the clock after every `stride` messages. Returns how many it has handled. */
+  /**
+   * Handles messages until the slice is over, and returns their number. It reads the clock after every
+   * `stride` messages.
+   */
   #handleAtOnce(messages: readonly Incoming[], { stride, slice }: typeof PACE_OF_CALLS): number {
     const start = performance.now()
     for (let count = 0; count < messages.length; ) {
@@ -138,15 +157,15 @@ export class Backlog {
     if (!this.cancellations.forget(next.message) && !delay.isSkipped) this.#slice.handled++
   }
 
-  /** Handles all messages that wait. */
+  /** Handles all queued messages. */
   flush(): void {
     while (this.#queues.length > 0) this.#handleNext(performance.now())
   }
 }
 
 /**
- * Only copies wait. If the objects of a transport survived here, V8 would allocate all later ones in its old generation (pretenuring), and
- * one-way calls would take half as long again from then on.
+ * Copies a message for the queue. If a transport's own objects survived here, V8 would allocate all later
+ * ones in its old generation (pretenuring), and one-way calls would take 50% longer from then on.
  */
 function copyOf({ frames, key }: Incoming): Incoming {
   return { frames: frames.slice(), key }

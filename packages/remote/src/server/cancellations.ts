@@ -4,18 +4,21 @@ import { addressKey } from './client-sessions.ts'
 
 const callKey = (address: readonly Buffer[], id: unknown): string => `${id} ${addressKey(address)}`
 
-/** The call that a message cancels, if it is a CANCEL. */
+/** Returns the key of the call that a message cancels, or null if it is not a CANCEL. */
 function cancelledBy({ frames }: Incoming): string | null {
   const parts = commandOf(frames) === 'CANCEL' ? splitAddress(frames) : null
   const id = parts && headerOrEmpty(parts.body[1]).id
   return parts && typeof id === 'number' ? callKey(parts.address, id) : null
 }
 
-/** The calls whose CANCEL was read and not handled yet. They are not started, so a daemon that was busy does no work for callers that have left. */
+/**
+ * The calls whose CANCEL has been read, but not handled yet. They are not started, so a daemon that was busy
+ * does no work for callers that have given up.
+ */
 export class Cancellations {
   readonly #calls = new Set<string>()
 
-  /** Notes the CANCELs among messages. */
+  /** Records the CANCELs among these messages. */
   note(messages: readonly Incoming[]): void {
     for (const each of messages) {
       const call = cancelledBy(each)
@@ -29,7 +32,7 @@ export class Cancellations {
     return this.#calls.has(callKey(address, header.id))
   }
 
-  /** A message was handled. Returns whether it was a CANCEL. */
+  /** Forgets a CANCEL that has been handled. Returns whether the message was a recorded CANCEL. */
   forget(message: Incoming): boolean {
     const call = this.#calls.size > 0 ? cancelledBy(message) : null
     return call !== null && this.#calls.delete(call)

@@ -9,24 +9,27 @@ import type { ServerSecurity } from '../transport/curve.ts'
 /** Users by their public keys; null if the certificate names none. */
 type Users = Map<string, User | null>
 
-/** Milliseconds for which the contents of a directory are kept. */
+/** How long the contents of a directory are cached. */
 const CACHE = 5000
 
-/** The clients as a list: they are read twice, for their keys and for their names, and an iterator can be read only once. */
+/**
+ * Copies an iterable of clients into an array. They are read twice, for keys and for names, and an iterator
+ * can be read only once.
+ */
 export function listed(clients: CurveClients | undefined): CurveClients | undefined {
   return typeof clients === 'object' && clients !== null && Symbol.iterator in clients
     ? [...clients]
     : clients
 }
 
-/** Whether there may be certificates of clients. */
+/** Whether the daemon may have certificates of its clients. */
 export function knowsClients({ certificate, clients = '*' }: ServerSecurity): boolean {
   return certificate !== undefined && clients !== '*'
 }
 
 /**
- * Finds the user who calls in the daemon's own copies of its clients' certificates. The client's own certificate, and what it claims
- * when it connects, are ignored.
+ * Identifies callers by the daemon's own copies of its clients' certificates. The client's own certificate,
+ * and the metadata that it sends when it connects, are ignored.
  */
 export class CertificateUsers {
   readonly #find: (key: string) => User | null | Promise<User | null>
@@ -35,7 +38,7 @@ export class CertificateUsers {
     this.#find = find
   }
 
-  /** Null where no certificates of clients are known. */
+  /** Returns null if the daemon has no certificates of its clients. */
   static of(security: ServerSecurity): CertificateUsers | null {
     const { clients = '*' } = security
     if (!knowsClients(security) || clients === '*') return null
@@ -47,13 +50,13 @@ export class CertificateUsers {
     return new CertificateUsers((key) => users.get(key) ?? null)
   }
 
-  /** What is done around every call. */
+  /** The hook that identifies the caller of every call. */
   readonly hook: Hook = ({ context }, next) => {
     const identified = this.#identify(context)
     return identified ? identified.then(next) : next()
   }
 
-  /** A handshake that runs once the user of the client is known. */
+  /** Wraps a handshake, so that it runs after the client's user has been identified. */
   identifying(handshake: ServerHandshake): ServerHandshake {
     return async (data) => {
       await this.#identify(current())
@@ -83,7 +86,7 @@ class Directory {
   async find(key: string): Promise<User | null> {
     try {
       const users = await this.#lately()
-      // An accepted client has a certificate, which must be new
+      // An accepted client has a certificate. If it is not in the cache, it is new
       if (!users.has(key)) users.set(key, (await this.#read()).get(key) ?? null)
       return users.get(key) ?? null
     } catch (cause) {
@@ -114,7 +117,7 @@ function usersOf(clients: Exclude<CurveClients, string | CertificateStore>): Use
   )
 }
 
-/** Of the names in a certificate `name` is as CZMQ's own examples have it. */
+/** Reads the user from a certificate's metadata. The field `name` follows CZMQ's own examples. */
 function userIn(metadata: Iterable<readonly [string, string]> = []): User | null {
   const known = new Map(metadata)
   const [name, roles] = [known.get('name'), known.get('roles')]

@@ -8,23 +8,23 @@ import { Link, type LinkOptions } from '../session/link.ts'
 import { keyOf } from '../transport/server-socket.ts'
 import type { Instances } from './provider.ts'
 
-/** A client of 2.0: it outlives its connection. */
+/** The session of a ZeroJSON 2.0 client. It outlives its connection. */
 export class Session {
   readonly id: string
   readonly key: string | null
   readonly caller: Caller
   readonly link: Link
-  /** Where it is reached; null while it is not. */
+  /** The client's return address; null while it is disconnected. */
   address: Buffer[] | null
-  /** That of its connection. */
+  /** The load of the session's connection. */
   load: Load
-  /** Whether the client makes its calls elsewhere when it is told that the daemon shuts down. */
+  /** Whether the client sends its calls elsewhere when it learns that the daemon is shutting down. */
   moves = false
-  /** Whether it was heard since the last look. */
+  /** Whether a message has arrived since the last sweep. */
   heard = true
-  /** The milliseconds between two PINGs that the client has asked for, and when it got the last one. */
+  /** The PING interval in milliseconds that the client has requested, and when the last PING was sent. */
   readonly pings = { interval: 0, sentAt: 0 }
-  /** When its connection was lost, as `performance.now()` counts. */
+  /** When the connection was lost, from `performance.now()`. */
   lostAt = 0
 
   constructor(id: string, address: Buffer[], key: string | null, link: (session: Session) => LinkOptions) {
@@ -42,7 +42,7 @@ export class Session {
     return this.link.store.instances
   }
 
-  /** It has come back, or has another connection. */
+  /** Moves the session to the client's new connection. */
   moveTo(address: Buffer[], load: Load): void {
     if (this.address !== null) this.load.sessions--
     load.sessions++
@@ -51,7 +51,7 @@ export class Session {
     this.address = address
   }
 
-  /** Its connection is gone. */
+  /** Marks the session as disconnected. */
   park(): void {
     if (this.address === null) return
     this.address = null
@@ -60,7 +60,7 @@ export class Session {
     this.link.lost()
   }
 
-  /** It will not come back. */
+  /** Ends the session, and disposes of its instances. */
   end(): void {
     this.park()
     const error = this.link.pending > 0 ? new ConnectionLost('The client has disconnected') : undefined
@@ -70,20 +70,25 @@ export class Session {
   }
 }
 
-/** What a session is known by while it is connected: a number for the ids that libzmq makes, which begin with 0. */
+/**
+ * Converts a return address to a map key. Routing ids that libzmq generates, which begin with 0, become
+ * numbers.
+ */
 export function addressKey(address: readonly Buffer[]): string | number {
   const [first] = address
   if (!first || address.length !== 2)
     return address.map((each) => `${each.length}:${each.toString('latin1')}`).join()
   const key = keyOf(first)
-  // Clients choose their ids: none may look like the address of another behind a proxy
+  // Clients choose their own ids, so the prefix keeps an id from imitating the address of a client behind a
+  // proxy
   return typeof key === 'number' ? key : `#${key}`
 }
 
 /**
- * The sessions of a daemon. It notices that a client has disconnected by `mandatory` of its ROUTER: a message that cannot be routed has no
- * connection. So it sends a PING to clients that have been silent for a heartbeat interval, unless the socket knows that they are connected. That needs no metadata of libzmq, and works over inproc,
- * too.
+ * The sessions of a daemon. It detects disconnected clients through the ROUTER option `mandatory`, with which
+ * sending to them fails. So it sends a PING to each client that has been silent for a heartbeat interval,
+ * unless the socket knows that the client is connected. This needs no metadata from libzmq, and also works
+ * over inproc.
  */
 export class SessionTable {
   readonly loads: Loads = new Loads()
@@ -106,7 +111,10 @@ export class SessionTable {
     return this.#byId.values()
   }
 
-  /** The session at an address, if it has that key. Clients choose their ids, so another client may have taken the address. */
+  /**
+   * Returns the session at an address, if it has this key. Clients choose their ids, so another client may
+   * have taken the address.
+   */
   at(address: readonly Buffer[], key: string | null): Session | undefined {
     const session = this.#byAddress.get(addressKey(address))
     if (!session) return undefined
@@ -118,13 +126,19 @@ export class SessionTable {
     return session
   }
 
-  /** The id of a new session: the client's own, so that it can come back even when it was not welcomed. */
+  /**
+   * Returns the id for a new session. The client's own id is used if it is valid and free, so that the client
+   * can resume the session even if the welcome is lost.
+   */
   idFor(wanted: unknown): string {
     const isFree = typeof wanted === 'string' && /^[\da-f]{32}$/.test(wanted) && !this.#byId.has(wanted)
     return isFree ? wanted : randomBytes(16).toString('hex')
   }
 
-  /** A client may have connected twice before it was accepted: the later session is the current one. */
+  /**
+   * Adds a session. If a client has connected twice before it was accepted, the later session replaces the
+   * earlier one.
+   */
   add(session: Session): void {
     const earlier = this.#byId.get(session.id)
     if (earlier) this.end(earlier)
@@ -132,7 +146,7 @@ export class SessionTable {
     if (session.address) this.#byAddress.set(addressKey(session.address), session)
   }
 
-  /** The session that a client had before its connection broke, if it is still there and the client's. */
+  /** Resumes a session on a new connection, if the session still exists and has the client's key. */
   resume(id: unknown, key: string | null, address: Buffer[]): Session | undefined {
     const session = this.#byId.get(String(id))
     if (!session || session.key !== key) return undefined
@@ -143,7 +157,7 @@ export class SessionTable {
     return session
   }
 
-  /** It cannot be reached at present. */
+  /** Marks a session as disconnected, but keeps it for the client to resume. */
   park(session: Session): void {
     if (session.address) this.#byAddress.delete(addressKey(session.address))
     session.park()
@@ -155,7 +169,7 @@ export class SessionTable {
     session.end()
   }
 
-  /** Finds out who has gone, and ends those who have been away for too long. */
+  /** Detects disconnected clients, and ends the sessions that have been disconnected for too long. */
   sweep(): void {
     this.loads.sweep()
     for (const session of [...this.#byId.values()]) {
@@ -166,7 +180,7 @@ export class SessionTable {
   }
 }
 
-/** A client of 1.0 that uses an interface with sessions. */
+/** The session of a ZeroJSON 1.0 client that uses an interface with sessions. */
 export interface Session10 {
   readonly id: string
   readonly store: Store
@@ -179,11 +193,11 @@ const IDLE = 3_600_000
 const MOST_SESSIONS = 20_000
 
 /**
- * The sessions of 1.0: known by their ids, and ended when nobody used them for an hour, or when there are too many, those first
- * that were not used for longest: whoever sends no id gets a new one.
+ * The sessions of ZeroJSON 1.0, by id. A session ends after an hour without use. Each request without an id
+ * creates a session, so their number is limited, and the least recently used one ends first.
  */
 export class SessionTable10 {
-  /** In the order in which they were used. */
+  /** The sessions, least recently used first. */
   readonly #sessions = new Map<string, Session10>()
   readonly #idle: number
   readonly #most: number
@@ -197,7 +211,7 @@ export class SessionTable10 {
     return this.#sessions.values()
   }
 
-  /** @throws {@link SessionExpired} for an id that is not known, or another caller's. */
+  /** @throws {@link SessionExpired} if the id is unknown, or belongs to another caller. */
   find(id: string, caller: Caller): Session10 {
     const session = this.#sessions.get(id)
     if (!session || session.caller.key !== caller.key || this.#isOver(session))

@@ -1,9 +1,9 @@
 import type { Incoming } from '../transport/server-socket.ts'
 
-/** A message that waits. */
+/** A queued message. */
 export interface Waiting {
   readonly message: Incoming
-  /** As `performance.now()` counts. */
+  /** The time of arrival, from `performance.now()`. */
   readonly arrived: number
   readonly size: number
 }
@@ -27,7 +27,10 @@ class Fifo<Item> {
   }
 }
 
-/** A queue for each connection. They take turns, so a client with many calls does not hold up the others. */
+/**
+ * A queue for each connection. They are served in turn, so a client with many calls does not delay the
+ * others.
+ */
 export class ConnectionQueues {
   length = 0
   bytes = 0

@@ -6,7 +6,10 @@ import { allAddresses } from '../transport/server-socket.ts'
 import type { DaemonOptions } from './daemon-options.ts'
 import { withPortOf } from './registration.ts'
 
-/** Returns the option `address` as a list. Throws if an address to listen on or to advertise is invalid or missing. */
+/**
+ * Returns the option `address` as an array. Throws if an address to listen on or to advertise is invalid or
+ * missing.
+ */
 export function checkAddresses(options: DaemonOptions): readonly string[] {
   const addresses = typeof options.address === 'string' ? [options.address] : options.address
   if (!Array.isArray(addresses) || addresses.length === 0)
@@ -19,14 +22,17 @@ export function checkAddresses(options: DaemonOptions): readonly string[] {
   return addresses
 }
 
-/** The first address that is advertised, or else the first bound address that clients can connect to. Throws if there is none. */
+/**
+ * Returns the first advertised address, or else the first bound address that clients can connect to. Throws
+ * if there is none.
+ */
 export function advertisedAddress(bound: readonly string[], { advertise = [] }: DaemonOptions): string {
   const [first = bound.find((each) => !isWide(each))] = [advertise].flat()
   if (first === undefined) throw nowhere(bound[0] ?? '')
   return withPortOf(bound, first)
 }
 
-/** Whether an address is "all interfaces", to which nobody can connect. */
+/** Whether an address means "all interfaces". Clients cannot connect to such an address. */
 const isWide = (address: string): boolean => /^tcp:\/\/(\*|0\.0\.0\.0|\[::\]):/.test(address)
 
 function nowhere(wide: string): ConfigurationError {
@@ -35,7 +41,7 @@ function nowhere(wide: string): ConfigurationError {
   )
 }
 
-/** Throws if the daemon would register an address to which nobody can connect. */
+/** Throws if the daemon would register an address that clients cannot connect to. */
 function checkAdvertised(addresses: readonly string[], options: DaemonOptions): void {
   const { advertise, legacyAddress, legacyAdvertise } = options
   const wide = allAddresses({ addresses, legacyAddress }).find(isWide)

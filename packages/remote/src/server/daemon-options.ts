@@ -25,26 +25,27 @@ export interface DaemonOptions extends ServerSecurity, RegistrationOptions, Rule
   /** One or more addresses to listen on: `tcp://127.0.0.1:*`, `ipc://…`, `inproc://…`. */
   address: string | readonly string[]
   /**
-   * An additional address that requires no heartbeats. It is for ZeroJSON 1.0 peers, which send none during an attachment, if
-   * their attachments take longer than the heartbeat timeout. Nameservers return this address to 1.0 clients.
+   * An additional address without heartbeats. Use it for ZeroJSON 1.0 peers whose attachments take longer
+   * than the heartbeat timeout, because they send no heartbeats during an attachment. Nameservers return this
+   * address to 1.0 clients.
    */
   legacyAddress?: string
   /**
-   * Whether callers receive the stacks of errors. By default, they do if the daemon can be reached only from this machine.
-   * With `'variables'`, they also receive the variables of the functions on the stack, for debugging. That slows the process
-   * down, and each error takes a few milliseconds. Values with names that suggest a secret are hidden, but other secrets are
-   * not, so allow only trusted callers.
+   * Whether callers receive the stacks of errors. By default, they do if the daemon can be reached only from
+   * this machine. With `'variables'`, they also receive the variables of the functions on the stack, for
+   * debugging. That slows the process down, and each error takes a few milliseconds. Values with names that
+   * suggest a secret are hidden, but other secrets are not, so allow only trusted callers.
    */
   stacks?: Stacks
   /**
-   * The maximum number of concurrent calls per connection, and of clients that share a connection behind a proxy. Default: 16
-   * 384.
+   * The maximum number of concurrent calls per connection, and of clients that share a connection behind a
+   * proxy. Default: 16 384.
    */
   maxInFlight?: number
   /**
-   * The maximum number of bytes of replies and streams that a client may leave unread; -1 means no limit. Beyond it, the
-   * client's new calls wait until it has read, while running calls still reply. Callbacks to the client wait too, and are
-   * refused with `Busy` once the same amount is waiting again. Default: 64 MiB.
+   * The maximum number of bytes of replies and streams that a client may leave unread; -1 means no limit.
+   * Beyond it, the client's new calls wait until it has read, while running calls still reply. Callbacks to
+   * the client wait too, and are refused with `Busy` once the same amount is waiting again. Default: 64 MiB.
    */
   maxUnread?: number
   /** How long a client can resume its session after its connection broke. Default: 30 000. */
@@ -54,26 +55,31 @@ export interface DaemonOptions extends ServerSecurity, RegistrationOptions, Rule
   /** The heartbeat settings. A field that is left out keeps its default. */
   heartbeat?: Partial<Heartbeat>
   /**
-   * The maximum size in bytes of an attachment, and of the JSON of a call's values; 3 MiB of JSON are always allowed. -1 means
-   * no limit. By default, attachments have no limit, and JSON is limited to 64 MiB.
+   * The maximum size in bytes of an attachment, and of the JSON of a call's values; 3 MiB of JSON are always
+   * allowed. -1 means no limit. By default, attachments have no limit, and JSON is limited to 64 MiB.
    */
   maxMessageSize?: number
   /** Identifies callers by tokens. Without it, users are identified by the certificates in `clients`. */
   authentication?: AuthenticationOptions
-  /** Decides on each connecting client; see {@link ServerHandshake}. If it is set, ZeroJSON 1.0 clients are refused. */
+  /**
+   * Accepts or rejects each connecting client; see {@link ServerHandshake}. If it is set, ZeroJSON 1.0
+   * clients are refused.
+   */
   handshake?: ServerHandshake
   /** Whether calls are counted, for `daemon.metrics` and the interface `org.czmq.metrics`. */
   metrics?: boolean
   /**
-   * How many **microseconds** the daemon busy-waits for the next call before the thread sleeps, at most 10 000. It shortens calls
-   * that are made one after the other, and costs CPU time. Default: 0, which turns it off.
+   * How many **microseconds** the daemon busy-waits for the next call before the thread sleeps, at most
+   * 10 000. It speeds up sequential calls, and costs CPU time. Default: 0, which turns it off.
    */
   spin?: number
-  /** The context of the sockets. If it is set, all connections use libzmq, also those that could be direct. */
+  /**
+   * The context of the sockets. If it is set, all connections use libzmq, even those that could be direct.
+   */
   context?: SocketContext
 }
 
-/** Also those of nameservers, which are daemons. */
+/** The schema of a daemon's options. Nameservers are daemons, and use it too. */
 export const DAEMON_OPTIONS: OptionNames<DaemonOptions> = {
   address: true,
   advertise: TEXT_OR_TEXTS,

@@ -30,7 +30,7 @@ import { checkDenied, Rules, ruling } from './rules.ts'
 import { watchVariables } from './stack-variables.ts'
 import { authentication } from './token-authentication.ts'
 
-/** Whose instances are disposed of. */
+/** The daemon that is currently disposing of its instances. */
 const disposing = new AsyncLocalStorage<Daemon>()
 
 export type { DaemonOptions } from './daemon-options.ts'
@@ -49,7 +49,7 @@ type AnyClass = abstract new (...args: never) => object
 export class Daemon {
   /** A unique id, which also distinguishes this daemon from an earlier one at the same address. */
   readonly boot: string = randomUUID()
-  /** The name of the service: `/com/foo/stock/1`. */
+  /** The name of the service, such as `/com/foo/stock/1`. */
   readonly service: string
   readonly #socket: ServerSocket
   readonly #provider = new Provider()
@@ -112,11 +112,11 @@ export class Daemon {
   }
 
   /**
-   * Starts a daemon. With a nameserver it is registered there as soon as it provides something.
+   * Starts a daemon. If it has a nameserver, it registers there as soon as it provides an interface.
    *
-   * @throws {@link ConfigurationError} (rejects with) for an option that does not exist, when it would be reachable from other
-   *   machines without CURVE, and without a certificate where options or nameservers require one; the errors of `bind` in
-   *   `czmq`.
+   * @throws {@link ConfigurationError} (rejects with) for an unknown option, if other machines could reach
+   *   the daemon without CURVE, or if its options or nameservers require a missing certificate. Also rejects
+   *   with the errors of `bind` in `czmq`.
    */
   static async start(given: DaemonOptions): Promise<Daemon> {
     const checked = checkOptions('A daemon', given, DAEMON_OPTIONS)
@@ -162,14 +162,14 @@ export class Daemon {
     return metrics
   }
 
-  /** The metrics of each method; empty unless the option `metrics` is set. */
+  /** Returns the metrics of each method. They are empty unless the option `metrics` is set. */
   metrics(): MethodMetrics[] {
     return this.#metrics?.read() ?? []
   }
 
   /**
-   * Returns the counters for work that is not a call, such as the jobs of a queue. Metrics and the dashboard show it like a
-   * method of the interface. After 100 names, further ones share the entry `(other)`.
+   * Returns the counters for work that is not a call, such as the jobs of a queue. Metrics and the dashboard
+   * show it like a method of the interface. After 100 names, further ones share the entry `(other)`.
    *
    * @throws {@link ConfigurationError} without the option `metrics`.
    */
@@ -209,21 +209,21 @@ export class Daemon {
   }
 
   /**
-   * Resolves when the nameservers know the current interfaces, or immediately if there is no nameserver. While none can be
-   * reached, it waits and emits a process warning. It rejects if they refuse the registration, or if the daemon is closed
-   * first.
+   * Resolves when the nameservers know the current interfaces, or immediately if there is no nameserver.
+   * While none can be reached, it waits and emits a process warning. It rejects if they refuse the
+   * registration, or if the daemon is closed first.
    */
   get registered(): Promise<void> {
     return this.#registration?.registered ?? Promise.resolve()
   }
 
   /**
-   * Provides a class with `@provides`, or a class or object under a name. A plain object exposes its functions, except those
-   * whose names begin with `_`. If you provide a proxy, calls are forwarded, so one service can be the front end of others,
-   * including ZeroJSON 1.0 services.
+   * Provides a class with `@provides`, or a class or object under a name. A plain object exposes its
+   * functions, except those whose names begin with `_`. If you provide a proxy, calls are forwarded, so one
+   * service can be the front end of others, including ZeroJSON 1.0 services.
    *
-   * @throws {@link ConfigurationError} if the name is taken or invalid, if nothing is exposed, or if the interface requires
-   *   tokens that the daemon cannot validate.
+   * @throws {@link ConfigurationError} if the name is taken or invalid, if nothing is exposed, or if the
+   *   interface requires tokens that the daemon cannot validate.
    */
   provide(target: AnyClass | object, options?: ProvideOptions): void
   provide<T extends object>(
@@ -242,10 +242,10 @@ export class Daemon {
   }
 
   /**
-   * Withdraws an interface, given by its name or as it was passed to {@link provide}. New calls are refused with
-   * {@link Moved}, so located proxies use other instances. Running calls finish, and references that they returned stay valid.
-   * Instances that the daemon created are disposed of once they are unused. {@link registered} resolves when the nameservers
-   * have been updated.
+   * Withdraws an interface, given by its name or as it was passed to {@link provide}. New calls are refused
+   * with {@link Moved}, so located proxies use other instances. Running calls finish, and references that
+   * they returned stay valid. Instances that the daemon created are disposed of once they are unused.
+   * {@link registered} resolves when the nameservers have been updated.
    *
    * @returns Whether it was provided.
    */
@@ -259,11 +259,11 @@ export class Daemon {
   }
 
   /**
-   * The URI of an interface, given by its name or as it was provided: {@link Context.proxy} makes a proxy of it. It has the first address that is
-   * advertised, and the public key of the daemon.
+   * Returns the URI of an interface, given by its name or as it was provided. {@link Context.proxy} creates a
+   * proxy from it. The URI contains the first advertised address and the daemon's public key.
    *
-   * @throws {@link ConfigurationError} if the interface is not provided, or if the daemon listens on all interfaces and
-   *   `advertise` is not set.
+   * @throws {@link ConfigurationError} if the interface is not provided, or if the daemon listens on all
+   *   interfaces and `advertise` is not set.
    */
   uriOf(target: string | object): string {
     const name = this.#provider.nameOf(target)
@@ -278,17 +278,17 @@ export class Daemon {
   }
 
   /**
-   * Shuts down gracefully: it stops listening, unregisters from the nameserver, and tells clients to make new calls at its
-   * successor; calls that still arrive are refused with {@link Moved}. It gives running calls the time of `grace` to finish, and
-   * disposes of the instances that it created. Further calls do nothing. With libzmq as its {@link transport}, the port stays
-   * open until the end, and new clients are turned away.
+   * Shuts down gracefully. The daemon stops listening, unregisters from the nameserver, and asks clients to
+   * send new calls to its successor. Calls that still arrive are refused with {@link Moved}. It waits up to
+   * `grace` for running calls, and disposes of the instances that it created. Further calls do nothing. With
+   * libzmq as the {@link transport}, the port stays open until the end, and new clients are refused.
    *
-   * @returns Resolves when the shutdown is complete. Inside a call of this daemon, it resolves when all other calls have
-   *   finished, and the shutdown completes after that call has replied.
+   * @returns Resolves when the shutdown is complete. Inside a call of this daemon, it resolves when all other
+   *   calls have finished, and the shutdown completes after that call has replied.
    */
   close(): Promise<void> {
     this.#closing ??= outsideCalls(() => this.#close())
-    // An instance that ends the daemon with itself is part of the end
+    // An instance that closes the daemon while it is being disposed of must not wait for the shutdown
     if (disposing.getStore() === this) return Promise.resolve()
     const call = currentOrNone()
     return !call || call.isOver ? this.#closing : this.#closeIn(call, this.#closing)
@@ -316,13 +316,13 @@ export class Daemon {
     })
   }
 
-  /** {@link close}, for `await using`. */
+  /** Calls {@link close}, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close()
   }
 }
 
-/** The client with which a daemon calls the services whose proxies it was given. */
+/** Creates the client with which a daemon calls the services whose proxies it receives. */
 function clientFor(
   { certificate, context, heartbeat = HEARTBEAT }: DaemonOptions,
   reach: NetworkScope,
@@ -337,7 +337,7 @@ function clientFor(
   })
 }
 
-/** Has errors tell variables if that is asked for; what it answers ends that. */
+/** Starts to add variables to stacks if `stacks` asks for that. Resolves to a function that stops it. */
 async function variablesFor(stacks: unknown): Promise<() => void> {
   if (stacks === 'variables') return watchVariables()
   if (stacks !== undefined && typeof stacks !== 'boolean')

@@ -1,7 +1,10 @@
-/** Whether a text matches a pattern in which `*` stands for any characters. The time is that of their lengths, multiplied. */
+/**
+ * Whether a string matches a pattern in which `*` stands for any characters. The time is at most proportional
+ * to the product of their lengths.
+ */
 export function matchesGlob(pattern: string, text: string): boolean {
   let [at, position] = [0, 0]
-  /** Behind the last star, and which part of the text it has so far. */
+  /** The pattern position after the last star, and the text position up to which that star has matched. */
   let [star, taken] = [-1, 0]
   while (position < text.length) {
     if (pattern[at] === '*') {

@@ -13,7 +13,7 @@ import type { Provider } from './provider.ts'
 import type { SessionlessTraffic } from './sessionless.ts'
 import type { Shutdown } from './shutdown.ts'
 
-/** What sessions need to know of their daemon. */
+/** The settings of a daemon that its sessions need. */
 export interface SessionOptions {
   socket: ServerSocket
   provider: Provider
@@ -22,11 +22,11 @@ export interface SessionOptions {
   service: string
   stacks: Stacks
   maxInFlight: number
-  /** So many bytes an attachment may have; -1 is no limit. */
+  /** The maximum size of an attachment in bytes; -1 means no limit. */
   maxMessageSize: number
-  /** So many bytes of JSON the values of a call may have; -1 is no limit. */
+  /** The maximum size in bytes of the JSON of a call's values; -1 means no limit. */
   mostValues: number
-  /** So many bytes a client may leave unread. */
+  /** The maximum number of bytes that a client may leave unread. */
   maxUnread: number
   /** Connects to the services whose proxies clients pass. */
   introductions: Introductions
@@ -41,7 +41,7 @@ interface Parts {
   send: (session: Session, frames: Frame[]) => boolean
 }
 
-/** Replies to HELLO: it resumes the client's session, or opens a new one. */
+/** Replies to HELLO by resuming the client's session, or opening a new one. */
 export class Greeter {
   readonly #options: SessionOptions
   readonly #sessions: SessionTable
@@ -49,7 +49,7 @@ export class Greeter {
   readonly #admission: Admission | null
   readonly #shutdown: Shutdown
   readonly #send: Parts['send']
-  /** Where clients may be. */
+  /** The widest scope in which clients may be. */
   readonly #where: NetworkScope
 
   constructor(options: SessionOptions, { sessions, traffic, admission, shutdown, send }: Parts) {
@@ -62,7 +62,7 @@ export class Greeter {
     this.#where = scopeOf(options.socket.places)
   }
 
-  /** Throws what the client is to be told. */
+  /** Handles a HELLO. If it throws, the error is sent to the client. */
   hello(address: Buffer[], packet: Packet, key: string | null): void {
     const { header } = packet
     if (header.version !== VERSION) throw new BadRequest(`HELLO requires version ${VERSION}`)

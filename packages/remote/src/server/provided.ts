@@ -31,9 +31,9 @@ export interface Provided {
   readonly target: object
   readonly members: Members
   readonly mode: InstanceMode
-  /** Makes an instance, or promises one. */
+  /** Creates an instance, or a promise of one. */
   readonly make: () => object | Promise<object>
-  /** Whether its instances are made here, and disposed of here. */
+  /** Whether the daemon creates the instances, and so disposes of them. */
   readonly own: boolean
   readonly doc: string
   readonly version: string | null
@@ -44,11 +44,11 @@ export interface Provided {
 /** Options of {@link Daemon.provide}. They take precedence over decorators. */
 export interface ProvideOptions<T extends object = object> extends BehaviorOptions, InterfaceOptions {
   /**
-   * Options for each method. The methods named here are exposed even without decorators, and getters and fields named here can
-   * be read.
+   * Options for each method. The methods named here are exposed even without decorators, and getters and
+   * fields named here can be read.
    */
   methods?: ObjectOptions<T>
-  /** What the interface is for. */
+  /** A description of the interface. */
   doc?: string
 }
 
@@ -64,13 +64,13 @@ const PROVIDE_OPTIONS: OptionNames<ProvideOptions> = {
   version: TEXT,
 }
 
-/** The members of a proxy: only the other service knows them. */
+/** The placeholder for the members of a provided proxy, which only the other service knows. */
 export const ELSEWHERE: Members = new Map()
 
 /**
- * What is provided when a daemon is given a class or an object.
+ * Creates the interface for a class or object that is passed to a daemon.
  *
- * @throws {@link ConfigurationError} for what cannot be provided.
+ * @throws {@link ConfigurationError} if the target cannot be provided.
  */
 export function providedOf(name: unknown, target: unknown, given: ProvideOptions): Provided {
   const options = checkOptions('An interface', given, PROVIDE_OPTIONS)
@@ -82,7 +82,7 @@ export function providedOf(name: unknown, target: unknown, given: ProvideOptions
 }
 
 function ofClass(name: unknown, target: AnyClass, options: ProvideOptions): Provided {
-  // Some functions have none
+  // Arrow functions and methods have no prototype
   const prototype = (target.prototype ?? {}) as object
   const members = membersNamed(target, (options.methods ?? {}) as NamedOptions)
   if (members.size === 0) throw nothingOf(target)
@@ -97,7 +97,10 @@ function ofClass(name: unknown, target: AnyClass, options: ProvideOptions): Prov
   }
 }
 
-/** Makes instances of a class; they travel by reference with `named`, which no decorator has declared. */
+/**
+ * Returns a factory for instances of a class. If an instance is sent by reference, it exposes `named`, the
+ * members from the option `methods`.
+ */
 function makerOf(
   target: AnyClass,
   { create }: BehaviorOptions,
@@ -115,7 +118,10 @@ function makerOf(
   }
 }
 
-/** A `create` that a class inherits may make an instance of the class that it was written for, which does not do what the other one says. */
+/**
+ * Throws if an inherited `create` has returned an instance of a base class, which would lack the subclass's
+ * overrides.
+ */
 function checkMade(made: object, { name, prototype }: AnyClass): void {
   const chain = chainOf(prototype as object)
   const shared = chain.findIndex((each) => Object.prototype.isPrototypeOf.call(each, made))
@@ -159,7 +165,7 @@ function membersOfObject(target: object, methods: NamedOptions | undefined): Mem
   return members
 }
 
-/** What there is, and who may do what, the other service says. */
+/** Creates the interface for a proxy. The other service determines its members and access rules. */
 function ofProxy(name: unknown, target: object, options: ProvideOptions): Provided {
   return {
     ...describedBy(name, optionsFor(null, options)),
@@ -175,7 +181,9 @@ function ofProxy(name: unknown, target: object, options: ProvideOptions): Provid
 
 type DeclaredOptions = ClassOptions & Pick<ProvideOptions, 'doc'>
 
-/** What is declared when something is provided, then what its class says, or inherits. */
+/**
+ * Merges the options of `provide` with those that the class declares or inherits. The former take precedence.
+ */
 function optionsFor(prototype: object | null, options: ProvideOptions): DeclaredOptions {
   const declared = nearestOf<DeclaredOptions>([options, classOptionsOf(prototype)])
   checkChoice('authentication', declared.authentication, ['required', 'never'])
@@ -183,7 +191,7 @@ function optionsFor(prototype: object | null, options: ProvideOptions): Declared
   return declared
 }
 
-/** An option with another value would be taken for one that is absent. */
+/** Throws for an unknown value, which would otherwise be treated as if the option were not set. */
 function checkChoice(name: string, value: unknown, choices: readonly string[]): void {
   if (value === undefined || choices.includes(value as string)) return
   throw new ConfigurationError(

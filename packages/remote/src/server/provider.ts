@@ -13,13 +13,16 @@ import { goesByReference } from '../session/references/by-reference.ts'
 import { passOn } from '../session/references/forwarding.ts'
 import { ELSEWHERE, type Provided, type ProvideOptions, providedOf } from './provided.ts'
 
-/** What callers are told of an interface beforehand. */
+/** The properties of an interface that clients receive before they call it. */
 interface Special {
   readonly idempotent: readonly string[]
   readonly session: boolean
 }
 
-/** Where instances are kept that serve more than one call; until one is made, the promise of it. */
+/**
+ * The instances that serve more than one call, by interface. An instance that is still being created is a
+ * promise.
+ */
 export type Instances = Map<string, object>
 
 const NO_TRAITS = { oneway: false, idempotent: false }
@@ -28,28 +31,28 @@ const NO_TRAITS = { oneway: false, idempotent: false }
 export class Provider {
   readonly #interfaces = new Map<string, Provided>()
   readonly #singles: Instances = new Map()
-  /** The names of interfaces that were taken back. */
+  /** The names of withdrawn interfaces. */
   readonly #withdrawn = new Set<string>()
   readonly #hooks: Hook[] = []
-  /** Kept until the interfaces change: every client that connects gets it. */
+  /** Cached until the interfaces change, because every connecting client receives it. */
   #meta: Record<string, Special> | null = null
 
-  /** The names of all interfaces but the daemon's own, which all have. */
+  /** The names of all interfaces, except the built-in one that every daemon has. */
   get names(): string[] {
     return [...this.#interfaces.keys()].filter((each) => each !== DAEMON)
   }
 
-  /** Instances that were made here, for all. */
+  /** The shared instances that the daemon has created. */
   get instances(): object[] {
     return [...this.#singles].filter(([name]) => this.#interfaces.get(name)?.own).map(([, each]) => each)
   }
 
-  /** Adds what is done around every call; the first is the outermost. */
+  /** Adds a hook that wraps every call. The first hook is the outermost. */
   use(hook: Hook): void {
     this.#hooks.push(hook)
   }
 
-  /** Provides an interface; `authenticates` says whether tokens are understood. */
+  /** Provides an interface. `authenticates` is whether the daemon can validate tokens. */
   provide(name: unknown, target: object, options: ProvideOptions, authenticates: boolean = false): Provided {
     const provided = providedOf(name, target, options)
     if (this.#interfaces.has(provided.name))
@@ -64,13 +67,13 @@ export class Provider {
     return provided
   }
 
-  /** The name under which something is provided, whether it is given by that, as a class or as an object. */
+  /** Returns the name of a provided interface, given its name, class or object. */
   nameOf(target: string | object): string | undefined {
     if (typeof target === 'string') return this.names.find((each) => each === target)
     return this.names.find((each) => this.#interfaces.get(each)?.target === target)
   }
 
-  /** Takes an interface back. Calls that run are finished; `sessions` are the instances of each client. */
+  /** Withdraws an interface; running calls still finish. `sessions` holds the instances of each client. */
   withdraw(name: string, sessions: Iterable<Instances>): void {
     const own = this.#interfaces.get(name)?.own === true
     this.#interfaces.delete(name)
@@ -89,9 +92,10 @@ export class Provider {
   }
 
   /**
-   * The interface.
+   * Returns the interface with this name.
    *
-   * @throws {@link Moved} when it was taken back, so that callers ask others; {@link BadRequest} when there was none.
+   * @throws {@link Moved} if it was withdrawn, so that callers try other instances; {@link BadRequest} if it
+   *   never existed.
    */
   find(name: string): Provided {
     const provided = this.#interfaces.get(name)
@@ -100,14 +104,14 @@ export class Provider {
     throw this.unsupported(name)
   }
 
-  /** What ZeroJSON 1.0 has for an interface that there is not. */
+  /** Returns the error that ZeroJSON 1.0 prescribes for an unknown interface. */
   unsupported(name: string): BadRequest {
     const near = nearest(name, this.#interfaces.keys())
     const hint = near === undefined || near === name ? '' : `; did you mean ${near}?`
     return new BadRequest(`Unsupported interface: ${name}${hint}`)
   }
 
-  /** An interface by its name. */
+  /** Returns the interface with this name, if it is provided. */
   get(name: string): Provided | undefined {
     return this.#interfaces.get(name)
   }
@@ -116,13 +120,13 @@ export class Provider {
     return this.#hooks.length > 0
   }
 
-  /** Hooks, then the call. */
+  /** Runs the hooks around `next`. */
   around(invocation: Invocation, next: () => unknown): unknown {
     if (this.#hooks.length === 0) return next()
     return this.#hooks.reduceRight<() => unknown>((inner, hook) => () => hook(invocation, inner), next)()
   }
 
-  /** Carries out a call with the instance that serves it. */
+  /** Executes a call on the instance that serves it. */
   invoke(invocation: Invocation, sessionInstances: Instances): unknown {
     const provided = this.find(invocation.interface ?? '')
     const { method, wants, ahead } = invocation
@@ -151,7 +155,9 @@ export class Provider {
     })
   }
 
-  /** What callers are told beforehand: which methods may be called again, and which interfaces have sessions. */
+  /**
+   * Returns the metadata for the welcome: which methods are idempotent, and which interfaces have sessions.
+   */
   meta(): Record<string, Special> {
     if (this.#meta) return this.#meta
     const all = this.names.map((name): [string, Special] => [name, this.special(name)])
@@ -161,7 +167,7 @@ export class Provider {
     return this.#meta
   }
 
-  /** What callers are told of one interface. */
+  /** Returns the metadata of one interface. */
   special(name: string): Special {
     const { members = [], mode } = this.#interfaces.get(name) ?? {}
     const safe = [...members].filter(([, each]) => each.kind === 'method' && each.idempotent)
@@ -169,11 +175,12 @@ export class Provider {
   }
 }
 
-/** The instance, or a promise of it: all who call meanwhile wait for the same. */
+/** Returns the instance, or a promise of it that concurrent calls share. */
 function instanceOf({ name, make }: Provided, instances: Instances, context: CallContext): object {
   const known = instances.get(name)
   if (known) return known
-  // It knows who has called first, but is there for others when that one gives up
+  // The factory sees the first caller, but is not cancelled with that call, because other calls may need the
+  // instance
   const made = runAs(context.derived(), make)
   const instance = isThenable(made) ? Promise.resolve<object>(made) : made
   instances.set(name, instance)
@@ -181,7 +188,7 @@ function instanceOf({ name, make }: Provided, instances: Instances, context: Cal
   return instance
 }
 
-/** What could not be made is tried again by the next call. */
+/** Stores an instance once it has been created. If that fails, the next call tries again. */
 function keepWhenMade(name: string, making: Promise<object>, instances: Instances): void {
   const isWanted = (): boolean => instances.get(name) === making
   making.then(
@@ -190,7 +197,10 @@ function keepWhenMade(name: string, making: Promise<object>, instances: Instance
   )
 }
 
-/** What the call answers by reference, a stream for instance, lives on the instance: that is there as long as it is. */
+/**
+ * Executes a call on a new instance, and disposes of the instance afterwards. If the call returns a
+ * reference, such as a stream, the instance lives until that is released.
+ */
 async function oneCall(
   { make }: Provided,
   { context }: Invocation,
@@ -209,7 +219,7 @@ async function oneCall(
   }
 }
 
-/** What `introspect` answers about an interface. */
+/** Returns the result of `introspect` for an interface. */
 export async function describe({ name, members, doc, version, data }: Provided): Promise<Introspection> {
   return { ...(await describeMembers(name, members)), version, docstring: doc, data }
 }

@@ -24,15 +24,18 @@ import { SessionlessTraffic } from './sessionless.ts'
 import { Shutdown } from './shutdown.ts'
 import { ZeroJson10Calls } from './zerojson10-calls.ts'
 
-/** What a {@link Reception} needs to know of its daemon. */
+/** The options of a {@link Reception}. */
 export interface ReceptionOptions extends SessionOptions {
-  /** Accepts clients, or rejects them by an error. */
+  /** Accepts a client, or rejects it by throwing. */
   handshake: ServerHandshake | undefined
   /** Milliseconds within which a client whose connection broke can reconnect. */
   linger: number
 }
 
-/** Takes in what clients send to a daemon: of 2.0 with sessions, of 1.0 one by one. */
+/**
+ * Routes the messages that a daemon receives. ZeroJSON 2.0 messages go to their session; 1.0 requests are
+ * handled individually.
+ */
 export class Reception {
   readonly #options: ReceptionOptions
   readonly #socket: ServerSocket
@@ -41,7 +44,7 @@ export class Reception {
   readonly #sessions10 = new SessionTable10()
   readonly #calls10: ZeroJson10Calls
   readonly #admission: Admission | null
-  /** Calls of 1.0, with their correlation ids. */
+  /** The running ZeroJSON 1.0 calls, with their correlation ids. */
   readonly #running10 = new Map<Promise<void>, string>()
   readonly #greeter: Greeter
   readonly #traffic: SessionlessTraffic
@@ -78,7 +81,7 @@ export class Reception {
     this.#calls10 = new ZeroJson10Calls(options.provider, this.#sessions10, limits)
   }
 
-  /** What it has to do. */
+  /** The numbers of sessions, running calls and malformed messages. */
   get statistics(): { sessions: number; running: number; malformed: number } {
     return { sessions: this.#sessions.size, running: this.#running, malformed: this.#malformed }
   }
@@ -87,12 +90,15 @@ export class Reception {
     return [...this.#sessions].reduce((sum, { link }) => sum + link.running.size, this.#running10.size)
   }
 
-  /** The instances that sessions have. */
+  /** The instances of each session. */
   get instances(): Iterable<Instances> {
     return [...this.#sessions, ...this.#sessions10].map((each) => each.instances)
   }
 
-  /** Tells clients that are there what is special about an interface now; the others learn it when they come. */
+  /**
+   * Sends an interface's current metadata to all connected clients. Other clients receive it when they
+   * connect.
+   */
   tellOf(name: string): void {
     const meta = { [name]: this.#provider.special(name) }
     for (const each of this.#sessions) if (each.address) this.#send(each, pack('HELLO', { meta }))
@@ -125,7 +131,10 @@ export class Reception {
     return this.#admission?.holds(address, () => this.#sessions.loads.of(address), message) === true
   }
 
-  /** Calls may have timed out or been cancelled while the handshake ran. */
+  /**
+   * Handles the messages that were held during a handshake. Their calls may have timed out or been cancelled
+   * meanwhile.
+   */
   #receiveHeld(held: readonly HeldMessage[]): void {
     const { cancellations } = this.#backlog
     cancellations.note(held.map((each) => each.message))
@@ -157,7 +166,10 @@ export class Reception {
     if (delay) delay.isSkipped = true
   }
 
-  /** A message without a session is of 1.0, or of a client of 2.0 that was away for too long. */
+  /**
+   * Handles a message without a session. It is a ZeroJSON 1.0 request, or from a 2.0 client whose session has
+   * expired.
+   */
   #withoutSession(address: Buffer[], body: Buffer[], key: string | null): void {
     const command = commandIn(body[0])
     if (command !== undefined && command !== 'CALL') {
@@ -210,7 +222,7 @@ export class Reception {
     this.#traffic.refuse(address, body, new SessionExpired('The session has expired'))
   }
 
-  /** A client that cannot be reached has lost its connection. */
+  /** Sends a message to a client. If that fails, the session is marked as disconnected. */
   #send(session: Session, frames: (Uint8Array | string)[]): boolean {
     if (!session.address) return false
     const sent = this.#socket.send(addressed(session.address, frames))
@@ -226,13 +238,13 @@ export class Reception {
     return this.#send(session, pack('PING', {}))
   }
 
-  /** Finds out who has gone. */
+  /** Detects disconnected clients, and ends expired sessions. */
   sweep(): void {
     this.#sessions.sweep()
     this.#sessions10.sweep()
   }
 
-  /** Ends all sessions; clients are told. */
+  /** Sends BYE to all clients, and ends their sessions. */
   end(): void {
     this.#backlog.flush()
     for (const session of [...this.#sessions]) {

@@ -17,39 +17,43 @@ import { publicKeyOf } from '../transport/curve.ts'
 import type { DiscoveryOptions } from '../transport/discovery.ts'
 import { HEARTBEAT } from '../transport/heartbeat.ts'
 
-/** How a daemon is registered; times are in milliseconds. */
+/** The options for registering a daemon. Times are in milliseconds. */
 export interface RegistrationOptions {
   /** The name of the service. By default, one is generated. */
   service?: string
   /**
-   * The addresses of the nameservers, with their public keys if they have any. The daemon registers with each. `lan#<key>`
-   * discovers the nameserver with that key in the local network, and `lan` one without CURVE.
+   * The addresses of the nameservers, with their public keys if they have any. The daemon registers with
+   * each. `lan#<key>` discovers the nameserver with that key in the local network, and `lan` one without
+   * CURVE.
    */
   nameserver?: string | readonly string[]
-  /** Where nameservers announce themselves. */
+  /** The options for discovering nameservers in the local network. */
   discovery?: DiscoveryOptions
-  /** The addresses that clients connect to; `*` stands for the port of the first TCP address. Default: the bound addresses. */
+  /**
+   * The addresses that clients connect to; `*` stands for the port of the first TCP address. Default: the
+   * bound addresses.
+   */
   advertise?: string | readonly string[]
   /**
-   * The address at which ZeroJSON 1.0 peers reach `legacyAddress`; `*` stands for the bound port. Default: the first host of
-   * `advertise`, with that port.
+   * The address at which ZeroJSON 1.0 peers reach `legacyAddress`; `*` stands for the bound port. Default:
+   * the first host of `advertise`, with that port.
    */
   legacyAdvertise?: string
-  /** Tags by which it can be found. */
+  /** Tags by which the service can be found. */
   metadata?: readonly string[]
   /** Data about the service, which lookups return: at most 16 KiB of JSON. */
   data?: NameData
   /**
-   * How long the nameserver keeps a name that is not renewed; at most a day. The daemon renews it three times per lease.
-   * Default: 60 000.
+   * How long the nameserver keeps a name that is not renewed; at most a day. The daemon renews it three times
+   * per lease. Default: 60 000.
    */
   lease?: number
-  /** Also for the connection to the nameserver. */
+  /** The daemon's certificate, which is also used for the connection to the nameserver. */
   certificate?: Identity | undefined
   context?: SocketContext
 }
 
-/** What is registered. */
+/** The properties of a daemon that are registered. */
 interface Registered {
   readonly service: string
   readonly boot: string
@@ -60,18 +64,21 @@ interface Registered {
 
 const CONNECT_TIMEOUT = 5000
 /**
- * Milliseconds between heartbeats, at most. The lease keeps a name, so they only have to find a silent nameserver. At one a second, they
- * are most of the work of an idle daemon and of its nameserver.
+ * The maximum interval between heartbeats. The lease keeps a name, so heartbeats only have to detect a silent
+ * nameserver. At one per second, they would be most of the work of an idle daemon and its nameserver.
  */
 const HEARTBEAT_INTERVAL = 5000
-/** After a failure it is tried again so many milliseconds later, then after twice as many, up to when it renews anyway. */
+/** The delay before the first retry. It doubles after each failure, up to the renewal interval. */
 const FIRST_PAUSE = 100
-/** The longest pause while another service has the name: that may be a predecessor, and clients wait from the moment it ends. */
+/**
+ * The maximum retry delay while another service has the name. That service may be a predecessor, and clients
+ * have to wait from the moment it exits.
+ */
 const WHILE_TAKEN = 500
-/** Milliseconds that a daemon which shuts down waits for a registration in flight, and then for its removal. */
+/** How long a daemon that shuts down waits for a registration in flight, and then for its removal. */
 const AT_END = 500
 
-/** Keeps a daemon's names at the nameservers, until it ends. */
+/** Keeps a daemon registered at its nameservers until it shuts down. */
 export class Registration {
   readonly #daemon: Registered
   readonly #options: RegistrationOptions
@@ -81,10 +88,10 @@ export class Registration {
   #scheduled = false
   #pause = FIRST_PAUSE
   #again: NodeJS.Timeout | undefined
-  /** Why it failed lately, as warnings have said. */
+  /** The failures that have been reported in warnings since the last success. */
   readonly #warned = new Set<string>()
   #last: Promise<void> = Promise.resolve()
-  /** Who waits for the next attempt, or the end. */
+  /** The callbacks that wait for the next attempt, or for the shutdown. */
   readonly #waiting: (() => void)[] = []
   readonly #ended = new AbortController()
 
@@ -100,7 +107,7 @@ export class Registration {
       heartbeat: { interval },
       peerInterval: interval,
       connectTimeout: Math.min(CONNECT_TIMEOUT, lease),
-      // Whoever comes in its place may know nothing
+      // The nameserver's successor may have no records, so register again
       lost: () => this.changed(),
       ...(discovery && { discovery }),
       ...(certificate !== undefined && { certificate }),
@@ -109,10 +116,13 @@ export class Registration {
     this.#timer = setInterval(() => this.changed(), lease / 3).unref()
   }
 
-  /** When the nameservers know what there is now; rejects when one of them refuses, or when it ends before one was reached. */
+  /**
+   * Resolves when the nameservers have the current interfaces. Rejects if they refuse, or if the daemon is
+   * closed before it has reached one.
+   */
   get registered(): Promise<void> {
     const known = this.#known()
-    // Nobody need ask, as a warning says why
+    // The program need not handle the rejection, because a warning reports it
     known.catch(() => undefined)
     return known
   }
@@ -124,7 +134,7 @@ export class Registration {
         await attempt
         return
       } catch (error) {
-        // The end gives up what is under way
+        // Closing the daemon cancels the attempt in flight
         if (error instanceof Cancelled)
           throw new ServiceNotAvailable('The daemon was closed before it reached a nameserver')
         if (!isUnreachable(error) || this.#ended.signal.aborted) throw error
@@ -137,7 +147,10 @@ export class Registration {
     for (const each of this.#waiting.splice(0)) each()
   }
 
-  /** Interfaces have come; or it is time to renew. What comes in one turn is told at once. */
+  /**
+   * Schedules a registration, because interfaces have changed or the lease is due for renewal. Synchronous
+   * changes are sent together.
+   */
   changed(): void {
     if (this.#scheduled || this.#ended.signal.aborted) return
     this.#scheduled = true
@@ -149,7 +162,10 @@ export class Registration {
     this.#wake()
   }
 
-  /** It is tried again soon; a warning says why. Nameservers that are away are told of when all of them are. */
+  /**
+   * Schedules a retry, and emits warnings. Unreachable nameservers cause a warning only if all nameservers
+   * have failed.
+   */
   #failed(problems: readonly unknown[], areAll: boolean): void {
     if (this.#ended.signal.aborted) return
     for (const each of problems) if (areAll || !isUnreachable(each)) this.#warn(each)
@@ -184,7 +200,7 @@ export class Registration {
     const legacy = legacyAddress === null ? {} : { legacyAddress: legacyOf(legacyAddress, this.#options) }
     const key = await publicKeyOf(this.#options.certificate)
     const about = { boot, metadata: [...metadata], key, lease: this.#lease, ...(data && { data }), ...legacy }
-    // Who has gone is not waited for at the end
+    // A shutdown does not wait for a nameserver whose connection is lost
     const results = await this.#context.tellAll((each, isLost) =>
       call(each, { idempotent: true, signal: isLost ? this.#ended.signal : undefined }).register(
         list,
@@ -200,7 +216,7 @@ export class Registration {
     if (areAll && problems.length > 0) throw problems.find((each) => !isUnreachable(each)) ?? problems[0]
   }
 
-  /** Takes the names back. */
+  /** Unregisters the daemon, and closes the connections to the nameservers. */
   async end(): Promise<void> {
     this.#ended.abort()
     this.#wake()
@@ -216,7 +232,10 @@ export class Registration {
   }
 }
 
-/** Replaces the port `*` of an advertised address with that of the first bound TCP address. Throws if there is none. */
+/**
+ * Replaces the port `*` of an advertised address by the port of the first bound TCP address. Throws if there
+ * is none.
+ */
 export function withPortOf(bound: readonly string[], advertised: string): string {
   if (!advertised.endsWith(':*')) return advertised
   const tcp = bound.find((each) => each.startsWith('tcp://'))
@@ -227,7 +246,10 @@ export function withPortOf(bound: readonly string[], advertised: string): string
   return advertised.slice(0, -':*'.length) + tcp.slice(tcp.lastIndexOf(':'))
 }
 
-/** What is advertised has the host for that of 1.0, too, which has its own port. */
+/**
+ * Returns the advertised address for ZeroJSON 1.0 peers. By default, it has the host of `advertise` and the
+ * bound port.
+ */
 function legacyOf(bound: string, { advertise = [], legacyAdvertise }: RegistrationOptions): string {
   if (legacyAdvertise !== undefined) return withPortOf([bound], legacyAdvertise)
   const host = [advertise].flat().find((each) => each.startsWith('tcp://'))
@@ -235,7 +257,7 @@ function legacyOf(bound: string, { advertise = [], legacyAdvertise }: Registrati
   return withPortOf([bound], host.replace(/:[^:]*$/, ':*'))
 }
 
-/** Whether a nameserver was not reached. */
+/** Whether an error means that a nameserver could not be reached. */
 function isUnreachable(problem: unknown): boolean {
   return [ServiceNotAvailable, ConnectionLost, Timeout, Moved].some((each) => problem instanceof each)
 }

@@ -3,29 +3,32 @@ import type { User } from '../interface/call-context.ts'
 import type { Hook } from '../interface/invocation.ts'
 import { matchesGlob } from './glob.ts'
 
-/** The actions in a nameserver's rules: registering a name, looking it up, and changing the records of others. */
+/**
+ * The actions in a nameserver's rules: registering a name, looking it up, and changing the records of others.
+ */
 export type NameAction = 'register' | 'lookup' | 'manage'
 
 /**
- * An access rule: `{ allow: 'register', keys: [key], names: ['/com/foo/*', 'com.foo.*'] }`. The caller must match one of
- * `keys`, `users` and `roles`; a rule without them matches every caller. The first matching rule applies.
+ * An access rule: `{ allow: 'register', keys: [key], names: ['/com/foo/*', 'com.foo.*'] }`. The caller must
+ * match one of `keys`, `users` and `roles`; a rule without them matches every caller. The first matching rule
+ * applies.
  */
 export interface Rule<Action extends string = string> {
-  /** What the rule allows; `'*'` for all. Either this or `deny`. */
+  /** The actions that the rule allows; `'*'` means all. Set either this or `deny`. */
   allow?: Action | '*' | readonly (Action | '*')[]
-  /** What the rule denies. */
+  /** The actions that the rule denies. */
   deny?: Action | '*' | readonly (Action | '*')[]
   /** Public keys of callers, each exactly 40 characters of Z85. Callers without CURVE have no key. */
   keys?: readonly string[]
   /** User names, from an authenticator or the certificates in `clients`; `*` matches any characters. */
   users?: readonly string[]
-  /** Roles of users, likewise. */
+  /** User roles; `*` matches any characters. */
   roles?: readonly string[]
   /** The names that the rule applies to; `*` matches any characters. Default: all. */
   names?: readonly string[]
 }
 
-/** Who asks. */
+/** The caller that a rule is checked against. */
 export interface Asker {
   readonly key: string | null
   readonly user: User | null
@@ -41,12 +44,14 @@ export interface RuleOptions<Action extends string> {
 
 const FIELDS = new Set(['allow', 'deny', 'keys', 'users', 'roles', 'names'])
 
-/** Says who may do what. */
+/** Decides whether a caller may perform an action. */
 export class Rules<Action extends string> {
   readonly #rules: readonly Rule<Action>[] | null
   readonly #otherwise: boolean
 
-  /** @throws {@link ConfigurationError} for what is no rule: one that is misspelt must not let anybody in. */
+  /**
+   * @throws {@link ConfigurationError} for an invalid rule, because a misspelt rule must not grant access.
+   */
   constructor({ rules, otherwise = 'deny' }: RuleOptions<Action>, actions: readonly Action[]) {
     if (!['allow', 'deny'].includes(otherwise))
       throw new ConfigurationError(`otherwise must be 'allow' or 'deny'`)
@@ -55,12 +60,12 @@ export class Rules<Action extends string> {
     this.#otherwise = rules === undefined || otherwise === 'allow'
   }
 
-  /** Whether there are any. */
+  /** Whether rules are configured. */
   get given(): boolean {
     return this.#rules !== null
   }
 
-  /** Whether somebody may do that with a name. */
+  /** Whether a caller may perform an action on a name. */
   allows(action: Action, name: string, asker: Asker): boolean {
     const rule = this.#rules?.find((each) => isAbout(each, action, name) && isMeant(each, asker))
     return rule ? rule.allow !== undefined : this.#otherwise
@@ -87,9 +92,9 @@ function check(rule: Rule, index: number, actions: readonly string[]): void {
 }
 
 /**
- * Only CURVE tells who has which key.
+ * Checks that rules which deny keys can take effect. Callers have keys only with CURVE.
  *
- * @throws {@link ConfigurationError} for a rule that is to keep out keys, and would not, because there is no certificate.
+ * @throws {@link ConfigurationError} if a rule denies keys, but there is no certificate.
  */
 export function checkDenied(rules: readonly Rule[] = [], certificate: unknown): void {
   if (certificate === undefined && rules.some(({ deny, keys }) => deny !== undefined && keys !== undefined))
@@ -111,7 +116,7 @@ function isAbout(rule: Rule, action: string, name: string): boolean {
 
 function isMeant({ keys, users, roles }: Rule, { key, user }: Asker): boolean {
   if (!keys && !users && !roles) return true
-  // Not as a pattern: Z85 contains `*`
+  // Keys are not patterns, because Z85 contains `*`
   if (key !== null && keys?.includes(key)) return true
   if (user === null) return false
   const isOne = (patterns: readonly string[] | undefined, text: string): boolean =>
@@ -120,8 +125,10 @@ function isMeant({ keys, users, roles }: Rule, { key, user }: Asker): boolean {
 }
 
 /**
- * Checks the rules before every call of an interface: about `com.foo.stock.price`. This is a hook after the authenticator's, so rules apply to
- * ZeroJSON 1.0, batches and one-way calls alike. Arguments are decoded before, which is limited anyway. Objects by reference come from such calls.
+ * Returns a hook that checks the rules before each call of an interface, for a name such as
+ * `com.foo.stock.price`. It runs after the authentication hook. As a hook, it also covers ZeroJSON 1.0,
+ * batches and one-way calls. Arguments may be decoded earlier, but their size is limited. Objects by
+ * reference are not checked, because they result from allowed calls.
  */
 export function ruling(rules: Rules<'call'>): Hook {
   return ({ interface: name, method, context }, next) => {

@@ -3,19 +3,28 @@ import { addressed, type Frame, type Header, headerOrEmpty, pack } from '../prot
 import type { Loads } from '../session/connection-load.ts'
 import { AT_ONCE, type Incoming, type ServerSocket } from '../transport/server-socket.ts'
 
-/** So many messages outside of sessions a connection may have sent that are not read here: no honest client has as many calls in flight. */
+/**
+ * The maximum number of sessionless messages from one connection in a burst. No honest client has this many
+ * calls in flight.
+ */
 const MOST_BEHIND = 20_000
-/** Nor is it the one to blame who has sent less than this part of the burst. */
+/** A connection counts as flooding only if it has also sent more than an eighth of the burst. */
 const LARGE_PART = 8
 
-/** The traffic outside of sessions. Peers there cannot be asked what they have read, so those that send too much or read too little are ignored. */
+/**
+ * Limits the traffic outside of sessions. Peers without a session cannot be asked how much they have read, so
+ * those that send too much or read too little are ignored.
+ */
 export class SessionlessTraffic {
   readonly #socket: ServerSocket
   readonly #loads: Loads
   readonly #maxUnread: number
-  /** A burst ends when everything was read that had arrived. */
+  /** The current burst. It ends when all messages that have arrived have been read. */
   #burst = { number: 0, messages: 0 }
-  /** The connection that has sent too much of the burst: what else it sends is not even looked at. */
+  /**
+   * The connection that has flooded the current burst. Its further messages are discarded without being
+   * parsed.
+   */
   #flooder: Buffer | null = null
 
   constructor(socket: ServerSocket, loads: Loads, maxUnread: number) {
@@ -24,7 +33,7 @@ export class SessionlessTraffic {
     this.#maxUnread = maxUnread
   }
 
-  /** The messages of one read, without those of a connection that floods the daemon. */
+  /** Returns the messages of one read, without those from a connection that floods the daemon. */
   heard(messages: readonly Incoming[], hasMore: boolean): readonly Incoming[] {
     if (messages.length < AT_ONCE && !hasMore) {
       this.#burst = { number: this.#burst.number + 1, messages: 0 }
@@ -43,7 +52,7 @@ export class SessionlessTraffic {
     this.tell(address, pack('FAIL', header))
   }
 
-  /** Sends what answers no call that was made; not to a peer that leaves too much unread. */
+  /** Sends a message that is not the result of an executed call, unless the peer has too much unread data. */
   tell(address: Buffer[], frames: Frame[]): boolean {
     return !this.#loads.of(address).sessionless.isOver(this.#maxUnread) && this.send(address, frames)
   }
@@ -58,8 +67,8 @@ export class SessionlessTraffic {
   }
 
   /**
-   * Whether a peer is not answered any more: it leaves too much unread, or sends faster than is read here. libzmq takes in whatever arrives, so what is
-   * too much has to be discarded quickly.
+   * Whether a peer gets no more replies, because it leaves too much unread or sends faster than the daemon
+   * reads. libzmq queues everything that arrives, so the excess must be discarded quickly.
    */
   isIgnored(address: Buffer[]): boolean {
     return this.floods(address) || this.#loads.of(address).sessionless.isOver(this.#maxUnread)

@@ -5,20 +5,20 @@ import { Draining } from '../interface/draining.ts'
 import type { ServerSocket } from '../transport/server-socket.ts'
 import type { Session } from './client-sessions.ts'
 
-/** Milliseconds for the replies of calls that waited for the end of all others, when that has taken too long. */
+/** The extra time after the grace period in which calls that awaited `close()` can send their replies. */
 const LAST_ANSWERS = 250
-/** Milliseconds that a client has to confirm that it makes no more calls. */
+/** The time that a client has to confirm that it makes no more calls. */
 const CONFIRMATION = 1000
 
-/** What a {@link Shutdown} needs of the daemon. */
+/** The parts of the daemon that a {@link Shutdown} uses. */
 interface ShutdownOptions {
   socket: ServerSocket
   sessions: Iterable<Session>
-  /** The calls of ZeroJSON 1.0 that run. */
+  /** Returns the running ZeroJSON 1.0 calls. */
   others: () => Activity[]
 }
 
-/** Resolves to whether the time was over before a promise was settled. */
+/** Resolves to true if `time` milliseconds pass before the promise settles. */
 async function isLate(promise: Promise<unknown>, time: number): Promise<boolean> {
   let timer: NodeJS.Timeout | undefined
   const late = new Promise<boolean>((resolve) => {
@@ -28,7 +28,10 @@ async function isLate(promise: Promise<unknown>, time: number): Promise<boolean>
   return Promise.race([promise.then(settled, settled), late]).finally(() => clearTimeout(timer))
 }
 
-/** Resolves when a client has replied to a PING, or is silent. The reply may wait behind large one-way calls, so the time starts again while parts arrive. */
+/**
+ * Resolves when a client has replied to a PING, or has stayed silent. The reply may be queued after large
+ * one-way calls, so the timeout restarts while parts arrive.
+ */
 async function confirmation({ link }: Session): Promise<void> {
   const reply = link.allRead()
   let parts: number
@@ -37,15 +40,16 @@ async function confirmation({ link }: Session): Promise<void> {
 }
 
 /**
- * Drains a daemon, as GOAWAY of HTTP/2 does. Each client is told, and confirms that with the reply to a PING. Only then is the socket closed: a call
- * that was still on its way would reset the connection, and its caller could not know that it was not made.
+ * Drains a daemon, as GOAWAY does in HTTP/2. Each client is notified, and confirms by replying to a PING.
+ * Only then is the socket closed. Otherwise a call still in transit would reset the connection, and its
+ * caller could not know that it was not executed.
  */
 export class Shutdown {
   readonly draining: Draining = new Draining()
-  /** Calls that wait until the daemon has ended. */
+  /** The calls that await the daemon's `close()`. */
   readonly closers: Closers = new Closers(() => this.#activities, this.draining.closing)
   readonly #options: ShutdownOptions
-  /** What has to happen before the daemon has all messages that clients will send. */
+  /** The promises that must resolve before the daemon has received all messages that clients will send. */
   readonly #awaited: Promise<unknown>[] = []
 
   constructor(options: ShutdownOptions) {
@@ -57,15 +61,18 @@ export class Shutdown {
     return [...sessions].flatMap(({ link, address }) => link.activities(address !== null)).concat(others())
   }
 
-  /** Stops listening, refuses new calls from now on, and tells clients and the calls that would run forever. */
+  /**
+   * Stops listening and refuses new calls. Notifies the clients, and aborts the `ending` signal of running
+   * calls.
+   */
   begin(): void {
-    // Before the first refusal, which a call that is told may cause at once
+    // Notify clients first, because aborting a call may cause a refusal immediately
     for (const each of this.#options.sessions) this.tell(each)
     this.draining.begin()
     this.#awaited.push(this.#options.socket.stopListening())
   }
 
-  /** Tells a client to make its calls elsewhere. Clients of earlier versions learn that from refusals. */
+  /** Asks a client to send its calls elsewhere. Clients of earlier versions learn that from refusals. */
   tell(session: Session): void {
     session.link.running.drain()
     if (!session.moves) return
@@ -73,9 +80,12 @@ export class Shutdown {
     if (session.address) this.#awaited.push(confirmation(session))
   }
 
-  /** Resolves when the running calls are finished and their streams read, or the time of `grace` is over. */
+  /**
+   * Resolves when the running calls have finished and their streams have been read, or after `grace`
+   * milliseconds.
+   */
   async finish(grace: number): Promise<void> {
-    // Calls that waited for the others learn that the time is over, and can answer
+    // After the grace period, let the calls that awaited `close()` continue and reply
     if (await isLate(this.#drained(), grace))
       await Promise.race([this.closers.late(), setTimeout(LAST_ANSWERS)])
     // A reply is sent in the event loop iteration after its call
@@ -87,7 +97,7 @@ export class Shutdown {
     do {
       await Promise.all(this.#awaited.splice(0))
       await Promise.all([
-        // A client that is disconnected reads no streams
+        // A disconnected client does not read its streams
         ...[...sessions].map((each) => each.link.running.settled(() => each.address !== null)),
         ...others().map((each) => each.over),
       ])

@@ -10,16 +10,16 @@ const MOST_VARIABLES = 20
 const MOST_FIELDS = 5
 const LONGEST_TEXT = 60
 const DEEPEST = 2
-/** Milliseconds between looks at what was printed. */
+/** The interval at which the inspector's console entries are discarded. */
 const FORGET_PRINTED = 1000
-/** The variables of a function; others on the way out belong to whole modules. */
+/** The scope types that hold a function's own variables. Outer scopes belong to whole modules. */
 const OWN: ReadonlySet<string> = new Set(['local', 'block', 'catch'])
 
-/** What runs when an error is thrown: a function, its object and its variables. */
+/** A stack frame at the moment an error is thrown: a function, its `this` and its variables. */
 interface Frame {
   readonly name: string
   readonly self: unknown
-  /** What only that class sees of the object. */
+  /** The private fields of `self`. */
   readonly hidden: Readonly<Record<string, unknown>>
   readonly scopes: readonly { isOwn: boolean; variables: object }[]
 }
@@ -30,25 +30,27 @@ interface PrivateField {
 }
 
 /**
- * The session with V8's debugger (`node:inspector`) in this thread. It provides the objects themselves, so they are read before the function
- * continues, without calling getters or proxies.
+ * A session with V8's debugger (`node:inspector`) in this thread. The debugger provides the live objects, so
+ * they are read before the function continues, without running getters or proxy traps.
  */
 class Watcher {
   readonly #session: Session
-  /** The scripts of Node and of this library: whatever is below them on the stack is no code of the service. */
+  /**
+   * The script ids of Node and of this library. Frames below them on the stack do not belong to the service.
+   */
   readonly #inner = new Set<string>()
-  /** Is handed real objects for the ids that the engine has for them. */
+  /** The id of a function through which the inspector passes us the objects for its ids. */
   readonly #receiver: string
   readonly #isDebugged: () => boolean
   readonly #forgetting: NodeJS.Timeout
   #received: readonly unknown[] = []
 
-  /** @param isDebugged - Whether somebody may look at this process with a debugger. */
+  /** @param isDebugged - Whether a debugger may be attached to this process. */
   constructor(session: Session, isDebugged: () => boolean) {
     this.#session = session
     this.#isDebugged = isDebugged
     this.#forgetting = setInterval(() => this.#forgetPrinted(), FORGET_PRINTED).unref()
-    // In the bundle of a program there is no telling the library's functions from others
+    // In a program's bundle, the library's functions cannot be distinguished from others
     const own =
       /^(.*\/)(?:server\/stack-variables\.ts|(?<=\/dist\/)bundle\/[\w-]+\.js)$/.exec(
         String(import.meta.url),
@@ -65,7 +67,10 @@ class Watcher {
     this.#post('Debugger.setPauseOnExceptions', { state: 'all' })
   }
 
-  /** A session in its own thread answers before `post` returns. */
+  /**
+   * Sends an inspector request and returns its result. A session in the same thread replies before `post`
+   * returns.
+   */
   #post<Result>(method: string, params: object = {}): Result | undefined {
     let result: Result | undefined
     this.#session.post(method, params, (_, value) => {
@@ -74,7 +79,7 @@ class Watcher {
     return result
   }
 
-  /** The engine's id of a function, which is reached by a name for that long only. */
+  /** Returns the inspector's id for a function, by briefly making the function a global. */
   #idOf(value: (...values: unknown[]) => void): string {
     const name = `czmq-remote-${Math.random()}`
     Reflect.set(globalThis, name, value)
@@ -85,7 +90,7 @@ class Watcher {
     return found?.result.objectId ?? ''
   }
 
-  /** The objects for the engine's ids. */
+  /** Returns the objects for the inspector's ids. */
   #objects(ids: readonly (string | undefined)[]): readonly unknown[] {
     this.#received = []
     this.#post('Runtime.callFunctionOn', {
@@ -96,7 +101,10 @@ class Watcher {
     return this.#received
   }
 
-  /** The engine goes on when this returns. What is wrong here must not become part of what runs. */
+  /**
+   * Records the variables for a thrown error. Execution resumes when this returns, and a failure here must
+   * not affect the paused code.
+   */
   #thrown({ reason, data, callFrames }: Debugger.PausedEventDataType): void {
     if (reason !== 'exception' && reason !== 'promiseRejection') return
     try {
@@ -108,7 +116,7 @@ class Watcher {
     }
   }
 
-  /** The frames of the service. */
+  /** Returns the stack frames that belong to the service. */
   #frames(all: readonly Debugger.CallFrame[]): Frame[] {
     const first = all.findIndex((each) => !this.#inner.has(each.location.scriptId))
     if (first === -1) return []
@@ -145,7 +153,10 @@ class Watcher {
     return Object.fromEntries(fields.map(({ name, value }, at) => [name, value?.value ?? objects[at]]))
   }
 
-  /** While there is a session, the engine keeps the last 1000 values that were printed with `console`, for a debugger that might come. */
+  /**
+   * Discards the console entries. While a session is open, V8 keeps the last 1000 values printed with
+   * `console`, for a debugger that may attach later.
+   */
   #forgetPrinted(): void {
     if (!this.#isDebugged()) this.#post('Runtime.discardConsoleEntries')
   }
@@ -157,7 +168,7 @@ class Watcher {
   }
 }
 
-/** A line for each function that has variables. Secrets of any of them are hidden in all. */
+/** Formats a line for each function that has variables. A secret from any frame is hidden in all of them. */
 function describe(frames: readonly Frame[]): string {
   const secrets = new Secrets()
   secrets.addEnvironment()
@@ -211,10 +222,11 @@ let watcher: Watcher | null = null
 let users = 0
 
 /**
- * Has the stacks of errors tell the variables of the functions that have thrown them, until what it answers is called as often as this was.
- * Each error that is thrown in this thread takes some milliseconds then, and everything else longer, too.
+ * Starts to add the variables of the throwing functions to the stacks of errors. Resolves to a function that
+ * stops it, once all callers have done so. Meanwhile, each error thrown in this thread takes a few
+ * milliseconds, and other code is slower, too.
  *
- * @throws {@link ConfigurationError} (rejects with) where Node was built without its inspector.
+ * @throws {@link ConfigurationError} (rejects with) if Node was built without its inspector.
  */
 export async function watchVariables(): Promise<() => void> {
   const inspector = await import('node:inspector').catch((cause: unknown) => {

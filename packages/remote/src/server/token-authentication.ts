@@ -8,17 +8,20 @@ import type { Provider } from './provider.ts'
 /** Options for identifying callers by tokens. */
 export interface AuthenticationOptions {
   /**
-   * Returns the user of a token. For an invalid token, it returns null or throws. {@link TokenAuthenticator} has such a
-   * method.
+   * Returns the user of a token. For an invalid token, it returns null or throws. {@link TokenAuthenticator}
+   * has such a method.
    */
   validate: (token: string) => User | null | PromiseLike<User | null>
   /** Whether interfaces without a setting of their own require a token. Default: `'optional'`. */
   policy?: 'required' | 'optional'
-  /** How long a validation is cached, in milliseconds. A revoked token stays valid for this time. Default: 5000. */
+  /**
+   * How long a validation is cached, in milliseconds. A revoked token stays valid for this time. Default:
+   * 5000.
+   */
   cache?: number
 }
 
-/** The names of these, and what they can be. */
+/** The schema of the option `authentication`. */
 export const AUTHENTICATION: Kind = withFields({
   cache: TIME,
   policy: oneOf('required', 'optional'),
@@ -33,7 +36,7 @@ interface Known {
 const CACHE = 5000
 const MOST_KNOWN = 10_000
 
-/** What is done around every call of a daemon that asks for tokens. */
+/** Returns the hook that validates the token of each call. */
 export function authentication(options: AuthenticationOptions, provider: Provider): Hook {
   const tokens = new Tokens(options)
   return (call, next) => {
@@ -56,7 +59,7 @@ function policyOf(
   return (call.interface === null ? undefined : provider.get(call.interface)?.authentication) ?? policy
 }
 
-/** Tokens that were validated lately. */
+/** A cache of recently validated tokens. */
 class Tokens {
   readonly #validate: AuthenticationOptions['validate']
   readonly #cache: number
@@ -79,7 +82,7 @@ class Tokens {
     return user
   }
 
-  /** Others may wait for the same answer, so it does not end with the call that asked first. */
+  /** Validates a token. Other calls may share the result, so it is not cancelled with the first call. */
   async #ask(token: string): Promise<User> {
     const user = await outsideCalls(async () => this.#validate(token)).catch((cause: unknown) => {
       throw new AccessDenied('The token could not be validated', { cause })

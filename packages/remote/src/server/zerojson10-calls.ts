@@ -20,7 +20,7 @@ import type { Provider } from './provider.ts'
 
 const NOTHING = Buffer.alloc(0)
 
-/** Answers requests of ZeroJSON 1.0, word for word as PyCOM does. */
+/** Serves ZeroJSON 1.0 requests, with exactly the replies that PyCOM sends. */
 export class ZeroJson10Calls {
   readonly #provider: Provider
   readonly #sessions: SessionTable10
@@ -28,7 +28,7 @@ export class ZeroJson10Calls {
   readonly #largest: number
   readonly #mostValues: number
 
-  /** @param limits - Whether the daemon ends; so many bytes an attachment may have, -1 is no limit. */
+  /** @param limits - The daemon's shutdown state, and the size limits in bytes; -1 means no limit. */
   constructor(
     provider: Provider,
     sessions: SessionTable10,
@@ -41,7 +41,7 @@ export class ZeroJson10Calls {
     this.#draining = draining
   }
 
-  /** The answer to a message, without its return address; `correlationId` is that of its call. Never rejects. */
+  /** Resolves to the reply for a request, without its return address. Never rejects. */
   async answer(body: readonly Buffer[], key: string | null, correlationId: string): Promise<Frame[]> {
     try {
       checkValues(body[1] ?? NOTHING, this.#mostValues)
@@ -92,7 +92,7 @@ export class ZeroJson10Calls {
     try {
       return await runAs(context, run)
     } finally {
-      // What goes by reference is refused, so nothing is used any more
+      // Results by reference are refused, so nothing outlives the call
       context.end()
     }
   }
@@ -102,7 +102,7 @@ function notFound(method: string, name: string): MethodNotFound {
   return new MethodNotFound(`Method '${method}' not found in interface ${name}`)
 }
 
-/** The arguments, with the attachment under the name that the method has for it. */
+/** Returns the arguments, including the attachment under the name that the method declares for it. */
 function argumentsOf({ args: json, attachment }: Request10, member: Member | undefined): Arguments {
   const args = checkedJson(json)
   if (member?.raw) return (args ?? null) as Arguments
@@ -118,7 +118,7 @@ function argumentsOf({ args: json, attachment }: Request10, member: Member | und
   return { ...plain, [incoming]: attachment }
 }
 
-/** What goes into the JSON, and what beside it. */
+/** Splits a result into its JSON part and its attachment. */
 function split(value: unknown, member: Member | undefined): { result: unknown; attachment?: Uint8Array } {
   if (value instanceof Sealed) return split(value.open(), member)
   if (isBytes(value)) return { result: null, attachment: value }
@@ -128,7 +128,7 @@ function split(value: unknown, member: Member | undefined): { result: unknown; a
   return isBytes(attachment) ? { result: plain(result), attachment } : { result: plain(value) }
 }
 
-/** What has no JSON of its own is refused. */
+/** Throws for a value that can be sent only by reference. */
 function plain(value: unknown): unknown {
   if (typeof value === 'function' || isByReference(value))
     throw new BadRequest('This result needs ZeroJSON 2.0')
@@ -141,14 +141,14 @@ function isByReference(value: unknown): boolean {
   return isStream || membersOf(value) !== null
 }
 
-/** Only errors that are meant for callers are told. */
+/** Returns the reply header for an error. Only a `RemoteError` reveals its message to the caller. */
 function failure(error: unknown): object {
   if (!isMeant(error)) return { code: 1, error: 'Unknown error during request' }
   const { code, error: text } = errorToJson(error, false, () => undefined)
   return { code, error: text.replace(/; (did you mean|if it is optional,) .*$/s, '') }
 }
 
-/** What is thrown may be a proxy that answers nothing any more. */
+/** Whether a thrown value is a `RemoteError`. `instanceof` throws for a revoked proxy. */
 function isMeant(error: unknown): boolean {
   try {
     return error instanceof RemoteError

@@ -6,23 +6,23 @@ import type { Task, Traits } from './incoming-call.ts'
 import { canTravel } from './references/by-reference.ts'
 import { keepScope } from './references/reference-table.ts'
 
-/** How a call of a batch has ended. */
+/** The outcome of one call in a batch. */
 type Entry = { value: unknown } | { failure: object }
 
-/** What a batch needs of who makes single calls. */
+/** Executes the single calls of a batch. */
 export interface Maker {
   readonly host: { readonly stacks: Stacks; traits(interfaceName: string, method: string): Traits }
-  /** Makes a call; answers its result, or a promise of it. */
+  /** Executes a call, and returns its result or a promise of it. */
   make(task: Task): unknown
-  /** Makes a call without an answer. */
+  /** Executes a one-way call. */
   cast(header: Header, attachments: Buffer[]): void
-  /** A call was not made, if nobody has read its arguments. */
+  /** Cleans up after a failed call. If its arguments were never read, it counts as not executed. */
   notMade(task: Task, error: unknown): void
-  /** Calls are not made: what has come with them by reference is not used. */
+  /** Releases the references in the arguments of skipped calls. */
   decline(calls: unknown): void
 }
 
-/** Makes the calls of one message in their order; answers how each has ended, or a promise of that. */
+/** Executes the calls of a batch in order. Returns their outcomes, or a promise of them. */
 export function makeBatch(task: Task, maker: Maker): Entry[] | Promise<Entry[]> {
   const { calls, stop } = task.header
   if (!Array.isArray(calls)) throw new BadRequest('A batch needs calls')
@@ -37,7 +37,7 @@ export function makeBatch(task: Task, maker: Maker): Entry[] | Promise<Entry[]> 
   return entries
 }
 
-/** A batch of which a call has not answered at once. */
+/** Continues a batch after one of its calls has returned a promise. */
 async function makeRest(task: Task, entries: Entry[], first: Promise<Entry>, maker: Maker): Promise<Entry[]> {
   const calls = task.header.calls as unknown[]
   let entry = await first
@@ -64,7 +64,7 @@ function makeEntry(
   const task: Task = { header: own, attachments, context, isRead: false }
   const failed = (error: unknown): Entry => {
     maker.notMade(task, error)
-    // It is encoded with the whole answer
+    // The error's data is encoded later, with the whole reply
     return { failure: errorToJson(error, maker.host.stacks, orText) }
   }
   const succeeded = (value: unknown): Entry => {
@@ -84,5 +84,5 @@ function makeEntry(
   }
 }
 
-/** What an error of a batch has with it must not keep the other answers from their caller. */
+/** Converts error data that cannot be sent to a string, so that it does not make the whole reply fail. */
 const orText = (data: unknown): unknown => (canTravel(data) ? data : textOf(data))

@@ -2,10 +2,15 @@ import type { Frame } from '../protocol/messages.ts'
 import { hasLarger } from '../transport/fragments.ts'
 import { SMALLEST } from '../transport/line-speed.ts'
 
-/** The first match is the call's own field: it precedes the values, and quotes in names are escaped. */
+/**
+ * The first match is the call's own field, because it precedes the values, and quotes in names are escaped.
+ */
 const TTL = /,"ttl":\d+/
 
-/** The message of a call with another time to live. One that may be sent in parts keeps its time, which starts again with each part. */
+/**
+ * Returns a call's message with a new `ttl`. A message that may be sent in parts is unchanged, because its
+ * timeout restarts with each part.
+ */
 export function withTimeLeft(frames: Frame[], left: number): Frame[] {
   if (hasLarger(frames, SMALLEST)) return frames
   const [delimiter = '', command = '', json, ...attachments] = frames

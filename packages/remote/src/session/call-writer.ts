@@ -9,19 +9,19 @@ import type { Batch, Call, Target } from './outgoing-call.ts'
 import type { PendingCalls } from './pending-calls.ts'
 import type { ReferenceTable } from './references/reference-table.ts'
 
-/** With each so many calls, the peer is told which responses have arrived. */
+/** The number of calls after which the peer is informed which responses have arrived. */
 const ACKNOWLEDGE = 64
 
-/** What a {@link CallWriter} needs of its link. */
+/** The parts of a link that a {@link CallWriter} uses. */
 interface CallWriterOptions {
   table: ReferenceTable
   calls: PendingCalls
   store: Store
-  /** The token for calls that have none of their own. */
+  /** Returns the token for calls that have none of their own. */
   token: ((target: Target) => string | undefined) | undefined
 }
 
-/** Makes the messages of outgoing calls. */
+/** Encodes outgoing calls as messages. */
 export class CallWriter {
   readonly #options: CallWriterOptions
 
@@ -29,7 +29,10 @@ export class CallWriter {
     this.#options = options
   }
 
-  /** A CALL, or without an id a CAST. The header is written in 0.5 µs: `JSON.stringify` of it as an object takes 1. */
+  /**
+   * Encodes a CALL, or a CAST if there is no id. Concatenating the header takes 0.5 µs; `JSON.stringify`
+   * would take 1 µs.
+   */
   call(call: Call, id: number | undefined): Frame[] {
     const encoder = new Encoder(this.#options.table)
     const along = this.#along(call, encoder)
@@ -46,7 +49,8 @@ export class CallWriter {
     const encoded = calls.map(({ method, args }) => ({ method, args: encoder.encode(args) }))
     const along = { ttl: ttlOf(call), extensions: this.#along(call, encoder), ack: this.#ackWith(id) }
     const header = { id, ...call.target, ...along, within: this.#within(call), stop, oneway: call.oneway }
-    // It may wait for a connection, and the caller of a one-way call does not learn when it was sent
+    // Copy the attachments of a one-way call. It may wait for a connection, and its caller does not learn
+    // when it was sent
     const attachments = call.oneway ? encoder.frames.map((each) => Buffer.from(each)) : encoder.frames
     return pack('BATCH', { ...header, calls: encoded }, attachments)
   }
@@ -56,7 +60,10 @@ export class CallWriter {
     return packAlong(call, token, (value) => encoder.encode(value))
   }
 
-  /** The peer's call during which its function or object is called. Several calls may have passed the same one. */
+  /**
+   * Returns the id of the peer's call during which its function or object is called. Several calls may have
+   * passed the same reference.
+   */
   #within({ target }: Call): number | undefined {
     return 'object' in target ? currentOrNone()?.idIn(this.#options.store) : undefined
   }
@@ -69,7 +76,7 @@ export class CallWriter {
 const field = (name: string, value: number | undefined): string =>
   value === undefined ? '' : `,"${name}":${value}`
 
-/** Whole milliseconds; undefined means no limit. */
+/** Returns a call's time to live in whole milliseconds, or undefined if it has no limit. */
 function ttlOf({ timeout, isCast }: Call): number | undefined {
   return isCast || isForEver(timeout) ? undefined : Math.max(0, Math.ceil(timeout))
 }
@@ -79,7 +86,7 @@ function textOf(target: Target): string {
   return 'object' in target ? `"object":${target.object}` : `"on":${target.on}`
 }
 
-/** The message of a call that may have arrived before. */
+/** Marks a call's message as repeated, because it may have arrived before. */
 export function markAgain([delimiter, command, json, ...attachments]: Frame[]): Frame[] {
   return [delimiter ?? '', command ?? '', `${String(json).slice(0, -1)},"again":true}`, ...attachments]
 }

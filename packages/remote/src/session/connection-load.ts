@@ -1,50 +1,58 @@
 import { type Frame, sizeOf } from '../protocol/messages.ts'
 import { type FlushMarker, keyOf } from '../transport/server-socket.ts'
 
-/** What one connection has a daemon do. Who sends can make up what return addresses are behind it, but not its own. */
+/**
+ * The work that one connection causes at a daemon. Limits apply per connection, because a peer can forge the
+ * return addresses after its own routing id, but not that id.
+ */
 export class Load {
-  /** Clients that are reached over it. */
+  /** The number of sessions that use the connection. */
   sessions = 0
-  /** Calls that run, or wait until their client has been accepted. */
+  /** The number of calls that are running, or held until their client is accepted. */
   running = 0
-  /** What it was sent outside of sessions. */
+  /** The data sent to the connection outside of sessions. */
   readonly sessionless: SessionlessOutput = new SessionlessOutput()
-  /** In which backlog it has sent messages outside of sessions, and how many. */
+  /** The last burst in which the connection sent sessionless messages, and their number. */
   #backlog = { number: 0, messages: 0 }
 
-  /** Counts a message outside of sessions: whether there are more than so many in this backlog. */
+  /**
+   * Counts a sessionless message, and returns whether the connection has exceeded the limit in this burst.
+   */
   floods(backlog: number, most: number): boolean {
     if (this.#backlog.number !== backlog) this.#backlog = { number: backlog, messages: 0 }
     return ++this.#backlog.messages > most
   }
 }
 
-/** So many bytes are sent without asking the socket what has become of them. */
+/** The number of bytes after which the next message gets a marker. */
 const UNMARKED = 64 * 1024
-/** So many bytes are forgotten at each sweep of who is silent, ... */
+/** The number of bytes that each sweep forgets for a silent peer. */
 const FORGOTTEN = 256
-/** ... and all after so many: who waits that long could have connected anew as well. */
+/**
+ * The number of sweeps after which a silent peer is forgotten in any case. In that time, it could also have
+ * reconnected.
+ */
 const MOST_SWEEPS = 600
-/** Delay in milliseconds before a marker is checked again: the socket does not report when it has passed it on. */
+/** The delay before a marker is checked again. The socket has no event for a passed marker. */
 const PAUSE = 10
 
 /**
- * What a connection was sent outside of sessions: there nobody can be asked how far it has read, but the socket knows what it has
- * passed on. About twice as much as is allowed can wait there, because what was sent behind a {@link FlushMarker} does not count any more
- * when that is passed.
+ * Tracks the data sent to a connection outside of sessions. Such a peer cannot be asked how much it has read,
+ * but the socket knows how much it has handed to the system. About twice the limit can be queued, because the
+ * count restarts when a {@link FlushMarker} is passed, and so omits the data sent after the marker.
  */
 export class SessionlessOutput {
   #bytes = 0
   #marker: FlushMarker | null = null
   #sweeps = 0
-  /** Calls that are made when there is room for their answers, and how many bytes they have. */
+  /** The calls that wait until there is room for their replies, with their sizes in bytes. */
   #waiting: { begin: () => void; size: number }[] = []
   #held = 0
   #isBeginning = false
 
   /**
-   * Resolves when a call can be made: when who has made it has read enough, and one after the other, because each answer may fill it again. Null when
-   * more wait already than may be unread.
+   * Resolves when a call may start, because its caller has read enough. Calls start one at a time, because
+   * each reply may reach the limit again. Returns null if the waiting calls already exceed the limit.
    */
   turn(size: number, most: number): Promise<void> | null {
     if (!this.#isBeginning && !this.isOver(most)) {
@@ -78,12 +86,15 @@ export class SessionlessOutput {
     this.#nextSoon(most)
   }
 
-  /** What waits is not made any more. */
+  /** Discards the waiting calls. */
   end(): void {
     this.#waiting = []
   }
 
-  /** Whether more than so many bytes wait for who reads; -1 is no limit. Unknown without a marker, so the next message has one. */
+  /**
+   * Whether the unread bytes exceed the limit; -1 means no limit. Without a marker, that is unknown, and the
+   * result is false.
+   */
   isOver(most: number): boolean {
     this.#look()
     return this.#marker !== null && most >= 0 && this.#bytes > most
@@ -100,14 +111,14 @@ export class SessionlessOutput {
     return this.#marker === null && this.#bytes > UNMARKED
   }
 
-  /** A message was sent, with a marker or without. */
+  /** Counts a message that was sent, and keeps its marker if it has one. */
   sent(frames: readonly Frame[], marker: FlushMarker | null): void {
     this.#bytes += sizeOf(frames)
     this.#marker ??= marker
     this.#sweeps = 0
   }
 
-  /** Whether it can be forgotten; asked at each sweep. */
+  /** Counts a sweep, and returns whether this record can be discarded. */
   isOld(): boolean {
     this.#look()
     return this.#marker === null && ++this.#sweeps > Math.min(this.#bytes / FORGOTTEN, MOST_SWEEPS)
@@ -118,7 +129,7 @@ export class SessionlessOutput {
 export class Loads {
   readonly #byId = new Map<string | number, Load>()
 
-  /** That of the connection by which somebody with this return address is reached. */
+  /** Returns the load of the connection that a return address belongs to. */
   of([first]: readonly Buffer[]): Load {
     const id = first ? keyOf(first) : ''
     const known = this.#byId.get(id)
@@ -128,12 +139,12 @@ export class Loads {
     return made
   }
 
-  /** What waits is not made any more. */
+  /** Discards the waiting calls of all connections. */
   end(): void {
     for (const { sessionless } of this.#byId.values()) sessionless.end()
   }
 
-  /** Forgets connections that do nothing. */
+  /** Forgets idle connections. */
   sweep(): void {
     for (const [id, { sessions, running, sessionless }] of this.#byId)
       if (sessions === 0 && running === 0 && sessionless.isOld()) this.#byId.delete(id)

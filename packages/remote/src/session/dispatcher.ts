@@ -8,7 +8,7 @@ import type { ReferenceTable } from './references/reference-table.ts'
 import type { RunningCalls } from './running-calls.ts'
 import type { SendWindow } from './send-window.ts'
 
-/** The parts of a link that messages are for. */
+/** The parts of a link that handle messages. */
 interface LinkParts {
   calls: PendingCalls
   running: RunningCalls
@@ -16,16 +16,16 @@ interface LinkParts {
   incoming: FragmentReceiver
   outgoing: FragmentSender
   window: SendWindow
-  /** Sends past what waits. */
+  /** Sends a message ahead of the queued ones. */
   sendFirst: Send
   emit(command: Command, header: Header): void
-  /** A response has arrived. */
+  /** Handles a response. */
   answered(packet: Packet): void
 }
 
-/** Hands each message of a session to the part of its link that it is for. */
+/** Passes each incoming message of a session to the part of the link that handles it. */
 export class Dispatcher {
-  /** The number of the peer's last DROP. */
+  /** The sequence number of the peer's last DROP. */
   lastDrop = 0
   readonly #link: LinkParts
 
@@ -33,7 +33,7 @@ export class Dispatcher {
     this.#link = link
   }
 
-  /** A message has come. Throws what is to be told to the sender. */
+  /** Dispatches a message. If it throws, the error is meant for the sender. */
   receive(message: Packet, delay?: Delay): void {
     try {
       this.#take(this.#link.incoming.complete(message), delay)
@@ -42,7 +42,10 @@ export class Dispatcher {
     }
   }
 
-  /** What cannot be read is told to who waits for it here; false when nobody does. */
+  /**
+   * Fails the call or stream that was waiting for an unreadable message. Returns false for other kinds of
+   * messages.
+   */
   #failWaiting({ command, header }: Packet, error: unknown): boolean {
     if (command === 'OK' || command === 'FAIL') this.#link.calls.take(header.id)?.reject(error)
     else if (command === 'ITEM' || command === 'END')
@@ -103,7 +106,10 @@ export class Dispatcher {
     else this.#link.table.outflows.get(stream as number)?.cancel()
   }
 
-  /** It can come again after a connection has broken; references are counted. */
+  /**
+   * Handles a DROP. It may be repeated after a reconnection, and references are counted, so duplicates are
+   * ignored.
+   */
   #dropped({ refs, seq }: Header): void {
     if (typeof seq === 'number') {
       if (seq <= this.lastDrop) return
@@ -112,7 +118,10 @@ export class Dispatcher {
     this.#link.table.dropped(refs)
   }
 
-  /** Who asks for a stream that is not there any more must not wait for it. */
+  /**
+   * Handles a request for more items. If the stream no longer exists, the reader gets an error instead of
+   * waiting forever.
+   */
   #next(header: Header): void {
     const outflow = this.#link.table.outflows.get(header.id as number)
     this.#whenRead(() => {
@@ -121,7 +130,7 @@ export class Dispatcher {
     })
   }
 
-  /** Answers the other end when it has room for that. */
+  /** Runs `answer` as soon as the send window has room. */
   #whenRead(answer: () => void): void {
     if (this.#link.window.isFull) this.#link.window.wait(answer)
     else answer()

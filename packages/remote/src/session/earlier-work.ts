@@ -1,12 +1,12 @@
 import type { ReferenceTable } from './references/reference-table.ts'
 
-/** A call that runs. One-way calls count down from -1. */
+/** A running call. The ids of one-way calls count down from -1. */
 interface Running {
   readonly id: number
   readonly context: { readonly correlationId: string }
 }
 
-/** What {@link EarlierWork} needs of a session, at the start of the shutdown. */
+/** The state of a session at the start of the shutdown. */
 interface EarlierOptions {
   running: () => readonly Running[]
   streams: ReferenceTable['outflows']
@@ -17,10 +17,13 @@ interface EarlierOptions {
   closing: ReadonlySet<string>
 }
 
-/** The calls of a session from before the shutdown, and their streams. The daemon waits for them, and they may need further calls of their objects. */
+/**
+ * The calls of a session that began before the shutdown, and their streams. The daemon waits for them, and
+ * they may need further calls of their objects to finish.
+ */
 export class EarlierWork {
   readonly #options: EarlierOptions
-  /** Their correlation ids, which also identify the streams that they return later. */
+  /** The correlation ids of these calls, which also identify the streams that they return later. */
   readonly #ids: ReadonlySet<string>
 
   constructor(options: EarlierOptions) {
@@ -30,8 +33,8 @@ export class EarlierWork {
   }
 
   /**
-   * Whether a call with this correlation id may be a part of them. A call that closes the daemon waits for all unrelated calls, so it must not
-   * admit more of those.
+   * Whether a call with this correlation id may belong to the earlier work. A call that closes the daemon
+   * waits for all unrelated calls, so it does not justify admitting more of those.
    */
   mayInclude(correlationId: unknown): boolean {
     const { running, streams, lastCall, lastCast, closing } = this.#options

@@ -11,34 +11,36 @@ import type { Header } from '../protocol/messages.ts'
 import { passOn } from './references/forwarding.ts'
 import type { ReferenceTable } from './references/reference-table.ts'
 
-/** What calls of interfaces are handed to. */
+/** The side of a link that serves calls of interfaces. */
 export interface Host {
-  /** Carries out the call of an interface. */
+  /** Executes a call of an interface. */
   invoke(invocation: Invocation): unknown
-  /** What hooks do around every call; `next` carries it out. */
+  /** Runs the hooks around a call; `next` executes the call. */
   around(invocation: Invocation, next: () => unknown): unknown
   /** Whether {@link around} does more than call `next`. */
   hasHooks(): boolean
-  /** A call was refused for overload after it had waited so many milliseconds. Hooks do not see it. */
+  /**
+   * Reports a call that was refused for overload after `waited` milliseconds. Hooks do not see such calls.
+   */
   refused?: ((header: Header, error: Error, waited: number) => void) | undefined
-  /** What is known of a method before it is called. */
+  /** Returns whether a method is one-way, and whether it is idempotent. */
   traits(interfaceName: string, method: string): Traits
   readonly stacks: Stacks
   readonly maxInFlight: number
-  /** Whether new calls are refused, because it is about to end. */
+  /** The shutdown state. Once the shutdown has begun, new calls are refused. */
   readonly draining: Draining
 }
 
-/** What a call is asked for, after its header was read. */
+/** A received call whose header has been parsed. */
 export interface Task {
   readonly header: Header
   readonly attachments: Buffer[]
   readonly context: CallContext
-  /** Whether its arguments were made of their JSON. */
+  /** Whether its arguments have been decoded. */
   isRead: boolean
 }
 
-/** A call whose arguments are made when somebody reads them: after hooks have let it in. */
+/** An incoming call whose arguments are decoded on first access, usually after the hooks have accepted it. */
 export class IncomingCall implements Invocation {
   readonly interface: string | null
   readonly method: string
@@ -72,7 +74,7 @@ export class IncomingCall implements Invocation {
   }
 }
 
-/** What is known of a method before it is called. */
+/** The properties of a method that determine how its reply is handled. */
 export interface Traits {
   oneway: boolean
   idempotent: boolean
@@ -88,7 +90,7 @@ function aheadIn({ extensions }: Header): number | undefined {
   return Number.isInteger(ahead) && Number(ahead) >= 0 ? Number(ahead) : undefined
 }
 
-/** Calls a function, or a method of an object, that went by reference. */
+/** Calls a function, or a method of an object, that was sent by reference. */
 export function invokeObject(target: object, { method, args, ahead }: Invocation): unknown {
   const passedOn = passOn(target, method, args, { ahead })
   if (passedOn) return passedOn

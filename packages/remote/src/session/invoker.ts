@@ -7,18 +7,20 @@ import type { Maker } from './batch.ts'
 import { type Host, IncomingCall, invokeObject, type Task } from './incoming-call.ts'
 import type { ReferenceTable } from './references/reference-table.ts'
 
-/** What an {@link Invoker} needs of its connection. */
+/** The parts of a link that an {@link Invoker} uses. */
 export interface InvokerOptions {
   host: Host
   table: ReferenceTable
-  /** The stores of the code that has sent the function or object which a call is for. */
+  /** Returns the async context of the code that sent the function or object being called. */
   scopeOf: (header: Header) => Scope | undefined
-  /** The result of another call, as the target of a call. */
+  /** Resolves to the result of another call, for use as a call's target. */
   resultOf: (id: unknown) => Promise<object>
   cast: Maker['cast']
 }
 
-/** Finds the target of a call that the peer has made, and invokes its method inside hooks and tracing. It sends no reply. */
+/**
+ * Finds the target of an incoming call, and invokes its method inside hooks and tracing. It sends no reply.
+ */
 export class Invoker implements Maker {
   readonly host: Host
   readonly cast: Maker['cast']
@@ -34,7 +36,7 @@ export class Invoker implements Maker {
     this.#resultOf = resultOf
   }
 
-  /** The result, or a promise of it. Runs as part of the call. */
+  /** Executes a call, and returns its result or a promise of it. It must run in the call's context. */
   make(task: Task): unknown {
     const { header, context } = task
     if (typeof header.ttl === 'number' && header.ttl <= 0 && context.isAwaited) throw timedOutEarly()
@@ -64,7 +66,7 @@ export class Invoker implements Maker {
     const carryOut = (): unknown => {
       if (isDeferred) context.checkWanted()
       const result = target === null ? this.host.invoke(invocation) : invokeObject(target, invocation)
-      // The result is encoded outside the stores that were set around the method
+      // Keep the async context that hooks have set, because the result is encoded outside it
       if (Object(result) === result) context.scope = captureScope()
       return result
     }
@@ -79,9 +81,9 @@ export class Invoker implements Maker {
     if (!context.isAwaited) this.warnOfDroppedCast(error)
   }
 
-  /** The caller of a one-way call does not learn that it was not made. */
+  /** Warns of a one-way call that was not executed, because its caller cannot find out. */
   warnOfDroppedCast(reason: unknown): void {
-    // Each session has its own host, but those of one daemon share `draining`
+    // Warn once per daemon. Each session has its own host, but they all share `draining`
     warnOfDelivery(this.host.draining, 'A one-way call was not made', reason)
   }
 

@@ -32,56 +32,62 @@ import { RunningCalls } from './running-calls.ts'
 import { SendWindow } from './send-window.ts'
 import { settle } from './settle.ts'
 
-/** Makes proxies of services that the peer has introduced. */
+/** Creates proxies of services that the peer has introduced. */
 export interface ProxyFactory {
-  /** The proxy for an introduction by a peer in that scope. */
+  /** Returns the proxy for an introduction by a peer in the given scope. */
   proxyFor(introduction: Readonly<Record<string, unknown>>, where: NetworkScope): object
 }
 
-/** What one end of a connection is made of. */
+/** The options of a {@link Link}. */
 export interface LinkOptions {
   send: Send
   host: Host
   caller: Caller
   /** The address that a client has connected to. */
   endpoint?: string | undefined
-  /** A function or object for a reference. */
+  /** Creates the local function or object for a peer's reference. */
   stub: (link: Link, id: number, kind: 'function' | 'object') => object
-  /** Who we are, for calls that do not say so themselves. */
+  /** Returns the token for calls that have none of their own. */
   token?: ((target: Target) => string | undefined) | undefined
-  /** Where the peer may be. */
+  /** The widest scope in which the peer may be. */
   where: NetworkScope
-  /** Where the peer certainly is. It cannot make this end connect to anything that is unknown there. */
+  /**
+   * The scope in which the peer is known to be. It can make this end connect only to addresses reachable from
+   * there.
+   */
   reach: NetworkScope
-  /** For the proxies that the peer passes. */
+  /** Creates the proxies that the peer passes. */
   introductions: ProxyFactory
-  /** So many bytes an attachment may have; -1 is no limit. */
+  /** The maximum size of an attachment in bytes; -1 means no limit. */
   largest: number
-  /** So many bytes of JSON the values of a message may have; -1 is no limit. */
+  /** The maximum size in bytes of the JSON of a message's values; -1 means no limit. */
   mostValues: number
   /** The maximum number of bytes that the peer may leave unread before its calls wait; -1 means no limit. */
   mostUnread: number
-  /** What the connection has us do. */
+  /** The load of the link's connection. */
   load: Load
 }
 
-/** For who has called us this says nothing of their call. */
+/**
+ * Returns the error for a full send window. It is marked as nested, because our own caller's call was
+ * executed.
+ */
 const unread = (): RemoteError => ofOwnCall(new Busy('Too much data is waiting for the peer to read it'))
 
-/** Milliseconds after a response until the peer is told that it has arrived, because there may be no further call. */
+/** The delay after a response until it is acknowledged by a PING, in case no further call follows. */
 const QUIET = 500
 
 /**
- * One end of a connection over which both ends call each other. It outlives the connection: when that comes back,
- * {@link resume} has everything go on.
+ * One end of a session, in which both ends can call each other. It outlives the connection, and continues
+ * after a reconnection when {@link resume} is called.
  */
 export class Link implements ReferencePort {
   readonly table: ReferenceTable
   readonly store: Store = newStore()
   readonly running: RunningCalls
-  /** Calls that wait for answers. */
+  /** The outgoing calls that wait for replies. */
   readonly calls: PendingCalls
-  /** Attachments of a message that is to come. */
+  /** Reassembles the large frames of the next message. */
   readonly parts: FragmentReceiver
   readonly #options: LinkOptions
   readonly #send: Send
@@ -90,11 +96,14 @@ export class Link implements ReferencePort {
   readonly #window: SendWindow
   readonly #writer: CallWriter
   readonly #releases: Releases
-  /** The number of our last DROP. */
+  /** The sequence number of our last DROP. */
   #lastDrop = 0
-  /** Runs when answers have come since the other side was told: one for all of them. */
+  /** The timer that acknowledges all responses received since the last acknowledgement. */
   #telling: NodeJS.Timeout | undefined
-  /** The id of the first call after the last one-way call; 0 once a response has shown that the peer has read that. */
+  /**
+   * The id of the first call after the last one-way call; 0 once a response has shown that the peer has read
+   * the one-way call.
+   */
   #lastCast = 0
   /** Whether the connection was lost, and has not been restored. */
   #isLost = false
@@ -152,7 +161,7 @@ export class Link implements ReferencePort {
     return this.#options.endpoint ?? this.#options.caller.address ?? undefined
   }
 
-  /** How many calls wait for answers. */
+  /** The number of calls that wait for replies. */
   get pending(): number {
     return this.calls.size
   }
@@ -162,7 +171,7 @@ export class Link implements ReferencePort {
     return this.#lastCast > 0
   }
 
-  /** The peer's HELLO, or its reply to ours, has arrived. */
+  /** Reads the peer's features from its HELLO, or from its reply to ours. */
   greeted({ smallParts, pythonTypes }: Header): void {
     this.table.pythonTypes.peer = pythonTypes === true
     this.#outgoing.line.takesSmallParts = smallParts === true
@@ -172,7 +181,7 @@ export class Link implements ReferencePort {
     return this.#ended
   }
 
-  /** Calls what the other end has; with `batch`, many times in one message. */
+  /** Starts a call of the peer, or with `batch`, many calls in one message. */
   call(call: Call, batch?: Batch): Made {
     const id = this.calls.nextId
     try {
@@ -182,7 +191,7 @@ export class Link implements ReferencePort {
     }
   }
 
-  /** {@link call}, but it throws at once for arguments that cannot be sent. */
+  /** Like {@link call}, but throws synchronously for arguments that cannot be sent. */
   start(call: Call, batch?: Batch): Made {
     const id = this.calls.newId()
     return { id, result: this.#startInTurn(id, this.#write(id, call, batch), call) }
@@ -198,12 +207,12 @@ export class Link implements ReferencePort {
     }
   }
 
-  /** What is sent after the end would wait for ever. */
+  /** Throws if the link has ended, because a call would then wait forever. */
   #checkOpen(): void {
     if (this.#ended) throw connectionClosed()
   }
 
-  /** What the other end has given us to call is called when it has read enough. */
+  /** Sends a call, or holds it until the send window has room. */
   #startInTurn(id: number, frames: Frame[], call: Call): Promise<unknown> {
     if (!this.#window.isAwaited) return this.calls.start(id, frames, call)
     const result = this.calls.start(id, frames, { ...call, isHeld: true })
@@ -218,7 +227,7 @@ export class Link implements ReferencePort {
     }, QUIET).unref()
   }
 
-  /** Asks whether the other end is there; resolves with the milliseconds that it took. */
+  /** Pings the peer, and resolves to the round trip in milliseconds. */
   async ping(timeout: number, { hurried }: Pick<CallLimits, 'hurried'> = {}): Promise<number> {
     this.#checkOpen()
     const start = performance.now()
@@ -227,16 +236,16 @@ export class Link implements ReferencePort {
     return performance.now() - start
   }
 
-  /** Resolves when the other end has read what was sent until now. */
+  /** Resolves when the peer has read everything sent so far. */
   allRead(): Promise<unknown> {
     const id = this.calls.newId()
-    // When the connection is lost for too long nobody need know any more
+    // Not idempotent, so it fails if the connection stays lost. The result is no longer needed then
     const limits = { timeout: Number.POSITIVE_INFINITY, idempotent: false }
     const answer = this.calls.start(id, pack('PING', { id, last: true }), limits)
     return answer.then(() => this.#releases.answered(id))
   }
 
-  /** Makes a one-way call; false if there is no connection. */
+  /** Sends a one-way call. Returns false if there is no connection. */
   cast(call: Call): boolean {
     // Encoding would export the callbacks among the arguments, and take their streams
     if (this.#isLost) return false
@@ -248,12 +257,12 @@ export class Link implements ReferencePort {
     return true
   }
 
-  /** A message has arrived. Throws what is to be told to the sender. */
+  /** Handles an incoming message. If it throws, the error is meant for the sender. */
   receive(message: Packet, delay?: Delay): void {
     this.#dispatcher.receive(message, delay)
   }
 
-  /** A call has come that was given up meanwhile. */
+  /** Discards a call that was cancelled before it could start. */
   passOver({ header }: Packet): void {
     if (header.parts !== undefined) this.parts.clear()
     this.running.decline(header)
@@ -267,7 +276,7 @@ export class Link implements ReferencePort {
     settle(pending, packet, this.table)
   }
 
-  /** {@link StreamPort} */
+  /** Sends a control message. CANCEL and DROP are repeated after a reconnection. */
   emit(command: Command, header: Header): void {
     const frames = pack(command, header)
     if (command === 'CANCEL' || command === 'DROP') this.#releases.say(frames)
@@ -306,18 +315,18 @@ export class Link implements ReferencePort {
     return currentOrNone()?.derived() ?? this.running.contextOf()
   }
 
-  /** What runs here for the other end: calls, and streams unless nobody reads them. */
+  /** Returns the peer's running calls, and its streams if it is reading them. */
   activities(isRead: boolean): Activity[] {
     const streams = isRead ? [...this.table.outflows.values()].map((each) => each.activity) : []
     return [...this.running.activities, ...streams]
   }
 
-  /** Resolves when all messages are on their way. */
+  /** Resolves when the peer has confirmed all parts of large messages. */
   sent(): Promise<void> {
     return this.#outgoing.idle()
   }
 
-  /** There is no connection: what waits behind a large message was not sent. */
+  /** Handles a lost connection. Messages that were queued after a large one count as unsent. */
   lost(): void {
     this.#isLost = true
     this.#outgoing.reset()
@@ -325,14 +334,14 @@ export class Link implements ReferencePort {
     this.table.stopWaiting()
   }
 
-  /** Sends what waits for a connection. */
+  /** Sends the calls that were waiting for a connection. */
   flush(): void {
     this.#isLost = false
     this.#outgoing.reset()
     this.calls.resend(markAgain)
   }
 
-  /** There is a connection again, with the same other end. */
+  /** Continues after reconnecting to the same session. */
   resume(): void {
     this.flush()
     this.#telling ??= this.#tellSoon()
@@ -340,7 +349,7 @@ export class Link implements ReferencePort {
     for (const each of this.table.inflows.values()) each.resume()
   }
 
-  /** There is a connection, but the other end has forgotten everything. */
+  /** Continues after reconnecting to a peer that has lost the session. */
   restart(): void {
     this.calls.restart()
     this.table.clear()
@@ -350,7 +359,7 @@ export class Link implements ReferencePort {
     this.flush()
   }
 
-  /** There will be no connection any more; `unsent` is for calls that were never sent. */
+  /** Ends the link. Pending calls fail with `unsent` or `sent`, depending on whether they were sent. */
   end(unsent?: RemoteError, sent?: RemoteError): void {
     if (this.#ended) return
     this.#ended = true

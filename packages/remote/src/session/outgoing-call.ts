@@ -3,17 +3,17 @@ import type { Along } from '../interface/call-extensions.ts'
 import type { Arguments } from '../interface/invoke.ts'
 import type { CallLimits } from './pending-calls.ts'
 
-/** What is called. */
+/** The target of a call: an interface, an object by reference, or the result of another call. */
 export type Target = { interface: string } | { object: number } | { on: number }
 
-/** A call as it is made. */
+/** An outgoing call. */
 export interface Call extends Along, CallLimits {
   target: Target
   method: string
   args: Arguments
   /** The incoming call during which it is made. */
   outer?: CallContext | undefined
-  /** Whether it is a batch whose results nobody wants to know. */
+  /** Whether it is a batch whose results are not wanted. */
   oneway?: boolean | undefined
 }
 
@@ -24,7 +24,7 @@ export interface Batch {
   readonly stop: boolean
 }
 
-/** A call that was made: its id, by which others can refer to its result. */
+/** A call that has started. Other calls can refer to its result by its id. */
 export interface Made {
   id: number
   result: Promise<unknown>

@@ -2,17 +2,20 @@ import { Busy, type RemoteError, type Timeout } from '../common/errors.ts'
 import { timedOutEarly } from '../interface/call-context.ts'
 import type { Delay } from '../protocol/messages.ts'
 
-/** Made once: an overloaded daemon refuses most calls, and a stack for each would take much of its time. */
+/**
+ * The errors are created once, because an overloaded daemon refuses most calls, and a stack for each would
+ * take much of its time.
+ */
 let errors: { late: Timeout; overloaded: Busy } | undefined
 
 /**
- * Why a call that has waited is not made; undefined if it is made.
+ * Returns the error with which a delayed call is refused, or undefined if it should run.
  *
- * Skipping only expired calls is not enough: in a queue that keeps growing, each call would begin just before its deadline, and end after it. So a call
- * is refused when half of its time is over, but only if more work waits than could be done in its whole time. The daemon is then never idle because
- * of a refusal.
+ * Skipping only expired calls is not enough. In a growing queue, each call would start just before its
+ * deadline, and finish after it. So a call is refused when half of its time has passed, but only if the
+ * queued work would take longer than its whole timeout. A refusal then never leaves the daemon idle.
  *
- * @param ttl - The milliseconds that the caller waits.
+ * @param ttl - The caller's timeout in milliseconds.
  */
 export function refusalAfter(delay: Delay, ttl: unknown): RemoteError | undefined {
   const { waited, backlog } = delay

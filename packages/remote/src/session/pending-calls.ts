@@ -16,30 +16,30 @@ import { markInterrupted } from './interruption.ts'
 import type { SentReferences } from './references/sent-references.ts'
 import { Reply } from './reply.ts'
 
-/** So many calls that wait are named when the other side is told which ones are settled. */
+/** The maximum number of pending calls that an acknowledgement lists as exceptions. */
 const MOST_EXCEPT = 64
 
-/** Milliseconds of waiting for a connection that are not worth a new header. */
+/** If a call has waited no longer than this for a connection, its `ttl` is not updated. */
 const SHORT_WAIT = 10
 
 /** Receives the named values that were sent with a reply. */
 export type Annotated = (annotations: Readonly<Record<string, unknown>>) => void
 
-/** A call that waits for its answer. */
+/** An outgoing call that waits for its reply. */
 export interface Pending {
   readonly id: number
-  /** As it was sent, to be sent again. */
+  /** The call's message, kept for resending. */
   readonly frames: Frame[]
   readonly idempotent: boolean
   readonly elsewhere: boolean
   readonly hurried: (() => boolean) | undefined
-  /** Whether it means something in the session alone in which it was made. */
+  /** Whether the call is valid only in the session in which it was made. */
   readonly inSession: boolean
   readonly isCast: boolean
   sent: boolean
-  /** When it was made, as `performance.now()` counts. */
+  /** When the call was made, from `performance.now()`. */
   readonly since: number
-  /** When nobody waits any more, as `performance.now()` counts. */
+  /** When the call times out, from `performance.now()`. */
   deadline: number
   readonly timeout: number
   readonly resolve: (value: unknown) => void
@@ -52,36 +52,42 @@ export interface Pending {
   forget: (() => void) | undefined
 }
 
-/** What limits a call. */
+/** The options that control how a call waits, fails and is retried. */
 export interface CallLimits {
-  /** Milliseconds; Infinity for ever. */
+  /** The timeout in milliseconds; Infinity means no limit. */
   timeout: number
   signal?: AbortSignal | undefined
   idempotent: boolean
-  /** Whether others can be called instead, so that it need not wait for a lost connection. */
+  /** Whether other instances can be called instead, so that the call need not wait for a lost connection. */
   elsewhere?: boolean | undefined
-  /** Is asked from time to time while no connection can be made: whether the call should fail now, because others will answer it. */
+  /**
+   * Polled while no connection can be made. Returns whether the call should fail now, because another
+   * instance can serve it.
+   */
   hurried?: (() => boolean) | undefined
-  /** Whether it means something in the session alone in which it is made. */
+  /** Whether the call is valid only in the session in which it is made. */
   inSession?: boolean | undefined
-  /** What is done about a failure instead of telling it. */
+  /** Handles a failure, for example by retrying. Its result replaces the error. */
   recover?: ((error: unknown) => Promise<unknown>) | undefined
   annotated?: Annotated | undefined
-  /** Of a stream that is answered. */
+  /** The number of items to prefetch if the call returns a stream. */
   ahead?: number | undefined
-  /** What it has sent by reference. */
+  /** The references that the call has sent. */
   references?: SentReferences | undefined
-  /** Whether it is sent by {@link PendingCalls.sendHeld}. */
+  /** Whether the call is held until {@link PendingCalls.sendHeld} sends it. */
   isHeld?: boolean | undefined
-  /** Whether it is a one-way call. Its timeout limits only the wait for a connection, and its message has no `ttl`. */
+  /**
+   * Whether it is a one-way call. Its timeout limits only the wait for a connection, and its message has no
+   * `ttl`.
+   */
   isCast?: boolean | undefined
 }
 
-/** The calls of one end of a connection that wait for answers. They outlive a connection that comes back. */
+/** The outgoing calls of a link that wait for replies. They survive a reconnection. */
 export class PendingCalls {
-  /** Whether the peer is shutting down, so that failed calls may be made again at its successor. */
+  /** Whether the peer is shutting down, so that failed calls may be retried at its successor. */
   isRetired = false
-  /** Why there is no connection, if that is known. */
+  /** Returns the reason why there is no connection, if it is known. */
   reason: () => Error | undefined = () => undefined
   readonly #calls = new NumberedTable<Pending>()
   /** All calls up to this id are settled. */
@@ -90,7 +96,7 @@ export class PendingCalls {
   readonly #cancel: (id: number) => void
   #nextId = 1
   #timer: NodeJS.Timeout | undefined
-  /** When the timer comes. */
+  /** When the timer fires. */
   #due = Number.POSITIVE_INFINITY
 
   constructor(send: Send, cancel: (id: number) => void) {
@@ -102,18 +108,20 @@ export class PendingCalls {
     return this.#calls.size
   }
 
-  /** Whether a call waits for its answer. */
+  /** Whether a call is still waiting for its reply. */
   has(id: number): boolean {
     return this.#calls.get(id) !== undefined
   }
 
-  /** The stores of the code that made a call, if that call waits and has sent this reference. */
+  /**
+   * Returns the async context in which a call was made, if that call is pending and has sent this reference.
+   */
   scopeOf(call: unknown, reference: unknown): Scope | undefined {
     const references = typeof call === 'number' ? this.#calls.get(call)?.references : undefined
     return references?.ids.has(reference as number) ? references.scope : undefined
   }
 
-  /** What the calls have sent by reference. */
+  /** The references that the pending calls have sent. */
   get references(): SentReferences[] {
     return this.#calls.items().flatMap((each) => each.references ?? [])
   }
@@ -123,18 +131,18 @@ export class PendingCalls {
     return this.#nextId
   }
 
-  /** The id of a call that is made. */
+  /** Allocates the id for a new call. */
   newId(): number {
     return this.#nextId++
   }
 
-  /** All calls up to the id that this answers are settled; it is below `id`. */
+  /** Returns the highest id below `id` up to which all calls are settled. */
   settledBefore(id: number): number {
     while (this.#settled + 1 < id && !this.#calls.get(this.#settled + 1)) this.#settled++
     return this.#settled
   }
 
-  /** Which calls are settled: all up to `ack`, except for some that may wait for long. */
+  /** The acknowledgement to send: all calls up to `ack` are settled, except those in `except`. */
   get settled(): { ack: number; except?: number[] } {
     if (this.size > MOST_EXCEPT) return { ack: this.settledBefore(this.#nextId) }
     return { ack: this.#nextId - 1, except: this.#calls.items().map((each) => each.id) }
@@ -188,14 +196,14 @@ export class PendingCalls {
     })
   }
 
-  /** Bytes of a call, or of its answer, have arrived: its time begins anew. */
+  /** Restarts a call's timeout, because a part of the call or of its reply has been transferred. */
   progressed(id: number): void {
     const pending = this.#calls.get(id)
     if (pending && pending.deadline !== Number.POSITIVE_INFINITY)
       pending.deadline = Math.max(pending.deadline, performance.now() + pending.timeout)
   }
 
-  /** Sends a call whose turn has come, if it still waits and was not sent with a new connection. */
+  /** Sends a held call, unless it has settled or was already sent on a new connection. */
   sendHeld(id: number): void {
     const pending = this.#calls.get(id)
     if (pending && !pending.sent) pending.sent = this.#send(framesNow(pending))
@@ -207,7 +215,9 @@ export class PendingCalls {
     if (pending) this.#fail(pending, error)
   }
 
-  /** One timer serves all calls. The connection keeps the process alive, it does not. */
+  /**
+   * Sets the timer that all calls share. It is unreferenced, because the connection keeps the process alive.
+   */
   #schedule(due: number): void {
     clearTimeout(this.#timer)
     this.#due = due
@@ -217,11 +227,12 @@ export class PendingCalls {
   }
 
   #expire(): void {
-    // Timers come up to a millisecond early
+    // Timers fire up to a millisecond early
     const now = performance.now() + 1
     let next = Number.POSITIVE_INFINITY
     for (const each of this.#calls.items()) {
-      // It can become unsent again, if the peer refuses it
+      // A sent one-way call does not time out. Check it again later, because it becomes unsent if the peer
+      // refuses it
       if (each.isCast && each.sent && each.deadline <= now) each.deadline = now + Math.max(1000, each.timeout)
       if (each.deadline <= now) this.#late(each)
       else next = Math.min(next, each.deadline)
@@ -248,7 +259,7 @@ export class PendingCalls {
     pending.reject(error)
   }
 
-  /** The call that an answer is for; it waits no more. */
+  /** Removes and returns the pending call with this id. */
   take(id: unknown): Pending | undefined {
     const pending = this.#calls.get(id as number)
     if (!pending) return undefined
@@ -257,7 +268,7 @@ export class PendingCalls {
     return pending
   }
 
-  /** There is a connection: sends what was not sent, and again what may have been lost. */
+  /** Sends the unsent calls on a new connection, and repeats those that may have been lost. */
   resend(again: (frames: Frame[]) => Frame[]): void {
     for (const each of this.#calls.inOrder()) {
       const frames = framesNow(each)
@@ -266,18 +277,21 @@ export class PendingCalls {
     }
   }
 
-  /** The other side has refused a call because it does not know us: it is sent again. */
+  /** Marks a call as unsent, because the peer has not executed it. It will be sent again. */
   notDone(id: unknown): void {
     const pending = this.#calls.get(id as number)
     if (pending) pending.sent = false
   }
 
-  /** The other side has ended, and has not got what came after this call. */
+  /** Marks the calls after `latest` as unsent, because the peer has shut down without receiving them. */
   notDoneAfter(latest: number): void {
     for (const each of this.#calls.inOrder()) if (each.id > latest) each.sent = false
   }
 
-  /** The connection is away for too long: fails calls that may have been done, and may not be done twice or elsewhere. */
+  /**
+   * Fails the calls that should not wait any longer for a lost connection: those that can use another
+   * instance, and those that were sent and are not idempotent.
+   */
   giveUp(): void {
     for (const each of this.#calls.inOrder()) {
       if (!each.sent && each.elsewhere)
@@ -290,19 +304,22 @@ export class PendingCalls {
     }
   }
 
-  /** Fails calls that were never sent, and which others will answer sooner. */
+  /** Fails the unsent calls that another instance can serve sooner. */
   giveUpHurried(error: () => RemoteError): void {
     for (const each of this.#calls.inOrder())
       if (!each.sent && each.hurried?.()) this.#fail(each, markInterrupted(error()))
   }
 
-  /** Fails calls that were never sent, and were made before this time. */
+  /** Fails the unsent calls that were made before this time. */
   giveUpUnsent(before: number, error: () => RemoteError): void {
     for (const each of this.#calls.inOrder())
       if (!each.sent && each.since <= before) this.#fail(each, error())
   }
 
-  /** The other side has forgotten everything: what may not be done twice is lost. */
+  /**
+   * Handles a peer that has lost the session. Calls that cannot be repeated, or that depend on the session,
+   * fail.
+   */
   restart(): void {
     for (const each of this.#calls.inOrder()) {
       const isRepeatable = !each.sent || (each.idempotent && each.references?.isIntact !== false)
@@ -312,7 +329,7 @@ export class PendingCalls {
     }
   }
 
-  /** The connection will not come back. */
+  /** Fails all calls, because the connection will not be restored. */
   end(errorFor: (wasSent: boolean) => RemoteError): void {
     for (const each of this.#calls.inOrder()) this.#fail(each, copyOf(errorFor(each.sent)))
     this.#schedule(Number.POSITIVE_INFINITY)
@@ -323,7 +340,7 @@ export class PendingCalls {
   }
 }
 
-/** Holds the streams of a call that may be made again. Returns a `resolve` that releases them. */
+/** Holds the streams of a call that may be retried. Returns a `resolve` that releases them. */
 function holding(references: SentReferences, resolve: Pending['resolve']): Pending['resolve'] {
   references.hold()
   return (value) => {
@@ -332,25 +349,28 @@ function holding(references: SentReferences, resolve: Pending['resolve']): Pendi
   }
 }
 
-/** The message of a call that has waited, so that the daemon's deadline is still the caller's. */
+/**
+ * Returns a call's message with its `ttl` reduced by the time it has waited, so that the daemon's deadline
+ * matches the caller's.
+ */
 function framesNow({ frames, deadline, timeout, isCast }: Pending): Frame[] {
   const left = deadline - performance.now()
   return !isCast && timeout - left > SHORT_WAIT ? withTimeLeft(frames, left) : frames
 }
 
-/** The error of a call that was not sent, because its connection was closed. */
+/** Returns the error for a call that was not sent because its connection was closed. */
 export function connectionClosed(): RemoteError {
   return new ServiceNotAvailable('The connection was closed')
 }
 
-/** The error for a call that was not made, with the reason why there is no connection. */
+/** Returns the error for an unsent call, with the reason why there is no connection. */
 export function unavailable(text: string, cause: Error | undefined): ServiceNotAvailable {
   return cause
     ? new ServiceNotAvailable(`${text}: ${cause.message}`, { cause })
     : new ServiceNotAvailable(text)
 }
 
-/** What is told of the state that a service had for us. */
+/** Returns the error for a call whose session state the service has lost. */
 export function sessionExpired(): SessionExpired {
   return new SessionExpired(
     'The session has ended, and its state in the service is lost; the next call starts a new session',

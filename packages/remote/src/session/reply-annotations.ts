@@ -2,7 +2,7 @@ import type { Header } from '../protocol/messages.ts'
 
 export type Annotations = Readonly<Record<string, unknown>>
 
-/** The annotations of a reply, of the first item in a message, or of the end of a stream. */
+/** Decodes the annotations of a reply, of the first item in a message, or of the end of a stream. */
 export function annotationsIn(
   { extensions }: Header,
   decode: (data: unknown) => unknown,

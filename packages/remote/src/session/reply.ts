@@ -1,17 +1,17 @@
 import { scoped } from '../common/async-scope.ts'
 
-/** Calls a method of a result that has not arrived; null when it has. */
+/** Calls a method of a result that has not arrived yet. Returns null if it has arrived. */
 export type Pipe = (method: string, args: readonly unknown[]) => Promise<unknown> | null
 
-/** Names that are asked for by code that only looks what a value is. */
+/** Names that other code probes to find out what kind of value it has. */
 const NEVER = new Set(['toJSON', 'inspect', 'nodeType', 'asymmetricMatch'])
 
 /**
- * The answer to a call: a promise; a stream that can be iterated before it has arrived; an object whose methods can be
- * called before it has arrived.
+ * The promise that a call returns. Before the result has arrived, it can already be iterated as a stream, and
+ * the result's methods can be called on it.
  */
 export class Reply<T> extends Promise<T> implements AsyncIterable<unknown> {
-  /** What `then` makes is an ordinary promise. */
+  /** Makes `then` return an ordinary promise. */
   static override get [Symbol.species](): PromiseConstructor {
     return Promise
   }
@@ -19,14 +19,14 @@ export class Reply<T> extends Promise<T> implements AsyncIterable<unknown> {
   #pipe: Pipe | undefined
   #isOptional = false
 
-  /** The answer that a promise stands for. */
+  /** Wraps a promise in a reply, unless it already is one. */
   static of(result: Promise<unknown>, pipe: Pipe | null): Reply<unknown> {
     const reply = result instanceof Reply ? result : new Reply<unknown>((resolve) => resolve(result))
     reply.#pipe = pipe ?? nothing
     return reply
   }
 
-  /** An answer that nobody need wait for, nor for what is called of it: it may fail unheard. */
+  /** Returns a reply that need not be awaited. Neither it nor calls on it cause unhandled rejections. */
   static optional(result: Promise<unknown>): Reply<unknown> {
     const reply = Reply.of(result, null)
     reply.#isOptional = true
@@ -34,12 +34,12 @@ export class Reply<T> extends Promise<T> implements AsyncIterable<unknown> {
     return reply
   }
 
-  /** The answer to what was called of this one. */
+  /** Returns the reply for a call on `reply`. It is optional if `reply` is. */
   static after(reply: Reply<unknown>, result: Promise<unknown>): Reply<unknown> {
     return reply.#isOptional ? Reply.optional(result) : Reply.of(result, null)
   }
 
-  /** How its methods are called before it has arrived. */
+  /** Returns the function that calls methods of a reply's result before it has arrived. */
   static pipeOf(value: object): Pipe | undefined {
     return #pipe in value ? value.#pipe : undefined
   }
@@ -49,7 +49,7 @@ export class Reply<T> extends Promise<T> implements AsyncIterable<unknown> {
   }
 }
 
-/** Only what no promise has comes here, so an ordinary `await` costs nothing more. */
+/** Handles only properties that promises do not have, so an ordinary `await` costs nothing extra. */
 const fallback = new Proxy(Promise.prototype, {
   get(target, name, receiver) {
     const pipe = Reply.pipeOf(receiver as object)
@@ -58,7 +58,7 @@ const fallback = new Proxy(Promise.prototype, {
     return (...args: unknown[]) => {
       const reply = receiver as Reply<unknown>
       const later = (): Promise<unknown> => callMember(reply, name, args)
-      // Why there is no result is told by this call; nobody need ask the first one
+      // This call reports a failure of the first one, so the first need not be awaited
       reply.catch(() => undefined)
       const result = pipe(name, args)
       if (result) retries.set(result, scoped<void, Promise<unknown>>(later))
@@ -67,19 +67,23 @@ const fallback = new Proxy(Promise.prototype, {
   },
 })
 Object.setPrototypeOf(Reply.prototype, fallback)
-// `await` takes what says that it is a Promise as it is; of others it makes a promise first, which takes longer
+// `await` uses an object whose constructor is Promise directly. It wraps other objects in a new promise,
+// which is slower
 Reflect.defineProperty(Reply.prototype, 'constructor', { value: Promise })
 
 const nothing: Pipe = () => null
 
 const retries = new WeakMap<Promise<unknown>, () => Promise<unknown>>()
 
-/** Returns the function that makes a call of a {@link Pipe} again, once the result that it was called on has arrived. */
+/**
+ * Returns the function that repeats a call made through a {@link Pipe}, once the result that it was called on
+ * has arrived.
+ */
 export function retryOf(piped: Promise<unknown>): (() => Promise<unknown>) | undefined {
   return retries.get(piped)
 }
 
-/** Calls a method of a result, when that is there. */
+/** Waits for a result, and calls one of its methods. */
 async function callMember(
   reply: Promise<unknown>,
   method: string,
@@ -91,7 +95,7 @@ async function callMember(
   return Reflect.apply(body, value, args)
 }
 
-/** Iterates a stream that has not arrived. */
+/** Iterates a stream that has not arrived yet. */
 class Late implements AsyncIterator<unknown> {
   readonly #reply: Promise<unknown>
   #iterator: AsyncIterator<unknown> | null = null
@@ -122,7 +126,10 @@ class Late implements AsyncIterator<unknown> {
   }
 }
 
-/** A method whose type says that it returns an `Iterable` may return a list, too. */
+/**
+ * Returns an async iterator for a result. A method typed as returning an `Iterable` may also return an array,
+ * set or map.
+ */
 function iteratorOf(value: unknown): AsyncIterator<unknown> {
   if (typeof value === 'object' && value !== null) {
     if (Symbol.asyncIterator in value) return (value as AsyncIterable<unknown>)[Symbol.asyncIterator]()

@@ -3,12 +3,15 @@ import type { Frame } from '../protocol/messages.ts'
 
 const MOST = 20_000
 const MOST_BYTES = 16 * 1024 * 1024
-/** So many times as much may be there before the oldest are forgotten: to find them takes a look at all. */
+/**
+ * The factor by which the limits may be exceeded before the oldest replies are evicted. Eviction scans all
+ * replies, so it should be rare.
+ */
 const SLACK = 1.25
 /** Larger replies are not kept. */
 const LARGEST = 64 * 1024
 
-/** A reply as it was sent; without frames when it was too large to be kept. */
+/** A reply as it was sent. Its frames are null if it was too large to keep. */
 interface Kept {
   readonly id: number
   readonly frames: readonly Frame[] | null
@@ -16,8 +19,8 @@ interface Kept {
 }
 
 /**
- * Replies that may have to be sent again, because a connection can break while one is on its way. So a call that is
- * repeated is answered, and not done twice.
+ * Keeps replies for resending, because the connection can break while one is in transit. A repeated call then
+ * gets the same reply, and is not executed twice.
  */
 export class ResponseCache {
   readonly #replies = new NumberedTable<Kept>()
@@ -25,7 +28,7 @@ export class ResponseCache {
   /** Replies up to this id were forgotten without being acknowledged. */
   #floor = 0
 
-  /** Keeps a reply; the caller's memory is copied. */
+  /** Keeps a copy of a reply. */
   keep(id: number, frames: readonly Frame[]): void {
     let bytes = 0
     for (const each of frames) bytes += each.length
@@ -50,14 +53,17 @@ export class ResponseCache {
     this.#bytes -= bytes
   }
 
-  /** The reply to a repeated call; `'lost'` when it was answered, or may have been, and the reply is not there any more. */
+  /**
+   * Returns the reply to a repeated call, or `'lost'` if the call may have run but its reply is no longer
+   * stored.
+   */
   find(id: number): readonly Frame[] | 'lost' | undefined {
     const known = this.#replies.get(id)
     if (known) return known.frames ?? 'lost'
     return id <= this.#floor ? 'lost' : undefined
   }
 
-  /** The caller has all replies up to `id`, except for some. */
+  /** Forgets the replies up to `id`, which the caller has received, apart from those in `except`. */
   acknowledge(id: number, except: ReadonlySet<unknown> = new Set()): void {
     for (const each of this.#replies.items()) if (each.id <= id && !except.has(each.id)) this.#forget(each)
   }

@@ -12,12 +12,12 @@ import type { ReferenceTable } from './references/reference-table.ts'
 import { ResponseCache } from './response-cache.ts'
 import type { SendWindow } from './send-window.ts'
 
-/** What {@link Responses} need of their connection. */
+/** The parts of a link that {@link Responses} uses. */
 interface ResponsesOptions {
   host: Pick<Host, 'stacks'>
   send: Send
   table: ReferenceTable
-  /** What the caller has not read. */
+  /** Tracks the data that the caller has not read yet. */
   window: SendWindow
 }
 
@@ -30,7 +30,10 @@ export class Responses {
   readonly #table: ReferenceTable
   readonly #window: SendWindow
   readonly #replies = new ResponseCache()
-  /** Objects that finished calls have answered: another call may refer to them before the caller has the answer. */
+  /**
+   * The objects that finished calls have returned. Another call may refer to one before the caller has
+   * received the reply.
+   */
   readonly #objects = new Map<number, object>()
 
   constructor({ host, send, table, window }: ResponsesOptions) {
@@ -40,19 +43,22 @@ export class Responses {
     this.#window = window
   }
 
-  /** The object that a finished call has answered. */
+  /** Returns the object that a finished call has returned. */
   object(id: number): object | undefined {
     return this.#objects.get(id)
   }
 
-  /** The caller has all answers up to `id`, except for some. */
+  /** Forgets the replies up to `id`, which the caller has received, apart from those in `except`. */
   acknowledge(id: number, except: readonly unknown[]): void {
     const waiting = new Set(except)
     this.#replies.acknowledge(id, waiting)
     for (const each of this.#objects.keys()) if (each <= id && !waiting.has(each)) this.#objects.delete(each)
   }
 
-  /** Whether a repeated call was made before, which is answered again then; what goes one way is answered while it runs. */
+  /**
+   * Handles a repeated call, and returns whether it has run before or is running. A stored reply is sent
+   * again, even for a running call, because one-way calls are confirmed before they finish.
+   */
   again(id: number, isRunning: boolean): boolean {
     const reply = this.#replies.find(id)
     if (typeof reply === 'object') this.#sendInTurn(reply)
@@ -62,7 +68,10 @@ export class Responses {
     return true
   }
 
-  /** Sends an answer that costs nothing to make, when the caller has read enough; false when too many wait for that. */
+  /**
+   * Sends an existing reply as soon as the send window has room. Returns false if too many replies are
+   * already waiting.
+   */
   #sendInTurn(reply: readonly Frame[]): boolean {
     if (this.#window.isFull) return this.#window.wait(() => this.#send([...reply]))
     this.#send([...reply])
@@ -70,8 +79,9 @@ export class Responses {
   }
 
   /**
-   * Answers a one-way call before it is made; false when too many answers wait for who does not read. The answer is kept, whatever may be
-   * done twice: the caller may ask again while it runs.
+   * Confirms a one-way call before it is executed. Returns false if too many replies are waiting for the
+   * caller to read. The confirmation is stored even for idempotent methods, because the caller may repeat the
+   * call while it runs.
    */
   accept(id: number): boolean {
     const answer = packText('OK', `{"id":${id},"code":0,"result":{"$":"undefined"}}`, [])
@@ -80,7 +90,7 @@ export class Responses {
     return true
   }
 
-  /** Answers the result of a call; `keep` when it may not be made twice. */
+  /** Sends the result of a call. With `keep`, the reply is stored, so that the call is not executed twice. */
   succeed(id: number, value: unknown, keep: boolean, context: CallContext): void {
     const encoder = new Encoder(this.#table)
     const afterwards = context.takeAfterwards()
@@ -105,7 +115,10 @@ export class Responses {
     this.#send(frames)
   }
 
-  /** A caller that waits for an earlier call for long acknowledges nothing meanwhile. */
+  /**
+   * Stores a returned object. Their number is limited, because a caller may acknowledge nothing while an
+   * earlier call is pending.
+   */
   #remember(id: number, value: object): void {
     this.#objects.set(id, value)
     if (this.#objects.size <= MOST_OBJECTS) return
@@ -113,14 +126,17 @@ export class Responses {
     if (oldest !== undefined) this.#objects.delete(oldest)
   }
 
-  /** Answers that a call is not made, without a stack or fields: an overloaded daemon sends this for most calls. */
+  /**
+   * Replies that a call was not executed. The error has no stack or fields, because an overloaded daemon
+   * sends this for most calls.
+   */
   refuse(id: number, { code, message, type }: RemoteError): void {
     this.#send(
       packText('OK', `{"id":${id},"code":${code},"error":${quoted(message)},"type":${quoted(type)}}`, []),
     )
   }
 
-  /** Answers why a call has failed; `keep` when it may not be made twice. */
+  /** Sends the error of a call. With `keep`, the reply is stored, so that the call is not executed twice. */
   fail(id: number, error: unknown, keep: boolean = false, context: CallContext | null = null): void {
     const frames = packFailure('OK', { id }, error, {
       stacks: this.#host.stacks,
@@ -132,13 +148,13 @@ export class Responses {
   }
 }
 
-/** What goes along with an answer, as it is sent. */
+/** Returns the `extensions` field of a reply. */
 function packReply(context: CallContext | null, encode: (value: unknown) => unknown): Header | undefined {
   const annotations = context?.replyAnnotations
   return annotations && { annotations: encode(annotations) }
 }
 
-/** Whether methods of an object can be called from outside. */
+/** Whether an object has methods that can be called remotely. */
 export function hasMethods(value: object): boolean {
   return membersOf(value) !== null || isElsewhere(value)
 }

@@ -6,8 +6,9 @@ import type { Annotated } from './pending-calls.ts'
 /** Options of calls. Times are in milliseconds. */
 export interface CallOptions extends Along {
   /**
-   * How long to wait for a reply; `Infinity` means no limit. Each part of a large attachment restarts the timer. Default:
-   * 5000; for callbacks and other references that a caller passed, as long as that caller waits.
+   * How long to wait for a reply; `Infinity` means no limit. Each part of a large attachment restarts the
+   * timer. Default: 5000; for callbacks and other references that a caller passed, as long as that caller
+   * waits.
    */
   timeout?: number | undefined
   /** Cancels the call, also at the peer. */
@@ -17,28 +18,32 @@ export interface CallOptions extends Along {
   /** How often a call that was not executed is retried, at the same instance or another. Default: 2. */
   retries?: number | undefined
   /**
-   * The number of stream items to prefetch. With 0, a generator continues only when the reader requests the next item. Use
-   * that for jobs, which would otherwise queue at one worker while others are idle. Default: 256.
+   * The number of stream items to prefetch. With 0, a generator continues only when the reader requests the
+   * next item. Use that for jobs, which would otherwise queue at one worker while others are idle. Default:
+   * 256.
    */
   ahead?: number | undefined
-  /** Receives what the method has put into `current().reply.annotations`, before the call is settled, and before each item of its stream. */
+  /**
+   * Receives the values that the method has put into `current().reply.annotations`. It is called before the
+   * call settles, and before each item of its stream.
+   */
   annotated?: Annotated | undefined
   /** Receives the peer's address for each attempt, if the call is traced. @internal */
   sentTo?: ((address: string) => void) | undefined
 }
 
-/** What can be said about a batch besides. */
+/** The additional options of a batch. */
 export interface BatchOptions extends CallOptions {
-  /** Nobody wants to know its results: it is answered before it is carried out. */
+  /** Whether the results are not wanted. The daemon then replies before it executes the batch. */
   oneway?: boolean | undefined
-  /** It stands for a single one-way call, whose caller does not even wait for that reply. */
+  /** Whether the batch wraps a single one-way call, whose caller does not even wait for that reply. */
   isCast?: boolean | undefined
 }
 
-/** A call that is made, and what can be called of its result before that has come. */
+/** A call's result, and a route for calling methods of that result before it has arrived. */
 export interface Sent {
   result: Promise<unknown>
-  /** Null where it cannot be told which connection takes the call. */
+  /** Null if it is not yet known which connection takes the call. */
   pipe: Route | null
 }
 
@@ -50,7 +55,7 @@ export interface Callee {
   readonly address: string | undefined
 }
 
-/** A way to something that can be called. Calls enter it through `traced-calls.ts`. */
+/** The path from a proxy to its target. Calls enter it through `traced-calls.ts`. */
 export interface Route {
   /** Null if the route only passes its calls to another route. */
   readonly callee: Callee | null
@@ -60,15 +65,23 @@ export interface Route {
     options: BatchOptions,
     stop: boolean,
   ): Promise<unknown>
-  /** If the call has to wait, it returns a promise of its delivery. The route itself reports a failure. */
+  /**
+   * Sends a one-way call. If the call has to wait, it returns a promise of its delivery. The route itself
+   * reports a failure.
+   */
   cast(method: string, args: Arguments, options: CallOptions): Promise<unknown> | undefined
   ping(options: CallOptions): Promise<number>
   introspect(options: CallOptions): Promise<Introspection>
   release(proxy: object): void
-  /** What `console.log` shows. */
+  /** The text that `console.log` shows for the proxy. */
   readonly label: string
-  /** By which others find the same; absent for what is known to one connection alone. */
+  /**
+   * The URI with which others can reach the same target; absent if the target exists only on one connection.
+   */
   readonly uri?: string
-  /** Whether it leads to a result that has come: the other side keeps that for the way no longer. */
+  /**
+   * Whether the route leads to a result that has already arrived. The peer no longer keeps that result for
+   * such calls.
+   */
   readonly isOver?: boolean
 }

@@ -24,23 +24,23 @@ interface Running {
   readonly result: Promise<unknown>
 }
 
-/** What {@link RunningCalls} need of their connection. */
+/** The parts of a link that {@link RunningCalls} uses. */
 interface RunningOptions {
   host: Host
   send: Send
   table: ReferenceTable
   caller: Caller
   store: Store
-  /** What the caller has not read. */
+  /** Tracks the data that the caller has not read yet. */
   window: SendWindow
-  /** What the connection has us do, for this caller and others. */
+  /** The load of the connection, which other callers may share. */
   load: Load
   scopeOf: InvokerOptions['scopeOf']
 }
 
 /**
- * The calls that the peer has made. A method that returns at once is answered in the same event loop iteration, and promises are created only if the
- * method returns one.
+ * Accepts, runs and replies to the peer's calls. A synchronous method gets its reply in the same event loop
+ * iteration. Promises are created only if the method returns one.
  */
 export class RunningCalls {
   readonly #host: Host
@@ -49,12 +49,12 @@ export class RunningCalls {
   readonly #store: Store
   readonly #window: SendWindow
   #load: Load
-  /** How many calls were refused that the caller will learn of when it reads. */
+  /** The number of consecutive refusals while the send window is full. */
   #refused = 0
   readonly #running = new NumberedTable<Running>()
-  /** Under which number a call without an id runs: below 0. */
+  /** The id of the last running one-way call. These ids count down from -1. */
   #lastCast = 0
-  /** The last call that has come, whatever became of it. */
+  /** The highest call id received, even if that call was refused. */
   #latest = 0
   /** Undefined until the daemon drains. */
   #earlier: EarlierWork | undefined
@@ -82,7 +82,7 @@ export class RunningCalls {
     return this.#running.size
   }
 
-  /** The calls that run. */
+  /** The running calls. */
   get activities(): Activity[] {
     return this.#running.items().map(({ context, result }) => ({
       correlationId: context.correlationId,
@@ -94,14 +94,14 @@ export class RunningCalls {
     return this.#latest
   }
 
-  /** The caller has another connection. */
+  /** Moves the running calls to the load of the caller's new connection. */
   moveTo(load: Load): void {
     this.#load.running -= this.size
     load.running += this.size
     this.#load = load
   }
 
-  /** The daemon begins to drain. */
+  /** Records which calls and streams are running when the daemon begins to drain. */
   drain(): void {
     this.#earlier ??= new EarlierWork({
       running: () => this.#running.items(),
@@ -112,7 +112,10 @@ export class RunningCalls {
     })
   }
 
-  /** Resolves when no call runs, and what they stream was read if `isRead`. */
+  /**
+   * Resolves when no call is running. If `isRead` returns true, it also waits until their streams have been
+   * read.
+   */
   async settled(isRead: () => boolean): Promise<void> {
     do {
       await Promise.allSettled(this.#running.items().map((each) => each.result))
@@ -120,12 +123,12 @@ export class RunningCalls {
     } while (this.#running.size > 0)
   }
 
-  /** The caller may say which answers it has. */
+  /** Handles the acknowledgement in a header, if there is one. */
   acknowledge({ ack, except }: Header): void {
     if (typeof ack === 'number') this.#responses.acknowledge(ack, Array.isArray(except) ? except : [])
   }
 
-  /** CALL, CAST or BATCH has come. */
+  /** Handles a CALL, CAST or BATCH. */
   receive({ command, header, attachments }: Packet, delay?: Delay): void {
     const { id } = header
     this.acknowledge(header)
@@ -141,7 +144,7 @@ export class RunningCalls {
     const late = header.oneway === true ? undefined : delay && refusalAfter(delay, header.ttl)
     const refusal = late ?? this.#refusal(header)
     if (refusal) {
-      // Callers of a daemon that shuts down go to others, so nothing has failed
+      // Callers of a daemon that shuts down use other instances, so this is not a failure
       if (!(refusal instanceof Moved)) this.#host.refused?.(header, refusal, delay?.waited ?? 0)
       if (this.#isUnheard()) return
       this.decline(header)
@@ -153,7 +156,7 @@ export class RunningCalls {
     this.#start(id, { header, attachments, context, isRead: false }, command === 'BATCH')
   }
 
-  /** A call is not made: what has come with it by reference is not used. */
+  /** Releases the references in the arguments of a call that is not executed. */
   decline({ args, calls }: Header): void {
     this.#table.decline([args, calls])
   }
@@ -169,8 +172,9 @@ export class RunningCalls {
   }
 
   /**
-   * Whether a call is made although the daemon drains, because it may be a part of an earlier call, and no successor has its target. That is a call on a
-   * result that the caller has not received, or a call of an object while a call or stream from before the shutdown runs.
+   * Whether a call is accepted although the daemon is draining, because it may belong to an earlier call, and
+   * no successor has its target. That applies to a call on a pending result, and to a call of an object while
+   * a call or stream from before the shutdown is running.
    */
   #isFollowUp({ on, object, extensions }: Header): boolean {
     if (on !== undefined) return true
@@ -178,7 +182,10 @@ export class RunningCalls {
     return object !== undefined && this.#earlier?.mayInclude(trace) === true
   }
 
-  /** Who reads nothing is not told for ever that it calls too much. */
+  /**
+   * Counts a refusal, and returns whether to omit it. A caller that reads nothing must not cause unlimited
+   * refusals.
+   */
   #isUnheard(): boolean {
     this.#refused = this.#window.isFull ? this.#refused + 1 : 0
     return this.#refused > MOST_REFUSED
@@ -206,7 +213,7 @@ export class RunningCalls {
   }
 
   #cast(header: Header, attachments: Buffer[]): void {
-    // Also while the daemon drains: the caller would not learn of a refusal
+    // Run it even while the daemon drains, because the caller would not learn of a refusal
     if (this.#load.running >= this.#host.maxInFlight) {
       const refusal = this.#busy()
       this.#host.refused?.(header, refusal, 0)
@@ -258,10 +265,13 @@ export class RunningCalls {
     runAs(task.context, () => this.#carryOut(id, task, isBatch, traits))
   }
 
-  /** A method that answers at once is answered at once: a promise would only take time. */
+  /**
+   * Executes a call and sends its reply. A synchronous result is sent immediately, because a promise would
+   * only cost time.
+   */
   #carryOut(id: number, task: Task, isBatch: boolean, traits: Traits): void {
     try {
-      // What goes one way answers nothing that would have to be read
+      // A one-way call has no result, so it need not wait for the send window
       const isHeld = !traits.oneway && this.#window.isAwaited
       const result = isHeld ? this.#whenRead(task, isBatch) : this.#make(task, isBatch)
       if (isThenable(result)) {
@@ -280,7 +290,7 @@ export class RunningCalls {
     return isBatch ? makeBatch(task, this.#invoker) : this.#invoker.make(task)
   }
 
-  /** A call of who has much to read yet is made afterwards, if it still waits for it. */
+  /** Executes a call once the send window has room, if its caller is still waiting then. */
   #whenRead(task: Task, isBatch: boolean): Promise<unknown> {
     const { context } = task
     return new Promise((resolve, reject) => {
@@ -308,8 +318,9 @@ export class RunningCalls {
   }
 
   /**
-   * The caller's own timer may be a moment later than ours, and it must not take the outcome of an aborted method for a complete one.
-   * It ignores the reply that follows, like every late one.
+   * Reports a timeout before the method's own outcome. The caller's timer may fire slightly later than ours,
+   * and the caller must not mistake the outcome of an aborted method for a complete one. It ignores the reply
+   * that follows, like any late reply.
    */
   #reportTimeout(id: number, { timeout }: CallContext, { oneway }: Traits): void {
     if (timeout && !oneway) this.#responses.fail(id, timeout)
@@ -319,7 +330,7 @@ export class RunningCalls {
     if (!oneway) this.#responses.succeed(id, value, !idempotent, context)
   }
 
-  /** What another call has answered, or will answer. */
+  /** Resolves to the object that another call has returned, or will return. */
   async #result(id: unknown): Promise<object> {
     const running = this.#running.get(id as number)
     const value: unknown = running ? await running.result : this.#responses.object(id as number)
@@ -328,7 +339,7 @@ export class RunningCalls {
     throw new BadRequest('The call refers to a result that has no remote methods')
   }
 
-  /** An iterator that reads as part of the call that has answered it. */
+  /** Creates a context for a stream that is sent outside any call. */
   contextOf(): CallContext {
     return this.#context({}, [])
   }
@@ -337,14 +348,14 @@ export class RunningCalls {
     this.#running.get(id as number)?.context.abort()
   }
 
-  /** The connection has ended, and will not be restored. */
+  /** Aborts all calls, because the connection will not be restored. */
   end(): void {
     for (const { context } of this.#running.items()) context.abort()
   }
 }
 
 const MOST_REFUSED = 10_000
-/** So many milliseconds later a call that is refused may go better. */
+/** The retry delay that is suggested to a caller whose call was refused. */
 const RETRY = 100
 const BATCH: Traits = { oneway: false, idempotent: false }
 const ONEWAY_BATCH: Traits = { oneway: true, idempotent: false }

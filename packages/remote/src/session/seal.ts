@@ -4,11 +4,11 @@ import { Sealed } from '../protocol/sealed.ts'
 import { isReference } from './references/by-reference.ts'
 
 /**
- * Seals a value, so that services can forward it without decoding it: `broker.submit('resize', seal(job))`. The final receiver
- * calls `job.open()`.
+ * Seals a value, so that services can forward it without decoding it: `broker.submit('resize', seal(job))`.
+ * The final receiver calls `job.open()`.
  *
- * @throws TypeError for values that cannot be sent, and for functions, streams and objects by reference, which belong to one
- *   connection.
+ * @throws TypeError for values that cannot be sent, and for functions, streams and objects by reference,
+ *   which belong to one connection.
  */
 export function seal<T>(value: T): Sealed<T> {
   const encoder = new Encoder({ send: refuse, receive: () => undefined })

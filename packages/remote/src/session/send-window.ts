@@ -1,8 +1,8 @@
 import { type Frame, sizeOf } from '../protocol/messages.ts'
 
-/** How often the peer is asked what it has read, while as much is sent as it may leave unread. */
+/** How many times the peer is asked for confirmation while one window of data is sent. */
 const STEPS = 8
-/** The maximum number of actions that wait. A correct program never has so many. */
+/** The maximum number of waiting actions. A correct program never has this many. */
 const MOST_WAITING = 100_000
 
 interface Waiting {
@@ -10,18 +10,21 @@ interface Waiting {
   readonly bytes: number
 }
 
-/** Counts what was sent and, as far as is known, has not been read by the peer. If that is too much, what would send more waits. */
+/**
+ * Counts the bytes that were sent, but that the peer has not confirmed reading. Beyond the limit, actions
+ * that would send more have to wait.
+ */
 export class SendWindow {
   readonly #most: number
   readonly #ask: () => Promise<unknown>
-  /** Bytes that were sent before the peer was asked. */
+  /** The bytes sent before the pending request for confirmation. */
   #before = 0
-  /** Bytes that were sent since then. */
+  /** The bytes sent since the last request for confirmation. */
   #since = 0
   #asking = false
   #releasing = false
   readonly #waiting: Waiting[] = []
-  /** Bytes that wait to be sent. */
+  /** The bytes that wait to be sent. */
   #held = 0
 
   /**
@@ -37,12 +40,12 @@ export class SendWindow {
     return this.#before + this.#since > this.#most
   }
 
-  /** Whether calls wait. Later ones must not overtake them. */
+  /** Whether a new call has to wait, because the window is full or it would overtake waiting calls. */
   get isAwaited(): boolean {
     return this.isFull || this.#waiting.length > 0
   }
 
-  /** A message was sent. */
+  /** Counts a message that was sent. */
   add(frames: readonly Frame[]): void {
     if (this.#most === Number.POSITIVE_INFINITY) return
     this.#since += sizeOf(frames)
@@ -68,7 +71,10 @@ export class SendWindow {
     })
   }
 
-  /** Runs an action when there is room. It keeps `bytes` in memory until then. False when too much waits already. */
+  /**
+   * Queues an action until there is room; it holds `bytes` of memory until then. Returns false if too much is
+   * already queued.
+   */
   wait(action: () => void, bytes: number = 0): boolean {
     if (this.#waiting.length >= MOST_WAITING || (bytes > 0 && this.#held > this.#most)) return false
     this.#waiting.push({ action, bytes })
@@ -76,7 +82,7 @@ export class SendWindow {
     return true
   }
 
-  /** One after the other, because each may fill it again. */
+  /** Runs the queued actions one at a time, because each may fill the window again. */
   #release(): void {
     if (this.#releasing || this.isFull) return
     const next = this.#waiting.shift()
@@ -90,7 +96,7 @@ export class SendWindow {
     })
   }
 
-  /** The connection was lost, and what was in flight with it. */
+  /** Resets the count, because the data in flight was lost with the connection. */
   clear(): void {
     this.#before = 0
     this.#since = 0

@@ -25,7 +25,7 @@ export function settle(pending: Pending, { header, attachments }: Packet, refere
   }
 }
 
-/** What was said of the call holds for the stream that it answers. */
+/** Applies a call's options to the stream that it returns. */
 function asWanted(value: unknown, { ahead, signal, annotated }: Pending): unknown {
   if (!(value instanceof Inflow)) return value
   if (ahead !== undefined) value.limit(ahead)

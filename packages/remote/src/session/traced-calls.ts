@@ -41,7 +41,7 @@ export function sendCast(route: Route, method: string, args: Arguments, options:
   if (thrown) throw thrown.error
 }
 
-/** Asks for the description of the route's target. */
+/** Requests the description of the route's target. */
 export function sendIntrospect(route: Route, options: CallOptions): Promise<Introspection> {
   const about = { kind: 'call', method: 'introspect', args: [] } as const
   return traced(route, about, options, (all) => route.introspect(all)) as Promise<Introspection>

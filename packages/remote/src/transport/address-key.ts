@@ -1,20 +1,20 @@
-// The key in an address that a user has written: `tcp://10.0.0.2:2012#<key>`, or `#<path of the public certificate>`.
-// Addresses from peers must not pass through here, because they could name any file.
+// Resolves the key in an address that a user has written: `tcp://10.0.0.2:2012#<key>`, or `#<path of the
+// public certificate>`. Addresses from peers must not pass through here, because they could name any file.
 
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { zcert } from 'czmq'
 import { ConfigurationError } from '../common/errors.ts'
 
 const KEY = /^[\da-zA-Z.\-:+=^!/*?&<>()[\]{}@%$#]{40}$/
-/** Random keys nearly always have other characters. */
+/** Matches text that looks like a path. Random keys nearly always contain other characters. */
 const PATH = /^(?:[a-z]:)?[\w.\-/\\~ ]+$/i
-/** A file with a key alone has at most this many bytes, and a certificate has more. */
+/** The maximum size of a file that contains only a key. A certificate is larger. */
 const MAX_KEY_FILE_BYTES = 48
 
 /**
- * Returns the address without white space around it or its key, and with the key in place of a path.
+ * Trims an address and its key, and replaces a certificate path by its key.
  *
- * @throws {@link ConfigurationError} if what follows `#` is neither.
+ * @throws {@link ConfigurationError} if the text after `#` is neither a key nor a certificate's path.
  */
 export function resolveKey(given: string): string {
   const [, before, after = ''] = /^([^#]*)#(.*)$/s.exec(given) ?? []
@@ -23,17 +23,17 @@ export function resolveKey(given: string): string {
   // As in curveClient, a file takes precedence, because a path can look like a key
   if (existsSync(text) && statSync(text).isFile()) return `${endpoint}#${keyInFile(endpoint, text)}`
   if (KEY.test(text)) return `${endpoint}#${text}`
-  // Such names can have a # of their own
+  // IPC and inproc names can contain a # themselves
   if (/^(?:ipc|inproc):/.test(endpoint)) return given
   throw new ConfigurationError(`The key in the address ${endpoint}#… ${problemOf(text)}`)
 }
 
-/** {@link resolveKey} for an option with one address or several. */
+/** Applies {@link resolveKey} to an option with one or more addresses. */
 export function resolveKeys(addresses: string | readonly string[]): string[] {
   return [addresses].flat().map(resolveKey)
 }
 
-/** What may be a damaged secret key is not shown. */
+/** Describes why a key is invalid. Text that may be a damaged secret key is not shown. */
 function problemOf(text: string): string {
   if (text === '')
     return 'is missing. Write the public key after the #, or the path of the public certificate'

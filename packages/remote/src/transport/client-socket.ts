@@ -4,42 +4,42 @@ import type { Frame } from '../protocol/messages.ts'
 import type { Heartbeat } from './heartbeat.ts'
 import type { NetworkScope } from './network-scope.ts'
 
-/** How a connection is made. */
+/** The options of a client's connection. */
 export interface ClientSocketOptions {
   endpoint: string
-  /** The public key of the daemon, where it has one. */
+  /** The public key of the daemon, if it has one. */
   key: string | undefined
   certificate: Identity | undefined
   context: SocketContext | undefined
   heartbeat: Heartbeat
   /** Microseconds of busy-waiting for a message. */
   spin?: number | undefined
-  /** Where those are who have named the endpoint. */
+  /** The location of the peer that supplied the endpoint. */
   reach: NetworkScope
 }
 
 /** One attempt to connect. */
 export interface Attempt {
-  /** The endpoint, with an IP address in the place of a host name. */
+  /** The endpoint, with its host name replaced by an IP address. */
   target: string
-  /** Whether an earlier attempt has failed. Then a socket takes more time, to find out why. */
+  /** Whether an earlier attempt has failed. The socket then takes more time, to find out why. */
   isRetry: boolean
   /** Why the last attempt failed, or its connection ended. */
   reason?: Error | undefined
 }
 
-/** What a socket reports; nothing after `close`, `ended` or `refused`. */
+/** The events of a client's socket. There are none after `close`, `ended` or `refused`. */
 export interface ClientSocketEvents {
   /**
-   * Messages can be sent: from now on they reach the peer, or are lost with the connection.
+   * Called when messages can be sent. From now on, they reach the peer or are lost with the connection.
    *
-   * @param isProven - False if the peer may not speak ZMTP at all: any bytes pass as ZMTP 1.0.
+   * @param isProven - False if the peer may not speak ZMTP at all, because any bytes pass as ZMTP 1.0.
    */
   ready(isProven: boolean): void
   received(frames: Buffer[]): void
-  /** It could not connect, or it broke after all its messages were received. */
+  /** Called if connecting fails, or if the connection breaks. All received messages are delivered first. */
   ended(reason: Error): void
-  /** Another attempt would fail as well: the daemon rejects this client, or an option is invalid. */
+  /** Called if a retry would fail, too, because the daemon rejects this client or an option is invalid. */
   refused(error: Error): void
 }
 
@@ -55,19 +55,19 @@ export interface ClientSocket {
   close(): void
 }
 
-/** Milliseconds within which the last messages are sent. */
+/** How long a closed socket still sends its last messages. */
 export const LINGER = 250
-/** Errors of a process that can open no more files or sockets. */
+/** The error codes of a process that cannot open more files or sockets. */
 export const FULL: ReadonlySet<unknown> = new Set(['EMFILE', 'ENFILE', 'ENOBUFS', 'ENOMEM'])
 
-/** The error for a client that the daemon has rejected. */
+/** Returns the error for a client that the daemon has rejected. */
 export function rejectedKey({ endpoint }: ClientSocketOptions): RemoteError {
   return new AccessDenied(
     `${endpoint} rejected this client's key. Use a certificate that is among the clients of that service`,
   )
 }
 
-/** The error if only one end uses CURVE. */
+/** Returns the error for a connection on which only one end uses CURVE. */
 export function mechanismMismatch({ endpoint, key }: ClientSocketOptions): RemoteError {
   return new ServiceNotAvailable(
     key === undefined
@@ -76,12 +76,12 @@ export function mechanismMismatch({ endpoint, key }: ClientSocketOptions): Remot
   )
 }
 
-/** The reason of an attempt that has failed with an error of the system. */
+/** Returns the error for an attempt that has failed with a system error code. */
 export function systemFailure(code: string, target: string): Error {
   return Object.assign(new Error(`connect ${code} ${target}`), { code })
 }
 
-/** The reason of a connection that has ended before the daemon replied. A wrong key has this effect. */
+/** Returns the error for a connection that ended before the daemon replied. A wrong key has this effect. */
 export function handshakeFailure({ key }: ClientSocketOptions): Error {
   const hint =
     key === undefined

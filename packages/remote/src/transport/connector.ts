@@ -1,4 +1,4 @@
-// Not the global ones: fake timers in a program's tests must not stop its connections
+// Imported, because fake timers in a program's tests must not stop its connections
 import { clearTimeout, setTimeout } from 'node:timers'
 import { AccessDenied } from '../common/errors.ts'
 import type { Frame } from '../protocol/messages.ts'
@@ -12,36 +12,45 @@ import {
 import { isResolved, resolve } from './network-scope.ts'
 import { createClientSocket } from './sockets.ts'
 
-/** Milliseconds that an address has before the next address of the same name is tried, too. */
+/** The time that an address has before the next address of the same host name is tried, too. */
 const HEAD_START = 250
-/** Milliseconds without a result until the name is looked up again. The attempts continue, because the line may be slow. */
+/**
+ * The time without a result after which the host name is looked up again. The attempts continue, because the
+ * network may be slow.
+ */
 export const ROUND = 2000
-/** Milliseconds after which an attempt is given up. */
+/** The time after which an attempt is abandoned. */
 const ATTEMPT = 10_000
 const [FIRST_PAUSE, LONGEST_PAUSE] = [100, 1000]
 
-/** Milliseconds until the next round after so many have failed. They vary, so that the clients of a daemon do not all connect at once. */
+/**
+ * Returns the delay in milliseconds after a number of failed rounds. It has jitter, so that a daemon's
+ * clients do not all connect at once.
+ */
 export function pauseAfter(failures: number): number {
   return Math.min(FIRST_PAUSE * 1.5 ** (failures - 1), LONGEST_PAUSE) * (0.8 + 0.4 * Math.random())
 }
 
-/** What a {@link Connector} reports. */
+/** The events of a {@link Connector}. */
 export interface ConnectorEvents extends Pick<ClientSocketEvents, 'ready' | 'received' | 'refused'> {
-  /** No address could be reached. It is tried again. */
+  /** Called when no address could be reached. The connector then retries. */
   failed(): void
   /**
-   * The connection broke. The connector waits for `start` or `retry`.
+   * Called when the connection breaks. The connector then waits for `start` or `retry`.
    *
    * @param wasEcho - Whether the socket had connected to itself, so that nothing has reached a daemon.
    */
   lost(wasEcho: boolean): void
 }
 
-/** Connects to an endpoint with either transport. In each round it looks up the name and tries each address; the first that is ready wins. */
+/**
+ * Connects to an endpoint with either transport. Each round looks up the host name and tries its addresses;
+ * the first that is ready wins.
+ */
 export class Connector {
   readonly #options: ClientSocketOptions
   readonly #events: ConnectorEvents
-  /** With the times at which they began. */
+  /** The running attempts, with their start times. */
   readonly #attempts = new Map<ClientSocket, number>()
   #latest: ClientSocket | null = null
   #connection: ClientSocket | null = null
@@ -52,7 +61,7 @@ export class Connector {
   #failures = 0
   #reason: Error | undefined
   #hasRoundReason = false
-  /** The header of the connection's first message, until a message has arrived. */
+  /** The header of the first message that was sent, kept until the first message arrives. */
   #greeting: Frame | null | undefined
   #isActive = false
 
@@ -72,7 +81,7 @@ export class Connector {
     this.#reason = reason
   }
 
-  /** Whether it is connected, or trying to connect. */
+  /** Whether the connector is connected, or trying to connect. */
   get isActive(): boolean {
     return this.#isActive
   }
@@ -90,7 +99,7 @@ export class Connector {
     }
   }
 
-  /** Gives up the connection, and connects again after a pause. */
+  /** Closes the connection, and reconnects after a delay. */
   retry(reason: Error | undefined): void {
     this.stop()
     this.#isActive = true
@@ -103,7 +112,7 @@ export class Connector {
     this.#timer = setTimeout(() => this.#guarded(action), time)
   }
 
-  /** No caller is there to catch. */
+  /** Runs an action from a timer or callback, and handles its errors, which no caller could catch. */
   #guarded(action: () => void): void {
     try {
       action()
@@ -121,7 +130,10 @@ export class Connector {
     else this.#lookUp()
   }
 
-  /** A lookup cannot be cancelled, and takes a thread of Node's pool. So a slow one is awaited, and not repeated. */
+  /**
+   * Looks up the host name. A lookup cannot be cancelled, and occupies a thread of Node's pool, so a slow one
+   * is awaited and not repeated.
+   */
   #lookUp(): void {
     const lookup: Promise<unknown> = resolve(this.#options.endpoint, this.#options.reach).then(
       (targets) => lookup === this.#lookup && this.#guarded(() => this.#try(targets)),
@@ -138,7 +150,7 @@ export class Connector {
     this.#lookup = null
     this.#targets = others
     if (others.length > 0) this.#later(HEAD_START, () => this.#try(others))
-    // In two steps: if this thread was busy, the result is read first
+    // Use two timers, so that a result is read first if this thread was busy
     else this.#later(ROUND - HEAD_START, () => this.#later(HEAD_START, () => this.#silent(target)))
     const socket: ClientSocket = createClientSocket(
       { target, isRetry: this.#failures > 0, reason: this.reason },
@@ -181,7 +193,10 @@ export class Connector {
     this.#events.ready(isProven)
   }
 
-  /** libzmq does not notice that a socket has connected to itself, because a DEALER accepts a DEALER. */
+  /**
+   * Handles a message, and detects a socket that has connected to itself. libzmq does not notice that,
+   * because a DEALER accepts a DEALER.
+   */
   #received(frames: Buffer[]): void {
     const greeting = this.#greeting
     this.#greeting = null
@@ -201,7 +216,7 @@ export class Connector {
       return
     }
     this.#drop(socket)
-    // Later addresses of a name, such as those of IPv6, often fail for a reason that helps less
+    // Keep the first reason. Later addresses, such as IPv6 ones, often fail for a less helpful reason
     if (!this.#hasRoundReason) this.#reason = reason
     this.#hasRoundReason = true
     if (socket !== this.#latest) return
@@ -245,7 +260,7 @@ export class Connector {
     for (const each of this.#attempts.keys()) this.#drop(each)
   }
 
-  /** Closes the connection, and gives up all attempts. */
+  /** Closes the connection, and abandons all attempts. */
   stop(): void {
     this.#isActive = false
     this.#stopTrying()

@@ -1,35 +1,40 @@
 import { Certificate, type CurveClients, curveClient, curveServer, type Identity, type Socket } from 'czmq'
 import { ConfigurationError } from '../common/errors.ts'
 
-/** How a daemon is secured. */
+/** The security options of a daemon. */
 export interface ServerSecurity {
-  /** The daemon's certificate, with its secret key; or the path of its files. Then connections are encrypted. */
+  /**
+   * The daemon's certificate, with its secret key; or the path of its files. Then connections are encrypted.
+   */
   certificate?: Identity | undefined
   /**
-   * The allowed clients: `'*'` (the default) for every client that knows the daemon's key, a directory of certificates, certificates, or keys.
-   * It needs `certificate`. The metadata `name` and `roles` (`trader, guest`) of a client's certificate identify the caller, for
-   * `current().user` and for rules.
+   * The allowed clients: `'*'` (the default) for every client that knows the daemon's key, a directory of
+   * certificates, certificates, or keys. It needs `certificate`. The metadata `name` and `roles` (`trader,
+   * guest`) of a client's certificate identify the caller, for `current().user` and for rules.
    */
   clients?: CurveClients | undefined
   /** Lets a daemon without a certificate listen on addresses that other machines can reach. */
   insecure?: boolean | undefined
 }
 
-/** Public keys are 40 characters of Z85, among which is `#` itself. */
+/** A public key is 40 characters of Z85, which can include `#` itself. */
 const WITH_KEY = /^(.+?)#(.{40})$/s
 
-/** An address, and the public key of who is there: `tcp://10.0.0.2:2012#<key>`. */
+/** Splits an address such as `tcp://10.0.0.2:2012#<key>` into its endpoint and its public key. */
 export function splitKey(address: string): { endpoint: string; key: string | undefined } {
   const match = WITH_KEY.exec(address)
   return match ? { endpoint: match[1] ?? '', key: match[2] } : { endpoint: address, key: undefined }
 }
 
-/** Whether an address is one of IPv6, for which sockets have an option: names would mean something else with it. */
+/**
+ * Whether an address is a literal IPv6 address. Only these get the socket option `ipv6`, because it changes
+ * how host names are resolved.
+ */
 export function isIpv6(address: string): boolean {
   return address.startsWith('tcp://[')
 }
 
-/** Whether only programs on this machine reach an address. */
+/** Whether only programs on this machine can reach an address. */
 export function isLocal(address: string): boolean {
   if (/^(ipc|inproc):\/\//.test(address)) return true
   const host = /^tcp:\/\/(.*):[^:]*$/.exec(address)?.[1] ?? ''
@@ -39,8 +44,8 @@ export function isLocal(address: string): boolean {
 /**
  * Secures the socket of a daemon before it is bound.
  *
- * @throws {@link ConfigurationError} when it would listen to other machines without CURVE, and nobody said `insecure`; when it is told who
- *   may come in, and could not keep out anybody.
+ * @throws {@link ConfigurationError} if there is no certificate, and either `clients` is set, or other
+ *   machines could connect and `insecure` is not set.
  */
 export function secureServer(socket: Socket, addresses: readonly string[], security: ServerSecurity): void {
   const { certificate, clients = '*' } = security
@@ -48,7 +53,7 @@ export function secureServer(socket: Socket, addresses: readonly string[], secur
   else curveServer(socket, { certificate, allow: clients })
 }
 
-/** The checks of {@link secureServer} for a daemon without a certificate. */
+/** Runs the checks of {@link secureServer} for a daemon without a certificate. */
 export function checkUnsecured(
   addresses: readonly string[],
   { clients = '*', insecure }: ServerSecurity,
@@ -66,14 +71,15 @@ export function checkUnsecured(
 
 const SCHEME = /^[a-z][\w+.-]*:\/\/./i
 const HOST_AND_PORT = /^[^\s/]+:(\d+|\*)$/
-/** CZMQ has more ways to say which port may be taken. */
+/** Matches a port number, or one of CZMQ's patterns for an ephemeral port. */
 const PORT = /:(\d+|[*!].*)$/
 
 /**
- * Checks what addresses look like, before anything is said about who can reach them.
+ * Checks the syntax of addresses. It runs before the checks of who can reach them.
  *
- * @param option - Where they were given.
- * @throws {@link ConfigurationError} for one without `tcp://` or another scheme, and one of TCP without a port.
+ * @param option - The name of the option, for error messages.
+ * @throws {@link ConfigurationError} for an address without a scheme such as `tcp://`, or a TCP address
+ *   without a port.
  */
 export function checkForms(option: string, addresses: readonly string[]): void {
   for (const address of addresses) {
@@ -92,9 +98,10 @@ function notAnAddress(option: string, address: string, endpoint: string): string
 }
 
 /**
- * Who has a certificate asks nobody for names who could be anybody.
+ * Checks the addresses of nameservers. A client with a certificate must not use an unauthenticated nameserver
+ * on another machine.
  *
- * @throws {@link ConfigurationError} for a nameserver elsewhere without a key, and for what is not an address.
+ * @throws {@link ConfigurationError} for such a nameserver, or for an invalid address.
  */
 export function checkNameservers(addresses: readonly string[], certificate: Identity | undefined): void {
   // Some programs have an empty setting, and never ask a nameserver
@@ -110,7 +117,8 @@ export function checkNameservers(addresses: readonly string[], certificate: Iden
 }
 
 /**
- * Where nameservers have keys clients expect some of services, too, so nobody could reach one without.
+ * Checks that a daemon has a certificate if its nameservers have keys. Clients then expect a key from each
+ * service, and could not reach one without it.
  *
  * @throws {@link ConfigurationError} for a nameserver with a key, and no certificate.
  */
@@ -122,7 +130,7 @@ export function checkReachable(nameservers: readonly string[], certificate: Iden
     )
 }
 
-/** Secures the socket of a client: it connects to nobody but who has the key. */
+/** Secures the socket of a client, so that it connects only to the daemon with this key. */
 export function secureClient(
   socket: Socket,
   key: string | undefined,
@@ -132,7 +140,7 @@ export function secureClient(
   curveClient(socket, { serverKey: key, ...(certificate !== undefined && { certificate }) })
 }
 
-/** The public key of a certificate, or of its files; null without one. */
+/** Resolves to the public key of a certificate or its files, or to null without a certificate. */
 export async function publicKeyOf(identity: Identity | undefined): Promise<string | null> {
   if (identity === undefined) return null
   return typeof identity === 'string' ? (await Certificate.load(identity)).publicKey : identity.publicKey

@@ -4,28 +4,31 @@ import { Beacon, type BeaconOptions } from 'czmq'
 import { ServiceNotAvailable } from '../common/errors.ts'
 import { isLocal } from './curve.ts'
 
-/** Where nameservers announce themselves, and are looked for. */
+/** The options for announcing and discovering nameservers. */
 export interface DiscoveryOptions extends Partial<BeaconOptions> {
-  /** Milliseconds between two announcements; 1000 if absent. */
+  /** The interval between two announcements in milliseconds. Default: 1000. */
   interval?: number
-  /** So many milliseconds one is looked for; 5000 if absent. */
+  /** How many milliseconds to search for a nameserver. Default: 5000. */
   timeout?: number
 }
 
-/** Where nameservers announce themselves if nothing else is said. */
+/** The default UDP port of announcements. */
 const PORT = 9092
 const TIMEOUT = 5000
 const MARK = 'czmq-names 1 '
 const WITHOUT_KEY = '-'
-/** So many announcements are looked into at once: whoever sends false ones must not make us connect to everybody. */
+/**
+ * The maximum number of announcements that are verified at once, so that forged ones cannot make us connect
+ * to countless addresses.
+ */
 const MOST_AT_ONCE = 16
-/** After so many milliseconds one is tried again that could not prove what it says. */
+/** The delay before an address that failed verification is tried again. */
 const AGAIN = 1000
 const RECEIVE = 500
 
 /**
- * Identifies a key to peers that have it. Beacons contain this and not the key: an announcement proves nothing, and must not tempt anyone to trust a
- * key in it.
+ * Returns a hash that identifies a key to peers that already have it. Beacons carry this hash and not the
+ * key, because an announcement proves nothing, and must not tempt anyone to trust a key in it.
  */
 function fingerprint(key: string): string {
   return createHash('sha256').update(key).digest('hex').slice(0, 32)
@@ -36,9 +39,9 @@ function beaconOf({ port = PORT, interface: name, group }: DiscoveryOptions): Be
 }
 
 /**
- * Announces a nameserver: its address, and which key it has.
+ * Announces a nameserver's address and the fingerprint of its key.
  *
- * @returns The beacon; it announces until it is closed.
+ * @returns The beacon, which announces until it is closed.
  */
 export function announce(address: string, key: string | null, options: DiscoveryOptions): Beacon {
   const beacon = beaconOf(options)
@@ -53,14 +56,14 @@ export function announce(address: string, key: string | null, options: Discovery
   }
 }
 
-/** Whether it proves to be what it says: rejects when it does not, and ends with the signal. */
+/** Verifies an announced address. Rejects if the verification fails, and stops when the signal is aborted. */
 export type Prove = (address: string, signal: AbortSignal) => Promise<unknown>
 
 /**
- * Looks for a nameserver that announces itself. With keys only one is found that has one of them: anybody can announce
- * anything, so it has to prove it. Without keys only one is found that has none.
+ * Discovers a nameserver. With `keys`, it accepts only a nameserver that proves to have one of them, because
+ * anyone can send announcements. Without keys, it accepts only a nameserver that has none.
  *
- * @throws {@link ServiceNotAvailable} (rejects with) when there is none within the time.
+ * @throws {@link ServiceNotAvailable} (rejects with) if none is found in time.
  */
 export async function search(
   keys: readonly string[],
@@ -102,7 +105,7 @@ class Search {
     while (this.#found === null) {
       const left = end - performance.now()
       if (left <= 0 || signal.aborted) throw this.#nobody(timeout)
-      // Between two announcements it is looked whether one has been proved
+      // Use a short timeout, so that a completed verification is noticed between announcements
       const received = await this.#beacon
         .receive({ timeout: Math.ceil(Math.min(left, RECEIVE)) })
         .catch(() => null)
@@ -134,7 +137,10 @@ class Search {
     )
   }
 
-  /** An address that may be tried; with the key that must be proved. */
+  /**
+   * Returns the address to verify, with the key that it must prove; null if the announcement does not
+   * qualify.
+   */
   #addressIn(announcement: string, sender: string): string | null {
     const [print = '', announced = '', ...more] = announcement.slice(MARK.length).split(' ')
     const address = addressFor(announced, sender)
@@ -147,7 +153,7 @@ class Search {
   }
 }
 
-/** Where it can be reached from here; null when it cannot. */
+/** Returns the address at which an announced nameserver can be reached from here, or null if it cannot. */
 function addressFor(announced: string, sender: string): string | null {
   const [, port] = /^tcp:\/\/(?:\*|0\.0\.0\.0|\[::\]):(\d+)$/.exec(announced) ?? []
   if (port !== undefined) return `tcp://${sender.includes(':') ? `[${sender}]` : sender}:${port}`

@@ -2,25 +2,25 @@ import { BadRequest, TooLarge } from '../common/errors.ts'
 import { MOST_ATTACHMENTS, type Packet, parseHeader } from '../protocol/messages.ts'
 import { checkSize, checkValues, LARGEST_FRAME } from './fragmentation.ts'
 
-/** Frames that come in parts: those of the next message. */
+/** Reassembles the frames of the next message from their parts. */
 export class FragmentReceiver {
-  /** How many parts have arrived in all. */
+  /** The total number of parts received. */
   received = 0
   readonly #largest: number
   readonly #mostValues: number
   #whole: Buffer[] = []
   #current: Buffer | null = null
-  /** So many bytes of it have come. */
+  /** The number of bytes of the current frame that have arrived. */
   #filled = 0
   #problem: Error | null = null
 
-  /** @param largest - So many bytes an attachment may have, and the JSON of values; -1 is no limit. */
+  /** Both limits are in bytes; -1 means no limit. */
   constructor(largest: number, mostValues: number = -1) {
     this.#largest = largest
     this.#mostValues = mostValues
   }
 
-  /** A part has come. What is wrong with it is told when its message comes. */
+  /** Adds a part. An error in it is reported when its message arrives. */
   add({ header, attachments: [part] }: Packet): void {
     this.received++
     if (header.first === true) this.clear()
@@ -40,7 +40,7 @@ export class FragmentReceiver {
     const whole = this.#current
     if (!whole || at !== this.#filled || size !== whole.length || at + part.length > size)
       throw new BadRequest('The parts of an attachment do not fit together')
-    // Copied as they come, so that it is in memory once
+    // Copy each part as it arrives, so that the frame is in memory only once
     part.copy(whole, this.#filled)
     this.#filled += part.length
     if (this.#filled < whole.length) return
@@ -49,11 +49,14 @@ export class FragmentReceiver {
     this.#filled = 0
   }
 
-  /** Memory is taken as it is written to, so nobody can have much of it by saying a number. */
+  /**
+   * Allocates the buffer for a frame. Memory is committed only when it is written, so a peer cannot exhaust
+   * it just by announcing a size.
+   */
   #room(size: unknown): Buffer {
     if (typeof size !== 'number' || !Number.isSafeInteger(size) || size <= 0)
       throw new BadRequest('The size of an attachment is malformed')
-    // It may be JSON, of which some is always allowed
+    // The frame may be JSON, which is always allowed up to this size
     if (size > LARGEST_FRAME) checkSize({ length: size }, this.#largest)
     try {
       return Buffer.allocUnsafeSlow(size)
@@ -62,7 +65,7 @@ export class FragmentReceiver {
     }
   }
 
-  /** The message, with what has come before it. Throws when that is not all there, or too large. */
+  /** Returns a message with its reassembled frames. Throws if a part is missing, or a frame is too large. */
   complete(packet: Packet): Packet {
     const { command, header, attachments: rest } = packet
     if (command === 'PART') return packet
@@ -84,7 +87,7 @@ export class FragmentReceiver {
     return { command, header: json ? parseHeader(json) : header, attachments }
   }
 
-  /** Forgets what has come. */
+  /** Discards the parts received so far. */
   clear(): void {
     this.#whole = []
     this.#current = null

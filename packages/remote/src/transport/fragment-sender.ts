@@ -6,35 +6,39 @@ import { LineSpeed } from './line-speed.ts'
 const copyOf = (frame: Frame): Frame => (typeof frame === 'string' ? frame : Buffer.from(frame))
 
 /**
- * Sends messages. Large ones are sent as the peer takes in their parts, one after the other, so parts need not say which message they belong to.
- * Small messages are sent between the parts, or a call would time out because another one is large. Some wait for the large message: a DROP, because
- * the message may contain the reference; a PING that asks whether everything was read; a call on the result of the large one; items of the same
- * stream.
+ * Sends messages, splitting large ones into parts that are sent as the peer confirms them. Only one large
+ * message is sent at a time, so parts need no message id.
  *
- * A message that is not large, but too large for a slow line, is split, too. Its parts are sent at once, so it keeps its place in the order.
+ * Small messages are sent between the parts, so that a call does not time out because another one is large.
+ * These messages wait for the large one: a DROP, because the large message may contain the reference; a PING
+ * that asks whether everything was read; a call on the large call's result; and items of the same stream.
+ *
+ * A message that is not large, but too large for a slow network, is split, too. Its parts are sent at once,
+ * so it keeps its place in the order.
  */
 export class FragmentSender {
   readonly #send: Send
   readonly #unsent: (id: number) => void
   readonly #progressed: (id: number) => void
-  /** What is left of a large message. */
+  /** The remaining parts of the current large message. */
   #large: Generator<Frame[]> | null = null
-  /** That message. */
+  /** The current large message. */
   #message: readonly Frame[] = []
-  /** The last one whose parts were sent, of which some may not have been taken in yet. */
+  /** The last message that was split. Some of its parts may still be unconfirmed. */
   #last: readonly Frame[] = []
-  /** What comes after it. */
+  /** The messages that wait for the current large message. */
   readonly #waiting: Frame[][] = []
-  /** The names of all these. */
+  /** The ordering keys of the current and the waiting messages. */
   readonly #names = new Set<string>()
-  /** Whether one of them has everything wait. */
+  /** Whether one of these messages makes all later ones wait. */
   #isOrdered = false
   readonly line: LineSpeed = new LineSpeed()
   readonly #idle: (() => void)[] = []
 
   /**
-   * @param unsent - Is told the ids of calls that were not sent to their end when the connection was lost.
-   * @param progressed - Is told those of calls that are being sent, or wait for that, when the other side has taken in a part.
+   * @param unsent - Receives the id of each call that was not sent completely when the connection was lost.
+   * @param progressed - Receives the ids of the current and the waiting calls whenever the peer confirms a
+   *   part.
    */
   constructor(
     send: Send,
@@ -46,7 +50,7 @@ export class FragmentSender {
     this.#unsent = unsent
   }
 
-  /** Sends a message, now or after a large one; false when there is no connection. */
+  /** Sends a message now, or after a large one. Returns false if there is no connection. */
   readonly send: Send = (frames) =>
     this.#isFree(frames) ? this.#send(frames) : this.#defer(isUntold(frames) ? frames.map(copyOf) : frames)
 
@@ -84,14 +88,14 @@ export class FragmentSender {
     return this.#goOn()
   }
 
-  /** What was given up need not be sent to its end; the other side forgets what it has of it. */
+  /** Stops sending a message whose call was cancelled, and makes the peer discard its parts. */
   #giveUp(): void {
     this.#large = null
     this.#sendPart(pack('PART', { first: true }))
     this.#goOn()
   }
 
-  /** The other side has taken in a part. */
+  /** Handles the peer's confirmation of a part. */
   taken(): void {
     this.line.confirm()
     for (const each of [this.#last, ...this.#waiting])
@@ -139,12 +143,12 @@ export class FragmentSender {
     this.#isOrdered = false
   }
 
-  /** Resolves when the other side has taken in what was large. */
+  /** Resolves when the peer has confirmed all parts. */
   async idle(): Promise<void> {
     if (!this.isIdle) await new Promise<void>((resolve) => this.#idle.push(resolve))
   }
 
-  /** The connection is another one, or gone: what was not sent is lost with it. */
+  /** Discards the unsent messages, because the connection was lost or replaced. */
   reset(): false {
     this.line.reset()
     // No message was split since the last time that all parts were confirmed

@@ -1,29 +1,29 @@
-/** How a message is split into parts, and which messages may overtake it. */
+/** Splits messages into parts, and decides which messages may overtake a split one. */
 
 import { type Frame, pack } from '../protocol/messages.ts'
 import type { LineSpeed } from './line-speed.ts'
 
-/** In a message: the delimiter, the command, the header, then attachments. */
+/** The frames of a message are the delimiter, the command, the header, and then the attachments. */
 const HEADER = 2
 const FIRST = 3
 
-/** Whether a frame of a message has more than so many bytes. */
+/** Whether any frame of a message exceeds a size in bytes. */
 export function hasLarger(frames: readonly Frame[], most: number): boolean {
   for (let index = HEADER; index < frames.length; index++)
     if ((frames[index] as Frame).length > most) return true
   return false
 }
 
-/** The messages that a message with large frames becomes: their parts, then the rest of it. */
+/** Yields the parts of a message's large frames, and then the rest of the message. */
 export function* split(
   frames: readonly Frame[],
   line: Pick<LineSpeed, 'frame' | 'part'>,
 ): Generator<Frame[]> {
   const rest = [...frames]
   const most = line.frame
-  // Who waits for the answer learns that it is on its way
+  // The parts of a reply name their call, so that the caller can restart its timeout
   const answers = frames[1] === 'OK' ? { answers: Number(idIn(frames)) } : {}
-  /** Which attachments; -1 is the header. */
+  /** The indexes of the split attachments; -1 stands for the header. */
   const large: number[] = []
   for (const [index, frame] of frames.entries()) {
     if (frame.length <= most) continue
@@ -38,7 +38,7 @@ export function* split(
     rest[index] = ''
   }
   const json = String(frames[HEADER])
-  // Who refuses the message, or passes it over, needs its id
+  // Keep the id, which the peer needs to refuse or skip the message
   const short = large[0] === -1 ? `{"id":${idIn(frames)}}` : json
   rest[HEADER] = `${short.slice(0, -1)},"parts":${JSON.stringify(large)}}`
   yield rest
@@ -50,14 +50,17 @@ export function idIn(frames: readonly Frame[]): string {
   return /^\{"id":(\d+)/.exec(beginning(frames))?.[1] ?? 'null'
 }
 
-/** What others know a message by that must not come before it; undefined when there are none. */
+/** Returns the key by which later messages can depend on this one, or undefined if none can. */
 export function nameOf(frames: readonly Frame[]): string | undefined {
   const [, command] = frames
   if (command === 'ITEM') return `stream ${idIn(frames)}`
   return command === 'CALL' || command === 'BATCH' ? `call ${idIn(frames)}` : undefined
 }
 
-/** The {@link nameOf} what a message must not come before: a stream's items, the call whose result it calls, or which it gives up. */
+/**
+ * Returns the {@link nameOf} the message that this one must not overtake: earlier items of its stream, or the
+ * call that it cancels or whose result it calls.
+ */
 export function predecessorOf(frames: readonly Frame[]): string {
   const [, command] = frames
   if (command === 'ITEM' || command === 'END') return `stream ${idIn(frames)}`
@@ -66,8 +69,8 @@ export function predecessorOf(frames: readonly Frame[]): string {
 }
 
 /**
- * Whether all that is sent after a message has to come after it. Nobody need wait for what goes one way, nor for what functions and objects by
- * reference are told, so its order is all that there is. Who calls an interface has an answer to wait for.
+ * Whether no later message may overtake this one. Callers often do not await one-way calls, batches and calls
+ * of references, so they rely on their order. The caller of an interface can await the reply instead.
  */
 export function keepsOrder(frames: readonly Frame[]): boolean {
   const [, command] = frames
@@ -75,15 +78,19 @@ export function keepsOrder(frames: readonly Frame[]): boolean {
   return command === 'CAST' || command === 'BATCH'
 }
 
-/** Whether a message says something of all that was sent before: that it was read, or that references in it are the last. */
+/**
+ * Whether a message refers to all earlier messages, and so must not overtake any. That applies to a DROP, and
+ * to a PING that asks whether everything was read.
+ */
 export function isLast(frames: readonly Frame[]): boolean {
   const [, command] = frames
   return command === 'DROP' || (command === 'PING' && beginning(frames).includes('"last":true'))
 }
 
 /**
- * Whether the sender of a message does not learn when it was sent, so its large frames are copied before: a method may change the buffer that it
- * returned. The arguments of a call are not copied, because their caller learns it when the call is settled. Items of streams are copies already.
+ * Whether a message must be copied before it is queued, because its sender does not learn when it was sent.
+ * For example, a method may change the buffer that it returned. A call's arguments are not copied, because
+ * the caller knows when the call has settled. Items of streams are already copies.
  */
 export function isUntold([, command]: readonly Frame[]): boolean {
   return command === 'OK' || command === 'CAST'

@@ -2,28 +2,37 @@
 export interface Heartbeat {
   /** The time between two heartbeats; 0 or `Infinity` for none. Default: 1000. */
   interval: number
-  /** If nothing arrives for this long after a heartbeat, the peer counts as disconnected; 0 or `Infinity` means no limit. Default: 3000. */
+  /**
+   * If nothing arrives for this long after a heartbeat, the peer counts as disconnected; 0 or `Infinity`
+   * means no limit. Default: 3000.
+   */
   timeout: number
 }
 
-/** A native thread sends the heartbeats, so a program that is busy still counts as connected. */
+/** The defaults. A native thread sends the heartbeats, so a busy program still counts as connected. */
 export const HEARTBEAT: Heartbeat = { interval: 1000, timeout: 3000 }
-/** The longest time that a peer can be given for the next ping: libzmq counts it in 16 bits. */
+/** The maximum time to live of a ping. libzmq stores it in 16 bits. */
 const LONGEST_TIME_TO_LIVE = 65_000
 const LARGEST_INT = 2 ** 31 - 1
 
 const wholeOrNone = (time: number): number => (time > LARGEST_INT ? 0 : Math.ceil(time))
 
-/** The option of a program, completed by the defaults, in whole milliseconds; 0 means none. */
+/** Applies the defaults to the option `heartbeat`, and rounds up to whole milliseconds; 0 means none. */
 export function heartbeatOf(given: Partial<Heartbeat> = {}): Heartbeat {
   const { interval = HEARTBEAT.interval, timeout = HEARTBEAT.timeout } = given
   return { interval: wholeOrNone(interval), timeout: wholeOrNone(timeout) }
 }
 
-/** The longest interval that a client can ask of a daemon, which must still notice when the client has vanished. */
+/**
+ * The longest interval that a client can ask of a daemon, which must still notice when the client has
+ * vanished.
+ */
 const LONGEST_REQUESTED = 10_000
 
-/** The heartbeat interval that the field `heartbeat` of a client's HELLO asks for; 0 if it asks for none. */
+/**
+ * Returns the interval that a client requests in the field `heartbeat` of its HELLO, or 0 if it requests
+ * none.
+ */
 export function requestedInterval(value: unknown): number {
   return typeof value === 'number' && value > 0 ? Math.min(Math.ceil(value), LONGEST_REQUESTED) : 0
 }
@@ -35,9 +44,9 @@ export interface HeartbeatOptions {
   heartbeatTimeToLive: number
 }
 
-/** The options with which a socket checks its peers, and has them check it. */
+/** Returns the socket options with which a socket monitors its peers, and asks them to monitor it. */
 export function heartbeatOptions({ interval, timeout }: Heartbeat): HeartbeatOptions {
-  // ZMTP counts it in tenths of a second, from one PING to the next
+  // ZMTP counts the time to live in tenths of a second, from one PING to the next
   const timeToLive = Math.ceil((interval + timeout) / 100) * 100
   return {
     heartbeatInterval: interval,

@@ -1,4 +1,7 @@
-/** libzmq removes whatever is at the path of an `ipc://` address. For both transports, only a socket at which nothing listens is removed. */
+/**
+ * Guards the paths of `ipc://` addresses, because libzmq removes any file at such a path. With both
+ * transports, only a socket file without a listener is removed.
+ */
 
 import { createHash } from 'node:crypto'
 import { lstat, realpath, unlink } from 'node:fs/promises'
@@ -9,15 +12,17 @@ import { CzmqError, type ErrorCode } from 'czmq'
 import { pathOf, probe } from './probe.ts'
 
 const PAUSE = 20
-/** How often a path that is in use is checked: libzmq closes a listener a moment after its socket. */
+/** How many times a path that is in use is checked. libzmq closes a listener a moment after its socket. */
 const CHECKS = 10
-/** How often the lock of a path is requested. */
+/** How many times the lock of a path is requested. */
 const REQUESTS = 250
 
 /**
- * Frees the paths among the addresses, and binds. On Linux, no other daemon does so at the same time.
+ * Removes stale socket files at the addresses, and calls `bind`. On Linux, a lock keeps other daemons from
+ * doing so at the same time.
  *
- * @throws {@link CzmqError} (rejects with) `EADDRINUSE` if a process listens at a path, or another kind of file is there; `EACCES`.
+ * @throws {@link CzmqError} (rejects with) `EADDRINUSE` if a process listens at a path, or the path is
+ *   another kind of file; `EACCES`.
  */
 export async function withFreePaths<Bound>(
   addresses: readonly string[],
@@ -37,7 +42,10 @@ export async function withFreePaths<Bound>(
   }
 }
 
-/** An abstract socket name is a lock that ends with its process. Null if there is none to be had; the check of the path still applies. */
+/**
+ * Locks a path by binding an abstract socket name, which is released when the process exits. Resolves to null
+ * if no lock is available; the path is still checked then.
+ */
 async function lock(path: string): Promise<Server | null> {
   const folder = process.platform === 'linux' ? await realpath(dirname(path)).catch(() => null) : null
   if (folder === null) return null

@@ -1,36 +1,46 @@
 import { LARGE } from './fragmentation.ts'
 
-/** The size of frames until the line has shown that it is faster. With the default heartbeats, that needs 44 kbit/s. */
+/**
+ * The frame size until the connection has proved to be faster. With the default heartbeats, this size needs
+ * 44 kbit/s.
+ */
 export const SMALLEST = 16_384
 const LARGEST_PART = LARGE / 4
-/** Milliseconds that a frame should take at most. */
+/** The longest time that sending one frame should take. */
 const FRAME_TIME = 500
-/** A line may let a few bytes pass at once. So a frame is at most so many times as large as what was measured. */
+/**
+ * A network may let a short burst pass quickly. So a frame is at most this many times as large as the
+ * measured data.
+ */
 const TRUST = 4
-/** So many parts are on their way at once, at least and at most: neither end has more of a large frame in memory than that, and the frame. */
+/**
+ * The range for the number of parts in flight. It limits the memory that each end needs besides the frame
+ * itself.
+ */
 const [LEAST, MOST] = [2, 32]
-/** Parts that take more milliseconds have others behind them wait too long, so fewer are sent at once. */
+/** If a part takes longer than this, it delays other messages too much, so fewer parts are sent at once. */
 const LONG = 400
 
 /**
- * Measures a connection by the parts that its peer confirms. libzmq notices a live peer only between frames, so a frame that takes longer than the
- * heartbeat timeout ends the connection. Frames therefore begin small on each connection, and grow with the measured speed.
+ * Measures a connection's speed from the parts that its peer confirms. libzmq notices a live peer only
+ * between frames, so a frame that takes longer than the heartbeat timeout ends the connection. Frames
+ * therefore begin small on each connection, and grow with the measured speed.
  */
 export class LineSpeed {
-  /** Whether the peer expects parts also for frames that are not large. */
+  /** Whether the peer also accepts parts of frames that are not large. */
   takesSmallParts = true
   #frame = SMALLEST
-  /** The parts that were not confirmed yet, with the bytes that were confirmed when they were sent. */
+  /** The unconfirmed parts, each with the total of confirmed bytes at the time it was sent. */
   readonly #ahead: { at: number; size: number; confirmed: number }[] = []
   #confirmed = 0
   #most = 4
 
-  /** Frames with more bytes are sent in parts. */
+  /** The size in bytes above which frames are sent in parts. */
   get frame(): number {
     return this.takesSmallParts ? this.#frame : LARGE
   }
 
-  /** The size of a part. */
+  /** The size of a part in bytes. */
   get part(): number {
     return Math.min(this.#frame, LARGEST_PART)
   }
@@ -43,12 +53,12 @@ export class LineSpeed {
     return this.#ahead.length === 0
   }
 
-  /** A part was sent. */
+  /** Records a part that was sent. */
   sent(size: number): void {
     this.#ahead.push({ at: performance.now(), size, confirmed: this.#confirmed })
   }
 
-  /** The peer has confirmed the oldest part. */
+  /** Records the peer's confirmation of the oldest part. */
   confirm(): void {
     const part = this.#ahead.shift()
     if (!part) return
@@ -59,7 +69,9 @@ export class LineSpeed {
     this.#frame = Math.min(LARGE, Math.max(this.#frame, Math.floor(fitting)))
   }
 
-  /** The connection has ended, perhaps because the line has become slow. */
+  /**
+   * Returns to the smallest frames. The connection has ended, perhaps because the network has become slow.
+   */
   reset(): void {
     this.#ahead.length = 0
     this.#frame = SMALLEST

@@ -6,11 +6,12 @@ import { resolve } from './network-scope.ts'
 import { probe } from './probe.ts'
 
 /**
- * Finds out at which address of an endpoint something listens, or why nothing does. It is for peers of ZeroJSON 1.0: they have no HELLO, so the
- * connector cannot tell when they are ready, and libzmq tries only one address of a name.
+ * Finds the address of an endpoint that accepts connections, or the reason why none does. It serves ZeroJSON
+ * 1.0 peers. They have no HELLO, so the connector cannot tell when they are ready, and libzmq tries only one
+ * address of a host name.
  */
 export class ListenerSearch {
-  /** Why nothing was found so far. */
+  /** The reason why no listener has been found so far. */
   reason: Error | undefined
   readonly #endpoint: string
   readonly #probes = new Set<Socket>()
@@ -20,7 +21,10 @@ export class ListenerSearch {
     this.#endpoint = endpoint
   }
 
-  /** Resolves to the endpoint for libzmq as soon as an address accepts a connection, or to null after {@link stop}. */
+  /**
+   * Resolves to the endpoint for libzmq as soon as an address accepts a connection, or to null after
+   * {@link stop}.
+   */
   async find(): Promise<string | null> {
     const { signal } = this.#stopped
     for (let failures = 1; !signal.aborted; failures++) {

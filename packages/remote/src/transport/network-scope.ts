@@ -8,26 +8,26 @@ export type NetworkScope = 'process' | 'machine' | 'anywhere'
 
 const isInside = (endpoint: string): boolean => endpoint.startsWith('inproc:')
 
-/** Where a peer may be that is connected by one of these endpoints. */
+/** Returns the widest scope of a peer that is connected through one of these endpoints. */
 export function scopeOf(endpoints: readonly string[]): NetworkScope {
   if (endpoints.every(isInside)) return 'process'
   return endpoints.every(isLocal) ? 'machine' : 'anywhere'
 }
 
-/** Whether a peer in a scope reaches the same endpoint by the same name. */
+/** Whether an endpoint means the same to a peer in this scope as it does here. */
 export function reaches(where: NetworkScope, endpoint: string): boolean {
   if (isInside(endpoint)) return where === 'process'
   return where !== 'anywhere' || !isLocal(endpoint)
 }
 
-/** The error for a peer that names an endpoint which it cannot reach itself. */
+/** Returns the error for a peer that names an endpoint which it cannot reach itself. */
 export function outOfReach(endpoint: string): AccessDenied {
   return new AccessDenied(
     `Refused to connect to ${endpoint}: the peer that sent this address cannot reach it itself. Send an address that both sides can reach`,
   )
 }
 
-/** The addresses by which a machine reaches itself. IPv4 addresses that are written as IPv6 match, too. */
+/** The addresses by which a machine reaches itself. IPv4-mapped IPv6 addresses match, too. */
 const own = new BlockList()
 own.addSubnet('127.0.0.0', 8)
 own.addSubnet('0.0.0.0', 8)
@@ -48,10 +48,12 @@ export function isResolved(endpoint: string, reach: NetworkScope): boolean {
 }
 
 /**
- * An endpoint for each network address that its host name has now, IPv4 first.
+ * Resolves to an endpoint for each current address of the host name, IPv4 first.
  *
- * @param reach - Where the peer is that has named the endpoint. A name can be made to lead to this machine at any time, so each lookup is checked.
- * @throws {@link AccessDenied} (rejects with) if a peer elsewhere has named this machine; what `lookup` of `node:dns` rejects with.
+ * @param reach - The location of the peer that supplied the endpoint. A name can be pointed at this machine
+ *   at any time, so each lookup is checked.
+ * @throws {@link AccessDenied} (rejects with) if a peer on another machine has named this machine; the errors
+ *   of `lookup` in `node:dns`.
  */
 export async function resolve(endpoint: string, reach: NetworkScope): Promise<string[]> {
   if (isResolved(endpoint, reach)) return [endpoint]

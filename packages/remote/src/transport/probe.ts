@@ -2,19 +2,19 @@ import { connect, type Socket } from 'node:net'
 import { systemFailure } from './client-socket.ts'
 
 const TCP = /^tcp:\/\/(?:\[([^\]]+)\]|([\d.]+)):(\d+)$/
-/** Neither abstract names nor wildcards. */
+/** Matches IPC endpoints, except abstract names and wildcards. */
 const IPC = /^ipc:\/\/([^@*].*)$/s
 
-/** The path in an `ipc://` endpoint that is a file. */
+/** Returns the path of an `ipc://` endpoint, if it names a file. */
 export function pathOf(endpoint: string): string | undefined {
   return process.platform === 'win32' ? undefined : IPC.exec(endpoint)?.[1]
 }
 
 /**
- * Connects with `node:net`, and disconnects at once. Unlike libzmq, Node reports why that fails.
+ * Connects with `node:net`, and disconnects at once. Unlike libzmq, Node reports why connecting fails.
  *
- * @param endpoint - With an IP address or a path.
- * @param done - Gets the reason, or null if something listens there.
+ * @param endpoint - An endpoint with an IP address or a path.
+ * @param done - Receives the error, or null if the connection was accepted.
  * @returns The socket, to abort the probe; null if Node cannot connect to this kind of endpoint.
  */
 export function probe(endpoint: string, done: (reason: NodeJS.ErrnoException | null) => void): Socket | null {

@@ -13,14 +13,17 @@ import { LibzmqServerSocket } from './libzmq/server.ts'
 import { allAddresses, type ServerSocket, type ServerSocketOptions, type Transport } from './server-socket.ts'
 
 const LARGEST_INT = 2 ** 31 - 1
-/** Pauses in milliseconds while a port is in use: libzmq closes a listener a moment after its socket. */
+/**
+ * The delays between attempts to bind a port that is in use. libzmq closes a listener a moment after its
+ * socket.
+ */
 const BIND_PAUSES = [2, 10, 40, 150]
 
 type Choice = Pick<ClientSocketOptions, 'context' | 'heartbeat'>
 
 const isOffOrAtLeast = (time: number, least: number): boolean => time === 0 || time >= least
 
-/** False if the program has configured something that only libzmq provides. */
+/** Returns false if the program has configured something that only libzmq provides. */
 function allowsDirect({ context, heartbeat }: Choice): boolean {
   if (context || sharedContext.ipv6 || sharedContext.maxMessageSize !== LARGEST_INT) return false
   return (
@@ -33,12 +36,12 @@ function directEndpoint(target: string, options: Choice & { key: string | undefi
   return endpoint && allowsDirect(options) ? endpoint : null
 }
 
-/** The transport that a client uses for an endpoint. */
+/** Returns the transport that a client uses for an endpoint. */
 export function transportTo(endpoint: string, options: Choice & { key: string | undefined }): Transport {
   return directEndpoint(endpoint, options) ? 'direct' : 'libzmq'
 }
 
-/** A client's socket, which has not begun to connect. */
+/** Creates a client's socket, without starting to connect. */
 export function createClientSocket(
   attempt: Attempt,
   options: ClientSocketOptions,
@@ -50,7 +53,7 @@ export function createClientSocket(
     : new LibzmqClientSocket(attempt, options, events)
 }
 
-/** Binds a daemon's socket. The options alone decide on the transport. */
+/** Binds a daemon's socket. The options alone determine the transport. */
 export async function bindServerSocket(options: ServerSocketOptions): Promise<ServerSocket> {
   const { addresses, certificate, legacyAddress } = options
   const all = allAddresses(options)

@@ -1,29 +1,32 @@
 import { ConfigurationError } from '../common/errors.ts'
 
-/** What a URI stands for. */
+/** A parsed URI. */
 export type Place = AddressPlace | NamePlace
 
-/** `com.foo.stock@tcp://10.0.0.2:2013`. */
+/** A URI with an address, such as `com.foo.stock@tcp://10.0.0.2:2013`. */
 export interface AddressPlace {
   readonly interface: string
   readonly address: string
 }
 
-/** `name:com.foo.stock`, `com.foo.stock@name:/com/foo/stock/1`, `meta:fast,gpu` or `com.foo.stock@meta:fast,gpu`. */
+/**
+ * A URI that needs a lookup: `name:com.foo.stock`, `com.foo.stock@name:/com/foo/stock/1`, `meta:fast,gpu` or
+ * `com.foo.stock@meta:fast,gpu`.
+ */
 export interface NamePlace {
-  /** Absent where it follows from who is found. */
+  /** Undefined if the interface follows from the services that are found. */
   readonly interface: string | undefined
-  /** An interface, or a service. */
+  /** The name of an interface or a service. */
   readonly name: string | undefined
   readonly tags: readonly string[]
-  /** Those to ask instead of the client's own. */
+  /** The nameservers to ask instead of the client's own. */
   readonly nameservers: readonly string[]
 }
 
 const AT_ADDRESS = /^([^@:]+)@((?:tcp|ipc|inproc):\/\/.+)$/s
 const BY_NAME = /^(?:([^@:]+)@)?(name|meta):([^@]+)(?:@(.+))?$/s
 
-/** @throws {@link ConfigurationError} for what is none. */
+/** @throws {@link ConfigurationError} for an invalid URI. */
 export function parseUri(uri: string): Place {
   const [, at, address] = AT_ADDRESS.exec(uri) ?? []
   if (at !== undefined && address !== undefined) return { interface: at, address }
@@ -48,15 +51,15 @@ function decoded(text: string, uri: string): string {
   }
 }
 
-/** The characters that mean something in a URI. */
+/** Escapes the characters that have a meaning in a URI. */
 const encoded = (text: string): string => text.replace(/[%@,]/g, encodeURIComponent)
 
-/** The URI of an interface at an address. */
+/** Returns the URI of an interface at an address. */
 export function uriAt(name: string, endpoint: string, key: string | undefined): string {
   return `${name}@${endpoint}${key === undefined ? '' : `#${key}`}`
 }
 
-/** The URI of an interface that is located. */
+/** Returns the URI of an interface that is located by name. */
 export function uriOfName(
   name: string,
   { service, tags = [] }: { service?: string | undefined; tags?: readonly string[] | undefined },
@@ -67,7 +70,7 @@ export function uriOfName(
   return tags.length === 0 ? `name:${name}${at}` : `${name}@meta:${tags.map(encoded).join(',')}${at}`
 }
 
-/** The addresses to which somebody connects first who uses a URI: of the service, or of nameservers. */
+/** Returns the addresses that a client of this URI connects to first: the service's, or the nameservers'. */
 export function addressesOf(uri: string): readonly string[] {
   const place = parseUri(uri)
   return 'address' in place ? [place.address] : place.nameservers

@@ -1,11 +1,12 @@
-// Decides which values are sent by reference. That is the same for all connections; `reference-table.ts` has the references of one.
+// Decides which values are sent by reference. That is the same for all connections; `reference-table.ts` has
+// the references of one.
 
 import { membersOf } from '../../interface/expose.ts'
 import { Encoder } from '../../protocol/encoder.ts'
 import { DEEPEST, type References } from '../../protocol/type-codecs.ts'
 import { isStream } from '../streams/stream-sources.ts'
 
-/** Which table and id a stub stands for. */
+/** The table and id of the reference that a stub stands for. */
 interface Origin {
   /** Null for a proxy of an interface. */
   table: References | null
@@ -14,23 +15,23 @@ interface Origin {
 
 export const origins = new WeakMap<object, Origin>()
 
-/** What goes by reference in the JSON of a value. */
+/** Yields the references in an encoded value. */
 export function* referencesIn(json: unknown, depth: number = 0): Generator<Record<string, unknown>> {
   if (typeof json !== 'object' || json === null || depth > DEEPEST) return
   const { $: tag, v } = json as { $?: unknown; v?: unknown }
   if (tag === 'ref') yield (v ?? {}) as Record<string, unknown>
-  // An object that has a key "$" itself
+  // The tag "object" wraps an object that has its own key "$"
   else
     for (const each of Object.values(tag === 'object' ? (v ?? {}) : json))
       yield* referencesIn(each, depth + 1)
 }
 
-/** Whether a value goes by reference itself. */
+/** Whether a value itself is sent by reference. */
 export function isReference(value: object): boolean {
   return typeof value === 'function' || origins.has(value) || isStream(value) || membersOf(value) !== null
 }
 
-/** Whether anything in a value goes by reference. */
+/** Whether any part of a value is sent by reference. */
 export function goesByReference(value: unknown): boolean {
   let found = false
   const send = (each: object): object | undefined => {
@@ -55,7 +56,7 @@ function isEncoded(value: unknown, send: References['send']): boolean {
   }
 }
 
-/** Says of a proxy that it is no reference of one connection, but stands for an interface. */
+/** Marks a proxy as standing for an interface, and not for a reference of one connection. */
 export function belongsElsewhere(proxy: object): void {
   origins.set(proxy, { table: null, id: 0 })
 }

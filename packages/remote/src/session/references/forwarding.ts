@@ -6,14 +6,14 @@ import { addressesOf, isPyroUri } from '../../transport/uri.ts'
 import type { CallOptions, Route } from '../route.ts'
 import { sendCall, sendIntrospect } from '../traced-calls.ts'
 
-/** Whether something is another one's, so that its calls are passed on. */
+/** Whether a value is a proxy, so that its calls are forwarded. */
 export function isElsewhere(value: object): boolean {
   return boundIfAny(value) !== undefined
 }
 
 /**
- * Passes on a call of what is another one's; undefined when it is not. It has as much time as the call that it is part of, and what goes along with
- * that and its answer.
+ * Forwards a call if its target is a proxy, and returns undefined otherwise. The forwarded call shares the
+ * deadline of the incoming call, and annotations are passed in both directions.
  */
 export function passOn(
   target: object,
@@ -30,7 +30,9 @@ export function passOn(
   return sendCall(way.route, method, args, all).result
 }
 
-/** Those of the call that is passed on, and where those of the answer go. */
+/**
+ * Returns the options that forward the incoming call's annotations, and copy the reply's annotations back.
+ */
 function annotations(): CallOptions {
   const outer = currentOrNone()
   if (!outer) return {}
@@ -38,27 +40,33 @@ function annotations(): CallOptions {
   return { ...given, annotated: (each) => void Object.assign(outer.reply.annotations, each) }
 }
 
-/** What is behind a proxy. */
+/** The route and options of a proxy. */
 export interface Bound {
   readonly route: Route
   readonly options: CallOptions
-  /** What {@link call} or {@link onewayProxy} has made it of: that must not be released while it is used. */
+  /**
+   * The proxy from which {@link call} or {@link onewayProxy} derived this one. It must not be released while
+   * this one is in use.
+   */
   readonly origin?: object
 }
 export const bound = new WeakMap<object, Bound>()
 
-/** What is behind a value, if it is a proxy. */
+/** Returns the route and options of a value, if it is a proxy. */
 export function boundIfAny(value: object): Bound | undefined {
   return bound.get(value)
 }
 
-/** What is sent for the proxy of an interface: by that the other end connects to the service itself. */
+/** The wire format of a proxy of an interface. With it, the peer connects to the service itself. */
 export interface Introduction {
   readonly proxy: string
   readonly wants?: string | undefined
 }
 
-/** The introduction for a proxy; null where the other end would not get there, so that calls must be passed on. */
+/**
+ * Returns the introduction for a proxy, or null if the peer could not reach the service, so that its calls
+ * must be forwarded.
+ */
 export function introductionOf(proxy: object, where: NetworkScope): Introduction | null {
   const { route, options } = boundIfAny(proxy) ?? {}
   const uri = route?.uri

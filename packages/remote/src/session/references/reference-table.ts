@@ -12,30 +12,36 @@ import { Upload } from '../streams/upload.ts'
 import { origins, referencesIn } from './by-reference.ts'
 import { SentReferences } from './sent-references.ts'
 
-/** What the table of references needs of its connection. */
+/** The parts of a link that a {@link ReferenceTable} uses. */
 export interface ReferencePort extends StreamPort {
-  /** What the calls that wait have sent by reference. */
+  /** The references that pending calls have sent. */
   readonly calls: { readonly references: readonly SentReferences[] }
-  /** Says that references are not used any more. */
+  /** Informs the peer that a reference is no longer used. */
   drop(id: number, count: number): void
-  /** A function, or an object with remote methods, for what the other side has under `id`. */
+  /** Creates the local function or object for the peer's reference `id`. */
   stub(id: number, kind: 'function' | 'object'): object
-  /** What is sent for a proxy of another connection, so that the other side connects itself; null when it could not. */
+  /**
+   * Returns the introduction for a proxy of another connection, or null if the peer could not connect to that
+   * service itself.
+   */
   introduce(proxy: object): object | null
-  /** The proxy that the other side has introduced. */
+  /** Returns the proxy for an introduction from the peer. */
   introduced(introduction: Readonly<Record<string, unknown>>): object
-  /** The call that a stream belongs to: its signal is aborted with the stream, and it limits nothing after that. */
+  /**
+   * Creates the call context for a stream. Its signal is aborted when the stream ends, and it has no
+   * deadline.
+   */
   streamContext(): CallContext
 }
 
 interface Exported {
   value: object
   count: number
-  /** That of the code that has sent it last. */
+  /** The async context of the code that last sent the value. */
   scope: Scope
 }
 
-/** What was sent in one answer: which ids are used still, and what is done when none is. */
+/** The references in one reply that are still in use, and the callback for when all have been released. */
 interface Loan {
   readonly ids: Set<number>
   readonly returned: () => void
@@ -46,15 +52,18 @@ interface Imported {
   count: number
 }
 
-/** The stores with which results were made that are not sent yet. One response to a batch has the results of many calls. */
+/**
+ * The async context of each result that has not been sent yet. It is kept per result, because the reply to a
+ * batch contains the results of many calls.
+ */
 const resultScopes = new WeakMap<object, Scope>()
 
-/** Has a result keep these stores if it is sent by reference. */
+/** Makes a result keep this async context if it is sent by reference. */
 export function keepScope(result: unknown, scope: Scope | undefined): void {
   if (scope && Object(result) === result) resultScopes.set(result as object, scope)
 }
 
-/** What one end of a connection has sent by reference, and what it has received. */
+/** The references that one end of a session has sent and received. */
 export class ReferenceTable implements References {
   readonly outflows: Map<number, Outflow> = new Map()
   readonly inflows: Map<number, Inflow> = new Map()
@@ -64,13 +73,13 @@ export class ReferenceTable implements References {
   readonly #ids = new Map<object, number>()
   readonly #imported = new Map<number, Imported>()
   readonly #collected = new FinalizationRegistry<number>((id) => this.#forgetCollected(id))
-  /** Streams that were collected without having been read: the other side need not keep them. */
+  /** Cancels streams that were garbage-collected without being read, so that the peer can free them. */
   readonly #unread = new FinalizationRegistry<number>((id) => {
     if (!this.#ended) this.#port.emit('CANCEL', { stream: id })
   })
   readonly #loans = new Map<number, Loan[]>()
   readonly #waiting: (() => void)[] = []
-  /** The ids that an answer is made of, while it is made. */
+  /** The ids that the current reply exports, while it is being encoded. */
   #lent: number[] | null = null
   #isCollecting = false
   #sent: SentReferences | undefined
@@ -81,30 +90,30 @@ export class ReferenceTable implements References {
     this.#port = port
   }
 
-  /** Ids begin at a random number, so that an id of an earlier connection is refused. */
+  /** Returns a new id. Ids begin at a random number, so that an id from an earlier connection is refused. */
   #newId(): number {
     this.#lastId = (this.#lastId ?? randomInt(2 ** 47)) + 1
     return this.#lastId
   }
 
-  /** How many functions and objects the other side has references to. */
+  /** The number of functions and objects that the peer has references to. */
   get size(): number {
     return this.#exported.size
   }
 
-  /** Resolves when the other side has read all streams, or left them. */
+  /** Resolves when the peer has read or cancelled all streams. */
   async read(): Promise<void> {
     if (this.outflows.size > 0) await new Promise<void>((resolve) => this.#waiting.push(resolve))
   }
 
-  /** The other side is away: {@link read} waits for nobody. */
+  /** Makes {@link read} resolve now, for example because the peer has disconnected. */
   stopWaiting(): void {
     for (const resolve of this.#waiting.splice(0)) resolve()
   }
 
   /**
-   * Makes an answer; `returned` is called as soon as the other side uses nothing any more that went by reference in it. When
-   * it cannot be made, nothing of it stays.
+   * Runs `make` to encode a reply, and calls `returned` once the peer has released all references in it. If
+   * `make` throws, its references are released immediately.
    */
   lend<Made>(make: () => Made, returned: () => void): Made {
     const lent: number[] = []
@@ -151,7 +160,7 @@ export class ReferenceTable implements References {
     const origin = origins.get(value)
     if (origin?.table === this) return { yours: origin.id }
     if (typeof value === 'function') return { function: this.export(value) }
-    // Calls of what the other side cannot reach itself are passed on
+    // If the peer cannot reach the proxy's service itself, export the proxy and forward its calls
     if (origin)
       return (origin.table === null && this.#port.introduce(value)) || { object: this.export(value) }
     const iterator = this.#isCollecting ? Upload.of(value) : iteratorOf(value)
@@ -159,7 +168,7 @@ export class ReferenceTable implements References {
     return membersOf(value) ? { object: this.export(value) } : undefined
   }
 
-  /** The id of an object that is sent once more. */
+  /** Returns the id of an object, and increments its reference count. */
   export(value: object): number {
     const known = this.#ids.get(value)
     const entry = known === undefined ? undefined : this.#exported.get(known)
@@ -183,12 +192,12 @@ export class ReferenceTable implements References {
     return this.#sent.scope
   }
 
-  /** Begins to collect what a message sends by reference. */
+  /** Begins to collect the references that a message sends. */
   collect(): void {
     this.#isCollecting = true
   }
 
-  /** Ends {@link collect}; undefined if nothing was sent by reference. */
+  /** Ends {@link collect}, and returns the references, or undefined if there are none. */
   takeCollected(): SentReferences | undefined {
     const sent = this.#sent
     this.#isCollecting = false
@@ -231,7 +240,7 @@ export class ReferenceTable implements References {
     throw new BadRequest('The reference is malformed')
   }
 
-  /** A value that nobody reads has come: the other side need not keep what goes by reference in it. */
+  /** Releases the references in a received value that will not be decoded, so that the peer can free them. */
   decline(json: unknown): void {
     for (const { function: callable, object, stream } of referencesIn(json)) {
       const id = callable ?? object
@@ -280,7 +289,7 @@ export class ReferenceTable implements References {
     this.#port.drop(id, known.count)
   }
 
-  /** Tells the other side that a stub is not used any more; whether it was one of this table. */
+  /** Informs the peer that a stub is no longer used. Returns whether the stub belongs to this table. */
   releaseStub(stub: object): boolean {
     const origin = origins.get(stub)
     if (origin?.table !== this) return false
@@ -289,19 +298,19 @@ export class ReferenceTable implements References {
     return true
   }
 
-  /** What the other side may call under `id`. Throws {@link Gone}. */
+  /** Returns the exported function or object with this id. Throws {@link Gone} if it was released. */
   object(id: unknown): object {
     const entry = this.#exported.get(id as number)
     if (!entry) throw new Gone('The object was released')
     return entry.value
   }
 
-  /** The stores of the code that has last sent the function or object with this id. */
+  /** Returns the async context of the code that last sent the function or object with this id. */
   scopeOf(id: unknown): Scope | undefined {
     return this.#exported.get(id as number)?.scope
   }
 
-  /** The other side does not use references any more. */
+  /** Decrements the counts of references that the peer has released. */
   dropped(refs: unknown): void {
     if (!Array.isArray(refs)) return
     for (const [id, count] of refs.filter(Array.isArray)) {
@@ -315,7 +324,10 @@ export class ReferenceTable implements References {
     }
   }
 
-  /** The other side has forgotten everything. Only the arguments of calls that still wait are kept, because these calls are sent again. */
+  /**
+   * Releases all references after the peer has lost the session. The arguments of pending calls are kept,
+   * because these calls are sent again.
+   */
   clear(): void {
     const kept = new Map<number, number>()
     for (const { ids } of this.#port.calls.references)
@@ -326,7 +338,7 @@ export class ReferenceTable implements References {
     for (const each of [...this.inflows.values()]) each.fail()
   }
 
-  /** {@link clear}, for good. */
+  /** Like {@link clear}, but permanent. */
   end(): void {
     this.#ended = true
     this.clear()

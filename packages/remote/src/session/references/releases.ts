@@ -1,17 +1,18 @@
 import type { Frame, Send } from '../../protocol/messages.ts'
 
-/** So many are kept before the other side is asked whether it has them. */
+/** The number of unconfirmed messages at which the peer is asked to confirm them. */
 const MANY = 64
 
 interface Release {
   readonly frames: Frame[]
-  /** The other side has it when it has answered this call, or a later one. */
+  /** A reply to this call id, or to a later one, shows that the peer has received the message. */
   before: number
 }
 
 /**
- * Sends CANCEL and DROP: calls that were given up, and references that are no longer used. The connection can break at that moment, so they are kept,
- * and sent again until a PING that was sent after them is answered. References are counted, so a DROP has a number and is applied once.
+ * Sends CANCEL and DROP messages reliably. The connection can break at any moment, so they are kept and
+ * resent until the peer replies to a later PING. References are counted, so each DROP has a sequence number
+ * and is applied only once.
  */
 export class Releases {
   readonly #send: Send
@@ -21,8 +22,8 @@ export class Releases {
   #asking = false
 
   /**
-   * @param nextId - The id of the next call.
-   * @param ask - Makes a call that is always answered.
+   * @param nextId - Returns the id of the next call.
+   * @param ask - Sends a PING, to which the peer always replies.
    */
   constructor(send: Send, nextId: () => number, ask: () => Promise<unknown>) {
     this.#send = send
@@ -30,7 +31,7 @@ export class Releases {
     this.#ask = ask
   }
 
-  /** Sends it, now or as soon as there is a connection. */
+  /** Sends a message now, or as soon as there is a connection. */
   say(frames: Frame[]): void {
     this.#kept.push({ frames, before: this.#nextId() })
     if (!this.#send(frames) || this.#asking || this.#kept.length < MANY) return
@@ -41,14 +42,17 @@ export class Releases {
     this.#ask().then(over, over)
   }
 
-  /** The other side has read all that was sent before a call: one that nothing overtakes. */
+  /**
+   * Forgets the messages that were sent before a call to which the peer has replied. That call must not have
+   * overtaken them.
+   */
   answered(id: number): void {
     let known = 0
     while ((this.#kept[known]?.before ?? Number.POSITIVE_INFINITY) <= id) known++
     if (known > 0) this.#kept.splice(0, known)
   }
 
-  /** There is a connection again: what may have been lost is sent once more. */
+  /** Resends the unconfirmed messages after a reconnection. */
   repeat(): void {
     for (const each of this.#kept) {
       each.before = this.#nextId()
@@ -56,7 +60,7 @@ export class Releases {
     }
   }
 
-  /** The other side has forgotten everything. */
+  /** Discards all messages, because the peer has lost the session. */
   clear(): void {
     this.#kept = []
   }

@@ -3,13 +3,16 @@ import type { Upload } from '../streams/upload.ts'
 
 /** The functions, objects and streams that one call has sent by reference. */
 export class SentReferences {
-  /** How often it has sent each id. */
+  /** How often the call has sent each id. */
   readonly ids: Map<number, number> = new Map()
   readonly uploads: Upload[] = []
-  /** The stores of the code that has made the call. */
+  /** The async context of the code that made the call. */
   readonly scope: Scope = captureScope()
 
-  /** Whether the call can be made again with the same arguments: not if items of a stream would be missing. */
+  /**
+   * Whether the call can be repeated with the same arguments. That is impossible once one of its streams has
+   * been read.
+   */
   get isIntact(): boolean {
     return !this.uploads.some((each) => each.isRead)
   }
@@ -27,7 +30,10 @@ export class SentReferences {
     for (const each of this.uploads) each.release()
   }
 
-  /** Runs what may make the failed call again. That sends the references again, and they keep the stores of the caller. */
+  /**
+   * Runs a function that may retry the failed call. It runs in the caller's async context, which the resent
+   * references then keep.
+   */
   async recover(again: () => Promise<unknown>): Promise<unknown> {
     for (const each of this.uploads) each.offer()
     try {

@@ -5,7 +5,10 @@ import type { Header } from '../../protocol/messages.ts'
 import { type Annotations, annotationsIn } from '../reply-annotations.ts'
 import { type StreamPort, WIDEST, WINDOW, WINDOW_BYTES } from './stream-port.ts'
 
-/** Whoever gets so many at once, and has waited for them, reads faster than items come. */
+/**
+ * If a waiting reader receives this many items at once, it reads faster than they arrive, and the window
+ * grows.
+ */
 const MANY = 64
 
 /** The items of one message. */
@@ -13,7 +16,7 @@ interface Received {
   readonly values: unknown[]
   next: number
   readonly bytes: number
-  /** Those of the first item. */
+  /** The annotations of the first item. */
   readonly annotations: Annotations | undefined
 }
 
@@ -21,25 +24,29 @@ interface Waiting {
   resolve: (result: IteratorResult<unknown> | Promise<never>) => void
 }
 
-/** What keeps a stream that is read: until the first item is asked for nobody does, so it can be collected. */
+/** Keeps a stream alive while it is read. Until its first item is requested, it can be garbage-collected. */
 export interface ReaderState {
   begun(inflow: Inflow): void
   over(inflow: Inflow): void
 }
 
 /**
- * The end of a stream that reads; leaving a `for await` over it ends the stream at the peer. Items have numbers, and END says how many there were, so
- * none is lost unnoticed. If an item cannot be read, the reader that waits for it gets the items before it, then the error.
+ * The reading end of a stream. Leaving a `for await` over it ends the stream at the peer. Items are numbered,
+ * and END carries their count, so no loss goes unnoticed. If an item cannot be decoded, the reader gets the
+ * items before it, then the error.
  */
 export class Inflow implements AsyncIterableIterator<unknown> {
-  /** Receives the annotations of an item just before the reader gets it. It must be set before the first read. */
+  /**
+   * Receives the annotations of an item just before the reader gets the item. It must be set before the first
+   * read.
+   */
   annotated: ((annotations: Annotations) => void) | undefined
   readonly #id: number
   readonly #port: StreamPort
   readonly #state: ReaderState
   readonly #waiting: Waiting[] = []
   #batches: Received[] = []
-  /** So many items may be made before they are asked for. */
+  /** The number of items to prefetch. */
   #ahead = WINDOW
   #isLimited = false
   #received = 0
@@ -47,13 +54,13 @@ export class Inflow implements AsyncIterableIterator<unknown> {
   #granted = 0
   #bytes = 0
   #end: Error | 'done' | null = null
-  /** What the iterator has returned: the first who learns of the end gets it. */
+  /** The iterator's return value. Only the first read after the end gets it. */
   #result: unknown
   #lastAnnotations: Annotations | undefined
   #signal: AbortSignal | undefined
-  /** Stops listening to it. */
+  /** Stops listening to the signal. */
   #unheed: (() => void) | undefined
-  /** Whether what was lost with a connection was asked for, and has not come yet. */
+  /** Whether items lost with a connection have been requested again, and have not arrived yet. */
   #isRepeated = false
 
   constructor(id: number, port: StreamPort, state: ReaderState) {
@@ -67,9 +74,9 @@ export class Inflow implements AsyncIterableIterator<unknown> {
   }
 
   /**
-   * Has no more items made than so many before they are asked for; before it is read.
+   * Limits the number of prefetched items. Call it before the first read.
    *
-   * @throws RangeError for what is no number of items.
+   * @throws RangeError unless `ahead` is a non-negative integer.
    */
   limit(ahead: number): void {
     if (!Number.isInteger(ahead) || ahead < 0)
@@ -78,7 +85,10 @@ export class Inflow implements AsyncIterableIterator<unknown> {
     this.#isLimited = true
   }
 
-  /** Ends it at both ends when the signal comes while it is read; nobody else keeps it for that. */
+  /**
+   * Sets the signal that ends the stream at both ends. The listener is added on the first read, so the signal
+   * does not keep an unread stream alive.
+   */
   heed(signal: AbortSignal): void {
     this.#signal = signal
   }
@@ -111,7 +121,7 @@ export class Inflow implements AsyncIterableIterator<unknown> {
     return annotations ? this.#annotate(result, annotations) : result
   }
 
-  /** If `annotated` throws, the read fails with that error and the stream ends. */
+  /** Passes annotations to `annotated`. If that throws, the read fails with its error and the stream ends. */
   #annotate(
     result: IteratorResult<unknown>,
     annotations: Annotations,
@@ -160,9 +170,9 @@ export class Inflow implements AsyncIterableIterator<unknown> {
   }
 
   /**
-   * Items have come; those that are here already, after a reconnection, are passed over.
+   * Adds received items. After a reconnection, duplicates are skipped.
    *
-   * @throws What `decode` throws; the items before that one are there.
+   * @throws The error of `decode`. The items before the failing one are still delivered.
    */
   items(header: Header, values: unknown[], decode: (json: unknown) => unknown): void {
     const { seq, bytes } = header
@@ -172,12 +182,15 @@ export class Inflow implements AsyncIterableIterator<unknown> {
     if (this.#received > this.#granted) throw new BadRequest('More items arrived than were requested')
     const annotations = fresh.length === values.length ? annotationsIn(header, decode) : undefined
     const undecoded = decodeAll(fresh, decode)
-    // Both ends count the same, or else each would wait for the other
+    // Use the sender's byte count. If the two ends counted differently, each would wait for the other
     if (fresh.length > 0) this.#deliver({ values: fresh, next: 0, bytes: Number(bytes) || 0, annotations })
     if (undecoded) throw undecoded.error
   }
 
-  /** Whether something before it is missing. After a reconnection it comes again, in its turn. */
+  /**
+   * Whether earlier items are missing after a reconnection, so that this message will be resent in order. Any
+   * other gap is an error.
+   */
   #isEarly(seq: unknown): boolean {
     if (Number(seq) <= this.#received) this.#isRepeated = false
     else if (!this.#isRepeated) throw new BadRequest('Items of the stream are missing')
@@ -194,12 +207,12 @@ export class Inflow implements AsyncIterableIterator<unknown> {
   }
 
   /**
-   * The other side has no more items.
+   * Handles the END of the stream.
    *
-   * @throws What `decode` throws.
+   * @throws The error of `decode`.
    */
   ended(header: Header, decode: (data: unknown) => unknown): void {
-    // Who does not know the stream any more does not know how many items it had
+    // A peer that no longer knows the stream cannot send its item count
     if (header.seq !== undefined && this.#isEarly(header.seq)) return
     const isFailure = typeof header.code === 'number'
     if (!isFailure && header.result !== undefined) this.#result = decode(header.result)
@@ -207,19 +220,19 @@ export class Inflow implements AsyncIterableIterator<unknown> {
     this.leave(isFailure ? thrownFromJson(header, decode) : null)
   }
 
-  /** Ends it at both ends; `error` is what its reader gets after the items that are here. */
+  /** Ends the stream at both ends. The reader gets `error` after the buffered items. */
   leave(error: Error | null): void {
     if (this.#end) return
     this.#settle(error)
     this.#port.emit('CANCEL', { stream: this.#id })
   }
 
-  /** The connection will not come back. */
+  /** Fails the stream, because the connection will not be restored. */
   fail(error: RemoteError = new ConnectionLost('The connection was lost')): void {
     this.#settle(error)
   }
 
-  /** There is a connection again: asks for what is missing. */
+  /** Requests the missing items after a reconnection. */
   resume(): void {
     if (this.#granted === 0) return
     this.#isRepeated = true
@@ -246,7 +259,7 @@ export class Inflow implements AsyncIterableIterator<unknown> {
   }
 }
 
-/** Makes values of their JSON, in its place. Ends with the first that cannot be made, and answers why. */
+/** Decodes values in place. If one fails, it truncates the array there and returns the error. */
 function decodeAll(values: unknown[], decode: (json: unknown) => unknown): { error: unknown } | null {
   for (let index = 0; index < values.length; index++) {
     const each = values[index]

@@ -3,39 +3,40 @@ import { type Frame, type Header, pack } from '../../protocol/messages.ts'
 import { Items } from './stream-items.ts'
 import { type StreamPort, WIDEST, WINDOW_BYTES } from './stream-port.ts'
 
-/** An iterator of either kind. */
+/** A synchronous or asynchronous iterator. */
 export interface AnyIterator {
   next(): IteratorResult<unknown> | Promise<IteratorResult<unknown>>
   return?(): unknown
 }
 
-/** What is told of a stream that is sent. */
+/** The callbacks from an outgoing stream to its owner. */
 export interface OutflowEvents {
-  /** That of the call which has answered it. */
+  /** The correlation id of the call that returned the stream. */
   readonly correlationId: string
-  /** Runs a function as a part of that call, with the stores of the code that has sent the stream. */
+  /** Runs a function as part of that call, in the async context of the code that sent the stream. */
   run<Result>(body: () => Result): Result
   /** Returns the annotations that the iterator has set since this was last called. */
   takeAnnotations(): object | undefined
-  /** It has ended with an error, which its reader gets. */
+  /** Called when the stream fails. */
   failed(error: unknown): void
-  /** Its reader has left. */
+  /** Called when the reader has left the stream. */
   over(): void
-  /** The iterator has ended after that. */
+  /** Called after the reader has left, once the iterator has ended. */
   closed(): void
 }
 
-/** Items that were sent, and may have to be sent again. */
+/** A message of items that was sent, and may have to be resent. */
 interface Kept {
-  /** The number of the item that comes after them. */
+  /** The sequence number of the first item after this message. */
   readonly next: number
   readonly bytes: number
   readonly frames: Frame[]
 }
 
 /**
- * The end of a stream that has the items: sends as many as the reader has asked for, several in one message. Items are encoded, and their bytes
- * copied, when they are yielded, because generators yield the same object or buffer again and again. A lost message is sent again as it was.
+ * The sending end of a stream. It sends as many items as the reader has requested, several per message. Items
+ * are encoded and copied when they are yielded, because generators may yield the same object or buffer
+ * repeatedly. A lost message is resent unchanged.
  */
 export class Outflow {
   readonly id: number
@@ -44,9 +45,9 @@ export class Outflow {
   readonly #events: OutflowEvents
   #kept: Kept[] = []
   #keptBytes = 0
-  /** What was not sent yet. */
+  /** The items that have not been sent yet. */
   #items: Items | null = null
-  /** The number of the next item that the iterator gives. */
+  /** The sequence number of the iterator's next item. */
   #seq = 0
   #limit = 0
   #pumping = false
@@ -54,7 +55,10 @@ export class Outflow {
   /** Whether the iterator has ended by itself. */
   #exhausted = false
   #end: Frame[] | null = null
-  /** Whether the reader takes what the iterator returns; others do not know that, and would keep what it has by reference. */
+  /**
+   * Whether the reader has asked for the iterator's return value. Readers that do not know this feature would
+   * never release the references in it.
+   */
   #isResultWanted = false
   #areAnnotationsWanted = false
   #cancelled = false
@@ -71,13 +75,13 @@ export class Outflow {
     return this.#events.correlationId
   }
 
-  /** As part of what it runs, and until when: until its reader has left. */
+  /** The stream as an activity of the daemon, which lasts until its reader has left. */
   get activity(): Activity {
     const over = new Promise<void>((resolve) => this.#leaving.push(resolve))
     return { correlationId: this.#events.correlationId, over }
   }
 
-  /** The reader has all items before `from` and wants `credit` more. */
+  /** Handles a NEXT, by which the reader confirms all items before `from` and requests `credit` more. */
   next({ from, credit, resume, result, annotations }: Header): void {
     const first = Number(from)
     if (!Number.isSafeInteger(first) || first > this.#seq || !(Number(credit) >= 0)) return
@@ -108,7 +112,8 @@ export class Outflow {
     try {
       while (!this.#isOver && this.#seq < this.#limit && this.#keptBytes < WINDOW_BYTES) {
         const next = this.#iterator.next()
-        // A generator answers at once: promises for its items would take longer than everything else
+        // Await only promises. For a synchronous generator, awaiting each item would take longer than
+        // everything else
         this.#take('then' in next ? await next : next)
       }
     } catch (error) {
@@ -127,7 +132,10 @@ export class Outflow {
     else this.#push(value, annotations)
   }
 
-  /** Readers that use only the items must not fail because of what the iterator returns: what cannot travel is reported here, and left out. */
+  /**
+   * Creates the END message. A return value that cannot be sent is reported locally and left out, so that
+   * readers that use only the items do not fail.
+   */
   #endWith(value: unknown, annotations: object | undefined): Frame[] {
     const header = { id: this.id, seq: this.#seq }
     if (value === undefined && !annotations) return pack('END', header)
@@ -162,7 +170,7 @@ export class Outflow {
     else if (!this.#flushing) this.#flushSoon()
   }
 
-  /** What comes in one turn of the event loop goes in one message. */
+  /** Schedules a flush, so that the items of one event loop iteration share a message. */
   #flushSoon(): void {
     this.#flushing = true
     setImmediate(() => {
@@ -195,7 +203,7 @@ export class Outflow {
     this.#port.sendOn(end)
   }
 
-  /** The reader has left, or has gone: the iterator is told. */
+  /** Ends the iterator, because the reader has left or disconnected. */
   cancel(): void {
     if (this.#cancelled) return
     this.#cancelled = true
@@ -210,7 +218,7 @@ export class Outflow {
     try {
       if (!this.#exhausted) await this.#events.run(() => this.#iterator.return?.())
     } catch {
-      // Nobody reads it any more
+      // There is no reader to report the error to
     }
     this.#events.closed()
   }

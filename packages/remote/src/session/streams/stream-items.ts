@@ -2,15 +2,15 @@ import type { TooLarge } from '../../common/errors.ts'
 import type { Encoder } from '../../protocol/encoder.ts'
 import { type Frame, packText } from '../../protocol/messages.ts'
 
-/** What goes in one message: so many items, and about so many bytes and attachments. */
+/** The limits of one message: the number of items, and roughly its bytes and attachments. */
 const [BATCH, BATCH_BYTES, BATCH_FRAMES] = [64, 128 * 1024, 100]
 
 /**
- * Items of a stream that go in one message. Each is encoded as it comes, and its bytes are copied: who yields an object or a buffer may change
- * it, and yield it again.
+ * The items of a stream that are sent in one message. Each item is encoded and copied when it is added,
+ * because a generator may change an object or buffer and yield it again.
  */
 export class Items {
-  /** The number of the first. */
+  /** The sequence number of the first item. */
   readonly seq: number
   readonly #id: number
   readonly #encoder: Encoder
@@ -19,14 +19,14 @@ export class Items {
   #count = 0
   #bytes = 0
 
-  /** @param id - That of the stream. */
+  /** @param id - The id of the stream. */
   constructor(id: number, seq: number, encoder: Encoder) {
     this.#id = id
     this.seq = seq
     this.#encoder = encoder
   }
 
-  /** The number of the item that comes after them. */
+  /** The sequence number of the first item after this message. */
   get next(): number {
     return this.seq + this.#count
   }
@@ -40,7 +40,7 @@ export class Items {
     return this.#count >= BATCH || this.#bytes >= BATCH_BYTES || length >= BATCH_FRAMES
   }
 
-  /** @throws TypeError for what cannot travel, {@link TooLarge}; the others are not touched by that. */
+  /** @throws TypeError for a value that cannot be sent; {@link TooLarge}. The other items are unaffected. */
   add(value: unknown): void {
     const json = this.#include(value)
     this.#json += this.#count === 0 ? json : `,${json}`
@@ -62,7 +62,7 @@ export class Items {
     return json
   }
 
-  /** Nothing of what cannot travel stays. */
+  /** Encodes a value. If that fails, it removes the attachments that the value has added. */
   #encoded(value: unknown): string {
     const { frames } = this.#encoder
     const known = frames.length
@@ -79,7 +79,7 @@ export class Items {
     this.#bytes += bytes.length
   }
 
-  /** Their message, which can be sent again. */
+  /** Returns the message for these items, which can be sent more than once. */
   pack(): Frame[] {
     const header = `{"id":${this.#id},"seq":${this.seq},"bytes":${this.#bytes},"values":[${this.#json}]${this.#extensions}}`
     return packText('ITEM', header, this.#encoder.frames)

@@ -1,19 +1,22 @@
 import type { Encoder } from '../../protocol/encoder.ts'
 import type { Frame, Header } from '../../protocol/messages.ts'
 
-/** So many items may be on their way before the reader has asked for more: at first, and when it has waited for many at once. */
+/**
+ * The initial and the maximum number of items in flight. The window grows if the reader has to wait for
+ * items.
+ */
 export const WINDOW = 256
 export const WIDEST = 1024
-/** And so many bytes. */
+/** The maximum number of bytes in flight. */
 export const WINDOW_BYTES: number = 1024 * 1024
 
-/** What a stream needs of its connection. Nothing is sent while there is none. */
+/** The parts of a link that a stream uses. Nothing is sent while there is no connection. */
 export interface StreamPort {
   emit(command: 'NEXT' | 'CANCEL', header: Header): void
-  /** Sends items, or an end, which may be sent again. */
+  /** Sends an ITEM or END message, which may be sent again later. */
   sendOn(frames: Frame[]): void
-  /** For the items of one message. */
+  /** Creates an encoder for the items of one message. */
   encoder(): Encoder
-  /** The message that ends a stream which has failed. */
+  /** Creates the END message of a stream that has failed. */
   packFailure(header: Header, error: unknown): Frame[]
 }

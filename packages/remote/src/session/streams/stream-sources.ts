@@ -2,8 +2,8 @@ import { Readable } from 'node:stream'
 import type { AnyIterator } from './outflow.ts'
 
 /**
- * A stream of Node's, a file for instance. It works before it is read, so its error must wait for the reader, and it is ended also when
- * nobody has begun to read it.
+ * Iterates a Node.js `Readable`, such as a file stream. Such a stream starts before it is read. So an early
+ * error is kept for the reader, and the stream is destroyed even if reading never began.
  */
 class ReadableIterator implements AsyncIterator<unknown> {
   readonly #stream: Readable
@@ -24,13 +24,15 @@ class ReadableIterator implements AsyncIterator<unknown> {
   }
 }
 
-/** Whether a value is read as a stream: what has an asynchronous iterator, and generators. */
+/**
+ * Whether a value is sent as a stream. That applies to async iterables and to iterators, such as generators.
+ */
 export function isStream(value: object): boolean {
   if (Symbol.asyncIterator in value) return true
   return Symbol.iterator in value && typeof (value as { next?: unknown }).next === 'function'
 }
 
-/** The iterator of a value that {@link isStream}; null for others. */
+/** Returns the iterator of a value that {@link isStream}, or null for other values. */
 export function iteratorOf(value: object): AnyIterator | null {
   if (!isStream(value)) return null
   if (value instanceof Readable) return new ReadableIterator(value)

@@ -2,12 +2,13 @@ import { Gone } from '../../common/errors.ts'
 import type { AnyIterator } from './outflow.ts'
 import { iteratorOf } from './stream-sources.ts'
 
-/** The uploads of calls that have failed, by their streams. */
+/** The uploads of failed calls, by their source streams. */
 const offered = new WeakMap<object, Upload>()
 
 /**
- * A stream that is an argument of a call. A daemon that refuses the call cancels the stream, but the call may be made again elsewhere. So a stream
- * that was not read stays open until the last attempt of its call has ended, and the next attempt takes over its iterator.
+ * A stream that is an argument of a call. A daemon that refuses the call cancels the stream, but the call may
+ * be retried elsewhere. So an unread stream stays open until the call's last attempt has ended, and each
+ * attempt takes over its iterator.
  */
 export class Upload implements AnyIterator {
   /** Whether an item was requested. Then the stream cannot be sent again. */
@@ -23,7 +24,7 @@ export class Upload implements AnyIterator {
     this.#iterator = iterator
   }
 
-  /** Null if the value is not a stream. */
+  /** Returns null if the value is not a stream. */
   static of(source: object): Upload | null {
     const earlier = offered.get(source)
     const iterator = (earlier ? earlier.#handOver() : null) ?? iteratorOf(source)
@@ -45,12 +46,12 @@ export class Upload implements AnyIterator {
     })
   }
 
-  /** Its call has failed, and may be made again. */
+  /** Offers the stream to the next attempt of its failed call. */
   offer(): void {
     offered.set(this.#source, this)
   }
 
-  /** The last attempt of its call has ended. */
+  /** Lets the stream close, because the last attempt of its call has ended. */
   release(): void {
     if (offered.get(this.#source) === this) offered.delete(this.#source)
     this.#release?.()

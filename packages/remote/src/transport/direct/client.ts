@@ -17,7 +17,10 @@ import { directOptions } from './options.ts'
 /** The errors of a connection that the peer has accepted and closed. */
 const CLOSED_BY_PEER = ['EPIPE', 'ECONNRESET']
 
-/** A client's connection on a direct socket. It greets eagerly at first, and step by step if that fails. */
+/**
+ * A client's connection on a direct socket. It first sends its whole greeting at once, and falls back to a
+ * stepwise handshake if that fails.
+ */
 export class DirectClientSocket implements ClientSocket {
   readonly #endpoint: Endpoint
   readonly #target: string

@@ -3,7 +3,10 @@ import { MOST_ATTACHMENTS } from '../../protocol/messages.ts'
 import { LARGEST_FRAME } from '../fragmentation.ts'
 import { type Heartbeat, heartbeatOptions } from '../heartbeat.ts'
 
-/** The options of direct sockets. Of a message with too many frames, enough remain for it to be refused as too large. */
+/**
+ * Returns the options for direct sockets. A message with too many frames keeps enough of them to be refused
+ * as too large.
+ */
 export function directOptions(
   { heartbeat, spin = 0 }: { heartbeat: Heartbeat; spin?: number | undefined },
   linger: number,

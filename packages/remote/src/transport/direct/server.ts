@@ -15,20 +15,23 @@ import {
 } from '../server-socket.ts'
 import { directOptions } from './options.ts'
 
-/** Milliseconds that a peer waits for the end of an earlier connection with its identity. That end may not have arrived or been read yet. */
+/**
+ * How long a peer waits for an earlier connection with the same identity to end. Its disconnection may not
+ * have arrived or been read yet.
+ */
 const IDENTITY_WAIT = 500
-/** Milliseconds within which a peer that has connected is expected to send its first message. */
+/** The time within which a newly connected peer is expected to send its first message. */
 const FIRST_MESSAGE = 250
 
-/** A connection whose handshake is over. */
+/** A connection that has completed its handshake. */
 interface Route {
   readonly connection: Connection
   readonly id: Buffer
   readonly isRequester: boolean
   hasSent: boolean
-  /** Its messages, while an earlier connection has its identity. */
+  /** The messages that are held while an earlier connection has the same identity. */
   held: Buffer[][] | null
-  /** The connection that waits for its identity. */
+  /** The connection that waits to take over this identity. */
   successor: { route: Route; timer: NodeJS.Timeout } | null
 }
 
@@ -37,9 +40,9 @@ export class DirectServerSocket extends ServerSocket {
   readonly transport = 'direct'
   readonly #listeners: readonly Listener[]
   readonly #heartbeat: Heartbeat
-  /** All of them, also during their handshake. */
+  /** All connections, including those still in their handshake. */
   readonly #connections = new Set<Connection>()
-  /** Those that have sent no message yet, with the times at which they were accepted. */
+  /** The connections that have sent no message yet, with the times at which they were accepted. */
   readonly #silent = new Map<Connection, number>()
   readonly #routes = new Map<string | number, Route>()
   #received: Received = () => undefined
@@ -55,13 +58,13 @@ export class DirectServerSocket extends ServerSocket {
     this.#heartbeat = heartbeat
   }
 
-  /** Listens at all endpoints, or throws and listens at none. */
+  /** Listens on all endpoints. If one fails, it closes the others and throws. */
   static listen(endpoints: readonly Endpoint[], options: ServerSocketOptions): DirectServerSocket {
     const isValid = (frames: readonly Buffer[]): boolean => commandOf(frames) !== undefined
     const settings = { ...directOptions(options, LINGER, largestFrame(options)), isValid }
     const listeners = new Map<Endpoint, Listener>()
     try {
-      // Ports first: a path stays behind, and could not be bound by another attempt
+      // Bind TCP ports first. An IPC path stays in the file system, and would make another attempt fail
       for (const each of [...endpoints].sort((one, other) => other.port - one.port))
         listeners.set(each, listen(each, settings))
     } catch (error) {
@@ -138,7 +141,8 @@ export class DirectServerSocket extends ServerSocket {
   }
 
   #refuseIfAlive(route: Route): void {
-    // This thread may have been busy. The first read may get the last messages, and the second one the end
+    // This thread may have been busy. The first read may get the last messages, and the second the
+    // disconnection
     route.connection.receive()
     route.connection.receive()
     this.#refuseSuccessor(route)
@@ -163,7 +167,7 @@ export class DirectServerSocket extends ServerSocket {
     this.#deliver(next, messages, 0)
   }
 
-  /** In libzmq's form: a zero, and a number of four bytes. */
+  /** Generates a routing id in libzmq's format: a zero byte and a 32-bit number. */
   #newId(): Buffer {
     do this.#lastId = (this.#lastId + 1) >>> 0
     while (this.#routes.has(this.#lastId))
@@ -172,7 +176,10 @@ export class DirectServerSocket extends ServerSocket {
     return id
   }
 
-  /** A REQ that has asked again would take the reply to a request of its earlier connection for the new one. */
+  /**
+   * Returns the connection for a routing id. A reconnected REQ that has sent a new request gets no replies
+   * meant for its earlier connection, because it would mistake them for the new reply.
+   */
   #routeTo(id: Frame | undefined): Connection | undefined {
     const route = Buffer.isBuffer(id) ? this.#routes.get(keyOf(id)) : undefined
     return route?.isRequester && route.hasSent && route.id !== id ? undefined : route?.connection
@@ -187,7 +194,10 @@ export class DirectServerSocket extends ServerSocket {
     return marker && this.send(addressed(address, frames)) ? marker : null
   }
 
-  /** Without heartbeats, a connection to a machine that has vanished stays open until something is sent. */
+  /**
+   * Returns false without heartbeats, because a connection to a vanished machine then stays open until
+   * something is sent.
+   */
   isConnected([id]: readonly Buffer[]): boolean {
     return this.#heartbeat.interval > 0 && this.#routeTo(id) !== undefined
   }
@@ -217,7 +227,7 @@ function takeSuccessor(route: Route): Route | undefined {
   return successor?.route
 }
 
-/** Spreading would allocate a second, larger array for each message. */
+/** Prepends the routing id in place. Spreading would allocate a second, larger array for each message. */
 function withSender(id: Buffer, frames: Buffer[]): Buffer[] {
   let moved = id
   for (let index = 0; index < frames.length; index++) {

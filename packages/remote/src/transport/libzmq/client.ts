@@ -16,17 +16,22 @@ import { isIpv6, secureClient } from '../curve.ts'
 import { heartbeatOptions } from '../heartbeat.ts'
 import { probe } from '../probe.ts'
 
-/** The connector makes the next attempt. With -1, libzmq would not report the failure, and would drop unread messages. */
+/**
+ * A reconnect interval that never elapses, because the connector makes the next attempt. With -1, libzmq
+ * would not report the failure, and would drop unread messages.
+ */
 const NEVER = 2 ** 29
 const LOOPBACK = /^tcp:\/\/(127\.0\.0\.1|\[::1\]):\d+$/
 
 /**
- * A DEALER of libzmq. When it breaks, its socket is read until it is empty: the event `disconnect` can overtake the last messages, which are
- * valid. The socket must not be `immediate`: libzmq 4.3.4 then drops unread messages when the connection ends, and one of six BYE messages of daemons
- * was lost. So nothing is sent before the event `handshake`, and the socket is not used again when the connection breaks.
+ * A client's connection on a libzmq DEALER. After a disconnection, the socket is read until it is empty,
+ * because the event `disconnect` can overtake the last messages. The socket must not be `immediate`, or
+ * libzmq 4.3.4 drops unread messages when the connection ends; one in six BYE messages was lost that way. So
+ * nothing is sent before the event `handshake`, and the socket is not reused after a disconnection.
  *
- * libzmq does not report why it cannot connect. So a {@link probe} follows a failure, and precedes each further attempt while nothing listens. Not
- * if the last connection was accepted: a balancer with two backends would send each probe to the healthy one, and each connection to the other.
+ * libzmq does not report why it cannot connect. So a {@link probe} follows a failure, and precedes each
+ * further attempt while nothing listens. There is no probe if the last connection was accepted, because a
+ * balancer with two backends would send each probe to the healthy one, and each connection to the other.
  */
 export class LibzmqClientSocket implements ClientSocket {
   readonly #attempt: Attempt
@@ -77,7 +82,7 @@ export class LibzmqClientSocket implements ClientSocket {
     if (!isInside) this.#observe(dealer.events)
     dealer.connect(endpoint)
     void this.#receiveAll(dealer)
-    // Inside the process there are no events
+    // inproc connections have no events
     if (isInside) this.#becomeReady()
   }
 
@@ -120,7 +125,7 @@ export class LibzmqClientSocket implements ClientSocket {
     this.#events.ready(true)
   }
 
-  /** What has arrived before the connection broke counts. */
+  /** Reports the disconnection once all messages that arrived before it have been read. */
   #drained(): void {
     if (this.#closed) return
     if (this.#dealer?.readable) setImmediate(() => this.#drained())
@@ -165,8 +170,9 @@ function wasUnreachable(reason: NodeJS.ErrnoException | undefined): boolean {
 }
 
 /**
- * A socket that has connected to itself keeps its port for a minute after it is closed, so the daemon could not start. With a source address, libzmq
- * sets SO_REUSEADDR, and on Linux the port stays free for the daemon.
+ * Adds a source address to a loopback endpoint. A socket that has connected to itself blocks its port for a
+ * minute after it is closed, so the daemon could not start. With a source address, libzmq sets SO_REUSEADDR,
+ * and on Linux the port stays free for the daemon.
  */
 function withSource(target: string): string {
   const host = process.platform === 'linux' ? LOOPBACK.exec(target)?.[1] : undefined

@@ -3,18 +3,18 @@ import type { FlushMarker } from '../server-socket.ts'
 
 type Counter = ReturnType<typeof C.zmq_atomic_counter_new>
 
-/** Counters of markers that have been passed on, for the next ones. */
+/** The counters of passed markers, kept for reuse. */
 const free: Counter[] = []
-/** A `zmq_msg_t`, whose content libzmq takes. */
+/** A reusable `zmq_msg_t`. libzmq takes over its content when it is sent. */
 const message = Buffer.alloc(zmq.MSG_T_SIZE)
 
 /**
- * An empty frame that reports when libzmq has finished with everything sent to the same peer before it: the system has taken it, or it was discarded
- * with the connection. The function that frees the frame is one of libzmq, `zmq_atomic_counter_inc`, so this works with any transport, and no
- * JavaScript runs in the I/O thread.
+ * An empty frame that shows when libzmq has finished with all earlier data for the same peer, by handing it
+ * to the system or discarding it with the connection. The frame's free function is libzmq's own
+ * `zmq_atomic_counter_inc`. So this works with any transport, and no JavaScript runs in the I/O thread.
  */
 export class MarkerFrame implements FlushMarker {
-  /** libzmq's thread counts it up when it frees the frame, which owns no other memory. */
+  /** libzmq's thread increments this counter when it frees the frame, which owns no other memory. */
   readonly #counter: Counter = free.pop() ?? C.zmq_atomic_counter_new()
   #isPassed = false
 
@@ -26,14 +26,17 @@ export class MarkerFrame implements FlushMarker {
     return true
   }
 
-  /** Sends the beginning of a message: a return address, and this frame as the delimiter. False if no such peer is connected. */
+  /**
+   * Sends the beginning of a message: a return address, and this frame as the delimiter. Returns false if
+   * that peer is not connected.
+   */
   send(router: Router, address: readonly Uint8Array[]): boolean {
     const { pointer } = router.handle
     const isThere = address.every((each) => C.zmq_send(pointer, each, each.length, FLAGS) >= 0)
     C.zmq_msg_init_data(message, this.#counter, 0, C.zmq_atomic_counter_inc, null)
     if (isThere && C.zmq_msg_send(message, pointer, FLAGS) === 0) return true
     C.zmq_msg_close(message)
-    // So that the counter is used again
+    // Reading `isPassed` frees the counter for reuse
     return !this.isPassed
   }
 }

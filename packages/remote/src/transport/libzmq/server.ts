@@ -17,9 +17,9 @@ import {
 import { MarkerFrame } from './marker-frame.ts'
 import { refusal } from './unauthenticated.ts'
 
-/** Behind the client's id and the delimiter. */
+/** The index of the command frame, after the client's id and the delimiter. */
 const HELLO_AT = 2
-/** What libzmq knows of the sender of a message. */
+/** The libzmq properties that identify the sender of a message. */
 const METADATA = ['User-Id', 'Peer-Address']
 
 /** A daemon's ROUTER of libzmq. */
@@ -41,9 +41,9 @@ export class LibzmqServerSocket extends ServerSocket {
     this.#hasKeys = hasKeys
   }
 
-  /** Binds; what cannot be bound leaves nothing behind. */
+  /** Creates and binds the socket. If that fails, it closes everything that it has created. */
   static async listen(options: ServerSocketOptions): Promise<ServerSocket> {
-    // Authentication is of a context, so who authenticates has one alone
+    // Authentication applies to a whole context, so a daemon with a certificate gets its own
     const own = options.certificate !== undefined && !options.context ? new Context() : null
     const router = routerOf(options, own ?? options.context)
     try {
@@ -61,12 +61,18 @@ export class LibzmqServerSocket extends ServerSocket {
     }
   }
 
-  /** libzmq cannot close a listener without the connections that it has accepted. The daemon turns new clients away instead. */
+  /**
+   * Does nothing, because libzmq cannot close a listener without closing its connections. The daemon refuses
+   * new clients instead.
+   */
   stopListening(): Promise<void> {
     return Promise.resolve()
   }
 
-  /** Passes messages to `received` until the socket is closed. If the socket fails, it is closed, so that clients use other instances, and the process emits a warning. */
+  /**
+   * Passes messages to `received` until the socket is closed. If the socket fails, it is closed, so that
+   * clients use other instances, and the process emits a warning.
+   */
   async serve(received: Received): Promise<void> {
     const hasMetadata = this.#router.metadataFrames.length > 0
     try {
@@ -83,7 +89,7 @@ export class LibzmqServerSocket extends ServerSocket {
     }
   }
 
-  /** Takes the frames of {@link METADATA} off messages. */
+  /** Removes the {@link METADATA} frames from messages, and records their senders. */
   #identified(messages: Buffer[][]): Incoming[] {
     const incoming: Incoming[] = []
     for (const frames of messages) {
@@ -96,7 +102,7 @@ export class LibzmqServerSocket extends ServerSocket {
     return incoming
   }
 
-  /** Where keys count nobody is heard without one. */
+  /** Accepts a message only if its sender has a key, and replies with an error otherwise. */
   #admit(frames: Buffer[], key: string | null, messages: Incoming[]): void {
     if (key !== null) {
       messages.push({ frames, key })
@@ -106,7 +112,7 @@ export class LibzmqServerSocket extends ServerSocket {
     if (answer) this.send(answer)
   }
 
-  /** Sends a message whose first frame is a client; false when that cannot be reached. */
+  /** Sends a message whose first frame is a routing id. Returns false if that client is not connected. */
   send(frames: (Uint8Array | string)[]): boolean {
     try {
       return !this.#router.closed && this.#router.trySend(frames)
@@ -131,7 +137,7 @@ export class LibzmqServerSocket extends ServerSocket {
   }
 
   close(): void {
-    // Names inside of the process would be free some time later only: who starts the service anew takes them at once
+    // Unbind inproc names now. Closing frees them only later, and a restarted service binds them immediately
     if (!this.#router.closed)
       for (const each of this.places) if (each.startsWith('inproc:')) this.#router.unbindSync(each)
     this.#router.close()
@@ -140,17 +146,19 @@ export class LibzmqServerSocket extends ServerSocket {
 }
 
 /**
- * Binds `legacyAddress`, where peers of ZeroJSON 1.0 connect, which do not answer heartbeats. It belongs to the same socket: libzmq gives a bound
- * endpoint the options of that moment, so the heartbeat is turned off before. Asking no client for heartbeats, and letting clients say how long they
- * stay valid (`ZMQ_HEARTBEAT_TTL`), would not work: any message ends that time, so a client that stops right after one would never be missed.
+ * Binds `legacyAddress` for ZeroJSON 1.0 peers, which do not reply to heartbeats. It uses the same socket,
+ * because libzmq gives each endpoint the options that are set when it is bound.
+ *
+ * Relying only on the clients' own heartbeats (`ZMQ_HEARTBEAT_TTL`) would not work. Any message cancels that
+ * timer, so a client that stops right after a message would never be detected.
  */
 async function bindPatiently(router: Router, address: string): Promise<string> {
-  // The option of the socket would warn that it has no effect on what is bound already, as it is meant to be
+  // Bypass the socket's property, which would warn that bound endpoints are unaffected. That is intended here
   zsocket.setHeartbeatIvl(router.handle, 0)
   return plainly(await router.bind(address))
 }
 
-/** An address of IPv4 as clients know it, also where the socket has some of IPv6. */
+/** Converts an IPv4-mapped address, which an IPv6 socket reports, to plain IPv4. */
 function plainly(address: string): string {
   return address.replace(/^tcp:\/\/\[::ffff:([\d.]+)\]/, 'tcp://$1')
 }
@@ -165,11 +173,13 @@ function routerOf(options: ServerSocketOptions, context: Context | undefined): R
     mandatory: true,
     spin,
     metadataFrames: certificate !== undefined || commonScope(all) === null ? METADATA : [],
-    // A peer that connects again with its identity would be ignored until its old connection was read. With keys, no peer may take another's place
+    // Without this, a peer that reconnects with its identity is ignored until its old connection has been
+    // read. With keys, no peer may take another's place
     handover: certificate === undefined,
     // Peers before ZMTP 3.0, and those at `legacyAddress`, get no heartbeats
     tcpKeepalive: 1,
-    // Calls in flight and credits limit what is on its way; a client that reads nothing must not hold up others
+    // `maxInFlight` and stream credits limit the data in flight. A client that reads nothing must not delay
+    // others
     sendHighWaterMark: 0,
     receiveHighWaterMark: 0,
     maxMessageSize: largestFrame(options),

@@ -4,8 +4,8 @@ import { addressed, type Frame, pack, parseHeader, reply10, splitAddress } from 
 const TEXT = 'The daemon has a certificate, but callers over inproc have no key. Connect over TCP or IPC'
 
 /**
- * What is answered to a message of nobody: where there is a certificate only callers with keys are heard. Null when
- * nobody could be answered.
+ * Returns the reply to a caller without a key, which a daemon with a certificate rejects. Returns null if the
+ * message has no return address.
  */
 export function refusal(frames: readonly Buffer[]): (Buffer | Frame)[] | null {
   const parts = splitAddress(frames)
@@ -14,7 +14,7 @@ export function refusal(frames: readonly Buffer[]): (Buffer | Frame)[] | null {
   const id = idIn(json)
   const { code, message } = new AccessDenied(TEXT)
   const header = { ...(typeof id === 'number' && { id }), code, error: message }
-  // Calls of 1.0 have no ids
+  // ZeroJSON 1.0 calls have no ids
   const isOf10 = String(command) === 'CALL' && id === undefined
   return addressed(parts.address, isOf10 ? ['', ...reply10(header)] : pack('FAIL', header))
 }
